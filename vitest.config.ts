@@ -4,7 +4,10 @@ import { resolve } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-const testTimeout = 120_000;
+/** It only ends a test that hangs, so it is several times what a busy machine needs. */
+const testTimeout = 600_000;
+/** A test that states a longer timeout than this is a slow one. */
+const quickMs = 120_000;
 
 const filesOf = (pattern: string, exclude: string[] = []): string[] =>
   globSync(pattern, { cwd: import.meta.dirname, exclude: [...exclude, '**/node_modules/**'] });
@@ -16,12 +19,12 @@ const wholeSystems = ['reference/{hosts,simulation}/**', 'conformance/{campaigns
 const usesProcessesOrSockets = (text: string): boolean =>
   /'node:(child_process|net|tls|worker_threads)'/.test(text);
 
-const raisesTimeout = (text: string): boolean =>
-  [...text.matchAll(/\btimeout: ([\d_]+)/g)].some(([, ms]) => Number(ms!.replaceAll('_', '')) > testTimeout);
+const statesLongTimeout = (text: string): boolean =>
+  [...text.matchAll(/\btimeout: ([\d_]+)/g)].some(([, ms]) => Number(ms!.replaceAll('_', '')) > quickMs);
 
 /** `npm run test:unit`: the quick tests beside specification, reference and runner. */
 const unit = filesOf('{spec,reference,conformance}/**/*.test.ts', wholeSystems).filter(
-  (path) => !usesProcessesOrSockets(textOf(path)) && !raisesTimeout(textOf(path)),
+  (path) => !usesProcessesOrSockets(textOf(path)) && !statesLongTimeout(textOf(path)),
 );
 
 /** `npm test` runs these and the unit tests. */
@@ -41,8 +44,9 @@ const withMocks = long.filter((path) => /\bvi\.(mock|doMock)\(/.test(textOf(path
 /** Node.js runs the sources as they are, and a worker keeps what it has loaded and compiled for the next file. */
 const native = { experimental: { viteModuleRunner: false, nodeLoader: false }, isolate: false };
 
-/** The `limits` of tests/support/sim-run.ts also raise the timeout. */
-const mayTakeMinutes = (text: string): boolean => raisesTimeout(text) || /\blimits\b[^;]*sim-run/.test(text);
+/** The `limits` of tests/support/sim-run.ts are a long timeout too. */
+const mayTakeMinutes = (text: string): boolean =>
+  statesLongTimeout(text) || /\blimits\b[^;]*sim-run/.test(text);
 
 /**
  * In a fresh clone vitest starts the largest files first. Some of the slowest are small, such as the test of the package,

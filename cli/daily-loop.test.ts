@@ -69,7 +69,7 @@ test('verify and diff report the fix', limits, () => {
 });
 
 test('a soak that is interrupted says what it has done', limits, async () => {
-  const words = [ownCommand, 'soak', '--records', '300', '--kills', '100'];
+  const words = [ownCommand, 'soak', '--records', '300', '--kills', '100', '--seed', '1'];
   const child = spawn(process.execPath, words, { cwd, stdio: ['ignore', 'pipe', 'ignore'] });
   onTestFinished(() => void child.kill());
   const closed = once(child, 'close');

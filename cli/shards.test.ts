@@ -35,7 +35,7 @@ const verdicts = (path: string): string[] =>
     .cases.map(({ caseId, axes, verdict }) => `${caseName(caseId, axes)} ${verdict}`)
     .sort();
 
-test('three shards are the whole', { timeout: 120_000 }, () => {
+test('three shards are the whole', () => {
   const whole = run('whole');
   for (const index of [1, 2, 3]) run(`part-${index}`, '--shard', `${index}/3`);
   const merged = ktck('merge', 'part-1', 'part-2', 'part-3', '--out', 'all', '--format', 'tap=all.tap');

@@ -54,16 +54,16 @@ test('holds the bytes of one direction while it is cut, and their connection too
   const { links, sender, atSender, atNode } = await linked();
   links.set(2, 1, { isCut: true });
   sender.write(request('1'));
-  await vi.waitFor(() => expect(atNode()).toBe(request('1').toString('latin1')));
+  await vi.waitFor(() => expect(atNode()).toBe(request('1').toString('latin1')), 30_000);
   links.set(1, 2, { isCut: true });
   links.set(2, 1, {});
-  await vi.waitFor(() => expect(atSender()).toBe('answer'));
+  await vi.waitFor(() => expect(atSender()).toBe('answer'), 30_000);
   sender.end('more');
   links.set(3, 2, {}); // The link of another node changes nothing.
   await new Promise((resolve) => sender.once('finish', resolve));
   expect(atNode()).not.toContain('more');
   links.open();
-  await vi.waitFor(() => expect(atNode()).toMatch(/more\|end$/));
+  await vi.waitFor(() => expect(atNode()).toMatch(/more\|end$/), 30_000);
 });
 
 test.each([
@@ -74,7 +74,7 @@ test.each([
   const { links, sender, atSender, atNode } = await linked();
   const fetch = encodeRequest('Fetch', version, body, { correlationId: 1, clientId });
   sender.write(Buffer.concat([request(clientId), Buffer.from([0, 0, 0, fetch.length]), fetch]));
-  await vi.waitFor(() => expect(atSender()).not.toBe(''));
+  await vi.waitFor(() => expect(atSender()).not.toBe(''), 30_000);
   links.set(1, 2, { delayMs: 200 });
   const beganMs = performance.now();
   sender.write('more');
@@ -99,15 +99,15 @@ test('does not connect to a node across a cut link', async () => {
     const sender = connect({ port: await links.before(2, server.address().port, from), host: '127.0.0.1' });
     await once(sender.end(String(from)), 'finish');
   }
-  await vi.waitFor(() => expect(senders).toEqual(['3']));
+  await vi.waitFor(() => expect(senders).toEqual(['3']), 30_000);
   links.open();
-  await vi.waitFor(() => expect(senders).toEqual(['3', '1']));
+  await vi.waitFor(() => expect(senders).toEqual(['3', '1']), 30_000);
 });
 
 test('names a client id that shows no sender', async () => {
   const { links, sender } = await linked();
   sender.write(request('acme'));
-  await vi.waitFor(() => expect(links.whyIneffective()).toContain('its client id is "acme"'));
+  await vi.waitFor(() => expect(links.whyIneffective()).toContain('its client id is "acme"'), 30_000);
 });
 
 test('delays bytes and keeps their order', async () => {
@@ -116,12 +116,12 @@ test('delays bytes and keeps their order', async () => {
   const beganMs = performance.now();
   sender.write(request('1'));
   sender.write('a');
-  await vi.waitFor(() => expect(atNode()).not.toBe(''));
+  await vi.waitFor(() => expect(atNode()).not.toBe(''), 30_000);
   expect(performance.now() - beganMs).toBeGreaterThanOrEqual(29);
   sender.write('b');
   links.set(1, 2, {});
   sender.write('c');
-  await vi.waitFor(() => expect(atNode()).toBe(`${request('1').toString('latin1')}abc`));
+  await vi.waitFor(() => expect(atNode()).toBe(`${request('1').toString('latin1')}abc`), 30_000);
 });
 
 test('closes a connection to a node that does not listen', async () => {

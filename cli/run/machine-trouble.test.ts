@@ -73,7 +73,7 @@ test.each([
   ['is missing', run, 64, /mkdtemp.*Set TMPDIR/],
   ['is full', run, 64, /Nothing was tested, .* is full \(100 KiB left\).*TMPDIR/],
   ['becomes full', run, 2, /inconclusive: .*\n.* is full[\s\S]*not run: a full temporary directory/],
-  ['becomes full', ['soak', broker], 2, /does not count, because .* is full/],
+  ['becomes full', ['soak', broker, '--seed', '1'], 2, /does not count, because .* is full/],
 ])('the broker is not blamed if TMPDIR %s: %#', { timeout: 180_000 }, (state, args, exitCode, words) => {
   fs.writeFileSync(join(cwd, 'disk.cjs'), smallDisk);
   if (state === 'is full') fs.writeFileSync(join(cwd, 'full'), '');

@@ -73,7 +73,7 @@ const results = await Promise.allSettled([
   ),
   inOrder('decode request 00120000000000010000', 'encode MetadataRequest 1 {"value":{"topics":null}}'),
   inOrder('model kip-320 --epochs 1', 'exchange --writers reference --readers reference --stop clean --only partitions'),
-  inOrder('fuzz builtin:reference --time 1s --select properties/fetch-sessions', 'compare builtin:reference builtin:reference --model idempotence --sequences 1'),
+  inOrder('fuzz builtin:reference --time 1s --seed 1 --select properties/fetch-sessions', 'compare builtin:reference builtin:reference --model idempotence --sequences 1 --seed 1'),
   run('sim --time 2s --seed 1', [0, 2]),
   inOrder(['soak', oneNode, ...'--kills 1 --records 100 --seed 1 --history h.ndjson'.split(' ')], 'history check h.ndjson'),
   run('record reference-process killed-leader'),

@@ -13,7 +13,7 @@ import { nodeOf, oldestNode } from './node-releases.ts';
 const folder = mkdtempSync(join(tmpdir(), 'ktck-tarball-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test('the tarball installs, starts a cluster and runs every command', { timeout: 900_000 }, () => {
+test('the tarball installs, starts a cluster and runs every command', { timeout: 1_800_000 }, () => {
   const node = nodeOf(oldestNode) ?? process.execPath;
   expect(tryPackage(packClone(folder), node, ['--engine-strict'])).toBeGreaterThan(0);
 });

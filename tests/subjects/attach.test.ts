@@ -58,4 +58,4 @@ test('a run on an attached broker leaves no topics or settings', async () => {
     expect(await topicsOf(bootstrap), `topics after the ${time} run`).toEqual(before);
   }
   expect(verdicts[1]).toEqual(verdicts[0]);
-}, 120_000);
+});

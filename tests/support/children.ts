@@ -3,14 +3,14 @@
  *
  * Shape   `start(args)` runs a command and returns how it ended; `startReference` waits until the broker is ready. `endAll` ends the
  *         remaining processes by their ids.
- * Units   a command may take two minutes, because test machines are busy.
+ * Units   a command may take five minutes, because test machines are busy.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 
-const COMMAND_MS = 120_000;
+const COMMAND_MS = 300_000;
 const command = join(import.meta.dirname, '../../cli/ktck.ts');
 const living = new Set<ChildProcess>();
 

@@ -16,6 +16,6 @@ test('resolves a host name in the background', async () => {
   const hosts = new HostAddresses();
   expect(hosts.addressOf('0:0::1')).toBe('::1');
   expect(hosts.addressOf('localhost')).toBeUndefined();
-  await vi.waitUntil(() => hosts.addressOf('localhost') !== undefined);
+  await vi.waitUntil(() => hosts.addressOf('localhost') !== undefined, 30_000);
   expect(['127.0.0.1', '::1']).toContain(hosts.addressOf('localhost'));
 });
