@@ -24,7 +24,7 @@ const run = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit', env
 
 const others = `
 These were the unit tests, cases of the core mechanisms in both modes, and kafkajs on sockets. The other tests:
-  npm run test:long       the cases with all versions, commands, guides, campaigns and the packed package
+  npm run test:long       most cases with all versions, commands, guides, campaigns and the packed package
   npm run test:external   Apache Kafka, other products and real clients
   npm run mutants         all mutants
 `;

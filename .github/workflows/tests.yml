@@ -19,7 +19,7 @@ jobs:
         script:
           - check
           - test
-          # The long tests include the cases with all their versions on the reference.
+          # The long tests include most cases with all their versions on the reference.
           - test:long -- --shard=1/4
           - test:long -- --shard=2/4
           - test:long -- --shard=3/4

@@ -1,7 +1,7 @@
 /**
  * Implements all operations with the simulator: the reference broker in this thread, with virtual time.
  *
- * Shape   `simHandlers(seed)`; each `cluster.start` creates a new, empty simulation. Every operation that lets time pass first waits
+ * Shape   `simHandlers(seed)`; each `cluster.start` creates a new, empty simulation. Every receive, accept and sleep first waits
  *         for its turn in the event loop. So timers and signals are handled, and concurrent clients alternate in the same order on any machine.
  * Units   virtual milliseconds.
  * Errors  a node that refuses to start is `START_REFUSED`, one that never serves is `HUNG`;

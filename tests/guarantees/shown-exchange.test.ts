@@ -1,4 +1,4 @@
-/** Tests that a failure shows the exchange that had the wrong value, also if other requests have followed it. */
+/** Tests that a failure shows the exchange that had the wrong value, even if other requests have followed it. */
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { failedChecks } from '../../conformance/attempts.ts';
@@ -17,7 +17,7 @@ test('the request for the expected value is not shown', async () => {
   expect(failedChecks(results[0])).toMatchObject([{ exchange: { version: 9 } }]);
 });
 
-test('checks that follow after a pause show their own requests', async () => {
+test('checks that run after a pause show their own requests', async () => {
   const response = (body) =>
     withRows(body, 'topics.partitions', (row) =>
       [5, 78].includes(row.errorCode) ? { ...row, errorCode: 0 } : row,

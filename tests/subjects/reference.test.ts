@@ -58,7 +58,7 @@ describe.each([
     return report.cases.filter(({ verdict }) => verdict === 'pass').length;
   }
 
-  test('every case passes with all its versions', limits, async () => {
+  test('the chosen cases pass with all their versions', limits, async () => {
     const brief = cases.filter(isLong);
     const briefly = (id) => !isThorough && brief.some((each) => each.id === id);
     const select = cases.map(({ id }) => id);

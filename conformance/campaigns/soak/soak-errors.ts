@@ -1,4 +1,4 @@
-/** Notes the crashes and wrong responses that the clients of a soak meet in its history. */
+/** Records crashes and wrong responses in the history of a soak. */
 import { CaseEnded, OperationFailed } from '../../driver/endings.ts';
 import { SubjectUnavailable } from '../../driver/subject/operations.ts';
 import { probeAll, type Session } from '../../driver/subject/session.ts';

@@ -65,7 +65,7 @@ export async function requestElections(brokers: Brokers, logs: Logs): Promise<By
   return mapped(rowsByLog<{ errorCode: number }>(logs, topics), ({ errorCode }) => errorCode);
 }
 
-/** A tool that balances leaders asks for these partitions too. No replica outside the ISR may win. */
+/** A tool that balances leaders also requests elections for partitions without a leader. No replica outside the ISR may win. */
 export async function electWhereLeaderless({ brokers, intact, movesLeaders }: Workload): Promise<void> {
   if (!movesLeaders) return;
   const views = await describe(brokers, intact);
