@@ -15,7 +15,7 @@ export interface Mutant {
   readonly to: string;
   /** The case that must fail on it, or a file of `spec/vectors` if no case can; it checks the requirement. */
   readonly killedBy: string;
-  /** Of a long client case, the only part that runs: `held=Fetch-response`. */
+  /** Of a long case, the only part that runs: `held=Fetch-response`. */
   readonly axis?: string;
   /** The release in which the changed decision is taken, `3.9`; the newest unless it says so. */
   readonly release?: string;

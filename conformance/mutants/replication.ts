@@ -205,6 +205,8 @@ export const replicationMutants: readonly Mutant[] = [
     from: 'state.transactions = loaded.transactions;',
     to: '',
     killedBy: 'situations/pause',
+    // With all states and questions, the case fails under the requirements of transactions instead.
+    axis: 'situation=truncated-at-start,state=idle,question=writes',
   },
   {
     id: 'REP-019-a',

@@ -49,7 +49,16 @@ async function killOf(mutant: Mutant, cases: readonly CaseDefinition[], options:
   const { untilKilled, seed = 1 } = options;
   const subject = await openMutant(mutant, `builtin:mutant/${mutant.id}`, seed);
   const claims = { ...allProfiles, release: mutant.release ?? newestRelease };
-  const settings = { claims, seed, failFast: untilKilled, openReference: undefined };
+  const select = cases.map(({ id }) =>
+    id === mutant.killedBy && mutant.axis ? `${id}[${mutant.axis}]` : id,
+  );
+  const settings = {
+    claims,
+    seed,
+    ...(mutant.axis && { select }),
+    failFast: untilKilled,
+    openReference: undefined,
+  };
   const { results } = await simRun(subject, cases, {}, settings).finally(() => subject.stop());
   const failed = results.filter(isFailure);
   const own = failed.filter((result) => result.caseId === mutant.killedBy);
