@@ -3,7 +3,8 @@
 import { existsSync } from 'node:fs';
 import { Command } from 'commander';
 import { isOwnCase } from '../../conformance/case.ts';
-import { type Baseline, changed, linesOf } from '../../conformance/reports/baseline/baseline.ts';
+import type { Baseline } from '../../conformance/reports/baseline/baseline.ts';
+import { changed, linesOf } from '../../conformance/reports/baseline/changed-baseline.ts';
 import { keyOf } from '../../conformance/reports/baseline/diagnoses.ts';
 import { testedAfter } from '../../conformance/reports/baseline/tested-cases.ts';
 import { caseIndex } from '../../conformance/runner/case-index.ts';

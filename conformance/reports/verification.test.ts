@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest';
 import { verifyCommandOf } from '../runner/command-line.ts';
 import { checked, ended } from '../runner/testing/made-results.ts';
-import { changed, marked } from './baseline/baseline.ts';
+import { marked } from './baseline/baseline.ts';
+import { changed } from './baseline/changed-baseline.ts';
 import { comparisonText } from './baseline/comparison-text.ts';
 import { durabilityOf } from './durability.ts';
 import { findingsOf } from './findings.ts';

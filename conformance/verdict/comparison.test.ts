@@ -1,7 +1,8 @@
 /** Tests that `verify`, `diff`, a baseline, `prune` and the open entries agree on what is fixed, new and undecided. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { changed, linesOf, marked } from '../reports/baseline/baseline.ts';
+import { marked } from '../reports/baseline/baseline.ts';
+import { changed, linesOf } from '../reports/baseline/changed-baseline.ts';
 import { baselineChanges } from '../reports/baseline/comparison-text.ts';
 import { differencesOf, exitCodeOfDifferences } from '../reports/diff/differences.ts';
 import { differencesText } from '../reports/diff/differences-text.ts';

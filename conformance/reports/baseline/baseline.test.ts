@@ -10,7 +10,8 @@ import { checked, ended } from '../../runner/testing/made-results.ts';
 import { assess } from '../../verdict/assessment.ts';
 import { undecided } from '../../verdict/changed-verdict.ts';
 import { resultOf } from '../../verdict/result-of.ts';
-import { type Baseline, changed, forSeed, linesOf, marked } from './baseline.ts';
+import { type Baseline, forSeed, marked } from './baseline.ts';
+import { changed, linesOf } from './changed-baseline.ts';
 import { comparisonText } from './comparison-text.ts';
 import { upgradedBaseline } from './earlier-baselines.ts';
 

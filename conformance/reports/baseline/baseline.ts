@@ -1,16 +1,15 @@
 /**
- * Known failures: compares results with a baseline, and changes the baseline to the results.
+ * Known failures: compares results with a baseline.
  *
  * Shape   pure functions. A row has a requirement, a diagnosis, a reason, and the exact names of the cases that
  *         fail in this way. Only where chance decides which case meets a fault does it cover other cases.
  */
 
 import { type RequirementId, requirementIds, requirements } from '../../../spec/requirements/index.ts';
-import { hasFailed, isIntermittent } from '../../attempts.ts';
+import { hasFailed } from '../../attempts.ts';
 import { showsWrongData } from '../../checks/checks.ts';
 import {
   type CheckProgress,
-  changedChecks,
   type FailedChecks,
   failedChecksOf,
   harmsRecordsAnew,
@@ -23,7 +22,6 @@ import type { CaseResult, Explanation } from '../../result.ts';
 import { caseName } from '../../result.ts';
 import {
   type Conditions,
-  conditionsOf,
   isRandomScenario,
   type SeenFailure,
   whyNotRepeated,
@@ -136,14 +134,18 @@ export function seenBy({ checks, conditions }: Baseline, row: BaselineRow, name:
 }
 
 /** Why the result says nothing about the failure of the row; `undefined` if it does. */
-function whyOpen(baseline: Baseline, row: BaselineRow, result: CaseResult): string | undefined {
+export function whyOpen(baseline: Baseline, row: BaselineRow, result: CaseResult): string | undefined {
   // The subject has failed nothing in such a row, so any result replaces it.
   if (isOfPreparation(row)) return undefined;
   return whyNotRepeated(seenBy(baseline, row, caseName(result.caseId, result.axes)), result);
 }
 
 /** The row that makes this failure a known one. */
-function coveringRow(baseline: Baseline, failure: FoundFailure, result: CaseResult): BaselineRow | undefined {
+export function coveringRow(
+  baseline: Baseline,
+  failure: FoundFailure,
+  result: CaseResult,
+): BaselineRow | undefined {
   const name = caseName(result.caseId, result.axes);
   const whole = coveringWholeRow(baseline.wholeRows, failure);
   if (whole) return { ...whole, ...inWords(failure), cases: [name] };
@@ -183,7 +185,7 @@ function rowOfOwnCheck(
   return failure && coveringRow(baseline, failure, result);
 }
 
-const recordedFor = ({ checks }: Baseline, { caseId, axes }: CaseResult): FailedChecks =>
+export const recordedFor = ({ checks }: Baseline, { caseId, axes }: CaseResult): FailedChecks =>
   checks?.[caseName(caseId, axes)] ?? {};
 
 /** How many of the recorded checks of the case hold now. */
@@ -278,7 +280,7 @@ function coversByChance(row: BaselineRow, failure: FoundFailure, result: CaseRes
 }
 
 /** Whether the row is marked as intermittent, or an attempt that does not count has shown its failure. */
-const mayRecur = (row: BaselineRow, result: CaseResult): boolean =>
+export const mayRecur = (row: BaselineRow, result: CaseResult): boolean =>
   row.intermittent === true ||
   (result.otherAttempts ?? [])
     .flatMap((each) => failuresOf({ ...result, ...each }))
@@ -312,138 +314,11 @@ function unmarked({ baselineRow, explanations: _explanations, ...result }: CaseR
   return { ...result, expectation: result.verdict === 'pass' ? 'expected' : 'unexpected' };
 }
 
-/** How a baseline is changed. */
-export interface Change {
-  readonly results: readonly CaseResult[];
-  /** Whether the suite still has a case. */
-  readonly exists: (caseId: string) => boolean;
-  /** The reason for new failures; without it none is added. */
-  readonly reason?: string;
-  /** Marks the new failures, and those that did not occur, as intermittent. */
-  readonly intermittent?: boolean | undefined;
-}
-
-/** Removes failures that went away, and adds new ones if there is a reason for them. Cases that did not run keep their rows. */
-export function changed(baseline: Baseline, change: Change): Baseline {
-  const decided = new Map(
-    change.results.filter(isDecided).map((result) => [caseName(result.caseId, result.axes), result]),
-  );
-  const failures = changedRows(baseline, decided, change);
-  const names = [...new Set(failures.flatMap(({ cases }) => cases))].sort();
-  const records = names.map((name) => {
-    const rows = failures.filter(({ cases }) => cases.includes(name));
-    return [name, recordOf(baseline, name, rows, decided.get(name), change.reason !== undefined)] as const;
-  });
-  const [checks, conditions] = (['checks', 'conditions'] as const).map((part) =>
-    records.map(([name, record]) => [name, record[part]] as const).filter(([, value]) => !isEmpty(value)),
-  );
-  return {
-    schemaVersion: 1,
-    failures,
-    ...(baseline.wholeRows && { wholeRows: baseline.wholeRows }),
-    ...(checks!.length > 0 && { checks: Object.fromEntries(checks!) as Record<string, FailedChecks> }),
-    ...(conditions!.length > 0 && { conditions: Object.fromEntries(conditions!) }),
-  };
-}
-
-const isEmpty = (value: object): boolean => Object.keys(value).length === 0;
-
-/** What the baseline records about a case beside its rows. */
-function recordOf(
-  baseline: Baseline,
-  name: string,
-  rows: readonly BaselineRow[],
-  result: CaseResult | undefined,
-  adds: boolean,
-): { readonly checks: FailedChecks; readonly conditions: Conditions } {
-  const before = { checks: baseline.checks?.[name] ?? {}, conditions: baseline.conditions?.[name] ?? {} };
-  // Without its former checks, a row would cover the new failure.
-  if (result === undefined || !(adds || compare(baseline, result)?.kind === 'known')) return before;
-  const former = baseline.failures.filter(({ cases }) => cases.includes(name));
-  const failures = failuresOf(result);
-  const isOpen = former.some(
-    (row) =>
-      !(isOfVerdict(row) && failures.some((each) => isRowOf(row, each))) && whyOpen(baseline, row, result),
-  );
-  const mayVary = isOpen || result.isDrawn === true || rows.some(({ intermittent }) => intermittent);
-  const isCurrent = adds && !isOpen && failures.some((each) => !isOfPreparation(each));
-  return {
-    checks: changedChecks(before.checks, result, { adds, mayVary }),
-    conditions: isCurrent ? conditionsOf(result) : before.conditions,
-  };
-}
-
-function changedRows(
-  baseline: Baseline,
-  decided: ReadonlyMap<string, CaseResult>,
-  { exists, reason, intermittent }: Change,
-): BaselineRow[] {
-  const violated = new Set([...decided.values()].flatMap(failuresOf).map(({ requirement }) => requirement));
-  const stays = (row: BaselineRow, result: CaseResult): boolean =>
-    mayRecur(row, result) ||
-    failuresOf(result).some((failure) => isRowOf(row, failure)) ||
-    whyOpen(baseline, row, result) !== undefined ||
-    // Another seed may meet it again.
-    (result.isDrawn === true && (reason !== undefined || violated.has(row.requirement)));
-  const isWhole = (failure: FoundFailure): boolean =>
-    coveringWholeRow(baseline.wholeRows, failure) !== undefined;
-  const rows = new Map<string, BaselineRow>();
-  const add = ({ cases: _cases, ...row }: BaselineRow, name: string): void => {
-    const key = `${keyOf(row)} ${row.reason} ${row.issue} ${row.intermittent} ${row.onPurpose}`;
-    rows.set(key, { ...row, cases: [...(rows.get(key)?.cases ?? []), name] });
-  };
-  for (const row of baseline.failures)
-    for (const name of row.cases.filter((each) => exists(idOf(each)))) {
-      const result = decided.get(name);
-      if (result && failuresOf(result).some((each) => isRowOf(row, each) && isWhole(each))) continue;
-      if (intermittent && result && (!stays(row, result) || hasOtherChecks(baseline, row, result)))
-        add({ ...row, intermittent }, name);
-      else if (result === undefined || stays(row, result)) add(row, name);
-    }
-  for (const [name, result] of decided) {
-    const own = baseline.failures.filter(({ cases }) => cases.includes(name));
-    const mark = (intermittent || isIntermittent(result)) && { intermittent: true };
-    const unlisted = failuresOf(result).filter(
-      (each) => !isWhole(each) && !own.some((row) => isRowOf(row, each)),
-    );
-    for (const failure of unlisted) {
-      const { requirement, diagnosis } = inWords(failure);
-      // The rest of a partial fix keeps its reason.
-      const former = result.isDrawn
-        ? undefined
-        : coveringRow({ ...baseline, failures: own }, failure, result);
-      const known =
-        former ?? (reason === undefined ? undefined : { requirement, diagnosis, reason, cases: [] });
-      if (known) add({ ...known, requirement, diagnosis, ...mark }, name);
-    }
-  }
-  return [...rows.values()]
-    .map((row) => ({ ...row, cases: [...new Set(row.cases)].sort() }))
-    .sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
-}
-
-/** Whether checks of the row's requirement have come or gone. */
-function hasOtherChecks(baseline: Baseline, row: BaselineRow, result: CaseResult): boolean {
-  const [before, now] = [recordedFor(baseline, result), failedChecksOf(result)].map((checks) =>
-    Object.keys(ofRequirement(checks, row.requirement)).sort().join(),
-  );
-  return !result.isDrawn && before !== '' && before !== now && whyOpen(baseline, row, result) === undefined;
-}
-
-const isRowOf = (row: Failure, failure: FoundFailure): boolean =>
-  row.requirement === failure.requirement && hasDiagnosis(row, failure);
-
 /** A case that could not run, or that ktck or an adapter broke, says nothing about the failure. A known bug needs no row. */
-const isDecided = (result: CaseResult): boolean =>
+export const isDecided = (result: CaseResult): boolean =>
   result.verdict === 'pass' ||
   result.verdict === 'warn' ||
   (failuresOf(result).length > 0 && !result.knownFault);
-
-/** Each case with a failure, as one line: what a change adds or removes. */
-export const linesOf = ({ failures }: Baseline): string[] =>
-  failures.flatMap((row) =>
-    row.cases.map((name) => `${keyOf(row)}  ${name}${row.intermittent ? ' (flaky)' : ''}`),
-  );
 
 /** The requirements that have a row, or name an API that has one. */
 export const requirementsOf = ({ failures, wholeRows = [] }: Baseline): string[] => [
