@@ -3,9 +3,6 @@ import { defineCase } from '../../case.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { producerIdRequest, tryProducerId } from '../../testkit/producers/producer-ids.ts';
 
-/** For a broker to learn of a leader that has just been elected. */
-const graceMs = 3_000;
-
 export default defineCase({
   id: 'guarantees/producer-ids',
   why: 'An idempotent producer has no coordinator, and asks any broker for its id.',
@@ -22,8 +19,12 @@ export default defineCase({
       if (errorCode !== NOT_COORDINATOR || hasIssuer || !(await tryProducerId(brokers, node)))
         return errorCode;
       hasIssuer = true;
-      await client.sleep(graceMs);
-      return await ask(node);
+      // The broker may still have to learn of a leader that has just been elected.
+      return await client.within(
+        brokers.failoverMs,
+        () => ask(node),
+        (code) => code !== NOT_COORDINATOR,
+      );
     };
     await context.eachRequiredExample(cluster.nodes, async (node) => {
       const errorCode = await brokers.eventually(
