@@ -13,6 +13,7 @@ import { type Checked, refusalsBefore } from '../checks/first-cause.ts';
 import type { Observation } from '../driver/checks/expectations.ts';
 import type { TranscriptFrame } from '../driver/client/transcript.ts';
 import type { Ending } from '../driver/endings.ts';
+import { columnOf } from '../emulated-clients/columns.ts';
 import { isCorrupt, isPassingError } from './rule.ts';
 
 interface CaseState extends Omit<Checked, 'ending'> {
@@ -33,9 +34,8 @@ const ofAnswers = /^(UNKNOWN_TOPIC_|OFFSET_OUT_OF_RANGE|LEADER_NOT_AVAILABLE|MEM
 /** The ending in place of the failure, if its own response has failed, or an API that the case needs has returned only errors. */
 export function failedRequest(state: CaseState, failure: Failure): Ending | undefined {
   const { definition, refusals, enforces } = state;
-  const { requirement, key, after = [] } = failure;
-  // Known bugs refer to checks by their keys.
-  if (key || !enforces(requirement) || isCorrupt({ diag: '', ...failure })) return undefined;
+  const { requirement, after = [] } = failure;
+  if (!enforces(requirement) || isCorrupt({ diag: '', ...failure })) return undefined;
   const earlier = refusalsBefore(refusals, after)
     .filter(({ api }) => api in (definition.apis ?? {}) || impliedApis.test(api))
     // A drawn case starts again after a failure, so an older request may belong to another history.
@@ -51,20 +51,23 @@ export function failedRequest(state: CaseState, failure: Failure): Ending | unde
 
 function isCause(state: CaseState, failure: Failure, frames: readonly TranscriptFrame[]): boolean {
   const { definition, observations, positions } = state;
-  const { requirement, difference, isEmpty, after } = failure;
+  const { requirement, difference, isEmpty, after, key } = failure;
   const error = wholeErrorOf(frames);
   if (error === undefined || ofAnswers.test(error)) return false;
+  // Known bugs refer to checks by their keys.
+  if (key && !ofDefects.test(error)) return false;
   const isOfInvalid = (id: RequirementId): boolean => triggerIn(definition, id) === 'invalid';
   const mayProvoke = (id: RequirementId): boolean => isOfInvalid(id) || requirements[id].text.includes(error);
   // A model checks every error code, whatever the request is for.
   if (definition.isDrawn)
     return ofDefects.test(error) && (difference?.errors?.includes('NONE') ?? !mayProvoke(requirement));
-  // A fixed case checks an error code if the requirement is about it.
-  if (difference?.kind === 'error' && difference.actual === error) return false;
+  if (difference?.kind === 'error' && difference.actual === error)
+    return difference.errors?.join() === 'NONE' && !mayBeDecision(definition, requirement, error);
   const since = observations.filter((_, at) => positions[at]! > frames.at(-1)!.ordinal);
   // No case expects a result from an invalid request. Any other −1 may be the error code itself.
   const lacksResult = isEmpty && (difference?.kind === 'offset' || difference?.actual !== '-1');
-  const accepting = [...since.filter(({ passed }) => passed), ...(lacksResult ? [] : [failure])];
+  const isOfValid = lacksResult || failure.trigger === 'ordinary';
+  const accepting = [...since.filter(({ passed }) => passed), ...(isOfValid ? [] : [failure])];
   if (ofDefects.test(error)) return !accepting.some((each) => mayProvoke(each.requirement));
   // Any other error counts only if the case has not looked at it.
   if (since.length > 0 || difference?.kind === 'error') return false;
@@ -72,4 +75,15 @@ function isCause(state: CaseState, failure: Failure, frames: readonly Transcript
     return isEmpty === true && frames === after?.[0] && !isOfInvalid(requirement);
   const isRefusedChange = !changesNothing(frames[0]!.api) && !isPassingError(error);
   return isRefusedChange && requirements[requirement].level === 'MUST' && !definition.checks.some(mayProvoke);
+}
+
+/** Whether a refusal can be the wrong decision that the requirement is about. Those for known clients are about every error. */
+function mayBeDecision(definition: CaseDefinition, id: RequirementId, error: string): boolean {
+  const { level, text } = requirements[id];
+  return (
+    !ofDefects.test(error) ||
+    text.includes(error) ||
+    level !== 'MUST' ||
+    columnOf(definition.id) !== undefined
+  );
 }

@@ -4,6 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { columnOf } from '../../conformance/emulated-clients/columns.ts';
 import { withNumbers, withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
@@ -109,15 +110,39 @@ describe('a valid request that fails leaves the requirement of its case undecide
       ['DeleteRecords', 'retention/in-flight'],
       ['DeleteRecords', 'fetch-sessions/offsets-move', 'INVALID_REQUEST'],
       ['DescribeClientQuotas', 'quotas/produce'],
+      ['DescribeClientQuotas', 'quotas/invalid-entries'],
       ['Fetch', 'fetch/inside-a-batch', 'KAFKA_STORAGE_ERROR'],
       ['Fetch', 'fetch/same-bytes-every-version'],
       ['OffsetFetch', 'properties/transactions'],
+      ['OffsetFetch', 'transactions/offsets-of-two-producers'],
+      ['Produce', 'idempotence/no-exact-retry', 'INVALID_RECORD'],
+      ['Produce', 'validation/log-append-time', 'INVALID_RECORD'],
       ['Produce', 'purgatory/no-lost-wake-up'],
       ['SyncGroup', 'properties/one-group'],
     ].map(([api, caseId, error = 'UNKNOWN_SERVER_ERROR']) => [api, caseId, error]),
   )('a refused %s in %s (%s)', async (api, caseId, error) => {
     const results = await resultsWith([refusing(api, error)], ({ id }) => id === caseId);
     expect(violated(results), lineOf(results[0])).toEqual(['PIPE-011']);
+  });
+
+  test.each([
+    ['Produce', 'validation'],
+    ['InitProducerId', 'transactions'],
+    ['IncrementalAlterConfigs', 'config'],
+  ])('%s with UNKNOWN_SERVER_ERROR, where a case of %s checks that it succeeds', async (api, suite) => {
+    const isWanted = ({ id }) => id.startsWith(`${suite}/`) && !columnOf(id);
+    const results = await resultsWith([refusing(api, 'UNKNOWN_SERVER_ERROR')], isWanted);
+    const blamed = results
+      .flatMap(({ checks }) => checks)
+      .filter(({ verdict, difference }) => verdict === 'fail' && difference?.expected === 'NONE');
+    expect(violated(results)).toContain('PIPE-011');
+    // VAL-020 says which batches get this error.
+    expect(blamed.filter(({ req }) => req !== 'VAL-020').map(({ checkId }) => checkId)).toEqual([]);
+  });
+
+  test('but a refusal violates the requirement that says to accept the request', async () => {
+    const stub = refusing('Produce', 'MESSAGE_TOO_LARGE');
+    expect(violated(await resultsWith([stub], ({ checks }) => checks[0] === 'PRD-017'))).toContain('PRD-017');
   });
 
   test('a refused LeaveGroup that prepares a state', async () => {

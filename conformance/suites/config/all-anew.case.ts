@@ -26,9 +26,10 @@ export default defineCase({
     const byDefault = await valuesOf(client, fresh, keys);
 
     const anew = [['retention.ms', SET, '6000'] as const];
-    expect('CFG-009', await errorsOf(client, [[TOPIC, topic, anew]], options), 'error codes', 'error').equals(
-      [NONE],
-    );
+    expect
+      .undeclared('PIPE-011', await errorsOf(client, [[TOPIC, topic, anew]], options), 'error codes', 'error')
+      .equals([NONE])
+      .orStop();
     await waitForConfig(client, 'CFG-009', [TOPIC, topic, 'retention.ms'], '6000');
     expect('CFG-009', await valuesOf(client, topic, keys), 'the settings of the request').equals({
       'retention.ms': '6000',
@@ -36,12 +37,15 @@ export default defineCase({
     });
 
     const both = [['retention.ms', SET, '8000'] as const, [other, SET, '9000'] as const];
-    expect(
-      'CFG-009',
-      await errorsOf(client, [[TOPIC, topic, both]], options),
-      'two settings',
-      'error',
-    ).equals([NONE]);
+    expect
+      .undeclared(
+        'PIPE-011',
+        await errorsOf(client, [[TOPIC, topic, both]], options),
+        'two settings',
+        'error',
+      )
+      .equals([NONE])
+      .orStop();
     await waitForConfig(client, 'CFG-009', [TOPIC, topic, 'retention.ms'], '8000');
     await waitForConfig(client, 'CFG-009', [TOPIC, topic, other], '9000');
 

@@ -24,7 +24,10 @@ export default defineCase({
     const other = await createWithSomeSetting(client, topic, { configs: { 'retention.ms': '5000' } });
     const { 'cleanup.policy': policy } = await valuesOf(client, topic, ['cleanup.policy']);
     const set = [[TOPIC, topic, [['retention.ms', SET, '6000'] as const]] as const];
-    expect('CFG-007.1', await errorsOf(client, set, { version }), 'SET', 'error').equals([NONE]);
+    expect
+      .undeclared('PIPE-011', await errorsOf(client, set, { version }), 'SET', 'error')
+      .equals([NONE])
+      .orStop();
     expect(
       'CFG-007.1',
       await untilValue(client, [TOPIC, topic, 'retention.ms'], '6000'),

@@ -47,9 +47,10 @@ export default defineCase({
       return logAppendTimeMs;
     };
     const changeTo = async (change: Change, wanted: string): Promise<void> => {
-      expect('CFG-014', await errorsOf(client, [[TOPIC, topic, [change]]]), 'error codes', 'error').equals([
-        NONE,
-      ]);
+      expect
+        .undeclared('PIPE-011', await errorsOf(client, [[TOPIC, topic, [change]]]), 'error codes', 'error')
+        .equals([NONE])
+        .orStop();
       await waitForConfig(client, 'CFG-007', [TOPIC, topic, change[0]], wanted);
     };
     const before = (await until(client, [TOPIC, topic, 'max.message.bytes'], () => true))?.value;

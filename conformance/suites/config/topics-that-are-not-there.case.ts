@@ -29,6 +29,6 @@ export default defineCase({
     }
     await client.createTopic(none);
     const results = await change(client, [[TOPIC, none, [['retention.ms', SET, '9000']]]], { api });
-    expect('CFG-004', results[0]?.errorCode, 'once the topic exists').isError('NONE');
+    expect.undeclared('PIPE-011', results[0]?.errorCode, 'once the topic exists').isError('NONE').orStop();
   },
 });

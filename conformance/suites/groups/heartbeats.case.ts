@@ -44,9 +44,9 @@ export default defineCase({
 
     const c = await group.member();
     await c.sendJoin();
-    expect('GRP-006', await a!.heartbeatUntilError(), 'Heartbeat while a third member joins').isError(
-      'REBALANCE_IN_PROGRESS',
-    );
+    expect('GRP-006', await a!.heartbeatUntilError(), 'Heartbeat while a third member joins')
+      .isError('REBALANCE_IN_PROGRESS')
+      .orStop();
     expect('GRP-014', (await b!.sync()).errorCode, 'SyncGroup while a third member joins').isError(
       'REBALANCE_IN_PROGRESS',
     );

@@ -16,7 +16,7 @@ export default defineCase({
     const producer = await IdempotentProducer.openManual(client, topic);
     for (let i = 0; i < 7; i++) {
       const { errorCode } = await producer.send(i * 3, { count: 3 });
-      expect('IDM-014', errorCode, `error code of batch ${i}`).isError('NONE').orStop();
+      expect.undeclared('PIPE-011', errorCode, `error code of batch ${i}`).isError('NONE').orStop();
     }
     const past = {
       'the sixth batch from the end': { sequence: 3, count: 3 },

@@ -23,7 +23,7 @@ export default defineCase({
     const offsets: bigint[] = [];
     for (let i = 0; i < 7; i++) {
       const { errorCode, baseOffset } = await send(i);
-      expect('IDM-001', errorCode, `error code of batch ${i}`).isError('NONE').orStop();
+      expect.undeclared('PIPE-011', errorCode, `error code of batch ${i}`).isError('NONE').orStop();
       offsets.push(baseOffset);
     }
     const end = await endOffset(client, topic);

@@ -22,7 +22,7 @@ export default defineCase({
       const start = (await client.listOffset(topic, 0, special.earliest)).offset;
       const bytes = batch(records(2, before - 60_000n));
       const result = await client.produce(topic, 0, bytes, { version });
-      expect('PRD-020.1', result.errorCode, `error code of batch ${i}`).isError('NONE').orStop();
+      expect.undeclared('PIPE-011', result.errorCode, `error code of batch ${i}`).isError('NONE').orStop();
       const time = expect('PRD-020.1', result.logAppendTimeMs, `log append time of batch ${i}`, 'time');
       if (axis.type === 'CreateTime') time.equals(-1n);
       else time.atLeast(before - 1_000n);

@@ -18,7 +18,7 @@ export default defineCase({
       const codec = version >= 7 ? codecs[step]! : codecs[step % 4]!;
       const sent = records(count, now, `b${step}-`);
       const result = await client.produce(topic, 0, batch(sent, { codec }), { version });
-      expect('PRD-007.1', result.errorCode, `error code of batch ${step}`).isError('NONE').orStop();
+      expect.undeclared('PIPE-011', result.errorCode, `error code of batch ${step}`).isError('NONE').orStop();
       expect('PRD-007.1', result.baseOffset, `base offset of batch ${step}`).equals(end);
       end += BigInt(count);
     }

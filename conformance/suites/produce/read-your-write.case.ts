@@ -22,7 +22,7 @@ export default defineCase({
       const { errorCode, baseOffset } = await client.produce(topic, 0, batch(sent), {
         acks: Number(axis.acks),
       });
-      expect('PRD-009', errorCode, `error code of write ${i}`).isError('NONE').orStop();
+      expect.undeclared('PIPE-011', errorCode, `error code of write ${i}`).isError('NONE').orStop();
       const read = await client.fetch(topic, 0, baseOffset, { maxWaitMs: 0, connection: reader });
       expect('PRD-009', read.highWatermark, `high watermark after write ${i}`).equals(baseOffset + 2n);
       const values = contents(read.batches).map(({ value }) => value);

@@ -14,7 +14,8 @@ export default defineCase({
     const values = { producer_byte_rate: 1_234_567_890, consumer_byte_rate: 2_000_000 };
 
     const created = await alterQuotas(client, [set(entity, values)]);
-    expect('QTA-024.1', created, 'error codes of setting two keys', 'error')
+    expect
+      .undeclared('PIPE-011', created, 'error codes of setting two keys', 'error')
       .equals([[NONE]])
       .orStop();
     await context.eachRequiredExample(cluster.nodes, async (node) => {

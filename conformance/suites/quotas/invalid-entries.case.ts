@@ -29,7 +29,7 @@ export default defineCase({
       );
     expect('QTA-026.2', codes.at(-1), 'error codes of the valid entry', 'error').equals([NONE]).orStop();
     const { found, wanted } = await untilDescribed(client, valid, values);
-    expect('QTA-026.2', found, 'quotas of the valid entry').equals(wanted);
+    expect('QTA-026.2', found, 'quotas of the valid entry', { trigger: 'ordinary' }).equals(wanted);
     expect(
       'QTA-026.1',
       (await untilDescribed(client, misspelt, {})).found,

@@ -40,7 +40,7 @@ export default defineCase({
       [true, 12n, 12n],
     ] as const) {
       const { errorCode } = await tryCommitOffset(client, producer, { groupId: id, topic, offset });
-      expect('TXN-012.1', errorCode, 'error code of TxnOffsetCommit').isError('NONE');
+      expect.undeclared('PIPE-011', errorCode, 'error code of TxnOffsetCommit').isError('NONE').orStop();
       const during = await fetchOffset(client, id, topic);
       expect('TXN-012.1', during.committedOffset, 'offset while the transaction is open').equals(5n);
       expect('TXN-012', await stable(), 'error code with require_stable').isError('UNSTABLE_OFFSET_COMMIT');

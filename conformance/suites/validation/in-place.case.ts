@@ -18,7 +18,7 @@ export default defineCase({
     await context.eachExample([1, 50].entries(), async ([round, count]) => {
       const bytes = batch(records(count, now, `r${round}-`), { codec: axis.codec as Codec });
       const { errorCode, baseOffset } = await client.produce(topic, 0, bytes);
-      expect('VAL-014', errorCode, `error code of batch ${round}`).isError('NONE').orStop();
+      expect.undeclared('PIPE-011', errorCode, `error code of batch ${round}`).isError('NONE').orStop();
       const lastOffset = baseOffset + BigInt(count - 1);
       const { batches } = await client.fetch(topic, 0, lastOffset, { maxWaitMs: 500 });
       expect('VAL-014', batches[0]?.bytes.slice(crcAt), `bytes of batch ${round} from crc on`).equals(

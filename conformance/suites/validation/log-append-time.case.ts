@@ -17,7 +17,7 @@ export default defineCase({
     const bytes = batch(records(3, before - 600_000n), { codec: axis.codec as Codec });
     const result = await client.produce(topic, 0, bytes);
     const after = await wallClock(client);
-    expect('VAL-008.1', result.errorCode, 'error code').isError('NONE').orStop();
+    expect.undeclared('PIPE-011', result.errorCode, 'error code').isError('NONE').orStop();
     expect('VAL-008.1', result.logAppendTimeMs, 'log append time', 'time').atLeast(before - clockSlackMs);
     expect('VAL-008.1', result.logAppendTimeMs, 'log append time', 'time').atMost(after + clockSlackMs);
 
