@@ -1,8 +1,8 @@
 /** Lets a case with fixed examples use the checks of a model. */
 import type { Expect, Outcome } from '../driver/checks/expect.ts';
 import { meaningOf } from '../driver/checks/meaning.ts';
-import { type Comparisons, comparisonsOf } from '../properties/library/comparisons.ts';
-import type { Checks } from '../properties/scenarios/model.ts';
+import { type Comparisons, comparisonsOf } from '../situations/workload/comparisons.ts';
+import type { Checks } from '../situations/workload/judge.ts';
 
 /** `where` ends each label. A requirement whose situation is `false` can fail, but is not met. */
 export function fixedChecks(

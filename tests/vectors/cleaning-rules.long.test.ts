@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { argsOf } from '../../conformance/library/cases/compaction-cases.ts';
 import { expectRound, roundOf } from '../../conformance/properties/library/cleaning-rules.ts';
-import { comparisonsOf } from '../../conformance/properties/library/comparisons.ts';
 import { comparing } from '../../conformance/properties/scenarios/play-steps.ts';
+import { comparisonsOf } from '../../conformance/situations/workload/comparisons.ts';
 import { specJson } from '../../conformance/wire/fixtures.ts';
 
 const rows = ['compaction', 'compaction-drawn'].flatMap(

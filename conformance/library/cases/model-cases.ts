@@ -6,7 +6,6 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { CaseEnded } from '../../driver/endings.ts';
-import { comparisonsOf } from '../../properties/library/comparisons.ts';
 import type { LibraryModel, LibraryStage } from '../../properties/library/library-model.ts';
 import { libraryModels } from '../../properties/library/library-models.ts';
 import { drawSteps } from '../../properties/scenarios/draw.ts';
@@ -20,6 +19,7 @@ import {
   shrink,
   type Venue,
 } from '../../properties/scenarios/plays.ts';
+import { comparisonsOf } from '../../situations/workload/comparisons.ts';
 import type { LibraryCase, ModelContext } from '../library-case.ts';
 
 const mostAttempts = 2_000;

@@ -6,6 +6,7 @@
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { LibraryArgs, LibraryOk } from '../../driver/library/operations.ts';
+import type { Comparisons } from '../../situations/workload/comparisons.ts';
 import {
   deleteHorizonMs,
   lastOffset,
@@ -14,7 +15,6 @@ import {
   parseBatches,
   readBatches,
 } from '../../wire/batch.ts';
-import type { Comparisons } from './comparisons.ts';
 import { isAborted, transactionsIn } from './drawn-log.ts';
 import { bytesText, recordText } from './record-text.ts';
 

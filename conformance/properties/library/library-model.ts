@@ -3,9 +3,9 @@ import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext, CaseFacts } from '../../case.ts';
 import type { LibraryArgs, LibraryOk, LibraryOperationName } from '../../driver/library/operations.ts';
 import type { LibraryCalls } from '../../driver/library/subject.ts';
+import type { Comparisons } from '../../situations/workload/comparisons.ts';
 import { type Field, oneOf } from '../scenarios/fields.ts';
 import type { AnyModel, Step } from '../scenarios/model.ts';
-import type { Comparisons } from './comparisons.ts';
 
 /** The play ends if `call` gets an `error`. After `unsupported` the steps are played again without `optional` parts. */
 export interface LibraryStage extends Comparisons, LibraryCalls, Pick<CaseContext, 'enforces' | 'leaveOut'> {

@@ -54,25 +54,13 @@ async function joinAsNew(
     // A rebalance would wait for the client that has got this id.
     await one.leave(0);
   }
-  stage.check(
-    'GRP-008.2',
-    'the error code of JoinGroup without a common protocol',
-    answer.errorCode,
-    23,
-    'error',
-  );
+  stage.check.errorCode('GRP-008.2', 'JoinGroup without a common protocol', answer.errorCode, 23);
 }
 
 /** A follower of a stable group that changes nothing gets its generation again. */
 async function joinUnchanged({ stage, group }: State, one: ClassicMember, version: number): Promise<void> {
   const { errorCode, generationId } = await stage.client.request(...one.joinRequest(version));
-  stage.check(
-    'GRP-005.1',
-    'error code and generation',
-    [errorCode, generationId],
-    [0, one.generation],
-    ['error', 'cluster-state'],
-  );
+  stage.check.success('GRP-005.1', 'generation', [errorCode, generationId], one.generation, 'cluster-state');
   group.expectAssignment('GRP-005', one, await stage.client.request(...one.syncRequest(version)));
 }
 
@@ -110,12 +98,11 @@ const sync = stepKind(
     const { errorCode } = await stage.client.request(
       ...one.syncRequest(step.version, [], isJoining ? 'none' : step.flaw),
     );
-    stage.check(
+    stage.check.errorCode(
       'GRP-014',
-      'the error code of SyncGroup',
+      'SyncGroup',
       errorCode,
       isJoining ? rebalanceInProgress : refusals[step.flaw],
-      'error',
     );
   },
 );
@@ -125,12 +112,11 @@ const heartbeat = stepKind(8, { member, flaw, version: between(0, 4) }, async (s
   if (one === undefined) return;
   const isJoining = state.group.phase === 'PreparingRebalance';
   const errorCode = await one.heartbeat(step.version, isJoining ? 'none' : step.flaw);
-  state.stage.check(
+  state.stage.check.errorCode(
     'GRP-006.1',
-    'the error code of Heartbeat',
+    'Heartbeat',
     errorCode,
     isJoining ? rebalanceInProgress : refusals[step.flaw],
-    'error',
   );
 });
 
@@ -143,12 +129,11 @@ const commit = stepKind(8, { member, flaw, version: between(2, 9) }, async (stat
   const used = group.phase === 'Stable' ? step.flaw : 'none';
   const errorCode = await one.commit(topic, offset, step.version, used);
   if (group.phase !== 'PreparingRebalance')
-    stage.check(
+    stage.check.errorCode(
       'GOF-005.1',
-      'the error code of OffsetCommit',
+      'OffsetCommit',
       errorCode,
       group.phase === 'Stable' ? refusals[used] : rebalanceInProgress,
-      'error',
     );
   if (errorCode === 0) state.committed = offset;
   const { committedOffset } = await fetchStableOffset(stage.client, group.id, topic);
@@ -165,16 +150,10 @@ const leave = stepKind(3, { member, version: between(0, 5) }, async (state: Stat
   const { stage, group } = state;
   const one = idle(state, step.member);
   if (one === undefined || group.members.size === 1) return;
-  stage.check('GRP-016.1', 'the error code of LeaveGroup', await one.leave(step.version), 0, 'error');
+  stage.check.errorCode('GRP-016.1', 'LeaveGroup', await one.leave(step.version));
   group.members.delete(step.member);
   await group.rebalanceBegins('GRP-016');
-  stage.check(
-    'GRP-006.2',
-    'the error code of a Heartbeat after LeaveGroup',
-    await one.heartbeat(0),
-    refusals.member,
-    'error',
-  );
+  stage.check.errorCode('GRP-006.2', 'a Heartbeat after LeaveGroup', await one.heartbeat(0), refusals.member);
 });
 
 /** A new process of the static member takes its place, and the others see nothing of it. */
@@ -186,23 +165,15 @@ const replace = stepKind(2, { version: joinVersion }, async ({ stage, group }: S
   const asFormer = one.heartbeatRequest();
   one.id = '';
   const { errorCode, generationId, memberId } = await stage.client.request(...one.joinRequest(step.version));
-  stage.check(
-    'GRP-013.1',
-    'error code and generation',
-    [errorCode, generationId],
-    [0, one.generation],
-    ['error', 'cluster-state'],
-  );
+  stage.check.success('GRP-013.1', 'generation', [errorCode, generationId], one.generation, 'cluster-state');
   one.id = memberId as string;
   group.expectAssignment('GRP-013', one, await stage.client.request(...one.syncRequest(step.version)));
-  for (const each of group.all)
-    stage.check('GRP-013.2', 'the error code of Heartbeat', await each.heartbeat(), 0, 'error');
-  stage.check(
+  for (const each of group.all) stage.check.errorCode('GRP-013.2', 'Heartbeat', await each.heartbeat());
+  stage.check.errorCode(
     'GRP-012',
-    'the error code of a Heartbeat of the former process',
+    'a Heartbeat of the former process',
     (await stage.client.request(...asFormer)).errorCode,
     82,
-    'error',
   );
 });
 
@@ -250,7 +221,7 @@ const duringHeartbeat = interruptions('heartbeat', {}, async (state: State, _, f
   );
   for (const one of group.all) {
     group.expectAssignment('GRP-017', one, await stage.client.request(...one.syncRequest(5)));
-    stage.check('GRP-017', 'the error code of Heartbeat', await one.heartbeat(), 0, 'error');
+    stage.check.errorCode('GRP-017', 'Heartbeat', await one.heartbeat());
   }
   if (group.leader === undefined) return;
   await verifyDescription(state);

@@ -120,12 +120,11 @@ export class ClassicGroup {
   }
 
   expectAssignment(requirement: RequirementId, one: ClassicMember, { errorCode, assignment }: Tree): void {
-    this.#stage.check(
+    this.#stage.check.success(
       requirement,
-      'error code and assignment of SyncGroup',
+      'assignment of SyncGroup',
       [errorCode, text(assignment ?? bytes(''))],
-      [0, one.assignment],
-      ['error'],
+      one.assignment,
     );
   }
 
@@ -150,13 +149,7 @@ export class ClassicGroup {
     const request = one.joinRequest(wanted);
     if (request[1] < 4 || one.instanceId !== undefined) return;
     const { errorCode, memberId } = await this.#stage.client.request(...request);
-    this.#stage.check(
-      'GRP-003.1',
-      'the error code of JoinGroup without member id',
-      errorCode,
-      memberIdRequired,
-      'error',
-    );
+    this.#stage.check.errorCode('GRP-003.1', 'JoinGroup without member id', errorCode, memberIdRequired);
     one.id = memberId as string;
   }
 
@@ -192,13 +185,7 @@ export class ClassicGroup {
     this.protocol = protocolName as string;
     this.leader = all.find(({ id }) => id === leader);
     check('GRP-004.1', 'whether the leader is a member', this.leader !== undefined, true, 'cluster-state');
-    const { favourites } = this;
-    check(
-      'GRP-008.1',
-      'the protocol',
-      this.protocol,
-      favourites.includes(this.protocol) ? this.protocol : favourites[0],
-    );
+    check.oneOf('GRP-008.1', 'the protocol', this.protocol, this.favourites);
     const expected = all.map((one) => `${one.id}: ${text(one.metadataFor(this.protocol))}`).sort();
     for (const [at, answer] of answers.entries()) {
       const found = rowsOf(answer.members).map(({ memberId, metadata }) => `${memberId}: ${text(metadata)}`);

@@ -75,16 +75,13 @@ const requestOf = ({ groupId }: State, one: Member, fields: Tree): Request => [
 
 function take(state: State, one: Member, answer: Tree, requirement: RequirementId): void {
   const { check } = state.stage;
-  check(requirement, 'the error code of a heartbeat', answer.errorCode, 0, 'error');
+  check.errorCode(requirement, 'a heartbeat', answer.errorCode);
   one.epoch = answer.memberEpoch as number;
   if (!answer.assignment) return;
   one.assigned = partitionsIn(state, answer.assignment);
   const ofOthers = [...state.members.values()].flatMap((other) => (other === one ? [] : other.owned));
-  check(
-    'CGP-002',
-    'assigned partitions that another member has',
-    one.assigned.filter((each) => ofOthers.includes(each)),
-    [],
+  check.none('CGP-002', 'assigned partitions that another member has', one.assigned, (each) =>
+    ofOthers.includes(each),
   );
   one.owned = [...new Set([...one.owned, ...one.assigned])];
 }
@@ -191,13 +188,7 @@ const commit = stepKind(
       topics: offsetsOf(topics[topic!]!.name, partition!, 0n),
     });
     const expected = { none: 0, 'later-epoch': 113, 'unknown-member': 25 }[step.flaw];
-    check(
-      'CGP-010.1',
-      'the error code of OffsetCommit',
-      onlyRow(answer.topics)?.errorCode,
-      expected,
-      'error',
-    );
+    check.errorCode('CGP-010.1', 'OffsetCommit', onlyRow(answer.topics)?.errorCode, expected);
   },
 );
 

@@ -113,13 +113,7 @@ function expectPartition(
     return;
   }
   if (known.offset < start) {
-    check(
-      'FSN-006.1',
-      `the error code of partition ${at}, which is read below its start`,
-      found?.errorCode,
-      1,
-      'error',
-    );
+    check.errorCode('FSN-006.1', `partition ${at}, which is read below its start`, found?.errorCode, 1);
     known.told = 'an error';
     return;
   }
@@ -172,13 +166,7 @@ async function fetchNext(state: State, step: ValuesOf<typeof changes>): Promise<
     stage.untestable('the broker did not keep the fetch session');
   session.id ||= answer.sessionId;
   session.epoch += 1;
-  stage.check(
-    'FSN-001.1',
-    'error code and session id',
-    [answer.errorCode, answer.sessionId],
-    [0, session.id],
-    ['error'],
-  );
+  stage.check.success('FSN-001.1', 'session id', [answer.errorCode, answer.sessionId], session.id);
   for (const at of logs.keys()) expectPartition(state, at, answer);
 }
 

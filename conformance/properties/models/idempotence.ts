@@ -122,7 +122,7 @@ function expectAppended(
 ): void {
   const { values, batches } = state.partitions[by.partition]!;
   const baseOffset = values.length;
-  state.stage.check(requirement, 'error code and base offset', result, [0, baseOffset], ['error', 'offset']);
+  state.stage.check.success(requirement, 'base offset', result, baseOffset, 'offset');
   values.push(...next.values);
   const earlier = batchesOf(state, by).filter(({ epoch }) => epoch === next.epoch);
   batches[by.producer] = [...earlier, { ...next, baseOffset }];
@@ -184,12 +184,12 @@ const retry = stepKind(5, writer, async (state: State, step) => {
   const { check } = state.stage;
   const batches = batchesOf(state, step);
   for (const earlier of batches.slice(-remembered).filter(({ mayBeForgotten }) => !mayBeForgotten))
-    check(
+    check.success(
       'IDM-001',
-      'error code and base offset of a retry',
+      'base offset of a retry',
       await send(state, step, earlier),
-      [0, earlier.baseOffset],
-      ['error', 'offset'],
+      earlier.baseOffset,
+      'offset',
     );
   const tooOld = batches.at(-remembered - 1);
   if (tooOld) {
@@ -246,12 +246,12 @@ async function expectKnownAfterRestart(state: State, by: Writer): Promise<void> 
   const last = own.at(-1);
   if (last === undefined) return;
   for (const earlier of own.slice(0, -1)) earlier.mayBeForgotten = true;
-  state.stage.check(
+  state.stage.check.success(
     'IDM-007',
-    'error code and base offset of a retry',
+    'base offset of a retry',
     await send(state, by, last),
-    [0, last.baseOffset],
-    ['error', 'offset'],
+    last.baseOffset,
+    'offset',
   );
   await expectRefused(state, by, 'gap', 'IDM-007');
   await expectRefused(state, by, 'old-epoch');

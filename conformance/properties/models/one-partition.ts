@@ -93,12 +93,11 @@ const write = stepKind(16, { ...content, producer: producerField }, async (state
   const numbered = producer && { ...producer.identity, baseSequence: producer.sequence };
   const bytes = batch(records, { codec: servedCodec(state, step.codec), ...numbered });
   const baseOffset = endOf(state);
-  state.stage.check(
+  state.stage.check.success(
     'PRD-007.1',
-    'error code and base offset',
+    'base offset',
     await produce(state, bytes, step.version),
-    [0, baseOffset],
-    ['error'],
+    baseOffset,
   );
   state.log.push(...records);
   if (producer === undefined) return;
@@ -122,12 +121,11 @@ const writeAtOnce = stepKind(2, { sizes: listOf(between(1, 4), 2, 4) }, async (s
   for (const { errorCode, baseOffset, records } of results.sort((a, b) =>
     Number(a.baseOffset - b.baseOffset),
   )) {
-    stage.check(
+    stage.check.success(
       'PRD-007.2',
-      'error code and base offset of a concurrent write',
+      'base offset of a concurrent write',
       [errorCode, baseOffset],
-      [0, endOf(state)],
-      ['error'],
+      endOf(state),
     );
     log.push(...records);
   }
@@ -166,14 +164,7 @@ const retry = stepKind(
     const { bytes, baseOffset } = batches.at(-back)!;
     const result = await produce(state, bytes, step.version);
     if (back > 5) expectRefused(state, result, 'IDM-014');
-    else
-      state.stage.check(
-        'IDM-001',
-        'error code and base offset of a retry',
-        result,
-        [0, baseOffset],
-        ['error'],
-      );
+    else state.stage.check.success('IDM-001', 'base offset of a retry', result, baseOffset);
   },
 );
 
@@ -190,13 +181,7 @@ const fetch = stepKind(
       version: stage.version('Fetch', version),
     };
     const { errorCode, highWatermark, batches } = await stage.client.fetch(topic, 0, BigInt(from), options);
-    stage.check(
-      'FET-001.2',
-      'error code and high watermark',
-      [errorCode, highWatermark],
-      [0, endOf(state)],
-      ['error'],
-    );
+    stage.check.success('FET-001.2', 'high watermark', [errorCode, highWatermark], endOf(state));
     const found = contents(batches)
       .filter(({ offset }) => offset >= from)
       .map(({ offset, value, timestamp }) => ({ offset: Number(offset), value, timestamp }));
@@ -218,7 +203,7 @@ const fetchBeyond = stepKind(2, { by: between(1, 3), version: fetchVersion }, as
   const { client, check, version } = state.stage;
   const options = { maxWaitMs: 0, version: version('Fetch', step.version) };
   const { errorCode } = await client.fetch(state.topic, 0, endOf(state) + BigInt(step.by), options);
-  check('FET-001.1', 'the error code of a Fetch beyond the log end', errorCode, 1, 'error');
+  check.errorCode('FET-001.1', 'a Fetch beyond the log end', errorCode, 1);
 });
 
 const listEnd = stepKind(
@@ -229,9 +214,8 @@ const listEnd = stepKind(
     const { errorCode, offset } = await client.listOffset(state.topic, 0, special[step.end], {
       version: version('ListOffsets', step.version),
     });
-    if (step.end === 'earliest')
-      check('LOF-002.1', 'error code and offset', [errorCode, offset], [0, 0n], ['error']);
-    else check('LOF-001.1', 'error code and offset', [errorCode, offset], [0, endOf(state)], ['error']);
+    if (step.end === 'earliest') check.success('LOF-002.1', 'offset', [errorCode, offset], 0n);
+    else check.success('LOF-001.1', 'offset', [errorCode, offset], endOf(state));
   },
 );
 

@@ -96,8 +96,7 @@ async function listLatest({ stage, latest }: State, log: KnownLog): Promise<void
   const before = latest.get(log);
   if (row === undefined || (before && before.leader !== leader && before.leaderEpoch >= leaderEpoch)) return;
   const offset = row.offset!;
-  if (before)
-    stage.check('GUA-022', 'the latest offset', offset, offset > before.offset ? offset : before.offset);
+  if (before) stage.check.atLeast('GUA-022', 'the latest offset', offset, before.offset);
   latest.set(log, { offset, leader, leaderEpoch });
 }
 

@@ -232,7 +232,7 @@ export async function deleteBefore(state: TieredState, offset: bigint): Promise<
     async () => await deleteRecords(stage.client, topic.name, offset),
     (answer) => !isRetriableError(answer.errorCode),
   );
-  stage.check('TIR-014.1', `the error code of DeleteRecords to ${offset}`, errorCode, 0, 'error');
+  stage.check.errorCode('TIR-014.1', `DeleteRecords to ${offset}`, errorCode);
   state.start = offset;
 }
 

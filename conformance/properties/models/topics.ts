@@ -373,13 +373,7 @@ async function interruptAndRepeat(state: State, fault: Interruption, request: Re
   if (errorIn(answer) === 0) return;
   const isDone = (code: unknown): boolean => code === 0 || code === 36;
   const code = await stage.eventually(asking(state, request), isDone);
-  stage.check(
-    'GUA-010.1',
-    `the error code of the repeated ${request[0]}`,
-    isDone(code) ? 0 : code,
-    0,
-    'error',
-  );
+  stage.check.errorCode('GUA-010.1', `the repeated ${request[0]}`, isDone(code) ? 0 : code);
 }
 
 /** The change is a creation if the topic does not exist, or cannot be configured. */

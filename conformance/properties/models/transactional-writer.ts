@@ -5,7 +5,7 @@
  *         transaction violates TXN-005. Other refusals make the case inconclusive.
  */
 
-import { CONCURRENT_TRANSACTIONS, NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { CONCURRENT_TRANSACTIONS } from '../../../spec/protocol/generated/error-codes.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { isRetriable, transactionErrors } from '../../driver/client/retriable-errors.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
@@ -111,7 +111,7 @@ export class TransactionalWriter {
   async untilCompleted(): Promise<void> {
     if (this.last === undefined || this.open) return;
     const { errorCode } = await this.ask(this.endRequest(this.last.result === 'committed', classic.EndTxn));
-    this.#stage.check('TXN-006.1', 'the error code of a repeated EndTxn', errorCode, NONE, 'error');
+    this.#stage.check.errorCode('TXN-006.1', 'a repeated EndTxn', errorCode);
   }
 
   /** Repeats the request after retriable errors. */
@@ -125,10 +125,9 @@ export class TransactionalWriter {
   }
 
   #checked<Result extends { readonly errorCode: number }>(api: string, result: Result): Result {
-    const [what, { errorCode }] = [`the error code of ${api}`, result];
-    if (this.open?.hasSeenRestart) this.#stage.check('TXN-011', what, errorCode, NONE, 'error');
-    else if (errorCode === CONCURRENT_TRANSACTIONS)
-      this.#stage.check('TXN-005.1', what, errorCode, NONE, 'error');
+    const { errorCode } = result;
+    if (this.open?.hasSeenRestart) this.#stage.check.errorCode('TXN-011', api, errorCode);
+    else if (errorCode === CONCURRENT_TRANSACTIONS) this.#stage.check.errorCode('TXN-005.1', api, errorCode);
     mustSucceed(api, errorCode);
     return result;
   }

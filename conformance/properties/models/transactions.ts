@@ -218,7 +218,7 @@ const end = stepKind(
     if (!step.repeats) return;
     await writer.untilCompleted();
     const { errorCode } = await writer.ask(writer.endRequest(!step.commit, step.version));
-    stage.check('TXN-006.2', 'the error code of EndTxn with the other result', errorCode, 48, 'error');
+    stage.check.errorCode('TXN-006.2', 'EndTxn with the other result', errorCode, 48);
   },
 );
 
@@ -265,24 +265,22 @@ const replace = stepKind(2, { producer, version: endVersion }, async (state: Sta
     former.endRequest(true, step.version),
   ]) {
     const errorCode = errorCodeOf(api, await stage.client.request(api, version, body));
-    stage.check(
+    stage.check.errorCode(
       'TXN-003.1',
-      `the error code of ${api} of the former producer`,
+      `${api} of the former producer`,
       errorCode,
       version <= 1 ? INVALID_PRODUCER_EPOCH : PRODUCER_FENCED,
-      'error',
     );
   }
   for (const at of open?.partitions ?? []) {
     const answer = await stage.client.request(
       ...former.produceRequest(at, await nextRecord(state, at), classic.Produce),
     );
-    stage.check(
+    stage.check.errorCode(
       'TXN-003.2',
-      'the error code of Produce of the former producer',
+      'Produce of the former producer',
       readProduce(answer).errorCode,
       INVALID_PRODUCER_EPOCH,
-      'error',
     );
   }
   await verifyAll(state, { open: 'MARK-003', aborted: 'TXN-004', lacking: 'TXN-004' });

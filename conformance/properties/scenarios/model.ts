@@ -9,23 +9,14 @@ import type { WithClause } from '../../../spec/requirements/clauses.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext, CaseDefinition } from '../../case.ts';
 import type { Compared, Meaning } from '../../driver/checks/meaning.ts';
-import type { Check } from '../../situations/workload/judge.ts';
+import type { Comparisons } from '../../situations/workload/comparisons.ts';
+import type { Judge } from '../../situations/workload/judge.ts';
 import { type Field, type Fields, oneOf, recordOf, type ValuesOf } from './fields.ts';
 
-/** What a model uses in place of `expect`. */
-export interface Checks {
-  /** Ends the play if the two differ, unless both are errors that refuse the request. */
-  readonly check: Check;
-  /** For a SHOULD, or an answer that does not change the state: the play goes on, so that it hides no other failure. */
-  readonly advise: Check;
-}
-
 /** The context of one play on a broker. A model uses its steps in place of `random`. */
-export interface Stage extends CaseContext, Checks {
+export interface Stage extends CaseContext, Comparisons, Pick<Judge, 'eventually'> {
   /** The common version of the API that is nearest to the wanted one. */
   version(api: string, wanted: number): number;
-  /** Reads until `isDone` accepts the value, and returns the last one for a check. */
-  eventually<Value>(read: () => Promise<Value>, isDone: (value: Value) => boolean): Promise<Value>;
   /** Checks a value that a broker may reach with a delay. */
   reaches(
     requirement: WithClause<RequirementId>,

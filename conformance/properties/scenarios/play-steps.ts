@@ -16,16 +16,9 @@ import { type Difference, differenceOf } from '../../driver/checks/difference.ts
 import { type Consequence, type Meaning, meaningOf } from '../../driver/checks/meaning.ts';
 import type { RecentExchanges } from '../../driver/client/transcript.ts';
 import { CaseEnded } from '../../driver/endings.ts';
-import {
-  type AnyModel,
-  type Checks,
-  hasFaults,
-  isKill,
-  kindsOf,
-  type Model,
-  type Stage,
-  type Step,
-} from './model.ts';
+import { comparisonsOf } from '../../situations/workload/comparisons.ts';
+import type { Check, Checks } from '../../situations/workload/judge.ts';
+import { type AnyModel, hasFaults, isKill, kindsOf, type Model, type Stage, type Step } from './model.ts';
 import { ShownSteps } from './shown-steps.ts';
 
 /** An answer that the model does not allow. */
@@ -40,7 +33,7 @@ export class Violation extends Error {
   readonly difference: Difference;
   readonly consequence: Consequence;
 
-  constructor(...[named, what, actual, expected, meaning]: Parameters<Stage['check']>) {
+  constructor(...[named, what, actual, expected, meaning]: Parameters<Check>) {
     super(what);
     this.named = named;
     this.requirement = splitClause<RequirementId>(named).requirement;
@@ -122,7 +115,7 @@ const isOtherRefusal = ({ difference, actual, expected }: Violation): boolean =>
   );
 
 export const comparing =
-  (violated: (violation: Violation) => void, holds?: (requirement: RequirementId) => void): Stage['check'] =>
+  (violated: (violation: Violation) => void, holds?: (requirement: RequirementId) => void): Check =>
   (requirement, what, actual, expected, meaning) => {
     if (!isDeepStrictEqual(actual, expected))
       violated(new Violation(requirement, what, actual, expected, meaning));
@@ -226,8 +219,7 @@ function stageOf(context: CaseContext, play: Play, { check, advise, timedOut, sh
   };
   return {
     ...context,
-    check,
-    advise,
+    ...comparisonsOf({ check, advise }),
     showAs,
     eventually,
     async reaches(requirement, what, read, expected, meaning) {

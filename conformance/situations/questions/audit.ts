@@ -193,14 +193,10 @@ function checkTransactions(
 ): void {
   const what = `the last stable offset of ${log.name}`;
   const atMost = records.find(({ value }) => log.outcomeOf(value) === 'open')?.offset ?? end;
-  log.check(log.rules.keepsOpen, what, stable, stable > atMost ? atMost : stable, {
-    isVacuous: atMost === end,
-  });
+  log.check.atMost(log.rules.keepsOpen, what, stable, atMost, { isVacuous: atMost === end });
   const atLeast = stableFrom ?? end;
   const hasEnded = records.some(
     ({ offset, value }) => offset < atLeast && log.sent.get(value ?? '')?.transaction,
   );
-  log.check(log.rules.endsTransaction, what, stable, stable < atLeast ? atLeast : stable, {
-    isVacuous: !hasEnded,
-  });
+  log.check.atLeast(log.rules.endsTransaction, what, stable, atLeast, { isVacuous: !hasEnded });
 }

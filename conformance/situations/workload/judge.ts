@@ -12,15 +12,20 @@ export type Check = (
   meaning?: Meaning | Compared,
 ) => void;
 
-export interface Judge
-  extends Pick<
-    CaseContext,
-    'client' | 'cluster' | 'config' | 'topicName' | 'offers' | 'enforces' | 'leaveOut' | 'recentExchanges'
-  > {
-  /** After a difference the state of a partition or client is unknown. It may throw. */
+/** What the workload and the models use in place of `expect`. */
+export interface Checks {
+  /** After a difference the state is unknown. It ends the play of a model, unless both are errors that refuse the request. */
   readonly check: Check;
-  /** For a response that changes nothing. */
+  /** For a SHOULD, or a response that changes nothing: the work goes on, so that it hides no other failure. */
   readonly advise: Check;
+}
+
+export interface Judge
+  extends Checks,
+    Pick<
+      CaseContext,
+      'client' | 'cluster' | 'config' | 'topicName' | 'offers' | 'enforces' | 'leaveOut' | 'recentExchanges'
+    > {
   /** Reads until `isDone` accepts the value, and returns the last one for a check. */
   eventually<Value>(read: () => Promise<Value>, isDone: (value: Value) => boolean): Promise<Value>;
 }

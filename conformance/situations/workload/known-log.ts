@@ -12,6 +12,7 @@ import type { ProducerId } from '../../testkit/producers/idempotent-producer.ts'
 import { type Content, contents } from '../../testkit/records/batches.ts';
 import { isCommitted } from '../../testkit/records/read-committed.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
+import { withComparisons } from './comparisons.ts';
 import type { Check, Judge } from './judge.ts';
 import { isAfterLoss, type Rules, undisturbed } from './rules.ts';
 import { isDurable, isTombstone, type State } from './state.ts';
@@ -96,13 +97,13 @@ export class KnownLog {
   }
 
   /** Only the first difference counts, because later ones follow from it. */
-  readonly check: Check = (requirement, what, actual, expected, meaning) => {
+  readonly check = withComparisons((requirement, what, actual, expected, meaning) => {
     if (this.isRetired) return;
     this.isRetired = !isDeepStrictEqual(actual, expected);
     this.hasLostRecords = this.isRetired && meaningOf(meaning).compares === 'lost-records';
     const key = requirement === 'GUA-019' && isAfterLoss(this.rules) && { key: 'read-at-returned-leader' };
     this.#judge.check(requirement, what, actual, expected, { ...this.#about(meaning), ...key });
-  };
+  });
 
   readonly advise: Check = (requirement, what, actual, expected, meaning) => {
     if (!this.isRetired) this.#judge.advise(requirement, what, actual, expected, this.#about(meaning));
@@ -169,20 +170,17 @@ export class KnownLog {
     return { ...meaningOf(meaning), partition: `${this.partition.topic}-${this.partition.index}` };
   }
 
+  #checkKept(earlier: Promised, what: string, value: string, requirement = earlier.requirement): void {
+    this.check(requirement ?? this.rules.keepsAcknowledged, what, value, earlier.value, 'lost-records');
+  }
+
   #read(offset: bigint, value: string, requirement: RequirementId | undefined): void {
     const earlier = this.promised.get(offset);
     if (earlier?.value === value) return;
     const what = `the record at offset ${offset} of ${this.name}`;
     // A tombstone that is served without its header is changed, not lost.
     const isSameTombstone = value === '' && earlier && isTombstone(this.state, earlier.value);
-    if (earlier && !isSameTombstone)
-      this.check(
-        requirement ?? earlier.requirement ?? this.rules.keepsAcknowledged,
-        what,
-        value,
-        earlier.value,
-        'lost-records',
-      );
+    if (earlier && !isSameTombstone) this.#checkKept(earlier, what, value, requirement);
     const batch = this.sent.get(value);
     if (batch === undefined) this.check('FET-015', what, value, 'a record that was sent to this partition');
     else if (batch.refusedBy)
@@ -195,13 +193,7 @@ export class KnownLog {
     if (earlier === undefined) this.promised.set(offset, { value, requirement });
     else if (earlier.value !== value) {
       const what = `the record that is acknowledged at offset ${offset} of ${this.name}`;
-      this.check(
-        requirement ?? earlier.requirement ?? this.rules.keepsAcknowledged,
-        what,
-        value,
-        earlier.value,
-        'lost-records',
-      );
+      this.#checkKept(earlier, what, value, requirement);
     }
     if (offset >= this.end) this.end = offset + 1n;
   }

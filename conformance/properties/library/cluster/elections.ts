@@ -1,7 +1,7 @@
 /** What must hold for the partition after every decision of a controller. */
 import { isDeepStrictEqual } from 'node:util';
 import type { LibraryArgs } from '../../../driver/library/operations.ts';
-import type { Comparisons } from '../comparisons.ts';
+import type { Comparisons } from '../../../situations/workload/comparisons.ts';
 import { ascending, type LibraryStage } from '../library-model.ts';
 
 export type Settings = LibraryArgs<'controller.expireSession'>['config'];

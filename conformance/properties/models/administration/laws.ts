@@ -8,8 +8,9 @@
 import { errorName } from '../../../../spec/protocol/errors.ts';
 import { DUPLICATE_SEQUENCE_NUMBER, NONE } from '../../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../../spec/requirements/index.ts';
-import type { Compared, Meaning } from '../../../driver/checks/meaning.ts';
 import { isRetriable } from '../../../driver/client/retriable-errors.ts';
+import type { Check } from '../../../situations/workload/judge.ts';
+import { noResponse } from '../../../situations/workload/writers.ts';
 import { viewOf } from '../../../testkit/cluster/durable-topics.ts';
 import type { Api } from '../../../wire/messages.ts';
 import { probe } from './effects.ts';
@@ -26,15 +27,8 @@ export const laws = {
   converges: 'GUA-093',
 } as const;
 
-type Difference = readonly [
-  RequirementId,
-  what: string,
-  actual: unknown,
-  expected: unknown,
-  (Meaning | Compared)?,
-];
+type Difference = Parameters<Check>;
 
-const noResponse = 'no response';
 const stall = { consequence: 'stall' } as const;
 
 /** A law holds only after the subject has accepted a request that exercises it. */

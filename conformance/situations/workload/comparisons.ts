@@ -1,11 +1,11 @@
-/** The checks of a model for libraries. A failure shows the nearest allowed value as the expected one. */
-import type { Check } from '../../situations/workload/judge.ts';
-import type { Checks } from '../scenarios/model.ts';
+/** The kinds of checks that models and the workload make. A failure shows the nearest allowed value as the expected one. */
+import type { Quantity } from '../../driver/checks/meaning.ts';
+import type { Check, Checks } from './judge.ts';
 
 type Named = Parameters<Check>[0];
 type Stated = Parameters<Check>[4];
 
-const withComparisons = (check: Check) =>
+export const withComparisons = (check: Check) =>
   Object.assign((...args: Parameters<Check>) => check(...args), {
     atLeast: <Value>(id: Named, what: string, actual: Value, least: Value, meaning?: Stated): void =>
       check(id, what, actual, actual < least ? least : actual, meaning),
@@ -15,8 +15,11 @@ const withComparisons = (check: Check) =>
       check(id, what, actual, allowed.includes(actual) ? actual : allowed[0], meaning),
     none: <Item>(id: Named, what: string, items: readonly Item[], isWrong: (item: Item) => boolean): void =>
       check(id, what, items.filter(isWrong), []),
-    errorCode: (id: Named, request: string, actual: number, expected = 0): void =>
+    errorCode: (id: Named, request: string, actual: unknown, expected = 0): void =>
       check(id, `the error code of ${request}`, actual, expected, 'error'),
+    /** `actual` is the error code of a response, which must be NONE, and one of its fields. */
+    success: (id: Named, field: string, actual: unknown, expected: unknown, ...compares: Quantity[]): void =>
+      check(id, `error code and ${field}`, actual, [0, expected], ['error', ...compares]),
   });
 
 export type Comparisons = Readonly<Record<keyof Checks, ReturnType<typeof withComparisons>>>;
