@@ -187,20 +187,6 @@ export class Scene {
     }
   }
 
-  /** Returns the last value after this time, in which unanswered requests count. */
-  async lastWithin<Value>(
-    timeoutMs: number,
-    read: () => Promise<Value>,
-    isDone: (value: Value) => boolean,
-  ): Promise<Value> {
-    let last!: Value;
-    await this.brokers.within(timeoutMs, async () => {
-      last = await read();
-      return isDone(last) || undefined;
-    });
-    return last;
-  }
-
   /** Reads until each log that is in the result has the expected value. An answer may take as long as a failover. */
   async expectSoon(
     named: WithClause<RequirementId>,
@@ -215,8 +201,10 @@ export class Scene {
     const wrongIn = (values: ByLog<unknown>) =>
       [...values].find(([log, value]) => !log.isRetired && !isDeepStrictEqual(value, expected));
     const isAnswered = (found: ByLog<unknown>): boolean => !isUnanswered(wrongIn(found)?.[1]);
-    const soon = await this.lastWithin(timeoutMs, read, (found) => !wrongIn(found));
-    const values = isAnswered(soon) ? soon : await this.lastWithin(this.brokers.failoverMs, read, isAnswered);
+    const soon = await this.brokers.lastWithin(timeoutMs, read, (found) => !wrongIn(found));
+    const values = isAnswered(soon)
+      ? soon
+      : await this.brokers.lastWithin(this.brokers.failoverMs, read, isAnswered);
     if (wrongIn(values)) violated.add(requirement);
     const [log, value] = wrongIn(values) ?? [...values][0] ?? [];
     log?.advise(

@@ -117,8 +117,8 @@ export class EnduringClient extends FailoverClient {
     return value;
   }
 
-  /** For a state that need not come: returns the last value after this time. */
-  async lastWithin<Value>(
+  /** It can be interrupted. */
+  override async lastWithin<Value>(
     timeoutMs: number,
     read: () => Promise<Value>,
     isDone: (value: Value) => boolean,

@@ -68,6 +68,17 @@ export abstract class FailoverClient {
     return node === undefined ? undefined : await this.ask(node, api, version, body);
   }
 
+  /** One request in the highest common version up to `atMost`, to this broker or else to any. */
+  async call<Name extends Api>(
+    node: number | undefined,
+    api: Name,
+    body: RequestOf<Name>,
+    atMost?: number,
+  ): Promise<ResponseOf<Name> | undefined> {
+    const version = this.client.version(api, atMost);
+    return await (node === undefined ? this.askAny(api, version, body) : this.ask(node, api, version, body));
+  }
+
   /** The broker that one FindCoordinator names, if it runs. */
   async findCoordinator(keyType: KeyType, key: string): Promise<number | undefined> {
     const version = this.client.version('FindCoordinator', 3);
@@ -120,8 +131,17 @@ export abstract class FailoverClient {
 
   /** For a value that need not come: returns `undefined` after this time. */
   async within<Value>(timeoutMs: number, read: Read<Value>): Promise<Value | undefined> {
+    return await this.lastWithin(timeoutMs, read, (value) => value !== undefined);
+  }
+
+  /** For a state that need not come: returns the last value after this time. */
+  async lastWithin<Value>(
+    timeoutMs: number,
+    read: () => Promise<Value>,
+    isDone: (value: Value) => boolean,
+  ): Promise<Value> {
     const [next, limits] = this.polling(read);
-    return await this.client.within(timeoutMs, next, (value) => value !== undefined, limits);
+    return await this.client.within(timeoutMs, next, isDone, limits);
   }
 
   /** For a feature that the subject may lack. A retriable error does not say that it is missing, and gets more time. */

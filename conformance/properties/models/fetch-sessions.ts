@@ -6,7 +6,7 @@
 
 import type { Connection } from '../../driver/client/client.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import {
@@ -84,19 +84,15 @@ const write = stepKind(
   async (state: State, step) => void (await append(state, step.partition)),
 );
 
-async function deleteRecords(
+async function trim(
   { stage: { client }, topic, logs }: State,
   step: { partition: number; place: number },
 ): Promise<void> {
   if (client.versions('DeleteRecords') === undefined) return;
   const log = logs[step.partition]!;
   const offset = Math.max(log.start, Math.floor((step.place * log.end) / 1000));
-  const topics = [{ name: topic, partitions: [{ partitionIndex: step.partition, offset: BigInt(offset) }] }];
-  const answer = await client.call('DeleteRecords', {
-    topics,
-    timeoutMs: 15_000,
-  });
-  if (onlyRow(answer.topics)?.errorCode === 0) log.start = offset;
+  const { errorCode } = await deleteRecords(client, topic, BigInt(offset), step);
+  if (errorCode === 0) log.start = offset;
 }
 
 function expectPartition(
@@ -174,7 +170,7 @@ async function fetchNext(state: State, step: ValuesOf<typeof changes>): Promise<
 const deleteBehind = stepKind(2, { partition, place }, async (state: State, step) => {
   const list = [{ partition: step.partition, place: 1000, partitionMaxBytes: plentyBytes }] as const;
   await fetchNext(state, { list: [...list], forget: null });
-  await deleteRecords(state, step);
+  await trim(state, step);
   await fetchNext(state, { list: [], forget: null });
 });
 
@@ -241,7 +237,7 @@ export const fetchSessions: Model<State> = {
   apis: { Fetch: 7, Produce: 3 },
   steps: {
     write,
-    'delete-records': stepKind(2, { partition, place }, deleteRecords),
+    'delete-records': stepKind(2, { partition, place }, trim),
     'delete-behind-consumer': deleteBehind,
     fetch: stepKind(22, changes, fetchNext),
     reopen,

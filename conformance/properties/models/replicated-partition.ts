@@ -14,7 +14,6 @@ import { plainState } from '../../situations/states.ts';
 import type { KnownLog, SentBatch } from '../../situations/workload/known-log.ts';
 import { type ByLog, produceAllRequest } from '../../situations/workload/requests.ts';
 import { afterLoss, afterMove } from '../../situations/workload/rules.ts';
-import { fetchAt } from '../../situations/workload/snapshot.ts';
 import { Workload } from '../../situations/workload/workload.ts';
 import { noteProduced, sendAll, Writer } from '../../situations/workload/writers.ts';
 import { untilInSync } from '../../testkit/cluster/durable-topics.ts';
@@ -83,7 +82,7 @@ const read = stepKind(
     const log = state.workload.logs[step.partition]!;
     const offset = (log.end * BigInt(step.place)) / 1000n;
     const atMostVersion = state.stage.version('Fetch', step.version);
-    log.observe(await fetchAt(log, runningBroker(state, step.broker), offset, { atMostVersion }), 0);
+    log.observe(await log.partition.fetch(runningBroker(state, step.broker), offset, {}, atMostVersion), 0);
   },
 );
 
@@ -157,7 +156,7 @@ async function regain(state: State): Promise<void> {
   await failover.regain();
   workload.isAfterKill ||= lost.how === 'kill';
   await collect(state, lost.how === 'pause' ? 'GUA-017' : undefined);
-  for (const log of workload.logs) log.observe(await fetchAt(log, lost.node, 0n), 0);
+  for (const log of workload.logs) log.observe(await log.partition.fetch(lost.node, 0n), 0);
 }
 
 /** The broker stays lost for the next steps. Records are on their way when it is killed, or wait in its sockets while it is paused. */
@@ -176,7 +175,7 @@ const lose = stepKind(
     const duringPause = await brokers.acceptedConnections(leader, pausesLeader ? 3 : 0);
     await sendOn(state, log, await brokers.acceptedConnections(leader, 3));
     await stage.client.sleep(step.delayMs);
-    log.observe(await fetchAt(log, leader, 0n), 0);
+    log.observe(await log.partition.fetch(leader, 0n), 0);
     workload.rules = afterLoss();
     await failover.lose(node, step.how);
     await sendOn(state, log, duringPause);

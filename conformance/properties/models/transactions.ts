@@ -12,9 +12,10 @@ import {
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { readProduce } from '../../driver/client/data-requests.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
-import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
 import { findGroup } from '../../testkit/groups/classic-member.ts';
 import { offsetsOf } from '../../testkit/groups/commits.ts';
+import { fetchOffset } from '../../testkit/groups/committed-offsets.ts';
+import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
 import { classic } from '../../testkit/producers/transactional-producer.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -120,28 +121,17 @@ async function verifyStableOffset({ stage, topic, logs }: State, at: number): Pr
 async function verifyOffset({ stage, topic, sentOffsets, groupId }: State, at: number): Promise<void> {
   const sent = sentOffsets[at]!;
   if (groupId === undefined) return;
-  const version = stage.version('OffsetFetch', 7);
-  const fetch = async (requireStable: boolean): Promise<unknown> => {
-    const body = {
-      groupId,
-      topics: [{ name: topic, partitionIndexes: [at] }],
-      ...(requireStable ? { requireStable } : {}),
-    };
-    const row = onlyRow((await stage.client.call('OffsetFetch', version, body)).topics);
-    return row?.errorCode === 0 ? row.committedOffset : `error ${row?.errorCode}`;
+  const fetch = (isStable: boolean) => async (): Promise<unknown> => {
+    const row = await fetchOffset(stage.client, groupId, topic, { isStable, partition: at });
+    return row.errorCode === 0 ? row.committedOffset : `error ${row.errorCode}`;
   };
   const committed = sent.findLast(isCommitted)?.offset ?? -1n;
-  await stage.reaches(
-    'TXN-012',
-    `the offset of the group for partition ${at}`,
-    async () => await fetch(false),
-    committed,
-  );
-  if (version >= 7)
+  await stage.reaches('TXN-012', `the offset of the group for partition ${at}`, fetch(false), committed);
+  if (stage.version('OffsetFetch', 7) >= 7)
     await stage.reaches(
       'TXN-012.3',
       'that offset with require_stable',
-      async () => await fetch(true),
+      fetch(true),
       sent.some(isOpen) ? 'error 88' : committed,
     );
 }
@@ -297,15 +287,14 @@ async function verifyDescription({ stage, topic }: State, writer: TransactionalW
   const { client, check } = stage;
   const { open, producer: own } = writer;
   if (open === undefined || client.versions('DescribeTransactions') === undefined) return;
-  const answer = await client.call('DescribeTransactions', 0, { transactionalIds: [own.transactionalId] });
-  const { transactionState, producerId, producerEpoch, topics } = rowsOf(answer.transactionStates)[0] ?? {};
-  const partitions = rowsOf(rowsOf(topics).find((each) => each.topic === topic)?.partitions).toSorted();
-  check(
-    'TXN-017.1',
-    'the state of an open transaction',
-    [transactionState, partitions],
-    ['Ongoing', [...open.partitions].sort()],
+  const { transactionState, partitions, producerId, producerEpoch } = await describeTransaction(
+    client,
+    own.transactionalId,
   );
+  // A transaction with offsets also has a partition of __consumer_offsets.
+  const listed = (partitions as string[]).filter((name) => name.startsWith(topic));
+  const added = [...open.partitions].map((at) => `${topic}-${at}`).sort();
+  check('TXN-017.1', 'the state of an open transaction', [transactionState, listed], ['Ongoing', added]);
   const identity = { producerId: own.producerId, producerEpoch: own.producerEpoch };
   check('TXN-017.1', 'its producer id and epoch', { producerId, producerEpoch }, identity, 'other');
 }

@@ -6,6 +6,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Client, Connection } from '../../driver/client/client.ts';
 import { thresholds } from '../../driver/thresholds.ts';
+import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 
 const pauseMs = 50;
 const setting = 'retention.ms';
@@ -13,7 +14,7 @@ const setting = 'retention.ms';
 export class MetadataBarrier {
   readonly #client: Client;
   readonly #brokers: readonly number[];
-  readonly #resource: { readonly resourceType: number; readonly resourceName: string };
+  readonly #topic: string;
   readonly #connections: Connection[] = [];
   #isUsable: boolean | undefined;
   #value = 100_000_000;
@@ -21,7 +22,7 @@ export class MetadataBarrier {
   constructor(client: Client, brokers: readonly number[], topic: string) {
     this.#client = client;
     this.#brokers = brokers;
-    this.#resource = { resourceType: 2, resourceName: topic };
+    this.#topic = topic;
   }
 
   async pass(): Promise<void> {
@@ -43,18 +44,12 @@ export class MetadataBarrier {
   async #changeAndAwait(): Promise<boolean> {
     const client = this.#client;
     const value = String(++this.#value);
-    const { responses } = await client.call(
-      'IncrementalAlterConfigs',
-      client.version('IncrementalAlterConfigs'),
-      {
-        resources: [{ ...this.#resource, configs: [{ name: setting, configOperation: 0, value }] }],
-      },
-    );
-    if (responses[0]?.errorCode !== NONE) return false;
+    const [errorCode] = await errorsOf(client, [[TOPIC, this.#topic, [[setting, SET, value]]]]);
+    if (errorCode !== NONE) return false;
     for (const connection of this.#connections) {
       const shows = async (): Promise<boolean> => {
-        const { results } = await connection.call('DescribeConfigs', client.version('DescribeConfigs'), {
-          resources: [{ ...this.#resource, configurationKeys: [setting] }],
+        const { results } = await connection.call('DescribeConfigs', {
+          resources: [{ resourceType: TOPIC, resourceName: this.#topic, configurationKeys: [setting] }],
         });
         return results.some(({ configs }) => configs.some((config) => config.value === value));
       };

@@ -22,7 +22,7 @@ export function groups(scene: Scene): Moments {
     const isPatient = workload.rules !== undisturbed && !workload.violated.has(requirement);
     const found = await (isPatient
       ? judge.eventually(read, isAllowed)
-      : scene.lastWithin(brokers.failoverMs, read, isAllowed));
+      : brokers.lastWithin(brokers.failoverMs, read, isAllowed));
     const meaning = found === undefined ? ({ consequence: 'stall' } as const) : {};
     judge.check(requirement, what, found ?? noResponse, isAllowed(found) ? found : allowed[0], meaning);
     return isAllowed(found);

@@ -1,6 +1,5 @@
 import { lastOffset } from '../../wire/batch.ts';
 import type { KnownLog } from '../workload/known-log.ts';
-import { earliest, fetchAt, latest, listOffset } from '../workload/snapshot.ts';
 import { nameOf } from '../workload/writers.ts';
 
 import { type Asked, larger, served } from './derived-answers.ts';
@@ -87,7 +86,7 @@ async function divergesAt(
   lastFetchedEpoch: number,
   offset: bigint,
 ): Promise<object | undefined> {
-  const row = await fetchAt(log, leader, offset, { lastFetchedEpoch, partitionMaxBytes: 1 });
+  const row = await log.partition.fetch(leader, offset, { lastFetchedEpoch, partitionMaxBytes: 1 });
   const { epoch = -1, endOffset } = row?.divergingEpoch ?? {};
   return epoch < 0 ? undefined : { epoch, endOffset };
 }
@@ -107,13 +106,13 @@ export async function currentEpoch({
     compares: 'cluster-state',
   });
   if (log.partition.brokers.client.version('ListOffsets', 7) < 4 || leaderEpoch === 0) return;
-  const last = await listOffset(log, leader, latest, 0, leaderEpoch);
+  const last = await log.partition.listLatest(leader, { currentLeaderEpoch: leaderEpoch });
   compare(last, 'LOF-009', 'the leader epoch of the latest offset', last?.leaderEpoch, leaderEpoch, {
     compares: 'cluster-state',
   });
   const [oldest] = batches;
   if (oldest === undefined || oldest.baseOffset > start || oldest.partitionLeaderEpoch < 0) return;
-  const first = await listOffset(log, leader, earliest);
+  const first = await log.partition.listEarliest(leader);
   if (isAfterKill && start < log.startAtMost && first?.leaderEpoch === -1) return;
   compare(
     first,
@@ -127,8 +126,13 @@ export async function currentEpoch({
 export async function fencing({ log, leader, leaderEpoch, end, sample, compare }: Asked): Promise<void> {
   const { partition } = log;
   const requests = [
-    ['FET-010', 'Fetch', 9, (epoch: number) => fetchAt(log, leader, end, { currentLeaderEpoch: epoch })],
-    ['LOF-011', 'ListOffsets', 4, (epoch: number) => listOffset(log, leader, latest, 0, epoch)],
+    ['FET-010', 'Fetch', 9, (epoch: number) => partition.fetch(leader, end, { currentLeaderEpoch: epoch })],
+    [
+      'LOF-011',
+      'ListOffsets',
+      4,
+      (epoch: number) => partition.listLatest(leader, { currentLeaderEpoch: epoch }),
+    ],
     [
       'OLE-006',
       'OffsetForLeaderEpoch',

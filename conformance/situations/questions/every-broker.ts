@@ -1,6 +1,7 @@
 /** Questions that go to each broker, whichever role it has. */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { succeeded } from '../../testkit/cluster/partition-requests.ts';
+import { sorted } from '../../testkit/cluster/replicas.ts';
 import type { Moments, Scene } from '../scene.ts';
 import type { KnownLog } from '../workload/known-log.ts';
 import {
@@ -12,10 +13,7 @@ import {
   logsWhere,
   mapped,
 } from '../workload/requests.ts';
-import { latest } from '../workload/snapshot.ts';
 import { errorsOf, sendAll } from '../workload/writers.ts';
-
-const sorted = (ids: readonly number[]): number[] => ids.toSorted((a, b) => a - b);
 
 /** Those that another running broker leads, according to this one. */
 export const ledElsewhere = async (
@@ -73,11 +71,7 @@ export function latestOffsets({ workload, brokers }: Scene): Moments {
     async anyTime() {
       const logs = workload.wellKnown.filter(({ state }) => state.hasOnlyFullAcks && state.replicas === 3);
       for (const node of brokers.running)
-        for (const [log, { errorCode, offset = -1n, leaderEpoch = -1 }] of await listAll(
-          node,
-          logs,
-          latest,
-        )) {
+        for (const [log, { errorCode, offset = -1n, leaderEpoch = -1 }] of await listAll(node, logs)) {
           const before = highest.get(log);
           if (errorCode !== errorCodes.NONE) continue;
           if (before === undefined || offset >= before.offset)
@@ -144,7 +138,7 @@ export function nonLeaders(scene: Scene): Moments {
         };
         const list = async (): Promise<ByLog<string>> => {
           const asked = await ledElsewhere(scene, logs, node);
-          return errorsOf(asked, await listAll(node, asked, latest));
+          return errorsOf(asked, await listAll(node, asked));
         };
         if (!judge.enforces('ISR-022')) await produce(true)();
         await scene.expectSoon(

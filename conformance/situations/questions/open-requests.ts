@@ -19,7 +19,6 @@ import {
   ledBy,
   produceAllRequest,
 } from '../workload/requests.ts';
-import { fetchAt, fetchedRow, fetchRequest, latest, listOffset } from '../workload/snapshot.ts';
 import { noteProduced } from '../workload/writers.ts';
 import { ledElsewhere } from './every-broker.ts';
 
@@ -76,17 +75,17 @@ export async function readDuring(
   const { brokers } = log.partition;
   const { leader } = await log.partition.untilLed();
   const node = follower ?? leader;
-  const offset = succeeded(await listOffset(log, leader, latest, isolationLevel))?.offset;
+  const offset = succeeded(await log.partition.listLatest(leader, { isolationLevel }))?.offset;
   const [connection] = offset === undefined ? [] : await brokers.acceptedConnections(node, 1);
-  await connection?.send(...fetchRequest(log, offset!, { isolationLevel, maxWaitMs: longWaitMs }));
+  await connection?.send(...fetchAllRequest([log], () => offset!, { isolationLevel, maxWaitMs: longWaitMs }));
   await work();
   const reply = await connection?.receive(longWaitMs / 3);
   await connection?.close();
-  const row = reply?.kind === 'answer' ? succeeded(fetchedRow(reply.body)) : undefined;
+  const row = reply?.kind === 'answer' ? succeeded(fetchedRows([log], reply.body).get(log)) : undefined;
   if (row) log.observe(row, isolationLevel);
   if (reply?.kind !== 'timeout') return row && true;
   // The time decides only if the same broker has records for a new request.
-  return log.observe(await fetchAt(log, node, offset!, { isolationLevel }), 0).length === 0;
+  return log.observe(await log.partition.fetch(node, offset!, { isolationLevel }), 0).length === 0;
 }
 
 /** For the check after `readDuring`, whose last Fetch is not the one that has waited. */
@@ -108,7 +107,7 @@ export async function waitingRequests(scene: Scene): Promise<Moments> {
     };
     const hasEpoch = before!.leaderEpoch >= 0 || brokers.client.version('Fetch', 12) < 11;
     connection = hasEpoch ? await brokers.connect(victim) : undefined;
-    await connection?.send(...fetchRequest(watched, watched.end, options));
+    await connection?.send(...fetchAllRequest([watched], ({ end }) => end, options));
   }
   return {
     async settled([log]) {

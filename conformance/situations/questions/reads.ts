@@ -2,17 +2,16 @@
 import { batchesOf, succeeded } from '../../testkit/cluster/partition-requests.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { continuesAt } from '../../testkit/records/fetches.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
 import { lastOffset } from '../../wire/batch.ts';
 import { recordsIn } from '../workload/known-log.ts';
-import { fetchAt, latest, listOffset, readFrom, type Snapshot } from '../workload/snapshot.ts';
+import { readFrom, type Snapshot } from '../workload/snapshot.ts';
 import { type Asked, larger, served } from './derived-answers.ts';
-
-const maxTimestamp = -3n;
 
 export async function ends({ log, leader, start, stable, end, compare }: Asked): Promise<void> {
   const hasIsolation = log.partition.brokers.client.version('ListOffsets', 7) >= 2;
   for (const [isolationLevel, expected] of (hasIsolation ? [end, stable] : [end]).entries()) {
-    const row = await listOffset(log, leader, latest, isolationLevel);
+    const row = await log.partition.listLatest(leader, { isolationLevel });
     compare(
       row,
       'LOF-001',
@@ -22,12 +21,12 @@ export async function ends({ log, leader, start, stable, end, compare }: Asked):
     );
   }
   if (start > 0n) {
-    const row = await fetchAt(log, leader, start - 1n);
+    const row = await log.partition.fetch(leader, start - 1n);
     compare(row, 'FET-001', 'the error of a Fetch below the log start offset', 'NONE', 'OFFSET_OUT_OF_RANGE');
   }
-  const beyond = await fetchAt(log, leader, end + 100n);
+  const beyond = await log.partition.fetch(leader, end + 100n);
   compare(beyond, 'FET-001', 'the error of a Fetch above the log end offset', 'NONE', 'OFFSET_OUT_OF_RANGE');
-  const atEnd = await fetchAt(log, leader, end);
+  const atEnd = await log.partition.fetch(leader, end);
   compare(atEnd, 'FET-009.1', 'the log start offset of a Fetch', atEnd?.logStartOffset ?? start, start);
 }
 
@@ -45,7 +44,7 @@ export async function singleBatches({
     const afterPrevious = at > 0 ? lastOffset(batches[at - 1]!) + 1n : start;
     const offset = turn % 2 === 0 ? lastOffset(one) : afterPrevious;
     const isolationLevel = lastOffset(one) < stable ? 1 : 0;
-    const row = await fetchAt(log, leader, offset, { isolationLevel, partitionMaxBytes: 1 });
+    const row = await log.partition.fetch(leader, offset, { isolationLevel, partitionMaxBytes: 1 });
     const visible = log.observe(row, isolationLevel).filter((record) => record.offset <= lastOffset(one));
     const [first] = batchesOf(row);
     const rule = offset < one.baseOffset ? 'CMP-009' : 'FET-016';
@@ -117,7 +116,7 @@ export async function times({ log, leader, start, batches, records, sample, comp
   const newest = [...records, ...markers].map(({ timestamp }) => timestamp).reduce(larger, -1n);
   const sampled = sample(records, 4).map(({ timestamp }, at) => timestamp + BigInt(at % 2));
   for (const time of new Set([0n, ...sampled, larger(newest, 0n), newest + 1n])) {
-    const row = await listOffset(log, leader, time);
+    const row = await log.partition.listOffset(leader, time);
     const expected = records.find(({ timestamp }) => timestamp >= time);
     if (hasRemoved && time <= removedUpTo && succeeded(row)?.offset === -1n) continue;
     const marker = markers.find(({ offset, timestamp }) => offset >= start && timestamp >= time);
@@ -140,7 +139,7 @@ export async function times({ log, leader, start, batches, records, sample, comp
   }
   const largest = records.find(({ timestamp }) => timestamp === newest);
   if (hasRemoved || largest === undefined || client.version('ListOffsets', 7) < 7) return;
-  const row = await listOffset(log, leader, maxTimestamp);
+  const row = await log.partition.listOffset(leader, special.largest);
   compare(row, 'LOF-005', 'the offset with the largest timestamp', row?.offset, largest.offset);
 }
 

@@ -6,11 +6,11 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { assigned, aTopic } from '../../testkit/admin/topics.ts';
 import { askController, isListed, type View, viewOf } from '../../testkit/cluster/durable-topics.ts';
 import { batchesOf } from '../../testkit/cluster/partition-requests.ts';
 import type { Moments, Scene } from '../scene.ts';
 import type { KnownLog } from '../workload/known-log.ts';
-import { fetchAt } from '../workload/snapshot.ts';
 import { isDurable, type State } from '../workload/state.ts';
 import { adminTimeoutMs as timeoutMs } from '../workload/topics.ts';
 
@@ -78,12 +78,7 @@ async function addPartition(
 ): Promise<boolean> {
   if (!workload.offers('CreatePartitions')) return false;
   const body = { topics: [{ name, count: 2, assignments: [{ brokerIds }] }], timeoutMs, validateOnly: false };
-  const response = await askController(
-    brokers,
-    'CreatePartitions',
-    brokers.client.version('CreatePartitions', 3),
-    body,
-  );
+  const response = await askController(brokers, 'CreatePartitions', 3, body);
   return response?.results[0]?.errorCode === errorCodes.NONE;
 }
 
@@ -97,7 +92,7 @@ async function createAgain(
   for (const node of brokers.running) {
     const isGone = async () =>
       ((await viewOf(brokers, name, node))?.partitions.length === 0 &&
-        (await fetchAt(log, node, 0n))?.errorCode !== errorCodes.NONE) ||
+        (await log.partition.fetch(node, 0n))?.errorCode !== errorCodes.NONE) ||
       undefined;
     if (!(await brokers.within(timeoutMs, isGone))) return false;
   }
@@ -105,18 +100,10 @@ async function createAgain(
     name: key,
     value,
   }));
-  const placements = [
-    { numPartitions: -1, replicationFactor: -1, assignments: [{ partitionIndex: 0, brokerIds }] },
-    { numPartitions: 1, replicationFactor: 3, assignments: [] },
-  ];
-  for (const placement of placements) {
-    const body = { topics: [{ name, configs, ...placement }], timeoutMs, validateOnly: false };
-    const response = await askController(
-      brokers,
-      'CreateTopics',
-      brokers.client.version('CreateTopics', 7),
-      body,
-    );
+  const forms = [assigned(name, [[0, brokerIds]]), aTopic(name, { replicationFactor: 3 })];
+  for (const topic of forms) {
+    const body = { topics: [{ ...topic, configs }], timeoutMs, validateOnly: false };
+    const response = await askController(brokers, 'CreateTopics', 7, body);
     if (response?.topics[0]?.errorCode !== errorCodes.NONE) continue;
     workload.topics.created.push(name);
     return true;
@@ -175,7 +162,7 @@ async function expectEverywhere(
         const view = await viewOf(brokers, log.partition.topic, node);
         return view && outlineOf(view);
       };
-      const batches = async (): Promise<number> => batchesOf(await fetchAt(log, node, 0n)).length;
+      const batches = async (): Promise<number> => batchesOf(await log.partition.fetch(node, 0n)).length;
       if (!(await reaches('GUA-010', of, described, outline))) return;
       if (
         outline === 'unknown' &&

@@ -12,13 +12,12 @@ import type { KnownLog } from '../workload/known-log.ts';
 import { advance, causeCleanings, openTransactions, writeLargeBatches } from '../workload/progress.ts';
 import { describe, type Logs, logsWhere } from '../workload/requests.ts';
 import { isDurable } from '../workload/state.ts';
+import { isEmpty } from '../workload/workload.ts';
 
 /** Less than any session, and more than brokers need to learn of a change. */
 const handOverMs = 2_000;
 /** After the partitions have their new leaders. */
 const coordinatorsMs = 5_000;
-
-const isEmpty = ({ length }: readonly unknown[]): boolean => length === 0;
 
 /** The names of the logs for which this does not hold yet at some broker. */
 export async function pending(

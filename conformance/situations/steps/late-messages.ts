@@ -7,7 +7,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { describe as describeDirectories, move } from '../../testkit/admin/log-dirs.ts';
 import type { Scene } from '../scene.ts';
-import { byTopic } from '../workload/requests.ts';
+import { topicPartitionsOf } from '../workload/requests.ts';
 import { areCutsEffective, effectiveCut } from './faults.ts';
 import { writeOnce } from './unreplicated.ts';
 
@@ -53,10 +53,7 @@ export async function moveBetweenDirectories(scene: Scene): Promise<void> {
   const { client } = scene.judge;
   const connection = await client.connect(scene.victim);
   const atVictim = { call: connection.call, version: client.version.bind(client) };
-  const asked = byTopic(scene.workload.intact, ({ partition }) => partition.index).map(
-    ({ name, partitions }) => ({ topic: name, partitions }),
-  );
-  const directories = await describeDirectories(atVictim, asked);
+  const directories = await describeDirectories(atVictim, topicPartitionsOf(scene.workload.intact));
   if (directories.length < 2) return scene.miss('a broker with two log directories');
   const moves = directories.flatMap(({ path: from, replicas }, at) =>
     replicas.map((replica) => ({ ...replica, from, to: directories.at(at - 1)!.path })),

@@ -16,6 +16,7 @@ import {
   mapped,
   type Placed,
   rowsByLog,
+  topicPartitionsOf,
 } from '../workload/requests.ts';
 import { afterMove, undisturbed } from '../workload/rules.ts';
 import { adminTimeoutMs as timeoutMs } from '../workload/topics.ts';
@@ -54,12 +55,8 @@ export async function moveLeaders(workload: Workload, choose: Choice, late?: num
 
 /** One request for the preferred leaders. */
 export async function electPreferred(brokers: FailoverClient, logs: readonly Placed[]) {
-  const topicPartitions = byTopic(logs, ({ partition }) => partition.index).map(({ name, partitions }) => ({
-    topic: name,
-    partitions,
-  }));
-  const version = brokers.client.version('ElectLeaders', 2);
-  return await askController(brokers, 'ElectLeaders', version, { topicPartitions, timeoutMs });
+  const topicPartitions = topicPartitionsOf(logs);
+  return await askController(brokers, 'ElectLeaders', 2, { topicPartitions, timeoutMs });
 }
 
 /** Returns the error codes of that request. */

@@ -13,7 +13,6 @@ import type { Loss, Scene } from '../scene.ts';
 import type { KnownLog, SentBatch } from '../workload/known-log.ts';
 import {
   type ByLog,
-  byTopic,
   describe,
   fetchAll,
   fetchAllRequest,
@@ -22,6 +21,7 @@ import {
   ledBy,
   listAll,
   logsWhere,
+  partitionIndexesOf,
   produceAllRequest,
   rowsByLog,
 } from '../workload/requests.ts';
@@ -187,10 +187,7 @@ async function abortAt(scene: Scene, leader: number, all: Logs): Promise<void> {
   const [writer] = workload.transactional;
   const logs = all.filter((log) => writer?.open?.outcome === 'open' && writer.open.addedAt.has(log));
   if (!writer || logs.length === 0 || !workload.offers('WriteTxnMarkers', 'DescribeProducers')) return;
-  const topics = byTopic(logs, ({ partition }) => partition.index).map(({ name, partitions }) => ({
-    name,
-    partitionIndexes: partitions,
-  }));
+  const topics = partitionIndexesOf(logs);
   const response = await brokers.ask(leader, 'DescribeProducers', 0, { topics });
   type Row = NonNullable<typeof response>['topics'][number]['partitions'][number];
   const epochs = [...rowsByLog<Row>(logs, response?.topics).values()]

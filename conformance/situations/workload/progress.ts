@@ -4,7 +4,6 @@ import { isRetriable } from '../../driver/client/retriable-errors.ts';
 import { succeeded } from '../../testkit/cluster/partition-requests.ts';
 import type { KnownLog } from './known-log.ts';
 import type { Logs } from './requests.ts';
-import { fetchAt, latest, listOffset } from './snapshot.ts';
 import { lower, type Workload } from './workload.ts';
 import { nameOf, sendAll } from './writers.ts';
 
@@ -58,7 +57,7 @@ export async function causeCleanings(workload: Workload, all: Logs): Promise<voi
     await workload.fill(logs, count === 0 ? 12 : 8);
     const isCleaned = await workload.brokers.within(1_200, async () => {
       const row = await watched.partition.atLeader(
-        async (leader) => await fetchAt(watched, leader, from - 8n),
+        async (leader) => await watched.partition.fetch(leader, from - 8n),
       );
       const offsets = watched.observe(row, 0).map(({ offset }) => offset);
       return offsets.some((offset, at) => offset > (offsets[at - 1] ?? from) + 1n) || undefined;
@@ -94,7 +93,7 @@ export async function deleteRecords(
   if (!workload.offers('DeleteRecords') || log.isRetired) return;
   for (const writer of idempotent) await writer.settle(log);
   const { leader } = await partition.untilLed();
-  const stable = succeeded(await listOffset(log, leader, latest, 1))?.offset ?? 0n;
+  const stable = succeeded(await log.partition.listLatest(leader, { isolationLevel: 1 }))?.offset ?? 0n;
   // Only a producer whose last batch is in the log must be known after a restart (IDM-007).
   for (const writer of transactional)
     if (!writer.open && writer.lastOffsetIn(log) !== undefined) writer.dropEpoch();
@@ -109,12 +108,7 @@ export async function deleteRecords(
   log.startAtMost = offset;
   const partitions = [{ partitionIndex: partition.index, offset }];
   const body = { topics: [{ name: partition.topic, partitions }], timeoutMs: 5_000 };
-  const response = await brokers.ask(
-    leader,
-    'DeleteRecords',
-    brokers.client.version('DeleteRecords', 2),
-    body,
-  );
+  const response = await brokers.call(leader, 'DeleteRecords', body, 2);
   const row = response?.topics[0]?.partitions[0];
   if (row === undefined || isRetriable(row.errorCode)) return;
   log.advise(

@@ -4,21 +4,18 @@
  * Shape   each returns the rows of the response by their logs. A log without a row, or without a response, is absent.
  */
 
-import {
-  type FetchAsked,
-  fetchBody,
-  listOffsetsBody,
-  produceBody,
-} from '../../driver/client/data-requests.ts';
+import { fetchBody, listOffsetsBody, produceBody } from '../../driver/client/data-requests.ts';
 import { type Brokers, rowsOf } from '../../testkit/cluster/brokers.ts';
-import { type PartitionView, partitionView } from '../../testkit/cluster/durable-topics.ts';
+import { hasWholeIsr, type PartitionView, partitionView } from '../../testkit/cluster/durable-topics.ts';
 import { byName } from '../../testkit/cluster/metadata.ts';
 import {
   type FetchedRow,
   type ListedRow,
   type ProducedRow,
   produceTimeoutMs,
+  type ReadOptions,
 } from '../../testkit/cluster/partition-requests.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
 import type { Request } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { KnownLog, SentBatch } from './known-log.ts';
@@ -28,10 +25,6 @@ export type ByLog<Value> = ReadonlyMap<KnownLog, Value>;
 
 /** A log, or any other partition. */
 export type Placed = { readonly partition: { readonly topic: string; readonly index: number } };
-
-export interface FetchOptions extends Omit<FetchAsked, 'topic' | 'id' | 'partition' | 'offset'> {
-  readonly atMostVersion?: number;
-}
 
 export const topicsOf = (logs: readonly Placed[]): string[] => [
   ...new Set(logs.map(({ partition }) => partition.topic)),
@@ -44,6 +37,18 @@ export const byTopic = <Log extends Placed, Row>(
   topicsOf(logs).map((name) => ({
     name,
     partitions: logs.filter(({ partition }) => partition.topic === name).map(rowOf),
+  }));
+
+/** The two forms in which requests list partitions without further fields. */
+export const topicPartitionsOf = (logs: readonly Placed[]): { topic: string; partitions: number[] }[] =>
+  byTopic(logs, ({ partition }) => partition.index).map(({ name: topic, partitions }) => ({
+    topic,
+    partitions,
+  }));
+export const partitionIndexesOf = (logs: Logs): { name: string; partitionIndexes: number[] }[] =>
+  topicPartitionsOf(logs).map(({ topic: name, partitions: partitionIndexes }) => ({
+    name,
+    partitionIndexes,
   }));
 
 export const mapped = <From, To>(rows: ByLog<From>, of: (row: From, log: KnownLog) => To): ByLog<To> =>
@@ -72,14 +77,15 @@ export function rowsByLog<Row>(logs: Logs, topics: unknown): ByLog<Row> {
 export async function describe(brokers: Brokers, logs: Logs, node?: number): Promise<ByLog<PartitionView>> {
   if (logs.length === 0) return new Map();
   const version = brokers.client.version('Metadata', 12);
-  const request = ['Metadata', version, byName(version, topicsOf(logs))] as const;
-  const response = await (node === undefined ? brokers.askAny(...request) : brokers.ask(node, ...request));
+  const response = await brokers.call(node, 'Metadata', byName(version, topicsOf(logs)), version);
   return mapped(
     rowsByLog<Parameters<typeof partitionView>[0]>(logs, response?.topics),
     (row, { partition }) => {
       const view = partitionView(row);
-      const isInSync = view.replicas.every((id) => view.isr.includes(id));
-      brokers.noteHolder(`${partition.topic}-${partition.index}`, isInSync ? view.leader : undefined);
+      brokers.noteHolder(
+        `${partition.topic}-${partition.index}`,
+        hasWholeIsr(view) ? view.leader : undefined,
+      );
       return view;
     },
   );
@@ -113,9 +119,9 @@ export const producedRows = (logs: Logs, response: Tree | undefined): ByLog<Prod
 export function fetchAllRequest(
   logs: Logs,
   offsetOf: (log: KnownLog) => bigint,
-  { atMostVersion = 12, ...options }: FetchOptions = {},
+  options: ReadOptions = {},
 ): Request<'Fetch'> {
-  const version = logs[0]!.partition.brokers.client.version('Fetch', atMostVersion);
+  const version = logs[0]!.partition.brokers.client.version('Fetch', 12);
   const bodyOf = (log: KnownLog) =>
     fetchBody(version, { ...placeOf(log), offset: offsetOf(log), maxWaitMs: 0, ...options });
   const topics = byTopic(logs, (log) => bodyOf(log).topics![0]!.partitions![0]!).map(
@@ -134,7 +140,11 @@ export async function fetchAll(
   return fetchedRows(logs, await logs[0]?.partition.brokers.ask(node, ...fetchAllRequest(logs, ...rest)));
 }
 
-export async function listAll(node: number, logs: Logs, timestamp: bigint): Promise<ByLog<ListedRow>> {
+export async function listAll(
+  node: number,
+  logs: Logs,
+  timestamp: bigint = special.latest,
+): Promise<ByLog<ListedRow>> {
   if (logs.length === 0) return new Map();
   const { brokers } = logs[0]!.partition;
   const version = brokers.client.version('ListOffsets', 7);

@@ -1,15 +1,9 @@
 /** Reads a whole partition from its leader. */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { listOffsetsBody } from '../../driver/client/data-requests.ts';
 import { batchesOf, type FetchedRow, succeeded } from '../../testkit/cluster/partition-requests.ts';
 import type { Content } from '../../testkit/records/batches.ts';
 import { lastOffset, type ParsedBatch } from '../../wire/batch.ts';
-import type { Request, ResponseOf } from '../../wire/messages.ts';
 import type { KnownLog } from './known-log.ts';
-import { type FetchOptions, fetchAllRequest } from './requests.ts';
-
-export const earliest = -2n;
-export const latest = -1n;
 
 export interface Snapshot {
   readonly leader: number;
@@ -22,39 +16,6 @@ export interface Snapshot {
   readonly batches: readonly ParsedBatch[];
   /** From the log start offset on, without markers. */
   readonly records: readonly Content[];
-}
-
-export const fetchRequest = (log: KnownLog, offset: bigint, options?: FetchOptions): Request<'Fetch'> =>
-  fetchAllRequest([log], () => offset, options);
-
-export const fetchedRow = (response: unknown): FetchedRow | undefined =>
-  (response as ResponseOf<'Fetch'> | undefined)?.responses[0]?.partitions[0];
-
-export const fetchAt = async (
-  log: KnownLog,
-  node: number,
-  offset: bigint,
-  options: FetchOptions = {},
-): Promise<FetchedRow | undefined> =>
-  fetchedRow(await log.partition.brokers.ask(node, ...fetchRequest(log, offset, options)));
-
-export async function listOffset(
-  { partition }: KnownLog,
-  node: number,
-  timestamp: bigint,
-  isolationLevel = 0,
-  currentLeaderEpoch = -1,
-) {
-  const { brokers, topic, index } = partition;
-  const version = brokers.client.version('ListOffsets', 7);
-  const body = listOffsetsBody(version, {
-    topic,
-    partition: index,
-    timestamp,
-    isolationLevel,
-    currentLeaderEpoch,
-  });
-  return (await brokers.ask(node, 'ListOffsets', version, body))?.topics[0]?.partitions[0];
 }
 
 /** `stoppedBy` is the error of a Fetch, or NONE for a response without a further batch. */
@@ -73,10 +34,10 @@ export async function readFrom(
   start: bigint,
   isolationLevel: number,
 ): Promise<Reading> {
-  let row = await fetchAt(log, node, start, { isolationLevel });
+  let row = await log.partition.fetch(node, start, { isolationLevel });
   const reading: Reading = { first: row, batches: [], records: [] };
   const end = (isolationLevel === 0 ? row?.highWatermark : row?.lastStableOffset) ?? 0n;
-  for (let next = start; ; row = await fetchAt(log, node, next, { isolationLevel })) {
+  for (let next = start; ; row = await log.partition.fetch(node, next, { isolationLevel })) {
     const from = next;
     const batches = batchesOf(row).filter((one) => lastOffset(one) >= from && one.baseOffset < end);
     const records = log.observe(row, isolationLevel);
@@ -90,10 +51,10 @@ export async function readFrom(
 
 /** An earliest offset that is too high shows no loss, if the leader still serves the records below it. */
 async function startOf(log: KnownLog, leader: number): Promise<bigint | undefined> {
-  const listed = succeeded(await listOffset(log, leader, earliest))?.offset;
+  const listed = succeeded(await log.partition.listEarliest(leader))?.offset;
   const { startAtMost } = log;
   if (listed === undefined || listed <= startAtMost || log.state.cleanup === 'retention') return listed;
-  const row = await fetchAt(log, leader, startAtMost);
+  const row = await log.partition.fetch(leader, startAtMost);
   if ((row?.logStartOffset ?? 0n) > startAtMost) return listed; // The log start offset has really moved.
   const [first] = batchesOf(row);
   if (first === undefined || first.baseOffset >= listed) return listed;

@@ -12,6 +12,7 @@ import {
   acceptedConfigs,
   askController,
   createTopic,
+  isLed,
   type PartitionView,
   viewOf,
 } from '../../testkit/cluster/durable-topics.ts';
@@ -74,7 +75,7 @@ export class Topics {
       const { partitions } = await this.#brokers.waitFor(
         promised('GUA-003', `leaders for the new topic ${name}`),
         async () => await viewOf(this.#brokers, name),
-        (view) => view.partitions.length > 0 && view.partitions.every(({ leader }) => leader >= 0),
+        isLed,
       );
       const hasFactor = partitions[0]!.replicas.length === shapeOf(state).replicationFactor;
       if (hasFactor || state.replicas === states[0]!.replicas) topics.push({ state, name, partitions });
@@ -106,8 +107,7 @@ export class Topics {
     const resources = [
       { resourceType: 2, resourceName: topic, configs: [{ name, configOperation: 0, value }] },
     ];
-    const version = client.version('IncrementalAlterConfigs', 1);
-    const response = await askController(this.#brokers, 'IncrementalAlterConfigs', version, { resources });
+    const response = await askController(this.#brokers, 'IncrementalAlterConfigs', 1, { resources });
     return response?.responses[0]?.errorCode === errorCodes.NONE;
   }
 
@@ -116,12 +116,7 @@ export class Topics {
     const { client } = this.#brokers;
     if ((client.versions('DeleteTopics')?.min ?? 6) > 5 || topicNames.length === 0) return [];
     const body = { topicNames: [...topicNames], timeoutMs: adminTimeoutMs };
-    const response = await askController(
-      this.#brokers,
-      'DeleteTopics',
-      client.version('DeleteTopics', 5),
-      body,
-    );
+    const response = await askController(this.#brokers, 'DeleteTopics', 5, body);
     const deleted = topicNames.filter((topic) =>
       response?.responses.some(({ name, errorCode }) => name === topic && errorCode === errorCodes.NONE),
     );

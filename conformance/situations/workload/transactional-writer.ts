@@ -13,7 +13,7 @@ import { TransactionalProducer } from '../../testkit/producers/transactional-pro
 import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
 import type { Check } from './judge.ts';
 import type { Transaction } from './known-log.ts';
-import { byTopic, type Logs } from './requests.ts';
+import { type Logs, partitionIndexesOf } from './requests.ts';
 import type { Rules } from './rules.ts';
 import { nameOf, Writer } from './writers.ts';
 
@@ -114,10 +114,7 @@ export class TransactionalWriter extends Writer {
   abortRequest(logs: Logs, coordinatorEpoch: number): Request<'WriteTxnMarkers'> {
     const { producerId, producerEpoch } = this.identity!;
     this.transaction!.outcome = 'aborted';
-    const topics = byTopic(logs, ({ partition }) => partition.index).map(({ name, partitions }) => ({
-      name,
-      partitionIndexes: partitions,
-    }));
+    const topics = partitionIndexesOf(logs);
     const markers = [{ producerId, producerEpoch, transactionResult: false, topics, coordinatorEpoch }];
     return ['WriteTxnMarkers', this.brokers.client.version('WriteTxnMarkers', 1), { markers }];
   }

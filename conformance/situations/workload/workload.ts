@@ -31,7 +31,7 @@ const transactionApis = ['FindCoordinator', 'InitProducerId', 'AddPartitionsToTx
 
 export const lower = (one: bigint, other: bigint): bigint => (one < other ? one : other);
 
-const isEmpty = ({ length }: readonly unknown[]): boolean => length === 0;
+export const isEmpty = ({ length }: readonly unknown[]): boolean => length === 0;
 
 export class Workload {
   readonly judge: Judge;

@@ -47,12 +47,8 @@ export async function viewOf(brokers: Brokers, topic: string, node?: number): Pr
   const version = brokers.client.version('Metadata', 12);
   // Before v4, asking for a topic by name may create it.
   const isByName = version >= 4;
-  const request = [
-    'Metadata',
-    version,
-    isByName ? byName(version, [topic]) : { topics: version === 0 ? [] : null },
-  ] as const;
-  const answer = await (node === undefined ? brokers.askAny(...request) : brokers.ask(node, ...request));
+  const body = isByName ? byName(version, [topic]) : { topics: version === 0 ? [] : null };
+  const answer = await brokers.call(node, 'Metadata', body, version);
   if (answer === undefined) return undefined;
   const found = isByName ? answer.topics[0] : topicNamed(answer, topic);
   const partitions = (found?.partitions ?? []).map(partitionView).sort((a, b) => a.partition - b.partition);
@@ -81,7 +77,8 @@ export const partitionView = (
   isr: row.isrNodes,
 });
 
-const hasWholeIsr = ({ replicas, isr }: PartitionView): boolean => replicas.every((id) => isr.includes(id));
+export const hasWholeIsr = ({ replicas, isr }: PartitionView): boolean =>
+  replicas.every((id) => isr.includes(id));
 
 export const survivesOneLoss = (view: PartitionView): boolean =>
   view.replicas.length >= 3 && hasWholeIsr(view);
@@ -224,15 +221,14 @@ export async function settingOf(
   return answer?.results[0]?.configs.find(({ name }) => name === key)?.value;
 }
 
+/** Uses the highest common version up to `atMost`. */
 export async function askController<Name extends Api>(
   brokers: FailoverClient,
   api: Name,
-  version: number,
+  atMost: number,
   body: RequestOf<Name>,
 ): Promise<ResponseOf<Name> | undefined> {
-  const metadata = await brokers.askAny('Metadata', brokers.client.version('Metadata', 12), { topics: [] });
+  const metadata = await brokers.call(undefined, 'Metadata', { topics: [] }, 12);
   const controller = brokers.running.find((node) => node === metadata?.controllerId);
-  return await (controller === undefined
-    ? brokers.askAny(api, version, body)
-    : brokers.ask(controller, api, version, body));
+  return await brokers.call(controller, api, body, atMost);
 }

@@ -4,7 +4,12 @@
  * Shape   each method returns the partition's row of the response, or `undefined` if there is no response or no such row.
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import { fetchBody, listOffsetsBody, produceBody } from '../../driver/client/data-requests.ts';
+import {
+  type FetchAsked,
+  fetchBody,
+  listOffsetsBody,
+  produceBody,
+} from '../../driver/client/data-requests.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { partitionErrors, type RetriableErrors } from '../../driver/client/retriable-errors.ts';
 import { type Awaited, promised } from '../../driver/waits.ts';
@@ -33,10 +38,7 @@ export interface WriteOptions {
   readonly timeoutMs?: number;
 }
 
-export interface ReadOptions {
-  readonly isolationLevel?: number;
-  readonly currentLeaderEpoch?: number;
-}
+export type ReadOptions = Omit<FetchAsked, 'topic' | 'id' | 'partition' | 'offset'>;
 
 export class Partition {
   readonly brokers: Brokers;
@@ -110,18 +112,23 @@ export class Partition {
     return producedRow(await this.brokers.ask(node, ...this.produceRequest(records, options)));
   }
 
-  async fetch(node: number, offset: bigint, options: ReadOptions = {}): Promise<FetchedRow | undefined> {
-    const version = this.brokers.client.version('Fetch', 12);
+  async fetch(
+    node: number,
+    offset: bigint,
+    options: ReadOptions = {},
+    atMostVersion = 12,
+  ): Promise<FetchedRow | undefined> {
+    const version = this.brokers.client.version('Fetch', atMostVersion);
     const body = fetchBody(version, { ...this.#place, offset, maxWaitMs: 0, ...options });
     return (await this.brokers.ask(node, 'Fetch', version, body))?.responses[0]?.partitions[0];
   }
 
   async listLatest(node: number, options: ReadOptions = {}): Promise<ListedRow | undefined> {
-    return await this.#list(node, -1n, options);
+    return await this.listOffset(node, -1n, options);
   }
 
   async listEarliest(node: number): Promise<ListedRow | undefined> {
-    return await this.#list(node, -2n, {});
+    return await this.listOffset(node, -2n);
   }
 
   async endOfEpoch(
@@ -135,7 +142,11 @@ export class Partition {
     return (await this.brokers.ask(node, 'OffsetForLeaderEpoch', version, body))?.topics[0]?.partitions[0];
   }
 
-  async #list(node: number, timestamp: bigint, options: ReadOptions): Promise<ListedRow | undefined> {
+  async listOffset(
+    node: number,
+    timestamp: bigint,
+    options: ReadOptions = {},
+  ): Promise<ListedRow | undefined> {
     const version = this.brokers.client.version('ListOffsets', 7);
     const body = listOffsetsBody(version, { ...this.#place, timestamp, ...options });
     return (await this.brokers.ask(node, 'ListOffsets', version, body))?.topics[0]?.partitions[0];

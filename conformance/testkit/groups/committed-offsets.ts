@@ -76,15 +76,15 @@ function entry({ partition = 0, offset, metadata = '', leaderEpoch = -1 }: Offse
 
 type FetchedOffset = NonNullable<ResponseOf<'OffsetFetch'>['topics']>[number]['partitions'][number];
 
-/** The answer for partition 0 of a topic. After a restart or a failover, use `fetchStableOffset`. */
+/** The answer for one partition. After a restart or a failover, use `fetchStableOffset`. */
 export async function fetchOffset(
   client: Client,
   groupId: string,
   topic: string,
-  { isStable = false } = {},
+  { isStable = false, partition = 0 } = {},
 ): Promise<Partial<FetchedOffset>> {
   const version = client.version('OffsetFetch', lastWithOneGroup);
-  const topics = [{ name: topic, partitionIndexes: [0] }];
+  const topics = [{ name: topic, partitionIndexes: [partition] }];
   const answer = await client.call('OffsetFetch', version, {
     groupId,
     topics,

@@ -7,11 +7,10 @@
 import { NONE } from '../../../../spec/protocol/generated/error-codes.ts';
 import { nonAsciiId } from '../../../driver/client/ids.ts';
 import { CaseEnded } from '../../../driver/endings.ts';
-import { committedOffset } from '../../../situations/workload/group.ts';
 import type { Brokers } from '../../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../../testkit/cluster/coordinator.ts';
 import type { Partition } from '../../../testkit/cluster/partition-requests.ts';
-import { offsetsOf } from '../../../testkit/groups/commits.ts';
+import { commitRequest, offsetsOf } from '../../../testkit/groups/commits.ts';
 import { openFailoverProducer, writeToEach } from '../../../testkit/producers/failover-producer.ts';
 import type { ProducerId } from '../../../testkit/producers/idempotent-producer.ts';
 import { tryProducerId } from '../../../testkit/producers/producer-ids.ts';
@@ -68,19 +67,10 @@ export class WalkClients {
     const { group } = this;
     if (group === undefined) return;
     const offset = BigInt(++this.#count);
-    const body = { groupId: group.key, generationIdOrMemberEpoch: -1, topics: offsetsOf(topic, 0, offset) };
     showSent(this.#stage, 'OffsetCommit', { topic, offset });
-    const response = await group.tryAsk([
-      'OffsetCommit',
-      this.#brokers.client.version('OffsetCommit', 8),
-      body,
-    ]);
+    const response = await group.tryAsk(commitRequest(this.#brokers, group.key, offsetsOf(topic, 0, offset)));
     if (response?.topics[0]?.partitions[0]?.errorCode === NONE) this.offsets.set(topic, offset);
     else this.replaceGroup();
-  }
-
-  async committedIn(partition: Partition): Promise<bigint | undefined> {
-    return await committedOffset(this.group!, partition);
   }
 
   /** Returns whether it has come that far. Transactions that end have one producer id, and each open one has its own. */

@@ -83,12 +83,7 @@ const acl: Entry = {
   },
   async read(walk, node) {
     const { brokers } = walk;
-    const response = await brokers.ask(
-      node,
-      'DescribeAcls',
-      brokers.client.version('DescribeAcls'),
-      filterFor(aclIn(walk)),
-    );
+    const response = await brokers.call(node, 'DescribeAcls', filterFor(aclIn(walk)));
     return response && (response.resources[0]?.acls.length || null);
   },
 };

@@ -9,6 +9,7 @@ import { errorName } from '../../../../spec/protocol/errors.ts';
 import { DUPLICATE_SEQUENCE_NUMBER, NONE } from '../../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../../spec/requirements/index.ts';
 import { isRetriable } from '../../../driver/client/retriable-errors.ts';
+import { committedOffset } from '../../../situations/workload/group.ts';
 import type { Check } from '../../../situations/workload/judge.ts';
 import { noResponse } from '../../../situations/workload/writers.ts';
 import { viewOf } from '../../../testkit/cluster/durable-topics.ts';
@@ -88,13 +89,12 @@ export async function describe(
   resources: readonly Resource[],
 ): Promise<Values[] | undefined> {
   if (!brokers.client.versions('DescribeConfigs')) return resources.map(() => new Map());
-  const response = await brokers.ask(node, 'DescribeConfigs', brokers.client.version('DescribeConfigs', 4), {
-    resources: resources.map(({ type, name }) => ({
-      resourceType: type,
-      resourceName: name,
-      configurationKeys: null,
-    })),
-  });
+  const asked = resources.map(({ type, name }) => ({
+    resourceType: type,
+    resourceName: name,
+    configurationKeys: null,
+  }));
+  const response = await brokers.call(node, 'DescribeConfigs', { resources: asked }, 4);
   return (
     response &&
     resources.map(({ type, name }) => {
@@ -185,7 +185,7 @@ async function movesListedAt({ brokers, topics }: Walk, node: number): Promise<s
     : undefined;
   const asked = topics.map(({ settings, logs }) => ({ topic: settings.name, partitions: [...logs.keys()] }));
   const directories = client.versions('DescribeLogDirs')
-    ? await brokers.ask(node, 'DescribeLogDirs', client.version('DescribeLogDirs'), { topics: asked })
+    ? await brokers.call(node, 'DescribeLogDirs', { topics: asked })
     : undefined;
   const copied = (directories?.results ?? [])
     .flatMap((directory) => directory.topics)
@@ -199,7 +199,7 @@ async function wrongOffset(walk: Walk): Promise<Difference | undefined> {
   for (const slot of [...walk.bystanders, ...walk.slots]) {
     const [what, expected] = [offsetText(slot), clients.offsets.get(slot.name)];
     if (slot.topic === undefined || expected === undefined) continue;
-    const actual = await clients.committedIn(slot.topic.logs[0]!.partition);
+    const actual = await committedOffset(clients.group!, slot.topic.logs[0]!.partition);
     if (actual === undefined) return [laws.nothingElse, what, noResponse, expected, stall];
     const isInherited = slot.topic.isSuccessor && !slot.topic.isUsed;
     if (actual !== expected)

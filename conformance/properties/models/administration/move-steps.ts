@@ -44,12 +44,7 @@ export const directorySteps: StepKinds<Walk> = {
       const { topic } = walk.slots[step.topic]!;
       const node = brokers.running[step.broker % brokers.running.length]!;
       if (!topic?.isUsed || !brokers.client.versions('DescribeLogDirs')) return;
-      const described = await brokers.ask(
-        node,
-        'DescribeLogDirs',
-        brokers.client.version('DescribeLogDirs'),
-        { topics: [] },
-      );
+      const described = await brokers.call(node, 'DescribeLogDirs', { topics: [] });
       const paths = described?.results.map(({ logDir }) => logDir).sort() ?? [];
       const path = isValid(step.manner) ? paths[step.directory % paths.length] : '/no-such-directory';
       if (path === undefined) return;

@@ -201,7 +201,7 @@ async function deleteOffsets(
   const node = repair === undefined ? await group?.find() : undefined;
   if (node === undefined) return false;
   showSent(stage, api, bodyOf(group!.key));
-  const response = await brokers.ask(node, api, brokers.client.version(api), bodyOf(group!.key));
+  const response = await brokers.call(node, api, bodyOf(group!.key));
   const outcome = outcomeOf(response as Tree | undefined);
   if (outcome === 'unknown') clients.replaceGroup();
   return outcome === 'accepted';

@@ -1,6 +1,5 @@
 import { ofWaitingFetch, readDuring } from '../../../situations/questions/open-requests.ts';
 import { deleteRecords } from '../../../situations/workload/progress.ts';
-import { earliest, fetchAt, listOffset } from '../../../situations/workload/snapshot.ts';
 import type { Workload } from '../../../situations/workload/workload.ts';
 import { succeeded } from '../../../testkit/cluster/partition-requests.ts';
 import { between, oneOf } from '../../scenarios/fields.ts';
@@ -79,9 +78,9 @@ const read = stepKind(
     const { running } = workload.brokers;
     const node = running[broker % running.length];
     if (node === undefined) return;
-    const start = succeeded(await listOffset(log, node, earliest))?.offset ?? log.startAtMost;
+    const start = succeeded(await log.partition.listEarliest(node))?.offset ?? log.startAtMost;
     const offset = start + ((log.end - start) * BigInt(place)) / 1000n;
-    log.observe(await fetchAt(log, node, offset, { isolationLevel }), isolationLevel);
+    log.observe(await log.partition.fetch(node, offset, { isolationLevel }), isolationLevel);
   },
 );
 
