@@ -3,6 +3,7 @@
  * third is a static member where the subject has them.
  */
 
+import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { findGroup, groupApis, text } from '../../testkit/groups/classic-member.ts';
 import { fetchStableOffset } from '../../testkit/groups/committed-offsets.ts';
@@ -57,11 +58,13 @@ async function joinAsNew(
   stage.check.errorCode('GRP-008.2', 'JoinGroup without a common protocol', answer.errorCode, 23);
 }
 
-/** A follower of a stable group that changes nothing gets its generation again. */
+/** A follower of a stable group that changes nothing gets its generation again. So does a new process of a static member. */
 async function joinUnchanged({ stage, group }: State, one: ClassicMember, version: number): Promise<void> {
-  const { errorCode, generationId } = await stage.client.request(...one.joinRequest(version));
-  stage.check.success('GRP-005.1', 'generation', [errorCode, generationId], one.generation, 'cluster-state');
-  group.expectAssignment('GRP-005', one, await stage.client.request(...one.syncRequest(version)));
+  const rule = one.id === '' ? 'GRP-013' : 'GRP-005';
+  const { errorCode, generationId, memberId } = await stage.client.call(...one.joinRequest(version));
+  stage.check.success(`${rule}.1`, 'generation', [errorCode, generationId], one.generation, 'cluster-state');
+  one.id ||= memberId;
+  group.expectAssignment(rule, one, await stage.client.request(...one.syncRequest(version)));
 }
 
 const protocols = oneOf('range', 'range sticky', 'sticky range', 'range sticky', 'sticky range', 'sticky');
@@ -85,6 +88,10 @@ const join = stepKind(
   },
 );
 
+/** While the members are joining, a request without a flaw is refused too. */
+const errorFor = ({ phase }: ClassicGroup, used: Flaw): number =>
+  phase === 'PreparingRebalance' ? rebalanceInProgress : refusals[used];
+
 const sync = stepKind(
   12,
   { member, flaw, leavesOut: oneOf(null, null, 0, 1, 2), version: between(0, 5) },
@@ -98,12 +105,7 @@ const sync = stepKind(
     const { errorCode } = await stage.client.request(
       ...one.syncRequest(step.version, [], isJoining ? 'none' : step.flaw),
     );
-    stage.check.errorCode(
-      'GRP-014',
-      'SyncGroup',
-      errorCode,
-      isJoining ? rebalanceInProgress : refusals[step.flaw],
-    );
+    stage.check.errorCode('GRP-014', 'SyncGroup', errorCode, errorFor(state.group, step.flaw));
   },
 );
 
@@ -112,13 +114,13 @@ const heartbeat = stepKind(8, { member, flaw, version: between(0, 4) }, async (s
   if (one === undefined) return;
   const isJoining = state.group.phase === 'PreparingRebalance';
   const errorCode = await one.heartbeat(step.version, isJoining ? 'none' : step.flaw);
-  state.stage.check.errorCode(
-    'GRP-006.1',
-    'Heartbeat',
-    errorCode,
-    isJoining ? rebalanceInProgress : refusals[step.flaw],
-  );
+  state.stage.check.errorCode('GRP-006.1', 'Heartbeat', errorCode, errorFor(state.group, step.flaw));
 });
+
+async function verifyOffset({ stage, group, topic, committed }: State, rule: RequirementId): Promise<void> {
+  const { committedOffset } = await fetchStableOffset(stage.client, group.id, topic);
+  stage.check(rule, 'the committed offset', committedOffset, committed);
+}
 
 /** While the members are joining, a broker may accept a commit or not. */
 const commit = stepKind(8, { member, flaw, version: between(2, 9) }, async (state: State, step) => {
@@ -136,13 +138,7 @@ const commit = stepKind(8, { member, flaw, version: between(2, 9) }, async (stat
       group.phase === 'Stable' ? refusals[used] : rebalanceInProgress,
     );
   if (errorCode === 0) state.committed = offset;
-  const { committedOffset } = await fetchStableOffset(stage.client, group.id, topic);
-  stage.check(
-    errorCode === 0 ? 'GOF-004' : 'GOF-005',
-    'the committed offset',
-    committedOffset,
-    state.committed,
-  );
+  await verifyOffset(state, errorCode === 0 ? 'GOF-004' : 'GOF-005');
 });
 
 /** The last member stays, because a broker may wait for seconds before the first rebalance of an empty group. */
@@ -157,17 +153,15 @@ const leave = stepKind(3, { member, version: between(0, 5) }, async (state: Stat
 });
 
 /** A new process of the static member takes its place, and the others see nothing of it. */
-const replace = stepKind(2, { version: joinVersion }, async ({ stage, group }: State, step) => {
+const replace = stepKind(2, { version: joinVersion }, async (state: State, step) => {
+  const { stage, group } = state;
   await group.settle();
   const one = group.members.get(staticMember);
   // With several favourites the coordinator may choose another protocol, which needs a rebalance.
   if (one?.instanceId === undefined || group.favourites.length > 1) return;
   const asFormer = one.heartbeatRequest();
   one.id = '';
-  const { errorCode, generationId, memberId } = await stage.client.request(...one.joinRequest(step.version));
-  stage.check.success('GRP-013.1', 'generation', [errorCode, generationId], one.generation, 'cluster-state');
-  one.id = memberId as string;
-  group.expectAssignment('GRP-013', one, await stage.client.request(...one.syncRequest(step.version)));
+  await joinUnchanged(state, one, step.version);
   for (const each of group.all) stage.check.errorCode('GRP-013.2', 'Heartbeat', await each.heartbeat());
   stage.check.errorCode(
     'GRP-012',
@@ -177,9 +171,9 @@ const replace = stepKind(2, { version: joinVersion }, async ({ stage, group }: S
   );
 });
 
-async function verifyDescription({ stage, group }: State, version?: number): Promise<void> {
+async function verifyDescription({ stage, group }: State, step?: { version: number }): Promise<void> {
   if (group.phase === 'Empty') return;
-  const { groupState, protocolData, members } = await group.describe(version);
+  const { groupState, protocolData, members } = await group.describe(step?.version);
   stage.check(
     'GRP-022.1',
     'the state and the number of members',
@@ -213,12 +207,7 @@ const duringHeartbeat = interruptions('heartbeat', {}, async (state: State, _, f
     group.all.map((one) => one.heartbeatRequest()),
   );
   await stage.client.leaderOf(topic);
-  stage.check(
-    'GOF-001',
-    'the committed offset',
-    (await fetchStableOffset(stage.client, group.id, topic)).committedOffset,
-    state.committed,
-  );
+  await verifyOffset(state, 'GOF-001');
   for (const one of group.all) {
     group.expectAssignment('GRP-017', one, await stage.client.request(...one.syncRequest(5)));
     stage.check.errorCode('GRP-017', 'Heartbeat', await one.heartbeat());
@@ -258,11 +247,7 @@ export const classicGroups: Model<State> = {
     commit,
     leave,
     'replace-static-member': replace,
-    describe: stepKind(
-      4,
-      { version: between(0, 5) },
-      async (state: State, step) => await verifyDescription(state, step.version),
-    ),
+    describe: stepKind(4, { version: between(0, 5) }, verifyDescription),
     settle: stepKind(3, {}, async ({ group }: State) => await group.settle()),
   },
   faults: { checks: ['GRP-017', 'GOF-001'], steps: duringHeartbeat },

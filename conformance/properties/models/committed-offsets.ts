@@ -10,7 +10,7 @@ import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { findGroup, untilCommitted } from '../../testkit/groups/classic-member.ts';
 import { fetchStableOffset } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { answersTo, type Request, sendAtOnce, sendInOrder } from '../scenarios/concurrent-requests.ts';
+import { askAtOnce, askInOrder, type Request } from '../scenarios/concurrent-requests.ts';
 import { between, distinct, listOf, oneOf, recordOf, type ValuesOf } from '../scenarios/fields.ts';
 import { interrupt, interruptions } from '../scenarios/interruptions.ts';
 import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
@@ -214,11 +214,9 @@ const commitTogether = stepKind(
     const { id, offsets } = groups[step.group]!;
     const version = stage.version('OffsetCommit', step.version);
     const sent = step.contents.map((each) => ({ ...each, topic: step.topic, partition: step.partition }));
-    const send = step.connections === 'one' ? sendInOrder : sendAtOnce;
+    const ask = step.connections === 'one' ? askInOrder : askAtOnce;
     const requests = sent.map((each) => commitRequest(state, step.group, [each], version));
-    const answers = await answersTo(
-      await send(stage, await stage.client.coordinatorOf('group', id), requests),
-    );
+    const answers = await ask(stage, await stage.client.coordinatorOf('group', id), requests);
     if (answers.some((answer) => partitionsIn(state, answer).get(keyOf(step))?.errorCode !== 0))
       await commitOffsets(state, step.group, sent.slice(-1), version);
     const stored = sent.map((each) => storedBy(state, each, version));

@@ -13,7 +13,7 @@ import { findGroup } from '../../testkit/groups/classic-member.ts';
 import { offsetsOf } from '../../testkit/groups/commits.ts';
 import { consumerApis, consumersSince } from '../../testkit/groups/consumer-member.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { answersTo, type Request, sendAtOnce } from '../scenarios/concurrent-requests.ts';
+import { askAtOnce, type Request } from '../scenarios/concurrent-requests.ts';
 import { between, listOf, oneOf, recordOf } from '../scenarios/fields.ts';
 import { interrupt, interruptions } from '../scenarios/interruptions.ts';
 import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
@@ -161,9 +161,7 @@ const beatAtOnce = stepKind(6, { says: listOf(says, 3, 3) }, async (state: State
   const requests = [...members].map(([at, one]) =>
     requestOf(state, one, fieldsFor(state, one, step.says[at]!)),
   );
-  const answers = await answersTo(
-    await sendAtOnce(stage, await stage.client.coordinatorOf('group', groupId), requests),
-  );
+  const answers = await askAtOnce(stage, await stage.client.coordinatorOf('group', groupId), requests);
   for (const [at, answer] of answers.entries())
     if (!coordinatorErrors.has(answer.errorCode)) take(state, all[at]!, answer, 'CGP-003');
 });

@@ -8,7 +8,7 @@ import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { answersTo, type Request, sendAtOnce, sendInOrder } from '../scenarios/concurrent-requests.ts';
+import { askAtOnce, askInOrder, type Request } from '../scenarios/concurrent-requests.ts';
 import { between, listOf, oneOf, type ValuesOf } from '../scenarios/fields.ts';
 import { interrupt, interruptions } from '../scenarios/interruptions.ts';
 import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
@@ -150,9 +150,7 @@ const leaderFor = async ({ stage, topic }: State, by: Writer): Promise<number> =
 const write = stepKind(14, { ...writer, sizes }, async (state: State, step) => {
   const batches = await build(state, step, step.sizes);
   const requests = await requestsFor(state, step, batches);
-  const results = (
-    await answersTo(await sendInOrder(state.stage, await leaderFor(state, step), requests))
-  ).map(resultOf);
+  const results = (await askInOrder(state.stage, await leaderFor(state, step), requests)).map(resultOf);
   let isRetrying = false;
   for (const [at, next] of batches.entries()) {
     isRetrying ||= isRetriable(results[at]![0]!);
@@ -164,9 +162,7 @@ const write = stepKind(14, { ...writer, sizes }, async (state: State, step) => {
 const writeTwice = stepKind(3, { ...writer, size }, async (state: State, step) => {
   const [next] = (await build(state, step, [step.size])) as [Batch];
   const requests = await requestsFor(state, step, [next, next]);
-  const results = (
-    await answersTo(await sendAtOnce(state.stage, await leaderFor(state, step), requests))
-  ).map(resultOf);
+  const results = (await askAtOnce(state.stage, await leaderFor(state, step), requests)).map(resultOf);
   const again = await send(state, step, next);
   expectAppended(state, step, next, again, 'IDM-001');
   for (const result of results.filter(([errorCode]) => !isRetriable(errorCode!)))
@@ -179,18 +175,22 @@ const writeTwice = stepKind(3, { ...writer, size }, async (state: State, step) =
   await verify(state, step.partition, 'IDM-001');
 });
 
+async function expectRecognised(
+  state: State,
+  by: Writer,
+  earlier: Appended,
+  id: RequirementId,
+): Promise<void> {
+  const result = await send(state, by, earlier);
+  state.stage.check.success(id, 'base offset of a retry', result, earlier.baseOffset, 'offset');
+}
+
 /** Sends all remembered batches again, and the one before them. */
 const retry = stepKind(5, writer, async (state: State, step) => {
   const { check } = state.stage;
   const batches = batchesOf(state, step);
   for (const earlier of batches.slice(-remembered).filter(({ mayBeForgotten }) => !mayBeForgotten))
-    check.success(
-      'IDM-001',
-      'base offset of a retry',
-      await send(state, step, earlier),
-      earlier.baseOffset,
-      'offset',
-    );
+    await expectRecognised(state, step, earlier, 'IDM-001');
   const tooOld = batches.at(-remembered - 1);
   if (tooOld) {
     const [errorCode] = await send(state, step, tooOld);
@@ -246,13 +246,7 @@ async function expectKnownAfterRestart(state: State, by: Writer): Promise<void> 
   const last = own.at(-1);
   if (last === undefined) return;
   for (const earlier of own.slice(0, -1)) earlier.mayBeForgotten = true;
-  state.stage.check.success(
-    'IDM-007',
-    'base offset of a retry',
-    await send(state, by, last),
-    last.baseOffset,
-    'offset',
-  );
+  await expectRecognised(state, by, last, 'IDM-007');
   await expectRefused(state, by, 'gap', 'IDM-007');
   await expectRefused(state, by, 'old-epoch');
 }

@@ -10,7 +10,7 @@ import { invalidRequest } from '../../driver/endings.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, codecs, contents, flipBit } from '../../testkit/records/batches.ts';
 import { firstAtOrAfter, special } from '../../testkit/records/list-offsets.ts';
-import { answersTo, type Request, sendAtOnce } from '../scenarios/concurrent-requests.ts';
+import { askAtOnce, type Request } from '../scenarios/concurrent-requests.ts';
 import { between, listOf, oneOf } from '../scenarios/fields.ts';
 import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
 import { needing, serves } from '../scenarios/served-steps.ts';
@@ -116,7 +116,7 @@ const writeAtOnce = stepKind(2, { sizes: listOf(between(1, 4), 2, 4) }, async (s
       produceBody(version, { topic, id: '', partition: 0, records: batch(records) }),
     ],
   );
-  const answers = await answersTo(await sendAtOnce(stage, await stage.client.leaderOf(topic), requests));
+  const answers = await askAtOnce(stage, await stage.client.leaderOf(topic), requests);
   const results = answers.map((answer, at) => ({ ...readProduce(answer), records: all[at]! }));
   for (const { errorCode, baseOffset, records } of results.sort((a, b) =>
     Number(a.baseOffset - b.baseOffset),

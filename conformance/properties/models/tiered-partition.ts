@@ -128,6 +128,18 @@ const optionsOf = (
   version: stage.version('Fetch', step.version),
 });
 
+/** A Fetch must return at least one record, and only those that were written from this offset on. */
+function checkServed(
+  { stage, topic }: TieredState,
+  from: bigint,
+  errorCode: number,
+  rows: readonly Row[],
+): void {
+  stage.check('TIR-022', `the error code at offset ${from}`, errorName(errorCode), 'NONE', 'error');
+  const written = topic.written(from).slice(0, rows.length || 1);
+  stage.check('TIR-020.1', `the records from offset ${from}`, rows, written, 'records');
+}
+
 const fetch = stepKind(6, reading, async (state: TieredState, step) => {
   const { stage, topic } = state;
   const from = at(remaining(state), step.place)?.offset;
@@ -138,15 +150,8 @@ const fetch = stepKind(6, reading, async (state: TieredState, step) => {
     async () => await topic.fetch(from, options),
     ({ errorCode, highWatermark }) => errorCode !== 0 || highWatermark > from,
   );
-  stage.check('TIR-022', `the error code at offset ${from}`, errorName(answer.errorCode), 'NONE', 'error');
   const rows = rowsOf(answer.batches).filter(({ offset }) => offset >= from);
-  stage.check(
-    'TIR-020.1',
-    `the records from offset ${from}`,
-    rows,
-    topic.written(from).slice(0, rows.length || 1),
-    'records',
-  );
+  checkServed(state, from, answer.errorCode, rows);
   if (options.version >= 5)
     stage.check('TIR-021.1', 'the log start offset', answer.logStartOffset, state.start);
 });
@@ -158,14 +163,7 @@ async function checkCommitted(state: TieredState, from: bigint, options = {}): P
     async () => await fetchCommitted(topic, from, options),
     (answer) => answer.errorCode !== 0 || answer.next > from,
   );
-  stage.check('TIR-022', `the error code at offset ${from}`, errorName(errorCode), 'NONE', 'error');
-  stage.check(
-    'TIR-020.1',
-    `the records from offset ${from}`,
-    served,
-    topic.written(from).slice(0, served.length || 1),
-    'records',
-  );
+  checkServed(state, from, errorCode, served);
   const visible = stable(state).filter(({ transaction }) => transaction?.result !== 'aborted');
   const offsetsOf = (records: readonly (Row | Stored)[]): bigint[] => records.map(({ offset }) => offset);
   const expected = offsetsOf(visible).filter((offset) => offset >= from && offset < next);

@@ -15,7 +15,7 @@ import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { answersTo, type Request, sendAtOnce } from '../scenarios/concurrent-requests.ts';
+import { askAtOnce, type Request } from '../scenarios/concurrent-requests.ts';
 import { between, distinct, listOf, oneOf, recordOf, type ValuesOf } from '../scenarios/fields.ts';
 import { type Interruption, interrupt, interruptions } from '../scenarios/interruptions.ts';
 import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
@@ -43,6 +43,8 @@ const changing = {
   version: between(0, 2),
 };
 
+const growth = { topic, count: between(1, 4), validateOnly, version: between(0, 3) };
+const place = { topic, partition: between(0, 3) };
 type Creation = ValuesOf<typeof creation>;
 type Changing = ValuesOf<typeof changing>;
 type Settings = Record<string, string>;
@@ -224,9 +226,7 @@ async function controllerOf({ client, cluster }: Stage): Promise<number> {
 const createTwice = stepKind(2, creation, async (state: State, step) => {
   if (state.slots[step.topic]!.topic) return;
   const request = createRequest(state, step);
-  const answers = await answersTo(
-    await sendAtOnce(state.stage, await controllerOf(state.stage), [request, request]),
-  );
+  const answers = await askAtOnce(state.stage, await controllerOf(state.stage), [request, request]);
   const successes = answers.filter((answer) => errorIn(answer) === 0).length;
   if (successes === 0) await expectCode(state, 'GUA-002', 0, asking(state, request));
   else state.stage.check('TOP-006', 'the number of creations that succeed', successes, 1);
@@ -246,23 +246,19 @@ const remove = stepKind(3, { topic, version: between(1, 6) }, async (state: Stat
   await verify(state, 'TOP-010');
 });
 
-const grow = stepKind(
-  4,
-  { topic, count: between(1, 4), validateOnly, version: between(0, 3) },
-  async (state: State, step) => {
-    if (!serves(state.stage, 'CreatePartitions')) return state.stage.showAs();
-    const { client, version } = state.stage;
-    const { name: topicName, topic: known } = state.slots[step.topic]!;
-    const errorCode = known === undefined ? 3 : step.count <= known.records.length ? 37 : 0;
-    const requirement = step.validateOnly ? 'TOP-033' : errorCode === 0 ? 'TOP-030' : 'TOP-013';
-    const options = { version: version('CreatePartitions', step.version), validateOnly: step.validateOnly };
-    const ask = async (): Promise<unknown> =>
-      (await growResults(client, [[topicName, step.count]], options))[0]?.errorCode;
-    await expectCode(state, requirement, errorCode, ask);
-    while (known && !step.validateOnly && known.records.length < step.count) known.records.push(0);
-    await verify(state, requirement);
-  },
-);
+async function grow(state: State, step: ValuesOf<typeof growth>): Promise<void> {
+  if (!serves(state.stage, 'CreatePartitions')) return state.stage.showAs();
+  const { client, version } = state.stage;
+  const { name: topicName, topic: known } = state.slots[step.topic]!;
+  const errorCode = known === undefined ? 3 : step.count <= known.records.length ? 37 : 0;
+  const requirement = step.validateOnly ? 'TOP-033' : errorCode === 0 ? 'TOP-030' : 'TOP-013';
+  const options = { version: version('CreatePartitions', step.version), validateOnly: step.validateOnly };
+  const ask = async (): Promise<unknown> =>
+    (await growResults(client, [[topicName, step.count]], options))[0]?.errorCode;
+  await expectCode(state, requirement, errorCode, ask);
+  while (known && !step.validateOnly && known.records.length < step.count) known.records.push(0);
+  await verify(state, requirement);
+}
 
 /** The request, and the settings after it; none if it has to be refused. */
 function changeOf(
@@ -298,43 +294,32 @@ const configure = stepKind(8, { ...changing, validateOnly }, async (state: State
 });
 
 /** After a kill the number of records is unknown, because these topics are not flushed. */
-const write = stepKind(
-  5,
-  { topic, partition: between(0, 3) },
-  async ({ stage: { client, check }, slots }: State, step) => {
-    const { name: topicName, topic: known, formerIds } = slots[step.topic]!;
-    if (known === undefined) return;
-    const partition = step.partition % known.records.length;
-    const { baseOffset } = await client.store(
-      topicName,
-      partition,
-      batch(records(1, await wallClock(client))),
+async function write(
+  { stage: { client, check }, slots }: State,
+  step: ValuesOf<typeof place>,
+): Promise<void> {
+  const { name: topicName, topic: known, formerIds } = slots[step.topic]!;
+  if (known === undefined) return;
+  const partition = step.partition % known.records.length;
+  const { baseOffset } = await client.store(topicName, partition, batch(records(1, await wallClock(client))));
+  const count = known.records[partition]!;
+  if (!Number.isNaN(count))
+    check(
+      formerIds.size > 0 ? 'TOP-023' : 'PRD-007',
+      `the offset of the next record of partition ${partition}`,
+      Number(baseOffset),
+      count,
+      'offset',
     );
-    const count = known.records[partition]!;
-    if (!Number.isNaN(count))
-      check(
-        formerIds.size > 0 ? 'TOP-023' : 'PRD-007',
-        `the offset of the next record of partition ${partition}`,
-        Number(baseOffset),
-        count,
-        'offset',
-      );
-    known.records[partition] = Number(baseOffset) + 1;
-  },
-);
+  known.records[partition] = Number(baseOffset) + 1;
+}
 
 /** Each topic gets another partition, and each partition a record. */
 async function growAndWrite(state: State): Promise<void> {
   for (const [at, { topic: known }] of state.slots.entries()) {
     if (known === undefined) continue;
-    await grow.perform(state, {
-      topic: at,
-      count: known.records.length + 1,
-      validateOnly: false,
-      version: 3,
-    } as never);
-    for (const partition of known.records.keys())
-      await write.perform(state, { topic: at, partition } as never);
+    await grow(state, { topic: at, count: known.records.length + 1, validateOnly: false, version: 3 });
+    for (const partition of known.records.keys()) await write(state, { topic: at, partition });
   }
 }
 
@@ -425,9 +410,9 @@ export const topics: Model<State> = {
     create,
     'create-twice': createTwice,
     delete: remove,
-    grow,
+    grow: stepKind(4, growth, grow),
     configure,
-    write,
+    write: stepKind(5, place, write),
   },
   faults: { checks: ['GUA-010', 'LOG-012'], steps: duringChange },
 

@@ -23,8 +23,8 @@ import { batch } from '../../testkit/records/batches.ts';
 import { special, untilServed } from '../../testkit/records/list-offsets.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import type { RecordSpec } from '../../wire/batch.ts';
-import { answersTo, sendInOrder } from '../scenarios/concurrent-requests.ts';
-import { between, oneOf } from '../scenarios/fields.ts';
+import { askInOrder } from '../scenarios/concurrent-requests.ts';
+import { between, oneOf, type ValuesOf } from '../scenarios/fields.ts';
 import { interrupt, interruptions } from '../scenarios/interruptions.ts';
 import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
 import {
@@ -148,29 +148,14 @@ const nextRecord = async ({ stage, logs }: State, at: number): Promise<RecordSpe
   { key: 'k', value: `r${logs[at]!.length}`, timestamp: await wallClock(stage.client) },
 ];
 
-async function writeRecord(
-  state: State,
-  writer: TransactionalWriter,
-  at: number,
-  records: RecordSpec[],
-  version: number,
-): Promise<void> {
-  const offset = await writer.write(at, records, version);
-  state.logs[at]!.push({ offset, transaction: writer.begin() });
-}
+const writing = { producer, partition, version: produceVersion };
 
-const write = stepKind(
-  16,
-  { producer, partition, version: produceVersion },
-  async (state: State, step) =>
-    await writeRecord(
-      state,
-      state.writers[step.producer]!,
-      step.partition,
-      await nextRecord(state, step.partition),
-      step.version,
-    ),
-);
+async function write(state: State, step: ValuesOf<typeof writing>, repeated?: RecordSpec[]): Promise<void> {
+  const writer = state.writers[step.producer]!;
+  const records = repeated ?? (await nextRecord(state, step.partition));
+  const offset = await writer.write(step.partition, records, step.version);
+  state.logs[step.partition]!.push({ offset, transaction: writer.begin() });
+}
 
 const writeWithout = stepKind(3, { partition }, async (state: State, step) => {
   const { baseOffset } = await state.stage.client.store(
@@ -226,18 +211,12 @@ const endAndBegin = stepKind(
       writer.endRequest(step.commit, step.version),
       writer.addRequest(step.partition, step.version),
     ];
-    const [ended, added] = await answersTo(await sendInOrder(stage, coordinator, requests));
+    const [ended, added] = await askInOrder(stage, coordinator, requests);
     if (ended!.errorCode === NONE) {
       open.result = step.commit ? 'committed' : 'aborted';
       if (errorCodeOf('AddPartitionsToTxn', added!) === NONE) writer.begin().partitions.add(step.partition);
     } else await writer.end(step.commit, step.version);
-    await writeRecord(
-      state,
-      writer,
-      step.partition,
-      await nextRecord(state, step.partition),
-      classic.Produce,
-    );
+    await write(state, { ...step, version: classic.Produce });
     await verifyAll(state, usually);
   },
 );
@@ -283,9 +262,12 @@ const read = stepKind(
     await verifyRecords(state, at, { place, version, partitionMaxBytes }, usually),
 );
 
-async function verifyDescription({ stage, topic }: State, writer: TransactionalWriter): Promise<void> {
+async function verifyDescription(
+  { stage, topic, writers }: State,
+  step: { producer: number },
+): Promise<void> {
   const { client, check } = stage;
-  const { open, producer: own } = writer;
+  const { open, producer: own } = writers[step.producer]!;
   if (open === undefined || client.versions('DescribeTransactions') === undefined) return;
   const { transactionState, partitions, producerId, producerEpoch } = await describeTransaction(
     client,
@@ -299,31 +281,21 @@ async function verifyDescription({ stage, topic }: State, writer: TransactionalW
   check('TXN-017.1', 'its producer id and epoch', { producerId, producerEpoch }, identity, 'other');
 }
 
-const describe = stepKind(
-  3,
-  { producer },
-  async (state: State, step) => await verifyDescription(state, state.writers[step.producer]!),
-);
-
 /** Open transactions stay open, and the interrupted record is sent again. */
-const duringWrite = interruptions(
-  'write',
-  { producer, partition, version: produceVersion },
-  async (state: State, step, fault) => {
-    const { stage, topic, writers, logs } = state;
-    const writer = writers[step.producer]!;
-    await writer.add(step.partition);
-    await verifyAll(state, usually);
-    await prepareRestart(writers);
-    const records = await nextRecord(state, step.partition);
-    const leader = await stage.client.leaderOf(topic, step.partition);
-    await interrupt(stage, fault, leader, [writer.produceRequest(step.partition, records, step.version)]);
-    for (const at of logs.keys()) await untilServed(stage.client, topic, at);
-    await writeRecord(state, writer, step.partition, records, step.version);
-    await verifyAll(state, afterRestart);
-    for (const each of writers) await verifyDescription(state, each);
-  },
-);
+const duringWrite = interruptions('write', writing, async (state: State, step, fault) => {
+  const { stage, topic, writers, logs } = state;
+  const writer = writers[step.producer]!;
+  await writer.add(step.partition);
+  await verifyAll(state, usually);
+  await prepareRestart(writers);
+  const records = await nextRecord(state, step.partition);
+  const leader = await stage.client.leaderOf(topic, step.partition);
+  await interrupt(stage, fault, leader, [writer.produceRequest(step.partition, records, step.version)]);
+  for (const at of logs.keys()) await untilServed(stage.client, topic, at);
+  await write(state, step, records);
+  await verifyAll(state, afterRestart);
+  for (const producer of writers.keys()) await verifyDescription(state, { producer });
+});
 
 export const transactions: Model<State> = {
   name: 'transactions',
@@ -342,14 +314,14 @@ export const transactions: Model<State> = {
   apis: { ...transactionApis, Produce: 3, Fetch: 4, ListOffsets: 2 },
   since: '2.8',
   steps: {
-    write,
+    write: stepKind(16, writing, write),
     'write-without-transaction': writeWithout,
     'send-offset': sendOffset,
     end,
     'end-and-begin': endAndBegin,
     replace,
     read,
-    describe,
+    describe: stepKind(3, { producer }, verifyDescription),
   },
   faults: { needsFlush: true, checks: ['TXN-011', 'MARK-018', 'MARK-019'], steps: duringWrite },
 

@@ -23,16 +23,18 @@ export async function sendInOrder(
   return requests.map((request) => ({ connection, request }));
 }
 
+export const askInOrder: typeof askAtOnce = async (...asked) => await answersTo(await sendInOrder(...asked));
+
 /** Each on a connection of its own, so that they race. */
-export async function sendAtOnce(
+export async function askAtOnce(
   { client }: Stage,
   node: number,
   requests: readonly Request[],
-): Promise<Sent[]> {
+): Promise<Tree[]> {
   const sent: Sent[] = [];
   for (const request of requests) sent.push({ connection: await client.connect(node), request });
   for (const { connection, request } of sent) await connection.send(...request);
-  return sent;
+  return await answersTo(sent);
 }
 
 /** Closes the connections afterwards. A request without an answer ends the scenario. */

@@ -7,22 +7,17 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { splitClause, type WithClause } from '../../../spec/requirements/clauses.ts';
-import type { RequirementId } from '../../../spec/requirements/index.ts';
+import { splitClause } from '../../../spec/requirements/clauses.ts';
 import type { Meaning } from '../../driver/checks/meaning.ts';
+import { meaningOf } from '../../driver/checks/meaning.ts';
 import { isRetriable } from '../../driver/client/retriable-errors.ts';
+import type { Check } from '../workload/judge.ts';
 import type { KnownLog } from '../workload/known-log.ts';
 import type { Snapshot } from '../workload/snapshot.ts';
 import type { Workload } from '../workload/workload.ts';
 import { nameOf, noResponse } from '../workload/writers.ts';
 
-export type Comparison = readonly [
-  requirement: WithClause<RequirementId>,
-  what: string,
-  actual: unknown,
-  expected: unknown,
-  meaning?: Meaning,
-];
+export type Comparison = Parameters<Check>;
 
 export interface Asked extends Snapshot {
   readonly log: KnownLog;
@@ -50,7 +45,7 @@ export async function derivedAnswers(
   await brokers.within(brokers.failoverMs, async () => {
     const all = await askOnce(workload, log, snapshot, derivation);
     comparisons = all.filter((each) => !violated.has(requirementOf(each)));
-    if (!comparisons.some(([, , , , meaning]) => meaning?.consequence === 'stall')) return true;
+    if (!comparisons.some(([, , , , meaning]) => meaningOf(meaning).consequence === 'stall')) return true;
     const view = await log.partition.led(snapshot.leader);
     return view?.leader !== snapshot.leader || view.leaderEpoch !== snapshot.leaderEpoch || undefined;
   });

@@ -141,24 +141,12 @@ export function nonLeaders(scene: Scene): Moments {
           return errorsOf(asked, await listAll(node, asked));
         };
         if (!judge.enforces('ISR-022')) await produce(true)();
-        await scene.expectSoon(
-          'ISR-022',
-          `the error of a Produce to the follower ${node}`,
-          produce(true),
-          refusal,
-        );
-        await scene.expectSoon(
-          'ISR-023',
-          `the error of a Produce to broker ${node}`,
-          produce(false),
-          refusal,
-        );
-        await scene.expectSoon(
-          'ISR-026.1',
-          `the error of ListOffsets at the follower ${node}`,
-          list,
-          refusal,
-        );
+        for (const [requirement, request, send] of [
+          ['ISR-022', 'a Produce to the follower', produce(true)],
+          ['ISR-023', 'a Produce to broker', produce(false)],
+          ['ISR-026.1', 'ListOffsets at the follower', list],
+        ] as const)
+          await scene.expectSoon(requirement, `the error of ${request} ${node}`, send, refusal);
       }
     },
   };

@@ -41,8 +41,7 @@ export const durableLogs = ({ workload }: Scene): KnownLog[] =>
 /** For a failover that need not happen. */
 export async function getLeaders(scene: Scene, logs: Logs): Promise<boolean> {
   const { brokers } = scene;
-  const read = async (): Promise<true | undefined> => isEmpty(await leaderless(scene, logs)) || undefined;
-  return (await brokers.within(brokers.failoverMs, read)) ?? false;
+  return isEmpty(await brokers.lastWithin(brokers.failoverMs, () => leaderless(scene, logs), isEmpty));
 }
 
 /** After a clean stop. */

@@ -76,7 +76,7 @@ async function learnDefaults(walk: Walk): Promise<void> {
   if (brokers.client.versions('ConsumerGroupHeartbeat'))
     ofGroup.initial = dynamicOf('group', (await describe(walk, brokers.running[0]!, [ofGroup]))?.[0]);
   // A value that does not follow its default before any request says nothing about the requests.
-  const anyTopic = Object.assign(new Resource('topic', name, '', defaults), { initial: walk.topicDefaults });
+  const anyTopic = walk.settingsOfNewTopic();
   for (const resource of [anyTopic, ofGroup, ...walk.ofBrokers.values()])
     resource.initial = new Map(
       [...resource.initial].filter(([key, value]) => resource.valueOf(key) === value),

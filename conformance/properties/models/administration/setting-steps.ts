@@ -34,10 +34,7 @@ export const flaws = {
 } as const;
 
 /** The settings that the subject does not describe are left out. */
-export function valuesOf(
-  { scope, initial, own, needed }: Pick<Resource, 'scope' | 'initial' | 'own' | 'needed'>,
-  changes: readonly Change[],
-): Values {
+export function valuesOf({ scope, initial, own, needed }: Resource, changes: readonly Change[]): Values {
   return new Map(
     distinct(changes, ({ name }) => name)
       .filter(({ name }) => initial.has(name))

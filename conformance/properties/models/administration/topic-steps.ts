@@ -85,15 +85,7 @@ const creation = {
 };
 
 const newSettings = (walk: Walk, drawn: Parameters<typeof valuesOf>[1]): Values =>
-  valuesOf(
-    {
-      scope: 'topic',
-      initial: walk.topicDefaults,
-      own: new Map(Object.entries(walk.neededSettings)),
-      needed: new Set(Object.keys(walk.neededSettings)),
-    },
-    drawn,
-  );
+  valuesOf(walk.settingsOfNewTopic(), drawn);
 
 export const topicSteps: StepKinds<Walk> = {
   create: operation('CreateTopics', 3, creation, async (walk, step) => {

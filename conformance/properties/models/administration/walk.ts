@@ -134,11 +134,17 @@ export class Walk {
     this.slots[at] = this.newSlot(this.slots[at]!.label.at(-1)!);
   }
 
-  noteCreation(slot: Slot, partitions: number, settings: Values): Topic {
-    const resource = new Resource('topic', slot.name, slot.label, this.defaults);
+  settingsOfNewTopic({ name, label } = { name: '', label: '' }): Resource {
+    const resource = new Resource('topic', name, label, this.defaults);
     resource.initial = this.topicDefaults;
+    resource.apply(new Map(Object.entries(this.neededSettings)));
+    for (const key of resource.own.keys()) resource.needed.add(key);
+    return resource;
+  }
+
+  noteCreation(slot: Slot, partitions: number, settings: Values): Topic {
+    const resource = this.settingsOfNewTopic(slot);
     resource.apply(settings);
-    for (const name of Object.keys(this.neededSettings)) resource.needed.add(name);
     for (const entry of settings) slot.everSet.add(entry.join('='));
     slot.topic = {
       settings: resource,
