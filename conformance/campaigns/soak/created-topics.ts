@@ -5,6 +5,7 @@
  * Errors  `Stalled` if the cluster creates no topic any more.
  */
 import type { Limits } from '../../driver/subject/operations.ts';
+import { aTopic } from '../../testkit/admin/topics.ts';
 import type { EnduringClient } from './enduring-client.ts';
 import { tryCreate } from './soak-topics.ts';
 
@@ -37,11 +38,10 @@ export class CreatedTopics {
     const client = this.#client;
     while (!isOver() && this.#count < this.#most) {
       const name = `${this.#prefix}${this.#count}`;
-      const topic = { name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
       // A controller also refuses it while all brokers are fenced.
       await client.until(
         `${name} is not created`,
-        async () => (await tryCreate(client, topic)) === 0 || undefined,
+        async () => (await tryCreate(client, aTopic(name))) === 0 || undefined,
       );
       this.#count += 1;
       await client.pause(betweenTopicsMs);

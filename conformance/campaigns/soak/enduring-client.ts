@@ -14,11 +14,10 @@ import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { type RecentExchanges, Transcript } from '../../driver/client/transcript.ts';
 import { CaseEnded, OperationFailed } from '../../driver/endings.ts';
 import { Restrictions } from '../../driver/security/restrictions.ts';
-import { perform } from '../../driver/subject/perform.ts';
 import { runningNodes, type Session } from '../../driver/subject/session.ts';
-import { poll } from '../../driver/waits.ts';
+import type { WaitLimits } from '../../driver/waits.ts';
+import type { MetadataPartition } from '../../testkit/cluster/metadata.ts';
 import type { Api, Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export const recoveryTimeoutMs = 200_000;
 /** How long the final read waits for a leader or a coordinator. */
@@ -36,7 +35,7 @@ export class LeaderEpochs {
   readonly #highest = new Map<string, number>();
 
   /** The rows of Metadata that are not older than what is known. */
-  withoutOlder(topic: string, rows: readonly Tree[]): readonly Tree[] {
+  withoutOlder(topic: string, rows: readonly MetadataPartition[]): MetadataPartition[] {
     return rows.filter(({ partitionIndex, leaderEpoch }) => {
       const key = `${topic}-${partitionIndex}`;
       const isOlder = Number(leaderEpoch) < (this.#highest.get(key) ?? -1);
@@ -73,22 +72,17 @@ export class EnduringClient extends FailoverClient {
     return runningNodes(this.#session).map(({ id }) => id);
   }
 
-  /** The highest common version up to `atMost`. */
-  version(api: string, atMost: number): number {
-    return Math.min(this.#session.common(api)?.max ?? 0, atMost);
-  }
-
   override async ask<Name extends Api>(
     node: number,
     api: Name,
     version: number,
     body: RequestOf<Name>,
   ): Promise<ResponseOf<Name> | undefined> {
-    return await this.askFor(node, [api, version, body], (response) => response);
+    return await this.#askFor(node, [api, version, body], (response) => response);
   }
 
   /** One request, and what `read` finds in its response. */
-  async askFor<Name extends Api, Result>(
+  async #askFor<Name extends Api, Result>(
     node: number,
     request: Request<Name>,
     read: (response: ResponseOf<Name>) => Result,
@@ -106,25 +100,15 @@ export class EnduringClient extends FailoverClient {
 
   /** Repeats an attempt until it has a result, each time with the next broker for `askAny`. */
   async until<Result>(what: string, attempt: () => Promise<Result | undefined>): Promise<Result> {
-    const [next, waitLimits] = this.polling(attempt); // Unanswered requests count too.
-    const { value } = await poll(
-      (ms) => this.pause(ms),
-      next,
-      (result) => result !== undefined,
-      { ...waitLimits, timeoutMs: this.timeoutMs },
-    );
+    const value = await this.within(this.timeoutMs, attempt);
     if (value === undefined) throw new Stalled(`the cluster did not recover: ${what}`);
     return value;
   }
 
-  /** It can be interrupted. */
-  override async lastWithin<Value>(
-    timeoutMs: number,
-    read: () => Promise<Value>,
-    isDone: (value: Value) => boolean,
-  ): Promise<Value> {
-    const { intervalMs } = limits;
-    return await this.client.within(timeoutMs, read, isDone, { intervalMs, pause: (ms) => this.pause(ms) });
+  /** Every wait can be interrupted. */
+  protected override polling<Value>(read: () => Promise<Value>): [() => Promise<Value>, WaitLimits] {
+    const [next, waitLimits] = super.polling(read);
+    return [next, { ...waitLimits, pause: this.pause }];
   }
 
   /** One request to the coordinator. Without a response there is no error code. */
@@ -141,19 +125,22 @@ export class EnduringClient extends FailoverClient {
   }
 
   /** The partitions of a topic in the Metadata of one broker, by default of any, without those of which it knows less than this client. */
-  async partitions(topic: string, node?: number): Promise<readonly Tree[]> {
-    const version = this.version('Metadata', 9);
-    const asked = { topics: [{ name: topic }], allowAutoTopicCreation: false };
-    const body = await (node === undefined
-      ? this.askAny('Metadata', version, asked)
-      : this.ask(node, 'Metadata', version, asked));
-    const [found] = (body?.topics ?? []) as readonly Tree[];
-    return this.#leaderEpochs.withoutOlder(topic, (found?.partitions ?? []) as readonly Tree[]);
+  async partitions(topic: string, node?: number): Promise<MetadataPartition[]> {
+    const body = { topics: [{ name: topic }], allowAutoTopicCreation: false };
+    const response = await this.call(node, 'Metadata', body, 9);
+    return this.#leaderEpochs.withoutOlder(topic, response?.topics[0]?.partitions ?? []);
   }
 
-  /** The leader that this client knows of, or else the current one. After a failure `findLeader` has to find the next. */
-  async leader(topic: string, partition: number): Promise<number> {
-    return this.#leaders.get(`${topic}-${partition}`) ?? (await this.findLeader(topic, partition));
+  /** One request to the leader that this client knows of. After a failure it looks for all leaders again. */
+  async askLeader<Name extends Api, Result extends { readonly errorCode: number }>(
+    { topic, partition }: { readonly topic: string; readonly partition: number },
+    request: Request<Name>,
+    read: (response: ResponseOf<Name>) => Result,
+  ): Promise<Result | undefined> {
+    const leader = this.#leaders.get(`${topic}-${partition}`) ?? (await this.findLeader(topic, partition));
+    const result = await this.#askFor(leader, request, read);
+    if (result?.errorCode !== NONE) this.#leaders.clear();
+    return result;
   }
 
   /** The leader of a partition, as soon as Metadata names one that runs. */
@@ -169,10 +156,10 @@ export class EnduringClient extends FailoverClient {
   }
 
   /** Waits, by default as long as between two attempts; ends the work of a client that was closed. */
-  async pause(ms = limits.intervalMs): Promise<void> {
+  readonly pause = async (ms = limits.intervalMs): Promise<void> => {
     if (this.isInterrupted) throw new Stalled('the client was closed');
-    await perform(this.#session.subject, 'time.advance', { ms });
-  }
+    await this.client.sleep(ms);
+  };
 
   async close(): Promise<void> {
     this.isInterrupted = true;

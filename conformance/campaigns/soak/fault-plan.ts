@@ -73,12 +73,6 @@ const counted = {
   kills: [...leaderKills, ...controllerKills],
   killedLeaders: leaderKills,
   killedControllers: controllerKills,
-  wipedDisks: ['wiped'],
-  restarts: ['restarted-cleanly'],
-  pauses: ['paused', 'stalled-follower', 'truncated', 'follower-ahead'],
-  isolations: ['isolated'],
-  cuts: ['cut-link'],
-  slowLinks: ['slow-link'],
   moves: ['move'],
 } satisfies Record<string, readonly Fault[]>;
 

@@ -123,7 +123,7 @@ export class Faults {
       );
       if (row === undefined) return undefined;
       if (row.leaderId === to) return true;
-      const followers = (row.replicaNodes as readonly number[]).filter((node) => node !== to);
+      const followers = row.replicaNodes.filter((node) => node !== to);
       await reassign(client, new Map([[moved, [to, ...followers]]]));
       await electPreferred(client, [moved]);
       return undefined;

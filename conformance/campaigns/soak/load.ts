@@ -14,9 +14,8 @@ import { producerIdRequest } from '../../testkit/producers/producer-ids.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { buildBatch } from '../../wire/batch.ts';
 import { labelledRecord } from '../../wire/labels.ts';
-import { type EnduringClient, Stalled } from './enduring-client.ts';
-import type { History } from './history.ts';
-import { PartitionReader } from './partition-reader.ts';
+import { Stalled } from './enduring-client.ts';
+import { PartitionReader, type Target } from './partition-reader.ts';
 
 const mostInBatch = 100;
 /** In a row, which takes longer than any fault. */
@@ -27,27 +26,19 @@ const pauseMs = 10;
 const passes = (errorCode: number): boolean =>
   errorCode !== errorCodes.CORRUPT_MESSAGE && protocolRetriableErrors.has(errorCode);
 
-/** A partition and what its load needs. */
-export interface Target {
-  readonly client: EnduringClient;
-  readonly history: History;
-  readonly topic: string;
-  readonly partition: number;
-  readonly isIdempotent: boolean;
-  /** How many records are next, and whether they may be written at once; `undefined` ends the producer. */
-  readonly next: () => { readonly records: number; readonly isLast: boolean } | undefined;
-}
+/** How many records are next, and whether they may be written at once; `undefined` ends the producer. */
+export type NextBatch = { readonly records: number; readonly isLast: boolean } | undefined;
 
 /** Appends batches with acks=all until there are no more, or until a loss. After a refused batch it has no idempotence. */
-export async function produce(target: Target): Promise<void> {
-  const { client, history, topic, partition, next, isIdempotent } = target;
+export async function produce(target: Target, isIdempotent: boolean, next: () => NextBatch): Promise<void> {
+  const { client, history, topic, partition } = target;
   let producer = isIdempotent ? await newProducer(target) : undefined;
   let first = 0;
   let refusals = 0;
   for (let batch = next(); batch && !history.mayHaveLoss; batch = next()) {
     const size = Math.min(batch.records, mostInBatch);
-    const outcome = await appendBatch(target, producer, first, size);
     const values = Array.from({ length: size }, (_, at) => String(first + at));
+    const outcome = await appendBatch(target, values, producer);
     const sent = {
       op: 'send',
       process: `producer-${partition}`,
@@ -88,39 +79,33 @@ async function newProducer({ client, topic }: Target): Promise<IdempotentProduce
 
 /** Repeats the batch until it is acknowledged; returns its offset, or what was wrong. */
 async function appendBatch(
-  { client, history, topic, partition }: Target,
-  producer: IdempotentProducer | undefined,
-  first: number,
-  size: number,
+  target: Target,
+  values: readonly string[],
+  producer?: IdempotentProducer,
 ): Promise<number | string> {
+  const { client, history, topic, partition } = target;
   const timestamp = await wallClock(client.client);
-  const records = Array.from({ length: size }, (_, at) => ({ value: String(first + at), timestamp }));
+  const records = values.map((value) => ({ value, timestamp }));
   const bytes = producer?.nextBatch(records) ?? buildBatch({ records: records.map(labelledRecord) });
-  const version = client.version('Produce', 9);
-  const body = produceBody(version, { topic, id: '', partition, records: bytes, timeoutMs: 5_000 });
   let attempts = 0;
   return await client.until(`${topic}-${partition} accepts no records`, async () => {
-    const isRepeated = attempts++ > 0;
-    if (isRepeated) history.repeatedBatches++;
-    const leader = isRepeated
-      ? await client.findLeader(topic, partition)
-      : await client.leader(topic, partition);
-    const result = await client.askFor(leader, ['Produce', version, body], readProduce);
+    if (attempts++ > 0) history.repeatedBatches++;
+    const result = await send(target, bytes);
     if (!result) return undefined;
     const { errorCode, baseOffset } = result;
     const name = errorName(errorCode) ?? String(errorCode);
     if (passes(errorCode)) return undefined;
     if (name === 'DUPLICATE_SEQUENCE_NUMBER') return history.endOffsets[partition]!;
-    return errorCode === 0 ? Number(baseOffset) : `the batch that begins with record ${first} got ${name}`;
+    return errorCode === 0
+      ? Number(baseOffset)
+      : `the batch that begins with record ${values[0]} got ${name}`;
   });
 }
 
 /** Reads the partition from its start while it grows. */
-export async function consume(
-  { client, history, topic, partition }: Target,
-  isOver: () => boolean,
-): Promise<void> {
-  const reader = new PartitionReader(client, history, { process: `reader-${partition}`, topic, partition });
+export async function consume(target: Target, isOver: () => boolean): Promise<void> {
+  const { client, history, partition } = target;
+  const reader = new PartitionReader(target, 'reader');
   while (!isOver() && !history.mayHaveLoss) {
     const { errorCode = 0, records } = await reader.poll();
     if (errorCode !== 0 && !passes(errorCode)) {
@@ -135,25 +120,19 @@ export async function consume(
 
 /** After all faults another reader reads the whole partition, so that the history is complete. */
 export async function readAgain(target: Target, hasRecovered: boolean): Promise<void> {
-  const { client, history, topic, partition } = target;
-  const reader = new PartitionReader(client, history, {
-    process: `last-reader-${partition}`,
-    topic,
-    partition,
-  });
-  await reader.readToEnd(
-    BigInt(history.endOffsets[partition]!),
-    hasRecovered || (await acceptsRecord(target)),
-  );
+  const endOffset = BigInt(target.history.endOffsets[target.partition]!);
+  const reader = new PartitionReader(target, 'last-reader');
+  await reader.readToEnd(endOffset, hasRecovered || (await acceptsRecord(target)));
 }
 
 /** A leader that acknowledges a record has no high watermark that lags. */
-async function acceptsRecord({ client, topic, partition }: Target): Promise<boolean> {
-  const version = client.version('Produce', 9);
-  const records = buildBatch({ records: [{ value: 'last', timestamp: await wallClock(client.client) }] });
+async function acceptsRecord(target: Target): Promise<boolean> {
+  const records = [{ value: 'last', timestamp: await wallClock(target.client.client) }];
+  return (await send(target, buildBatch({ records })))?.errorCode === errorCodes.NONE;
+}
+
+async function send({ client, topic, partition }: Target, records: Uint8Array) {
+  const version = client.client.version('Produce', 9);
   const body = produceBody(version, { topic, id: '', partition, records, timeoutMs: 5_000 });
-  const leader = await client.findLeader(topic, partition);
-  return (
-    (await client.askFor(leader, ['Produce', version, body], readProduce))?.errorCode === errorCodes.NONE
-  );
+  return await client.askLeader({ topic, partition }, ['Produce', version, body], readProduce);
 }

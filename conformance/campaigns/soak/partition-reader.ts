@@ -3,6 +3,7 @@ import { OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-code
 import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
 import type { Poll } from '../../history/operations.ts';
 import { isCommitted } from '../../testkit/records/read-committed.ts';
+import { lastOffset } from '../../wire/batch.ts';
 import { labelOf } from '../../wire/labels.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { EnduringClient } from './enduring-client.ts';
@@ -11,6 +12,14 @@ import type { History } from './history.ts';
 /** A new leader shows the last records only when its followers have fetched them. */
 const mostLooksAtEnd = 150;
 
+/** A partition of the load, with a client of its own. */
+export interface Target {
+  readonly client: EnduringClient;
+  readonly history: History;
+  readonly topic: string;
+  readonly partition: number;
+}
+
 type Reading = Pick<Poll, 'process' | 'topic' | 'partition' | 'isolation'>;
 
 export class PartitionReader {
@@ -18,13 +27,12 @@ export class PartitionReader {
   readonly #history: History;
   readonly #reading: Reading;
   #next = 0n;
-  #isLeaderKnown = false;
 
-  constructor(client: EnduringClient, history: History, reading: Reading) {
+  constructor({ client, history, topic, partition }: Target, name: string, isolation?: 'read_committed') {
+    const process = `${name}-${partition}`;
     this.#client = client;
     this.#history = history;
-    this.#reading = reading;
-    const { process, topic, partition } = reading;
+    this.#reading = { process, topic, partition, ...(isolation && { isolation }) };
     history.record({ op: 'seek', process, topic, partition, offset: 0 });
   }
 
@@ -32,7 +40,7 @@ export class PartitionReader {
   async poll(): Promise<{ errorCode?: number; highWatermark?: bigint; records: Poll['records'] }> {
     const client = this.#client;
     const { topic, partition, isolation } = this.#reading;
-    const version = client.version('Fetch', 12);
+    const version = client.client.version('Fetch', 12);
     const isolationLevel = isolation === 'read_committed' ? 1 : 0;
     const body = fetchBody(version, {
       topic,
@@ -42,11 +50,7 @@ export class PartitionReader {
       isolationLevel,
       maxWaitMs: 100,
     });
-    const leader = await (this.#isLeaderKnown
-      ? client.leader(topic, partition)
-      : client.findLeader(topic, partition));
-    const result = await client.askFor(leader, ['Fetch', version, body], readFetch);
-    this.#isLeaderKnown = result?.errorCode === 0;
+    const result = await client.askLeader(this.#reading, ['Fetch', version, body], readFetch);
     // The checker reports the records that are skipped.
     const start = result?.errorCode === OFFSET_OUT_OF_RANGE && result.partition.logStartOffset;
     if (typeof start === 'bigint' && start > this.#next) this.#next = start;
@@ -58,7 +62,7 @@ export class PartitionReader {
       .filter(({ offset }) => offset >= this.#next) // The first batch may begin before the requested offset.
       .map(({ offset, value }) => [Number(offset), textOf(value)] as const);
     const last = batches.at(-1);
-    if (last) this.#next = last.baseOffset + BigInt(last.lastOffsetDelta) + 1n;
+    if (last) this.#next = lastOffset(last) + 1n;
     if (records.length > 0)
       this.#history.record({ op: 'poll', ...this.#reading, records, highWatermark: Number(highWatermark) });
     return { errorCode: 0, highWatermark, records };

@@ -9,8 +9,8 @@ import { errorCodes, errorRow } from '../../../spec/protocol/errors.ts';
 import { SubjectUnavailable } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import { nameOf } from '../../situations/workload/writers.ts';
-import { askController } from '../../testkit/cluster/durable-topics.ts';
-import type { Tree } from '../../wire/tree.ts';
+import type { NewTopic } from '../../testkit/admin/topics.ts';
+import { askController, hasWholeIsr, partitionView } from '../../testkit/cluster/durable-topics.ts';
 import type { EnduringClient } from './enduring-client.ts';
 
 const timeoutMs = 30_000;
@@ -22,38 +22,29 @@ export const canFailOver = ({ nodes, subject }: Session): boolean =>
   nodes.length >= fewestForFailover && !subject.stopsAllNodes;
 
 /** The forms of the topic, the preferred one first. */
-function formsOf(name: string, ids: readonly number[]): Tree[] {
-  const inSync = { name: 'min.insync.replicas', value: String(Math.min(2, ids.length)) };
+function formsOf(name: string, brokers: number): NewTopic[] {
+  const inSync = { name: 'min.insync.replicas', value: String(Math.min(2, brokers)) };
   const clean = { name: 'unclean.leader.election.enable', value: 'false' };
   const segments = { name: 'segment.bytes', value: '1048576' };
-  const factors = new Set([ids.length, Math.min(ids.length, fewestForFailover)]);
-  const placements = [...factors].map((replicationFactor) => ({
-    numPartitions: ids.length,
-    replicationFactor,
-    assignments: [],
-  }));
+  const factors = new Set([brokers, Math.min(brokers, fewestForFailover)]);
+  const placements = [...factors].map((replicationFactor) => ({ numPartitions: brokers, replicationFactor }));
   const settings = [[inSync, clean, segments], [inSync, clean], [inSync], []];
   return settings.flatMap((configs) => placements.map((placement) => ({ name, ...placement, configs })));
 }
 
 /** Repeats the request after retriable errors. Returns the error code, and NONE if an earlier attempt has created the topic. */
-export async function tryCreate(client: EnduringClient, topic: Tree): Promise<number> {
-  const version = client.version('CreateTopics', 5);
+export async function tryCreate(client: EnduringClient, topic: NewTopic): Promise<number> {
   return await client.until(`${topic.name} is not created`, async () => {
-    const answer = await askController(client, 'CreateTopics', version, { topics: [topic], timeoutMs });
+    const answer = await askController(client, 'CreateTopics', 5, { topics: [topic], timeoutMs });
     const code = answer?.topics[0]?.errorCode;
     if (code === errorCodes.TOPIC_ALREADY_EXISTS) return errorCodes.NONE;
     return code !== undefined && errorRow(code)?.retriable ? undefined : code;
   });
 }
 
-export async function createTopic(
-  client: EnduringClient,
-  name: string,
-  ids: readonly number[],
-): Promise<void> {
+export async function createTopic(client: EnduringClient, name: string, brokers: number): Promise<void> {
   let errorCode = 0;
-  for (const form of formsOf(name, ids)) {
+  for (const form of formsOf(name, brokers)) {
     errorCode = await tryCreate(client, form);
     if (errorCode === errorCodes.NONE) return;
   }
@@ -65,20 +56,18 @@ const gone: readonly number[] = [errorCodes.NONE, errorCodes.UNKNOWN_TOPIC_OR_PA
 
 /** Returns whether the cluster has deleted them all. */
 export async function deleteTopics(client: EnduringClient, topicNames: readonly string[]): Promise<boolean> {
-  const version = client.version('DeleteTopics', 5);
-  const answer = await askController(client, 'DeleteTopics', version, { topicNames, timeoutMs });
-  const rows = (answer?.responses ?? []) as readonly Tree[];
-  return rows.length > 0 && rows.every(({ errorCode }) => gone.includes(errorCode as number));
+  if ((client.client.versions('DeleteTopics')?.min ?? 6) > 5) return false;
+  const answer = await askController(client, 'DeleteTopics', 5, { topicNames, timeoutMs });
+  const rows = answer?.responses ?? [];
+  return rows.length > 0 && rows.every(({ errorCode }) => gone.includes(errorCode));
 }
 
 /** Waits until all replicas of so many partitions are in sync, and every broker knows it. */
 export async function untilInSync(client: EnduringClient, topic: string, partitions: number): Promise<void> {
-  const isInSync = ({ leaderId, replicaNodes, isrNodes }: Tree): boolean =>
-    (leaderId as number) >= 0 &&
-    (replicaNodes as number[]).every((id) => (isrNodes as number[]).includes(id));
   for (const node of client.running)
     await client.until('not all replicas are in sync', async () => {
-      const rows = await client.partitions(topic, node);
-      return (rows.length === partitions && rows.every(isInSync)) || undefined;
+      const views = (await client.partitions(topic, node)).map(partitionView);
+      const areInSync = views.every((view) => view.leader >= 0 && hasWholeIsr(view));
+      return (views.length === partitions && areInSync) || undefined;
     });
 }

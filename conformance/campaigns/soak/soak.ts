@@ -14,15 +14,16 @@ import type { Subject } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import { faultsByKind } from '../../timeline/fault-counts.ts';
 import { type Timeline, timelineOf } from '../../timeline/timeline.ts';
+import { commitUntil } from './committer.ts';
 import { chooseInQuorum, chooseInZooKeeper } from './controller-choice.ts';
-import { CoordinatorLoad } from './coordinator-load.ts';
 import { CreatedTopics } from './created-topics.ts';
 import { EnduringClient, finalReadMs, recoveryTimeoutMs, Stalled } from './enduring-client.ts';
 import { planFaults } from './fault-plan.ts';
 import { Faults } from './faults.ts';
 import { FinalChecks } from './final-checks.ts';
 import { type Finding, History } from './history.ts';
-import { consume, produce, readAgain, type Target } from './load.ts';
+import { consume, type NextBatch, produce, readAgain } from './load.ts';
+import type { Target } from './partition-reader.ts';
 import { QuickFaults } from './quick-faults.ts';
 import { performScript } from './scripted-faults.ts';
 import { SoakSituations } from './soak-situations.ts';
@@ -31,6 +32,7 @@ import type { LoadOptions, SoakResult } from './soak-types.ts';
 import { SoakVerdict } from './soak-verdict.ts';
 import { canRestart, type StartOptions, startForSoak } from './start-cluster.ts';
 import { TopicNames } from './topic-names.ts';
+import { consumeCommitted, Transactor } from './transactor.ts';
 
 export type SoakOptions = LoadOptions & StartOptions;
 
@@ -78,7 +80,7 @@ class Soak {
   readonly #created: CreatedTopics;
   readonly #faults: Faults;
   readonly #quick: QuickFaults;
-  #coordinated: CoordinatorLoad | undefined;
+  #transactor: Transactor | undefined;
   readonly #driver: SoakSituations;
   #isIdempotent = false;
   readonly #clients: EnduringClient[] = [];
@@ -104,10 +106,7 @@ class Soak {
     this.#created = new CreatedTopics(this.#newClient(), `${this.#names.current}-created-`, session.limits);
     this.#quick = new QuickFaults(options);
     const isOfLoad = (name: string): boolean =>
-      name === this.#names.current ||
-      this.#coordinated?.topics.includes(name) ||
-      this.#created.has(name) ||
-      this.#quick.topics.has(name);
+      this.#names.ofRound.includes(name) || this.#created.has(name) || this.#quick.topics.has(name);
     const parts = { session, journal, history: this.#history, verdict: this.verdict, tell: this.#tell };
     this.#checks = new FinalChecks(parts, this.#names.stem, isOfLoad);
     const common = {
@@ -144,7 +143,7 @@ class Soak {
       if (this.#history.mayHaveLoss) break;
       beforeNewTopics(this.#history.findings.filter(this.verdict.counts));
       for (const client of this.#clients.splice(lasting)) await client.close();
-      this.#names.renew(this.#faults.done, this.#coordinated?.topics);
+      this.#names.renew(this.#faults.done);
       await this.#runRound();
     }
     if (this.verdict.undecided === undefined) await this.#finish().catch(this.verdict.noteUndecided);
@@ -162,17 +161,9 @@ class Soak {
       tell: this.#tell,
     };
     await this.#quick.playSequence(this.#driver.judge, surroundings).catch(this.verdict.noteUndecided);
-    await endFaults(
-      this.#watch,
-      this.#session,
-      this.#session.nodes.map(({ id }) => id),
-    );
+    await endFaults(this.#watch, this.#session, this.#driver.judge.cluster.nodes);
     await this.#checks.readAcknowledged();
-    if (
-      this.#history.findings.length === 0 &&
-      this.verdict.undecided === undefined &&
-      this.#session.common('DeleteTopics')
-    )
+    if (this.#history.findings.length === 0 && this.verdict.undecided === undefined)
       await deleteTopics(this.#newClient(), [...this.#quick.topics]).catch(this.verdict.noteUndecided);
     this.#quick.topics.clear();
   }
@@ -195,7 +186,7 @@ class Soak {
     if (this.#history.acknowledged.every((count) => count === 0)) return;
     await this.#checks.readBack((hasRecovered) => [
       ...this.#targets().map((target) => readAgain(target, hasRecovered)),
-      ...(this.#coordinated?.readBack(hasRecovered) ?? []),
+      ...this.#targets('transactional').map((target) => this.#transactor!.readAgain(target, hasRecovered)),
       this.#driver.readBack(),
     ]);
   }
@@ -226,10 +217,17 @@ class Soak {
 
   async #loadAndDisturb(): Promise<void> {
     const areFaultsOver = (): boolean => this.#areFaultsOver;
+    const coordinated = [
+      ...(this.#driver.workload?.group ? this.#targets() : []).map((each) =>
+        commitUntil(each, areFaultsOver),
+      ),
+      ...(this.#names.transactional ? [this.#transactor!.writeUntil(areFaultsOver)] : []),
+      ...this.#targets('transactional').map((each) => consumeCommitted(each, areFaultsOver)),
+    ];
     const writers = [
-      ...this.#targets().map(produce),
+      ...this.#targets().map((each) => produce(each, this.#isIdempotent, () => this.#next(each.partition))),
       this.#created.createUntil(() => areFaultsOver() || !this.#hasStandbyControllers),
-      ...(this.#coordinated?.runUntil(areFaultsOver) ?? []).map((work) => work.catch(this.#noteStall)),
+      ...coordinated.map((work) => work.catch(this.#noteStall)),
     ];
     const readers = this.#targets().map(async (target) => await consume(target, () => this.#isOver));
     const faults = this.#injectAll();
@@ -275,16 +273,6 @@ class Soak {
     );
   }
 
-  get #topics(): string[] {
-    return [
-      ...this.#names.former,
-      this.#names.current,
-      ...(this.#coordinated?.topics ?? []),
-      ...this.#driver.topics,
-      ...this.#checks.controlTopics,
-    ];
-  }
-
   /** Topics are created meanwhile, and the active controller is killed. */
   get #hasStandbyControllers(): boolean {
     return (this.#session.controllers ?? []).length > 1;
@@ -299,19 +287,20 @@ class Soak {
   }
 
   /** One for each partition, each with a new client. */
-  #targets(): Target[] {
-    return this.#history.acknowledged.map((_, partition) => ({
+  #targets(which: 'current' | 'transactional' = 'current'): Target[] {
+    const history = this.#history;
+    const topic = this.#names[which];
+    if (topic === undefined) return [];
+    return history.acknowledged.map((_, partition) => ({
       client: this.#newClient(),
-      history: this.#history,
-      topic: this.#names.current,
+      history,
+      topic,
       partition,
-      isIdempotent: this.#isIdempotent,
-      next: () => this.#next(partition),
     }));
   }
 
   /** Spreads the records over the expected time of the faults; what is missing before a fault, or after the last one, follows at once. */
-  #next(partition: number): ReturnType<Target['next']> {
+  #next(partition: number): NextBatch {
     const { records, kills } = this.#options;
     const share = Math.ceil(records / this.#session.nodes.length);
     const left =
@@ -324,29 +313,27 @@ class Soak {
 
   async #createTopics(): Promise<void> {
     const client = this.#newClient();
-    const ids = this.#session.nodes.map(({ id }) => id);
-    await createTopic(client, this.#names.current, ids);
+    const brokers = this.#session.nodes.length;
+    await createTopic(client, this.#names.current, brokers);
     if (this.#options.script === undefined) await this.#driver.open();
     await this.#faults.recovered();
     this.#isIdempotent = this.#session.common('InitProducerId') !== undefined;
     if (this.#hasOnlyRecords) return;
     // An API that is advertised may not be served.
-    const { idempotent, transactional, group } = this.#driver.workload!;
+    const { idempotent, transactional } = this.#driver.workload!;
     this.#isIdempotent = idempotent.length > 0;
-    this.#coordinated = new CoordinatorLoad({
-      hasGroups: group !== undefined,
-      hasTransactions: transactional.length > 0,
-      history: this.#history,
-      newClient: () => this.#newClient(),
-      topic: this.#names.current,
-      random: chanceOf(this.#options.seed, 'transactions'),
-    });
-    for (const topic of this.#coordinated.topics) await createTopic(client, topic, ids);
+    if (transactional.length === 0) return;
+    const topic = `${this.#names.current}-transactions`;
+    const random = chanceOf(this.#options.seed, 'transactions');
+    this.#names.transactional = topic;
+    this.#transactor = new Transactor({ client, history: this.#history, topic, random });
+    await createTopic(client, topic, brokers);
   }
 
   async #deleteTopics(): Promise<void> {
-    const canDelete = this.#session.common('DeleteTopics') !== undefined;
-    if (canDelete && (await deleteTopics(this.#newClient(), this.#topics))) return;
+    const { former, ofRound } = this.#names;
+    const topics = [...former, ...ofRound, ...this.#driver.topics, ...this.#checks.controlTopics];
+    if (await deleteTopics(this.#newClient(), topics)) return;
     this.#tell(`the cluster did not delete the topics that begin with ${this.#names.stem}`);
   }
 
@@ -384,9 +371,7 @@ class Soak {
 
   async #perform(script: NonNullable<LoadOptions['script']>): Promise<void> {
     const { cluster } = this.#driver.judge;
-    const client = this.#newClient();
-    const wait = async (ms: number): Promise<void> => await client.pause(ms);
-    await performScript(cluster, script(cluster), wait, this.#tell);
+    await performScript(cluster, script(cluster), this.#newClient().pause, this.#tell);
     await this.#faults.recovered();
   }
 

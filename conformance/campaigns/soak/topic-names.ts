@@ -9,6 +9,8 @@ export class TopicNames {
   readonly stem: string;
   /** The topic of the load. */
   current: string;
+  /** That of its transactions, if the cluster serves them. */
+  transactional: string | undefined;
   readonly former: string[] = [];
 
   constructor({ subject, limits }: Session, wanted = 'soak') {
@@ -18,9 +20,14 @@ export class TopicNames {
     this.current = this.stem;
   }
 
-  /** Begins a new round. `others` are the further topics of the round that has ended. */
-  renew(faultsDone: number, others: readonly string[] = []): void {
-    this.former.push(this.current, ...others);
+  get ofRound(): string[] {
+    return [this.current, this.transactional ?? []].flat();
+  }
+
+  /** Begins a new round. */
+  renew(faultsDone: number): void {
+    this.former.push(...this.ofRound);
+    this.transactional = undefined;
     this.current = `${this.stem}-after-${faultsDone}`;
   }
 }

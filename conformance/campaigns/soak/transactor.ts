@@ -10,24 +10,19 @@ import { readProduce } from '../../driver/client/data-requests.ts';
 import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import type { Api, Request } from '../../wire/messages.ts';
-import type { EnduringClient } from './enduring-client.ts';
-import type { History } from './history.ts';
+import { PartitionReader, type Target } from './partition-reader.ts';
 
 const pauseMs = 5;
 const versions = { InitProducerId: 4, Produce: 9, EndTxn: 3 };
 const process = 'transactor';
 
-export interface TransactorParts {
-  readonly client: EnduringClient;
-  readonly history: History;
-  readonly topic: string;
-  readonly partitions: readonly number[];
+interface TransactorParts extends Omit<Target, 'partition'> {
   readonly random: (bound: number) => number;
 }
 
 export class Transactor {
   /** For each partition the offset after the last acknowledged record. */
-  readonly endOffsets = new Map<number, bigint>();
+  readonly #endOffsets = new Map<number, bigint>();
   readonly #parts: TransactorParts;
   readonly #producer: TransactionalProducer;
   #hasWritten = false;
@@ -53,6 +48,12 @@ export class Transactor {
       );
   }
 
+  /** After all faults: reads the transactions of one partition. */
+  async readAgain(target: Target, haveEnded: boolean): Promise<void> {
+    const reader = new PartitionReader(target, 'last-committed-reader', 'read_committed');
+    await reader.readToEnd(this.#endOffsets.get(target.partition) ?? 0n, haveEnded);
+  }
+
   async #ask<Name extends Api>(request: Request<Name>) {
     return await this.#parts.client.askCoordinator('transaction', this.#producer.transactionalId, request);
   }
@@ -65,7 +66,8 @@ export class Transactor {
 
   /** Returns whether every request succeeded. */
   async #transact(sequence: number): Promise<boolean> {
-    const { history, partitions, random } = this.#parts;
+    const { history, random } = this.#parts;
+    const partitions = [...history.acknowledged.keys()];
     for (const partition of partitions) if (!(await this.#add(partition))) return false;
     const transaction = `t${history.begunTransactions++}`;
     this.#hasWritten = true;
@@ -95,10 +97,7 @@ export class Transactor {
     const { client, history, topic } = this.#parts;
     const record = { value: transaction, timestamp: await wallClock(client.client) };
     const request = this.#producer.produceRequest(topic, [record], { partition, sequence, timeoutMs: 5_000 });
-    const leader = await (sequence === 0
-      ? client.findLeader(topic, partition)
-      : client.leader(topic, partition));
-    const result = await client.askFor(leader, request, readProduce);
+    const result = await client.askLeader({ topic, partition }, request, readProduce);
     const sent = {
       op: 'send',
       process,
@@ -113,7 +112,16 @@ export class Transactor {
       return false;
     }
     history.record({ ...sent, result: 'ok', offset: Number(result.baseOffset) });
-    this.endOffsets.set(partition, result.baseOffset + 1n);
+    this.#endOffsets.set(partition, result.baseOffset + 1n);
     return true;
+  }
+}
+
+export async function consumeCommitted(target: Target, isOver: () => boolean): Promise<void> {
+  const reader = new PartitionReader(target, 'committed-reader', 'read_committed');
+  while (!isOver()) {
+    const { errorCode } = await reader.poll();
+    // The next Fetch should wait at the broker when a transaction begins.
+    await target.client.pause(errorCode === 0 ? 1 : undefined);
   }
 }

@@ -183,7 +183,7 @@ export const offsetsOf = (name: string, partitionIndex: number, committedOffset:
 ];
 
 export function commitRequest(
-  { client }: Brokers,
+  { client }: Pick<Brokers, 'client'>,
   groupId: string,
   topics: CommittedTopics,
   { memberId = '', generation = -1 } = {},
