@@ -68,7 +68,7 @@ async function askOnce(
       const stride = Math.ceil(items.length / count);
       return items.filter((_, at) => (at + turn) % stride === 0);
     },
-    compare(row, requirement, what, actual, expected) {
+    compare(row, requirement, what, actual, expected, stated) {
       const isUnanswered = row === undefined || isRetriable(row.errorCode);
       if (isUnanswered && log.isStalled) return; // The driver reports that.
       const error = row ? nameOf(row.errorCode) : noResponse;
@@ -76,7 +76,8 @@ async function askOnce(
       const meaning: Meaning = isDeepStrictEqual(found, expected)
         ? {}
         : { after: workload.judge.recentExchanges(), ...(isUnanswered && { consequence: 'stall' }) };
-      comparisons.push([requirement, `${what} in ${log.name}`, found, expected, meaning]);
+      const ofValue = error === 'NONE' && meaningOf(stated);
+      comparisons.push([requirement, `${what} in ${log.name}`, found, expected, { ...ofValue, ...meaning }]);
     },
   };
   await derivation(asked);

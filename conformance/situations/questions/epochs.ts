@@ -102,14 +102,24 @@ export async function currentEpoch({
 }: Asked): Promise<void> {
   if (leaderEpoch < 0) return;
   const before = log.lastLeader?.leaderEpoch ?? 0;
-  compare(served, 'META-008.2', 'the leader epoch', leaderEpoch, Math.max(leaderEpoch, before), {
-    compares: 'cluster-state',
-  });
+  compare(
+    served,
+    'META-008.2',
+    'the leader epoch',
+    leaderEpoch,
+    Math.max(leaderEpoch, before),
+    'cluster-state',
+  );
   if (log.partition.brokers.client.version('ListOffsets', 7) < 4 || leaderEpoch === 0) return;
   const last = await log.partition.listLatest(leader, { currentLeaderEpoch: leaderEpoch });
-  compare(last, 'LOF-009', 'the leader epoch of the latest offset', last?.leaderEpoch, leaderEpoch, {
-    compares: 'cluster-state',
-  });
+  compare(
+    last,
+    'LOF-009',
+    'the leader epoch of the latest offset',
+    last?.leaderEpoch,
+    leaderEpoch,
+    'cluster-state',
+  );
   const [oldest] = batches;
   if (oldest === undefined || oldest.baseOffset > start || oldest.partitionLeaderEpoch < 0) return;
   const first = await log.partition.listEarliest(leader);
