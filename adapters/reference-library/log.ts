@@ -46,7 +46,10 @@ function truncated(failed: LogError | undefined): object {
 export const logOperations: LibraryFunctions = {
   'log.open': ({ directory, segmentBytes }) => {
     abandonLog();
-    const config = logConfig({ 'internal.segment.bytes': String(segmentBytes) });
+    const config = logConfig({
+      'internal.segment.bytes': String(segmentBytes),
+      'message.timestamp.after.max.ms': String(2n ** 63n - 1n),
+    });
     ({ log, manager } = startLog(abandonableDisk(directory), { config }));
     return { logStartOffset: String(log.logStartOffset), logEndOffset: String(log.logEndOffset) };
   },

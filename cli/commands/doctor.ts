@@ -15,7 +15,6 @@ import { AdapterFault, type LibrarySubject } from '../../conformance/driver/libr
 import { clientFeatures, clientOperations } from '../../conformance/driver/subject/client-adapter.ts';
 import type { AdapterOptions, Subject } from '../../conformance/driver/subject/operations.ts';
 import type { Session } from '../../conformance/driver/subject/session.ts';
-import { numbersOfFeatures } from '../../conformance/library/example-numbers.ts';
 import { exampleRequests } from '../../conformance/library/example-requests.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
 import type { CaseResult } from '../../conformance/result.ts';
@@ -104,14 +103,10 @@ const row = (name: string, text: string): void => tell(`  ${name.padEnd(12)}${te
 async function examineLibrary(subject: LibrarySubject): Promise<boolean> {
   const all = Object.keys(libraryOperations) as LibraryOperationName[];
   const lacking = all.filter((name) => !subject.operations.has(name));
-  const useful = [...subject.operations].flatMap((name) => numbersOfFeatures[name]?.feature ?? []);
-  const unnamed = [...new Set(useful)].filter((feature) => !subject.features?.includes(feature));
   const applicable = libraryCases.filter((each) => lackingFor(each, subject).length === 0);
   tell(`${subject.name} ${subject.version} answers.`);
   row('offers', [...subject.operations].join(', ') || 'no operation that ktck knows');
   row('lacks', lacking.join(', ') || 'nothing');
-  if (unnamed.length > 0)
-    row('features', `name ${unnamed.join(' and ')} to get large numbers in all requests`);
   row('cases', `${applicable.length} of ${libraryCases.length} apply`);
   const requests = await exampleRequests(applicable);
   let isSound = subject.operations.size > 0;

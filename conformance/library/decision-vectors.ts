@@ -7,8 +7,7 @@ import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { Expect } from '../driver/checks/expect.ts';
 import type { DecisionName } from '../driver/library/decisions.ts';
 import { specJson } from '../wire/fixtures.ts';
-import type { Kind } from './example-numbers.ts';
-import { atAllMagnitudes } from './magnitudes.ts';
+import { atAllMagnitudes, type Limits } from './magnitudes.ts';
 
 interface Check {
   readonly requirement: RequirementId;
@@ -30,6 +29,8 @@ export interface DecisionVector {
 export const decisionVectors = (file: string): readonly DecisionVector[] =>
   specJson<{ rows: DecisionVector[] }>(`vectors/decisions/${file}.json`).rows;
 
+export const argsOf = ({ config, state, input }: DecisionVector): object => ({ config, state, input });
+
 /** The lists whose order means something. All others are sets. */
 const ordered: ReadonlySet<string> = new Set(['replicas', 'response']);
 
@@ -39,7 +40,7 @@ function sortKey(entry: unknown): number {
 }
 
 /** The value with its sets in ascending order, as the vectors have them. */
-function sorted(value: unknown, name = ''): unknown {
+export function sorted(value: unknown, name = ''): unknown {
   if (Array.isArray(value)) {
     const entries = value.map((entry) => sorted(entry));
     return ordered.has(name) ? entries : entries.sort((a, b) => sortKey(a) - sortKey(b));
@@ -54,11 +55,11 @@ const partAt = (whole: unknown, pointer: string): unknown =>
     .slice(1)
     .reduce((part, name) => (part as Record<string, unknown> | undefined)?.[name], whole);
 
-/** The vector, followed by the same decision with numbers of other magnitudes, except those of the `fixed` kind. */
-export function variantsOf(vector: DecisionVector, fixed?: Kind): DecisionVector[] {
+/** The vector, followed by the same decision with numbers of other magnitudes. */
+export function variantsOf(vector: DecisionVector, limits: Limits): DecisionVector[] {
   const numberAt = ({ expected }: DecisionVector, path: string): bigint =>
     BigInt(partAt(expected, path) as string | number);
-  const [, ...moved] = atAllMagnitudes(vector.operation, vector, { fixed });
+  const [, ...moved] = atAllMagnitudes(vector.operation, vector, { limits });
   const others = moved.map((other) => ({
     ...other,
     title: `${vector.title}, with other numbers`,

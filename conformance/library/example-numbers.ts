@@ -1,5 +1,5 @@
 /** Finds and changes the offsets, epochs, ids and timestamps of an example, also those in its record batches. Negative numbers mean "none", and stay. */
-import { batchFields, type LibraryFeature, type LibraryOperationName } from '../driver/library/operations.ts';
+import { batchFields, type LibraryOperationName } from '../driver/library/operations.ts';
 import { lastOffset, type ParsedBatch, parseBatches } from '../wire/batch.ts';
 import { crc32, crc32c } from '../wire/crc32c.ts';
 
@@ -15,15 +15,6 @@ export const typesOfKinds = {
 } as const;
 
 export type Kind = keyof typeof typesOfKinds;
-
-/** Without the feature, an adapter may rely on a log that begins at offset 0, or on the brokers 1 to 3. */
-export const numbersOfFeatures: Partial<
-  Record<LibraryOperationName, { kind: Kind; feature: LibraryFeature }>
-> = {
-  'leader.replicate': { kind: 'offset', feature: 'any-log-start' },
-  'follower.applyFetch': { kind: 'offset', feature: 'any-log-start' },
-  'broker.leaderAndIsr': { kind: 'id', feature: 'any-broker-id' },
-};
 
 /** All entries of a list have the same path. */
 type Change = (number: bigint, kind: Kind, path: string) => bigint;

@@ -6,6 +6,7 @@
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { CaseContext, CaseFacts } from '../case.ts';
 import type { Expect } from '../driver/checks/expect.ts';
+import { CaseEnded } from '../driver/endings.ts';
 import type {
   LibraryArgs,
   LibraryFeature,
@@ -50,8 +51,14 @@ export interface ModelContext
     Pick<CaseContext, 'random' | 'enforces' | 'keepScenario' | 'leaveOut'> {
   offers(operation: LibraryOperationName): boolean;
   hasFeature(feature: LibraryFeature): boolean;
+  /** Does the work only in the first case that names this key. Later cases on the same library get its result. */
+  once<Value>(key: string, work: () => Promise<Value>): Promise<Value>;
   /** The returned function makes the last request so far the evidence of the next failed check. */
   markExchange(): () => void;
 }
 
 export const defineLibraryCase = (definition: LibraryCase): LibraryCase => definition;
+
+/** Whether `call` has thrown because the library answered `unsupported`. */
+export const isUnsupported = (error: unknown): error is CaseEnded =>
+  error instanceof CaseEnded && error.ending.kind === 'inapplicable';

@@ -5,22 +5,22 @@
  *         The amount puts a boundary between two neighbouring numbers of the example.
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
-import type { LibraryArgs, LibraryOk, LibraryOperationName } from '../driver/library/operations.ts';
+import {
+  batchFields,
+  type LibraryArgs,
+  type LibraryOk,
+  type LibraryOperationName,
+} from '../driver/library/operations.ts';
+import { magnitudes } from '../properties/library/library-model.ts';
 import { type Kind, typesOfKinds, withNumbers } from './example-numbers.ts';
 import type { LibraryContext } from './library-case.ts';
 
-/** Numbers on both sides of these have the wrong order as text, in a narrower signed type, and in a narrower unsigned one. */
-export const boundaries = [
-  { int64: 10n ** 13n, int32: 10n ** 6n, int16: 10n ** 4n },
-  { int64: 2n ** 31n, int32: 2n ** 15n, int16: 2n ** 7n },
-  { int64: 2n ** 32n, int32: 2n ** 16n, int16: 2n ** 8n },
-] as const;
-/** Here floating-point numbers cannot tell neighbours apart, and the sum of two numbers overflows. */
-export const largest = { int64: 2n ** 62n + 1n, int32: 2n ** 30n + 1n, int16: 2n ** 14n + 1n } as const;
+const boundaries = [magnitudes['10^13'], magnitudes['2^31'], magnitudes['2^32']];
+const largest = magnitudes['2^62'];
 const maxima = { int64: 2n ** 63n - 1n, int32: 2n ** 31n - 1n, int16: 2n ** 15n - 1n };
 
 type Boundary = (typeof boundaries)[number];
-type Amounts = ReadonlyMap<Kind, bigint>;
+export type Amounts = ReadonlyMap<Kind, bigint>;
 
 interface Numbers {
   readonly kind: Kind;
@@ -28,7 +28,7 @@ interface Numbers {
   readonly byPath: ReadonlyMap<string, readonly bigint[]>;
 }
 
-function numbersIn(operation: LibraryOperationName, example: object): Numbers[] {
+export function numbersIn(operation: LibraryOperationName, example: object): Numbers[] {
   const found = new Map<Kind, Map<string, bigint[]>>();
   withNumbers(operation, example, (number, kind, path) => {
     const byPath = found.get(kind) ?? new Map<string, bigint[]>();
@@ -74,21 +74,48 @@ const pairsAcross = (all: readonly Numbers[], boundary: Boundary, amounts: Amoun
     return below.flatMap(([low]) => above.map(([high]) => `${low} ${boundary.int64} ${high}`));
   });
 
+/** The largest amount by which the numbers of a kind may move. */
+export type Limits = Partial<Record<Kind, bigint>>;
+
+/** The amounts that are not 0, and that the limits allow. */
+export const within = (limits: Limits, amounts: Amounts): Amounts =>
+  new Map(
+    [...amounts].filter(([kind, amount]) => {
+      const limit = limits[kind] ?? maxima.int64;
+      return amount !== 0n && -limit <= amount && amount <= limit;
+    }),
+  );
+
+export const movedBy = <Example>(
+  operation: LibraryOperationName,
+  example: Example,
+  amounts: Amounts,
+): Example => withNumbers(operation, example, (number, kind) => number + (amounts.get(kind) ?? 0n));
+
+/** Where the numbers of a kind may begin, if they may be lower than those of the examples. */
+function lowestOf(operation: LibraryOperationName, kind: Kind): bigint | undefined {
+  const isCodec = /^(batch|oldMessages)\./.test(operation);
+  // The records in a segment may be older than their batch headers show.
+  if (kind === 'time') return batchFields[operation] && !isCodec ? 99_999n : 9n;
+  // A quorum has no leader in epoch 0.
+  if (kind === 'epoch' && operation.startsWith('quorum.')) return undefined;
+  return kind === 'brokerEpoch' || (kind === 'offset' && !isCodec) ? undefined : 0n;
+}
+
 interface Choice {
-  /** The numbers of this kind stay. */
-  readonly fixed?: Kind | undefined;
+  readonly limits?: Limits;
   /** The pairs of fields that earlier examples have separated. Only the middle place, and those that add a pair, are then used. */
   readonly separated?: Set<string>;
 }
 
-/** The example itself, and then with each boundary in each gap, with the lowest id and epoch 0, and with the largest numbers. */
+/** The example itself, and then with each boundary in each gap, with the lowest and with the largest numbers. */
 export function* atAllMagnitudes<Example extends object>(
   operation: LibraryOperationName,
   example: Example,
-  { fixed, separated }: Choice,
+  { limits = {}, separated }: Choice,
 ): Generator<Example> {
   yield example;
-  const all = numbersIn(operation, example).filter(({ kind }) => kind !== fixed);
+  const all = numbersIn(operation, example).filter(({ kind }) => limits[kind] !== 0n);
   const around = boundaries.flatMap((boundary) =>
     placesOf(all, boundary).filter((amounts, place, { length }) => {
       if (separated === undefined) return true;
@@ -97,14 +124,13 @@ export function* atAllMagnitudes<Example extends object>(
       return separated.size > before || place === Math.floor((length - 1) / 2);
     }),
   );
-  // A quorum has no leader in epoch 0.
-  const mayBeZero: readonly Kind[] = operation.startsWith('quorum.')
-    ? ['id']
-    : ['id', 'epoch', 'producerId', 'producerEpoch'];
-  const fromZero = amountsOf(all, ({ kind, ascending }) => (mayBeZero.includes(kind) ? -ascending[0]! : 0n));
-  for (const amounts of [...around, fromZero, amountsOf(all, ({ kind }) => largest[typesOfKinds[kind]])])
-    if ([...amounts.values()].some((amount) => amount !== 0n))
-      yield withNumbers(operation, example, (number, kind) => number + (amounts.get(kind) ?? 0n));
+  const lowest = amountsOf(
+    all,
+    ({ kind, ascending: [first] }) => (lowestOf(operation, kind) ?? first!) - first!,
+  );
+  const aboveLargest = amountsOf(all, ({ kind }) => largest[typesOfKinds[kind]] + 1n);
+  for (const amounts of [...around, lowest, aboveLargest].map((each) => within(limits, each)))
+    if (amounts.size > 0) yield movedBy(operation, example, amounts);
 }
 
 /** Of a longer list, evenly spaced examples are repeated. */

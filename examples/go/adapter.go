@@ -31,14 +31,14 @@ type batch struct {
 
 // Log stores record batches in one file.
 type Log struct {
-	file            *os.File
-	batches         []batch
-	size, endOffset int64
+	file                         *os.File
+	batches                      []batch
+	size, startOffset, endOffset int64
 }
 
 // OpenLog reads the batches of the file up to the first damaged one, and removes the rest.
 func OpenLog(directory string) (*Log, error) {
-	path := filepath.Join(directory, "00000000000000000000.log")
+	path := filepath.Join(directory, "batches.log")
 	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o644)
 	if err != nil {
 		return nil, err
@@ -57,6 +57,9 @@ func OpenLog(directory string) (*Log, error) {
 }
 
 func (log *Log) add(bytes []byte) {
+	if len(log.batches) == 0 { // To test large offsets, ktck writes the first batch itself.
+		log.startOffset = int64(binary.BigEndian.Uint64(bytes))
+	}
 	log.endOffset = int64(binary.BigEndian.Uint64(bytes)) + int64(binary.BigEndian.Uint32(bytes[23:])) + 1
 	log.batches = append(log.batches, batch{log.endOffset, log.size, len(bytes)})
 	log.size += int64(len(bytes))
@@ -71,7 +74,7 @@ func (log *Log) Append(bytes []byte) (int64, error) {
 }
 
 func (log *Log) Read(offset int64, maxBytes int) ([]byte, error) {
-	if offset < 0 || offset > log.endOffset {
+	if offset < log.startOffset || offset > log.endOffset {
 		return nil, errOutOfRange
 	}
 	first := sort.Search(len(log.batches), func(i int) bool { return log.batches[i].nextOffset > offset })
@@ -93,6 +96,7 @@ func (log *Log) Read(offset int64, maxBytes int) ([]byte, error) {
 // The adapter. int64 values are strings in JSON, and encoding/json writes []byte as base64, as ktck expects.
 
 var operations = []string{"checksum.crc32c", "log.open", "log.append", "log.read", "log.flush"}
+var log *Log
 
 type request struct {
 	ID        int
@@ -108,11 +112,8 @@ type request struct {
 
 type object map[string]any
 
-var log *Log
-
 func perform(request request) (ok object, err error) {
-	args := request.Args
-	switch request.Operation {
+	switch args := request.Args; request.Operation {
 	case "hello":
 		return object{"protocol": 1, "name": "my-log", "version": "0.1.0", "operations": operations}, nil
 	case "checksum.crc32c":
@@ -121,7 +122,7 @@ func perform(request request) (ok object, err error) {
 		if log, err = OpenLog(args.Directory); err != nil {
 			return nil, err
 		}
-		return object{"logStartOffset": "0", "logEndOffset": fmt.Sprint(log.endOffset)}, nil
+		return object{"logStartOffset": fmt.Sprint(log.startOffset), "logEndOffset": fmt.Sprint(log.endOffset)}, nil
 	case "log.append":
 		baseOffset, err := log.Append(args.Batch)
 		return object{"baseOffset": fmt.Sprint(baseOffset)}, err

@@ -9,11 +9,11 @@ export default defineLibrary({
   operations: {
     'log.open': ({ directory }) => {
       log = new Log(directory);
-      return { logStartOffset: '0', logEndOffset: String(log.endOffset) };
+      return { logStartOffset: String(log.startOffset), logEndOffset: String(log.endOffset) };
     },
     'log.append': ({ batch }) => ({ baseOffset: String(log.append(Buffer.from(batch, 'base64'))) }),
     'log.read': ({ offset }) => {
-      if (BigInt(offset) < 0n || BigInt(offset) > log.endOffset)
+      if (BigInt(offset) < log.startOffset || BigInt(offset) > log.endOffset)
         throw new LibraryError('OFFSET_OUT_OF_RANGE', offset);
       return { batches: log.read(BigInt(offset)).toString('base64') };
     },

@@ -25,6 +25,10 @@ export class Log {
     if (process.env.TOY_LOG_BUG !== '1') truncateSync(this.#file, validBytes);
   }
 
+  get startOffset(): bigint {
+    return this.#batches[0]?.readBigInt64BE(0) ?? 0n;
+  }
+
   get endOffset(): bigint {
     const last = this.#batches.at(-1);
     return last ? lastOffsetOf(last) + 1n : 0n;

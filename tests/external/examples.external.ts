@@ -26,7 +26,9 @@ interface Example {
 const lookups = ['index/offset-lookup', 'index/time-lookup', 'properties/indexes', 'records/checksum'];
 const logs = [
   'append-and-read',
-  ...['appended', 'damaged', 'killed', 'reopened', 'torn'].map((state) => `every-offset-${state}`),
+  ...['appended', 'damaged', 'killed', 'large', 'large-killed', 'reopened', 'timestamps', 'torn'].map(
+    (state) => `every-offset-${state}`,
+  ),
   'flipped-bit',
   'killed',
   'read-across-segments',

@@ -1,5 +1,5 @@
 /**
- * Apache Kafka's classes make the committed fixtures and vectors, and pass the fixed cases of decisions and storage, with numbers of every magnitude.
+ * Apache Kafka's classes make the committed fixtures and vectors, and pass the cases and models of decisions and storage, with numbers of every magnitude.
  *
  * Shape   arguments go to generate.ts, so `--decisions` leaves out the other files.
  * Errors  the exit code of the first step that fails; 69 without Maven or a JDK.
@@ -26,6 +26,6 @@ for (const [release, adapter, patterns] of [
 ] as const) {
   const classPath = `${generator}/out/cls-${release}:${generator}/out/libs-${release}/*`;
   const address = `stdio:java -Xmx1g -cp '${classPath}' ${adapter}`;
-  const selection = patterns.flatMap((pattern) => ['--select', pattern]);
+  const selection = [...patterns, 'properties/*'].flatMap((pattern) => ['--select', pattern]);
   run('cli/ktck.ts', 'run', address, ...selection, '--out', `${generator}/out/report-${adapter}`);
 }

@@ -5,7 +5,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { exceedsSafeIntegers, referenceLibrary } from '../../adapters/reference-library/reference-library.ts';
 import { testSubject } from '../../cli/test-subject.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
@@ -19,7 +19,8 @@ import { findingsOf } from '../../conformance/reports/findings.ts';
 import type { CaseResult } from '../../conformance/result.ts';
 import { runLibrary } from '../../conformance/runner/scheduling/run-library.ts';
 import { checkedState } from '../../conformance/verdict/case-outcomes.ts';
-import { parseBatches } from '../../conformance/wire/batch.ts';
+import { buildBatch, parseBatches, specOf } from '../../conformance/wire/batch.ts';
+import { toBase64 } from '../../conformance/wire/bytes.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { bufferedLog } from '../support/buffered-log.ts';
 import { endAll, start } from '../support/children.ts';
@@ -99,6 +100,12 @@ async function run(
 }
 
 const casesNamed = (...ids: string[]) => libraryCases.filter(({ id }) => ids.includes(id));
+const savedCase = (model: string, steps) =>
+  savedLibraryCase(
+    'own/saved',
+    libraryModels.find(({ name }) => name === model),
+    steps,
+  );
 const verdictsOf = (results: readonly CaseResult[]) => [...new Set(results.map(({ verdict }) => verdict))];
 
 const withVerdict = (wanted: string, results: readonly CaseResult[]) => [
@@ -139,13 +146,7 @@ test.each(logBugs)('a log that %s fails within eight steps, which a correct log 
   expect(saved).not.toEqual([]);
   for (const { model, steps } of [...saved]) {
     expect(steps.length).toBeLessThanOrEqual(8);
-    const replay = [
-      savedLibraryCase(
-        'own/saved',
-        libraryModels.find(({ name }) => name === model),
-        steps,
-      ),
-    ];
+    const replay = [savedCase(model, steps)];
     expect(verdictsOf(await run(faulty, replay))).toEqual(['fail']);
     expect(verdictsOf(await run(correct, replay))).toEqual(['pass']);
   }
@@ -394,22 +395,112 @@ test.each([
   expect(checkedState('CTL-010', results, { profiles: ['apache'], release: '4.3.1' })).toBe('covered-fail');
 });
 
+/** The probe of a log start offset measures time. */
+function stopClock(): void {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+}
+
+const withInt64s = (value, change) =>
+  JSON.parse(JSON.stringify(value), (_, each) =>
+    typeof each === 'string' && /^\d+$/.test(each) ? String(change(BigInt(each))) : each,
+  );
+
 test.each([
   ['leader.replicate', 'decisions/high-watermark-of-leader'],
   ['follower.applyFetch', 'decisions/truncation'],
-  ['log.append', 'log/every-offset-large'],
+  ['follower.applyFetch', 'properties/cluster'],
+  ['quorum.commit', 'properties/quorum'],
   ['transactions.aborted', 'markers/aborted-transactions'],
-])('%s with offsets of 32 bits fails %s', async (operation, id) => {
-  const narrowed = (_, value) =>
-    typeof value === 'string' ? String(BigInt.asUintN(32, BigInt(value))) : value;
-  const subject = wrapping(operation, async (args, call) =>
-    JSON.parse(JSON.stringify(await call(args), narrowed)),
+])('%s with offsets of 32 bits fails %s without naming a feature', async (operation, id) => {
+  stopClock();
+  const { call } = wrapping(operation, async (args, ask) =>
+    withInt64s(await ask(args), (number) => BigInt.asUintN(32, number)),
   );
-  expect(verdictsOf(await run(subject, casesNamed(id)))).toEqual(['fail']);
-  if (!id.startsWith('decisions/')) return;
-  expect(await run({ ...subject, features: [] }, casesNamed(id))).toMatchObject([
-    { verdict: 'pass', leftOut: expect.arrayContaining([expect.stringContaining('any-log-start')]) },
+  const subject = { ...offering(operation), call, features: [] };
+  expect(verdictsOf(await run(subject, casesNamed(id).map(briefly)))).toEqual(['fail']);
+});
+
+const passWithout = (part: string) => ({
+  verdict: 'pass',
+  leftOut: expect.arrayContaining([expect.stringContaining(part)]),
+});
+
+test.each([
+  ['throws for another log start offset', (start) => expect(start).toBe(0), 'fails with offsets from 100'],
+  ['fills its log from offset 0', (start) => vi.advanceTimersByTime(start), 'slows down'],
+  ['reserves memory from offset 0', (start) => expect(start).toBeLessThan(2 ** 40), 'slows down or fails'],
+])('a follower that %s passes without large offsets', async (_, prepare, reason) => {
+  stopClock();
+  const { call } = wrapping('follower.', async (args, ask) => {
+    prepare(Number(args.config.epochs[0]?.startOffset ?? 0));
+    return await ask(args);
+  });
+  const subject = { ...offering('follower.applyFetch'), call, features: [] };
+  const results = await run(subject, casesNamed('decisions/truncation', 'properties/cluster').map(briefly));
+  expect(results).toMatchObject([passWithout(reason), passWithout('any-log-start')]);
+});
+
+test.each([
+  ['has ids of 16 bits', (id) => id & 0xffff, { verdict: 'fail' }],
+  ['knows only the brokers 1 to 3', (id) => (id > 3 ? -1 : id), passWithout('any-broker-id')],
+])('LeaderAndIsr at a broker that %s, and names no feature', async (_, stored, result) => {
+  const subject = wrapping('broker.', async (args, call) => {
+    const answer = await call(args);
+    for (const partition of answer.state.partitions) partition.leader = stored(partition.leader);
+    return answer;
+  });
+  expect(await run({ ...subject, features: [] }, casesNamed('decisions/leader-and-isr'))).toMatchObject([
+    result,
   ]);
+});
+
+test.each([
+  ['has offsets of 64 bits', (ok) => ok, { verdict: 'pass' }],
+  ['has offsets of 32 bits', (ok) => withInt64s(ok, (each) => BigInt.asUintN(32, each)), { verdict: 'fail' }],
+  ['has floating-point offsets', (ok) => withInt64s(ok, Number), passWithout('above 2^53')],
+  [
+    'always begins at 0',
+    (ok) => (ok.logStartOffset ? { ...ok, logStartOffset: '0' } : ok),
+    { verdict: 'inapplicable' },
+  ],
+])('large offsets without log.restartAt, in a log that %s', async (_, change, result) => {
+  const log = await smallLog().open('', options);
+  const call = async (name, args) => {
+    const answer = await log.call(name, args);
+    return answer.ok ? { ok: change(answer.ok) } : answer;
+  };
+  expect(await run({ ...log, call }, casesNamed('log/every-offset-large'))).toMatchObject([result]);
+});
+
+test.each([
+  ['keeps 32 bits of a timestamp', (time) => BigInt.asIntN(32, time), { verdict: 'fail' }],
+  [
+    'refuses the future',
+    (time) => (time < 2n ** 41n ? time : expect.unreachable()),
+    passWithout('timestamps near'),
+  ],
+])('large timestamps in a log that %s', async (_, stored, result) => {
+  const subject = wrapping('log.append', async ({ batch }, call) => {
+    const spec = specOf(parseBatches(Buffer.from(batch, 'base64'))[0]);
+    return await call({
+      batch: toBase64(buildBatch({ ...spec, baseTimestamp: stored(spec.baseTimestamp) })),
+    });
+  });
+  expect(await run(subject, casesNamed('log/every-offset-timestamps'))).toMatchObject([result]);
+});
+
+test('a cleaner may remove a marker that is already empty, as Apache Kafka does after loading a log', async () => {
+  const rows = ['a', 'b', 'a'].map((key) => ({ key, isTombstone: false, ageMs: 0 }));
+  const clean = (mostKeys: number) => ({ do: 'clean', mostKeys, lagMs: 0 });
+  const expired = [
+    { do: 'end', producer: 1, commits: true },
+    { do: 'roll' },
+    clean(100),
+    { do: 'wait', ms: 1_001 },
+  ];
+  const steps = [...expired, { do: 'write', producer: 0, rows }, { do: 'roll' }, clean(2), clean(100)];
+  expect(verdictsOf(await run(reference, [savedCase('cleaner', steps)]))).toEqual(['pass']);
 });
 
 const withoutTransactions = (subject: LibrarySubject): LibrarySubject => ({

@@ -1,8 +1,10 @@
-/** Measures the numbers that the fixed cases send to a library, in every field of every operation. It does not use the code that chooses them. */
+/** Measures the numbers that the cases send to a library, in every field of every operation. It does not use the code that chooses them. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { referenceLibrary } from '../../adapters/reference-library/reference-library.ts';
+import { chanceOf } from '../../conformance/driver/chance.ts';
 import { libraryFeatures, libraryOperations } from '../../conformance/driver/library/operations.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
 import { performCase } from '../../conformance/runner/execution/perform-case.ts';
@@ -39,6 +41,8 @@ function rangesIn(value, path: string, ranges = new Map()) {
   else if (typeof value === 'object')
     for (const name in value) rangesIn(value[name], `${path}/${name}`, ranges);
   else if (field === 'log' || field === 'bytes') rangesIn(headersIn(value), path, ranges);
+  else if (path === 'log.append/batch')
+    rangesIn({ ...headersIn(value)[0], baseOffset: null, lastOffset: null }, path, ranges);
   else if (/^\d+$/.test(value) && !otherFields.test(field)) {
     const number = BigInt(value);
     const { low = number, high = number } = ranges.get(path) ?? {};
@@ -90,8 +94,10 @@ function memoryLog() {
 async function requestsOf(cases, features) {
   const requests = [];
   for (const definition of cases) {
-    const log = memoryLog();
+    const logs = {};
+    let log = memoryLog();
     const call = async (operation, args) => {
+      if (operation === 'log.open') log = logs[args.directory] ??= memoryLog();
       const state = log[operation] && operation !== 'log.restartAt' && log['log.open']().ok;
       requests.push([...rangesIn({ ...args, ...state }, operation).values()]);
       return log[operation]?.(args) ?? { unsupported: { feature: 'this', reason: 'it only listens' } };
@@ -115,11 +121,11 @@ beforeAll(async () => {
   requests = await requestsOf(fixedCases, libraryFeatures);
 }, 120_000);
 
-/** The fields that are never above the last limit. */
-function smallFields(all): string[] {
+/** The fields that are never above this one of the limits. */
+function smallFields(all, limit = -1): string[] {
   const fields = all.flat();
   const large = new Set(
-    fields.filter(({ high, type }) => high > limits[type].at(-1)).map(({ path }) => path),
+    fields.filter(({ high, type }) => high > limits[type].at(limit)).map(({ path }) => path),
   );
   return [...new Set(fields.map(({ path }) => path))].filter((path) => !large.has(path));
 }
@@ -147,7 +153,7 @@ test('two fields that are close in some request are also on both sides of each b
   expect([...wanted].filter((pair) => !found.has(pair))).toEqual([]);
 });
 
-test('an adapter without features gets logs that begin at 0, and LeaderAndIsr for the brokers 1 to 3', async () => {
+test('an adapter that fails the probes gets logs that begin at 0, and LeaderAndIsr for the brokers 1 to 3', async () => {
   const cases = fixedCases.filter(({ operations }) => /^(leader|follower|broker)\./.test(operations[0]));
   const fields = (await requestsOf(cases, undefined)).flat();
   const valuesOf = (pattern, end) =>
@@ -155,3 +161,20 @@ test('an adapter without features gets logs that begin at 0, and LeaderAndIsr fo
   expect(valuesOf(/startOffset$/, 'low')).toEqual(new Set([0n]));
   expect(valuesOf(/^broker.*(brokerId|replicas)$/, 'high')).toEqual(new Set([1n, 3n]));
 });
+
+test('the models send large numbers in every field', async () => {
+  const reference = await referenceLibrary.open('builtin:library', {});
+  const sent = [];
+  const call = async (operation, args) => {
+    sent.push([...rangesIn(args, operation).values()]);
+    return await reference.call(operation, args);
+  };
+  const subject = { ...reference, call };
+  for (const definition of libraryCases.filter(({ isDrawn, kills }) => isDrawn && !kills)) {
+    const random = chanceOf(1, definition.id);
+    await performCase({ definition, subject, axis: {}, directory: folder, random, enforces: () => true });
+  }
+  await reference.stop();
+  expect(sent.length).toBeGreaterThan(1_000);
+  expect(smallFields(sent, 0)).toEqual([]);
+}, 60_000);

@@ -10,7 +10,7 @@ export const libraryMeanings: Readonly<Record<string, string>> = {
   'hello version': 'Its release or commit.',
   operations: 'The names of the operations that it offers.',
   features:
-    '`any-log-start` and `any-broker-id`, if it accepts the [large numbers](../guides/write-an-adapter.md#large-numbers) that they stand for.',
+    '`any-log-start` and `any-broker-id`, to get [large numbers](../guides/write-an-adapter.md#large-numbers) without a probe.',
   'args.bytes': 'The input.',
   'ok.bytes': 'The result.',
   checksum: 'From 0 to 2³² − 1.',

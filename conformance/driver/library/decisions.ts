@@ -173,13 +173,12 @@ const leaderEvent = anyOf(
 );
 
 const anyLogStart =
-  'For an adapter with the feature `any-log-start`, the log begins at the start offset of the first of its `epochs`, or at 0 if it has none.';
+  'The log begins at the start offset of the first of its `epochs`, or at 0 if it has none.';
 
 const ofReplicas = {
   'broker.leaderAndIsr': decision(
-    'Applies a LeaderAndIsr for one topic at a broker in ZooKeeper mode. The state has the partitions of which the broker has a log. Brokers 1 to 3 are ' +
-      'alive, all replicas are in sync, and the partition epoch equals the leader epoch. For an adapter with the feature `any-broker-id`, ' +
-      'the brokers have any ids, and all that the request names are alive.',
+    'Applies a LeaderAndIsr for one topic at a broker in ZooKeeper mode. The state has the partitions of which the broker has a log. All brokers that it names are ' +
+      'alive, all replicas are in sync, and the partition epoch equals the leader epoch.',
     {
       config: object({ brokerId: id, brokerEpoch: int64 }),
       state: object({ controllerEpoch: epoch, topicId: uuid, partitions: list(object(leadership)) }),
@@ -193,7 +192,7 @@ const ofReplicas = {
     },
   ),
   'leader.replicate': decision(
-    'Plays events at a broker that has just become the leader of a partition. Its log begins at offset 0, and has one batch for each offset, of the ' +
+    'Plays events at a broker that has just become the leader of a partition. Its log has one batch for each offset, of the ' +
       'earlier `epochs`. `append` adds one record, and does not wait for replicas. `fetch` is a Fetch of a follower that does not wait. `wait` lets time pass, ' +
       'and then looks for followers that lag. `answer` is the response of the controller to the open AlterPartition, if there is one. The outcome of each event has its ' +
       `error code, the ISR that the leader has proposed because of it, and the high watermark after it. ${anyLogStart}`,
@@ -213,7 +212,7 @@ const ofReplicas = {
     },
   ),
   'follower.applyFetch': decision(
-    'Applies a Fetch response without records at a follower. Its log begins at offset 0, and has one batch for each offset, of these `epochs`. Returns the ' +
+    'Applies a Fetch response without records at a follower. Its log has one batch for each offset, of these `epochs`. Returns the ' +
       'position in its next Fetch. After OFFSET_OUT_OF_RANGE (1), ListOffsets of the leader returns the `logStartOffset` and `logEndOffset` of the input. ' +
       anyLogStart,
     {

@@ -25,7 +25,7 @@ import {
 /** The version of the contract between the runner and a library. */
 export const libraryProtocol = 1;
 
-/** An adapter gets the requests of a feature only if it has named the feature. */
+/** An adapter that does not name a feature gets its requests only after it has answered small ones of that kind correctly. */
 export const libraryFeatures = ['any-log-start', 'any-broker-id'] as const;
 
 /** `any-log-start`: the log of a leader or follower may begin at any offset. `any-broker-id`: the brokers of a LeaderAndIsr may have any ids. */
@@ -246,7 +246,7 @@ export const libraryOperations = {
     ends,
   ),
   'log.append': operation(
-    'Appends one record batch and returns the offset of its first record. The batch comes with base offset 0.',
+    'Appends one record batch and returns the offset of its first record. The batch comes with base offset 0. Answers `error` for a timestamp or producer that the log refuses.',
     object({ batch: bytes }),
     object({ baseOffset: int64 }),
   ),

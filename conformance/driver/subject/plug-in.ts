@@ -68,7 +68,7 @@ export interface LibraryDefinition {
   readonly name: string;
   readonly version: string;
   readonly operations: LibraryFunctions;
-  /** `any-log-start` and `any-broker-id` allow large offsets and broker ids in the operations that otherwise get only small ones. */
+  /** `any-log-start` and `any-broker-id` promise that replicas accept any log start offset and broker id, which ktck otherwise probes first. */
   readonly features?: readonly (typeof libraryFeatures)[number][];
   /** Abandons the open log as a killed process does, without flushing it or marking it as clean. Cases of recovery need it. */
   readonly kill?: () => void | Promise<void>;

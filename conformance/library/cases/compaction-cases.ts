@@ -6,6 +6,8 @@ import {
   roundOf,
   situationsIn,
 } from '../../properties/library/cleaning-rules.ts';
+import { buildBatch } from '../../wire/batch.ts';
+import { toBase64 } from '../../wire/bytes.ts';
 import { specJson } from '../../wire/fixtures.ts';
 import { fixedChecks } from '../fixed-checks.ts';
 import { defineLibraryCase, type LibraryCase, type LibraryContext } from '../library-case.ts';
@@ -42,10 +44,32 @@ export const argsOf = (round: Round): LibraryArgs<'log.compact'> => ({
   mostKeys: Math.floor(Math.floor(round.mapBytes / slotBytes) * round.loadFactor),
 });
 
+/** An empty value shares its batch with an expired tombstone, and two keys are equal if they are read as UTF-8. */
+function confusableRecords(): LibraryArgs<'log.compact'> {
+  const timestamp = 1_600_000_000_000n;
+  const withDeleteHorizon = { attributes: 0x40, baseTimestamp: timestamp + 1_000n };
+  const clean = ['', null].map((value, at) => ({ key: `k${at}`, value, timestamp }));
+  const dirty = [0xfa, 0xfb].map((byte) => ({ key: Uint8Array.of(byte), value: 'v', timestamp }));
+  return {
+    segments: [
+      { baseOffset: '0', log: toBase64(buildBatch({ records: clean, ...withDeleteHorizon })) },
+      { baseOffset: '2', log: toBase64(buildBatch({ records: dirty, baseOffset: 2n })) },
+      { baseOffset: '4', log: '' },
+    ],
+    firstDirtyOffset: '2',
+    now: String(timestamp + 2_000n),
+    deleteRetentionMs: '1000',
+    minCompactionLagMs: '0',
+    mostKeys: 100,
+  };
+}
+
 async function cleanAll({ call, expect, example, axis }: LibraryContext): Promise<void> {
   const examples = rounds()
     .filter((row) => codecOf(row) === axis.codec)
     .map((row) => ({ name: row.id, args: argsOf(row) }));
+  if (axis.codec === undefined)
+    examples.push({ name: 'an empty value and binary keys', args: confusableRecords() });
   await forAllMagnitudes('log.compact', examples, async ({ name, args }, suffix) => {
     const title = `the example "${name}"${suffix}`;
     return await example('CMP-019', title, async () => {

@@ -4,8 +4,14 @@
  * Shape   vectors with eligible leader replicas or pre-votes have cases of their own, so that a subject without these still passes the others.
  */
 import type { DecisionName } from '../../driver/library/decisions.ts';
-import { type DecisionVector, decisionVectors, expectDecision, variantsOf } from '../decision-vectors.ts';
-import { type Kind, numbersOfFeatures } from '../example-numbers.ts';
+import { limitsOf } from '../decision-limits.ts';
+import {
+  argsOf,
+  type DecisionVector,
+  decisionVectors,
+  expectDecision,
+  variantsOf,
+} from '../decision-vectors.ts';
 import { defineLibraryCase, type LibraryCase, type ModelContext } from '../library-case.ts';
 
 type Facts = Pick<LibraryCase, 'why' | 'checks' | 'since' | 'until'>;
@@ -16,20 +22,11 @@ function firstReleaseOf({ config, input }: DecisionVector): string | undefined {
   return input.preVote ? '4.0' : undefined;
 }
 
-/** The kind of numbers that must stay small for this adapter. */
-function fixedKind({ hasFeature, leaveOut }: ModelContext, operation: DecisionName): Kind | undefined {
-  const numbers = numbersOfFeatures[operation];
-  if (numbers === undefined || hasFeature(numbers.feature)) return undefined;
-  leaveOut(`large ${numbers.kind}s: the adapter does not name the feature ${numbers.feature}`);
-  return numbers.kind;
-}
-
 function decisions(file: string, name: string, operation: DecisionName, facts: Facts): LibraryCase {
   const vectors = (): DecisionVector[] =>
     decisionVectors(file).filter(
       (each) => each.operation === operation && firstReleaseOf(each) === facts.since,
     );
-  const argsOf = ({ config, state, input }: DecisionVector): object => ({ config, state, input });
   return defineLibraryCase({
     id: `decisions/${name}`,
     ...facts,
@@ -40,13 +37,13 @@ function decisions(file: string, name: string, operation: DecisionName, facts: F
     },
     async run(context: ModelContext) {
       const { call, expect, example } = context;
-      const fixed = fixedKind(context, operation);
+      const limits = await limitsOf(context, operation);
       const passes = async (vector: DecisionVector): Promise<boolean> =>
         await example(vector.checks[0]!.requirement, `"${vector.title}"`, async () =>
           expectDecision(expect, vector, await call(operation, argsOf(vector) as never)),
         );
       for (const vector of vectors())
-        for (const variant of variantsOf(vector, fixed)) if (!(await passes(variant))) break;
+        for (const variant of variantsOf(vector, limits)) if (!(await passes(variant))) break;
     },
   });
 }

@@ -5,9 +5,10 @@
  */
 import { rmSync, statSync } from 'node:fs';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { untestable } from '../../driver/endings.ts';
+import { CaseEnded, untestable } from '../../driver/endings.ts';
 import {
   append,
+  appendBatch,
   crash,
   endOf,
   expectOutOfRange,
@@ -15,27 +16,31 @@ import {
   newLog,
   open,
   readEveryOffset,
+  restartAt,
   type State,
   truncate,
 } from '../../properties/library/checked-log.ts';
-import type { LibraryStage } from '../../properties/library/library-model.ts';
-import { damages, fileEndingWith, filesIn, flipBitOf } from '../../properties/library/log-damage.ts';
-import { readBatches } from '../../wire/batch.ts';
+import { magnitudes } from '../../properties/library/library-model.ts';
+import {
+  damageFile,
+  damages,
+  fileEndingWith,
+  filesIn,
+  flipBitOf,
+} from '../../properties/library/log-damage.ts';
+import type { Comparisons } from '../../situations/workload/comparisons.ts';
+import { type BatchSpec, buildBatch, readBatches } from '../../wire/batch.ts';
+import { toBase64 } from '../../wire/bytes.ts';
 import { fixedChecks } from '../fixed-checks.ts';
+import { givenLogOf, logStage, withoutLargeOffsets } from '../given-log.ts';
 import type { LibraryCase, ModelContext } from '../library-case.ts';
-import { boundaries, largest } from '../magnitudes.ts';
 
 const segmentBytes = 20_000;
 const valueBytes = [40, 700, 0, 150, 90, 1_300, 20];
 
-const stageOf = (context: ModelContext, when: string): LibraryStage => ({
-  ...context,
-  // Opening a new log does not meet the rule about restarts.
-  ...fixedChecks(context.expect, when, { 'LOG-012': when === 'after reopening' }),
-  ask: async (operation, args) =>
-    context.offers(operation) ? await context.call(operation, args) : undefined,
-  occurred: () => undefined,
-});
+/** Opening a new log does not meet the rule about restarts. */
+const checksOf = ({ expect }: ModelContext, when: string): Comparisons =>
+  fixedChecks(expect, when, { 'LOG-012': when === 'after reopening' });
 
 /** The sizes differ, so that an index entry of a removed batch points into another one. */
 async function fill(log: State, batches: number): Promise<void> {
@@ -70,9 +75,9 @@ function largeLog(
     operations: ['log.open', 'log.append', 'log.read', ...operations],
     async run(context: ModelContext) {
       await context.example('PRD-009', `a large log ${when}`, async () => {
-        const log = await newLog(stageOf(context, 'of a new log'), segmentBytes);
+        const log = await newLog(logStage(context, checksOf(context, 'of a new log')), segmentBytes);
         await fill(log, 80);
-        log.stage = stageOf(context, when);
+        log.stage = { ...log.stage, ...checksOf(context, when) };
         await work(log, context);
       });
     },
@@ -187,7 +192,7 @@ const torn = largeLog(
     await crash(log);
     const last = log.batches.pop()!;
     const path = fileEndingWith(log.stage.directory, last);
-    damages.cut.apply(path?.endsWith('.log') ? path : notStored(), last.bytes.length, 5);
+    damageFile(path?.endsWith('.log') ? path : notStored(), damages.cut, last, 5);
     await recover(log, 'RCV-002');
   },
 );
@@ -224,19 +229,26 @@ const damaged = largeLog(
   },
 );
 
-/** In ascending order, because a log restarts only beyond its end. The first segment crosses the boundary, and the second begins above it. */
-const largeStarts = [...boundaries, largest].map(({ int64 }) => int64 - 25n).sort((a, b) => Number(a - b));
+/** In ascending order, because a log restarts only beyond its end. */
+const boundaries = Object.values(magnitudes);
 
-async function restartAt(log: State, startOffset: bigint): Promise<void> {
-  await log.stage.call('log.restartAt', { offset: String(startOffset) });
-  Object.assign(log, { startOffset, batches: [], flushed: 0 });
-}
+/** The first segment crosses the boundary, and the second begins above it. */
+const largeStarts = boundaries.map(({ int64 }) => int64 - 25n);
+
+const ifRestartable = (definition: LibraryCase): LibraryCase => ({
+  ...definition,
+  async run(context: ModelContext) {
+    if (!context.offers('log.restartAt') && !(await givenLogOf(context)))
+      throw new CaseEnded({ kind: 'inapplicable', reason: withoutLargeOffsets });
+    await definition.run(context);
+  },
+});
 
 const fromLargeStarts =
   (work: (log: State) => Promise<void>) =>
   async (log: State): Promise<void> => {
     for (const startOffset of largeStarts) {
-      await restartAt(log, startOffset);
+      if (!(await restartAt(log, startOffset))) continue;
       await fill(log, 40);
       await flush(log);
       await work(log);
@@ -248,7 +260,7 @@ const largeOffsets = largeLog(
   'with large offsets',
   {
     why: 'A busy partition passes offset 2³¹ within days, and an index stores offsets in 32 bits.',
-    operations: ['log.restartAt', 'log.flush'],
+    operations: ['log.flush'],
   },
   fromLargeStarts(async (log) => {
     await readEveryOffset(log, 'PRD-009');
@@ -270,16 +282,72 @@ const largeOffsets = largeLog(
 const killedAtLargeOffsets = largeLog(
   'large-killed',
   'with large offsets after a kill',
-  {
-    ...afterKill('Recovery reads offsets from the names of files and from batches.'),
-    operations: ['log.restartAt', 'log.flush'],
-  },
+  afterKill('Recovery reads offsets from the names of files and from batches.'),
   fromLargeStarts(async (log) => {
     await crash(log);
     await open(log);
     await fill(log, 1);
     await readEveryOffset(log, 'PRD-009');
   }),
+);
+
+type Boundary = Readonly<Record<'int64' | 'int16', bigint>>;
+
+/** Around it, timestamps, producer ids and epochs begin at 0. */
+const nearZero: Boundary = { int64: 3n, int16: 1n };
+
+/** Timestamps rise and fall across the boundary, inside batches and between them. */
+const timedBatches = ({ int64 }: Boundary): BatchSpec[] =>
+  [[-2n], [-1n, 0n, 1n], [2n, -3n], [-1n], [3n]].map((distances) => ({
+    records: distances.map((distance) => ({ timestamp: int64 + distance, value: 'v'.repeat(1_500) })),
+  }));
+
+/** Each batch begins a producer or an epoch. A log that confuses two of them sees a duplicate or a fenced producer. */
+const producedBatches = ({ int64, int16 }: Boundary): BatchSpec[] =>
+  [int64 - 3n, int64, int64 + 1n].flatMap((producerId) =>
+    [int16 - 1n, int16, int16 + 1n].map((epoch) => ({
+      producerId,
+      producerEpoch: Number(epoch),
+      baseSequence: 0,
+      records: [{ value: 'v' }],
+    })),
+  );
+
+/** A log may refuse a timestamp by its clock, or have no producers. Its adapter need not expect that, and may throw or exit. */
+async function accepts(context: ModelContext, batch: BatchSpec): Promise<boolean> {
+  const { stage } = await newLog(logStage(context, checksOf(context, 'of a new log')), segmentBytes);
+  return await stage.call('log.append', { batch: toBase64(buildBatch(batch)) }).then(
+    () => true,
+    () => false,
+  );
+}
+
+/** The first segments have no timestamps, so that retention cannot delete the old records behind them. */
+const largeHeaders = largeLog(
+  'timestamps',
+  'with large timestamps and producer ids',
+  {
+    why: 'Producers choose their timestamps, which a log indexes and compares when it rolls.',
+    operations: ['log.flush'],
+  },
+  async (log, context) => {
+    await flush(log);
+    const accepted: BatchSpec[] = [];
+    for (const [name, batchesAt] of Object.entries({
+      timestamps: timedBatches,
+      'producer ids': producedBatches,
+    }))
+      for (const boundary of [nearZero, ...boundaries]) {
+        const batches = batchesAt(boundary);
+        if (await accepts(context, batches.at(-1)!)) accepted.push(...batches);
+        else context.leaveOut(`${name} near ${boundary.int64}, which the log refuses`);
+      }
+    await open(log);
+    for (const batch of accepted) await appendBatch(log, batch);
+    await readEveryOffset(log, 'PRD-009');
+    await flush(log);
+    await open(log);
+  },
 );
 
 export const largeLogCases: readonly LibraryCase[] = [
@@ -290,6 +358,7 @@ export const largeLogCases: readonly LibraryCase[] = [
   withoutIndexes,
   torn,
   damaged,
-  largeOffsets,
-  killedAtLargeOffsets,
+  ifRestartable(largeOffsets),
+  ifRestartable(killedAtLargeOffsets),
+  largeHeaders,
 ];

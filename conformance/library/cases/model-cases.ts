@@ -5,7 +5,7 @@
  */
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import { CaseEnded } from '../../driver/endings.ts';
+import type { CaseEnded } from '../../driver/endings.ts';
 import type { LibraryModel, LibraryStage } from '../../properties/library/library-model.ts';
 import { libraryModels } from '../../properties/library/library-models.ts';
 import { drawSteps } from '../../properties/scenarios/draw.ts';
@@ -20,14 +20,15 @@ import {
   type Venue,
 } from '../../properties/scenarios/plays.ts';
 import { comparisonsOf } from '../../situations/workload/comparisons.ts';
-import type { LibraryCase, ModelContext } from '../library-case.ts';
+import type { Checks } from '../../situations/workload/judge.ts';
+import { sorted } from '../decision-vectors.ts';
+import { directoryWith } from '../given-log.ts';
+import { isUnsupported, type LibraryCase, type ModelContext } from '../library-case.ts';
+import { Renumbering } from '../renumbering.ts';
 
 const mostAttempts = 2_000;
 /** After each kill a process has to start, which may compile its program. */
 const shrinkingMs = { withoutKills: 5_000, withKills: 45_000 };
-
-const isUnsupported = (error: unknown): error is CaseEnded =>
-  error instanceof CaseEnded && error.ending.kind === 'inapplicable';
 
 const asking =
   ({ call, offers, leaveOut }: ModelContext): LibraryStage['ask'] =>
@@ -38,6 +39,24 @@ const asking =
       return void leaveOut(`some ${operation}: ${error.message}`);
     });
   };
+
+function withLargeNumbers(
+  context: ModelContext,
+  renumbering: Renumbering,
+  { check, advise }: Checks,
+): Pick<LibraryStage, keyof Checks | 'renumber' | 'directoryWith'> {
+  const labelled =
+    (compare: Checks['check']): Checks['check'] =>
+    (id, what, ...values) =>
+      compare(id, renumbering.labelOf(what), ...values);
+  return {
+    ...comparisonsOf({ check: labelled(check), advise: labelled(advise) }),
+    renumber: (target) => {
+      renumbering.target = target;
+    },
+    directoryWith: async (batch) => await directoryWith(context, batch),
+  };
+}
 
 function venueOf(context: ModelContext, model: LibraryModel): Venue {
   const marks = new WeakMap<Failure, () => void>();
@@ -52,25 +71,27 @@ function venueOf(context: ModelContext, model: LibraryModel): Venue {
         marks.set(failure, context.markExchange());
         how.onFailure?.(failure);
       };
+      const renumbering = new Renumbering(context);
       let hasAnswered = false;
       let refusal: CaseEnded | undefined;
       const call: LibraryStage['call'] = async (operation, args) => {
-        const answer = await context.call(operation, args).catch((error: unknown) => {
+        const answer = await renumbering.call(operation, args).catch((error: unknown) => {
           if (isUnsupported(error)) refusal = error;
           throw error;
         });
         hasAnswered = true;
-        return answer;
+        return 'state' in answer ? (sorted(answer) as typeof answer) : answer;
       };
       const unproven = new Set(model.conditional);
       const occurred: LibraryStage['occurred'] = (situations) => {
         for (const id of unproven) if (situations[id]) unproven.delete(id);
       };
-      const stage = { ...context, directory, call, occurred, ask: asking({ ...context, call }) };
+      const stage = { directory, call, occurred, ask: asking({ ...context, call }) };
       const played = await playFrom(
         recorder,
         { ...how, model, onFailure },
-        async (checks) => await model.begin({ ...stage, ...comparisonsOf(checks) }),
+        async (checks) =>
+          await model.begin({ ...context, ...stage, ...withLargeNumbers(context, renumbering, checks) }),
       );
       if (refusal && !hasAnswered) throw refusal;
       // Without an answer the invariants have held only for the model's own decisions.

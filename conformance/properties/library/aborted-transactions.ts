@@ -4,19 +4,18 @@ import { between, oneOf } from '../scenarios/fields.ts';
 import { stepKind } from '../scenarios/model.ts';
 import {
   DrawnLog,
-  ending,
+  fileOf,
   isAborted,
+  logSteps,
   optionalParts,
-  restarting,
-  rolling,
-  type Transaction,
   transactionsIn,
   writing,
 } from './drawn-log.ts';
 import { type LibraryModel, noFinalChecks } from './library-model.ts';
+import { without } from './lists.ts';
 
 const nameOf = ({ producerId, baseOffset }: ParsedBatch): string => `${producerId} from ${baseOffset}`;
-const namesOf = (all: readonly Transaction[]): string[] => all.map(({ batches }) => nameOf(batches[0]!));
+const nameOfFirst = ({ batches }: { batches: ParsedBatch[] }): string => nameOf(batches[0]!);
 
 const list = stepKind(
   40,
@@ -27,22 +26,21 @@ const list = stepKind(
     if (count === 0) return;
     const from = endOffset - 1 - (back % count);
     const end = Math.min(from + length, endOffset);
-    const args = { segments: log.files, fromOffset: String(from), endOffset: String(end) };
+    const args = { segments: log.segments.map(fileOf), fromOffset: String(from), endOffset: String(end) };
     const { transactions } = await stage.call('transactions.aborted', args);
     const listed = transactions.map(({ producerId, firstOffset }) => `${producerId} from ${firstOffset}`);
-    const allowed = transactionsIn(log.batches).filter(
-      (each) => isAborted(each) && each.marker!.baseOffset >= from,
-    );
+    const all = transactionsIn(log.batches);
+    const allowed = all.filter((each) => isAborted(each) && each.marker!.baseOffset >= from);
     const needed = allowed.filter(({ batches }) =>
       batches.some((batch) => lastOffset(batch) >= from && batch.baseOffset < end),
     );
-    stage.occurred({ 'MARK-007': needed.length > 0, 'MARK-008': transactionsIn(log.batches).length > 0 });
+    stage.occurred({ 'MARK-007': needed.length > 0, 'MARK-008': all.length > 0 });
     const range = `from offset ${from} to ${end}`;
-    const missing = namesOf(needed).filter((name) => !listed.includes(name));
+    const missing = without(needed.map(nameOfFirst), listed);
     stage.check('MARK-007', `the aborted transactions that are missing ${range}`, missing, [], 'records');
     // An abort without records has no transaction here, and hides nothing.
     const markers = log.batches.filter(({ control }) => control).map(nameOf);
-    const extra = listed.filter((name) => !namesOf(allowed).includes(name) && !markers.includes(name));
+    const extra = without(listed, [...allowed.map(nameOfFirst), ...markers]);
     stage.check('MARK-008', `the transactions that are wrongly listed ${range}`, extra, [], 'records');
   },
 );
@@ -54,10 +52,8 @@ export const abortedTransactions: LibraryModel<DrawnLog> = {
   conditional: ['MARK-007', 'MARK-008'],
   operations: ['transactions.aborted'],
   steps: {
-    'new-log': restarting(1),
+    ...logSteps({ 'new-log': 1, end: 28, roll: 16, renumber: 6 }),
     write: writing(48, oneOf(1, 2, 0)),
-    end: ending(28),
-    roll: rolling(16),
     list,
   },
   optional: optionalParts,

@@ -1,19 +1,15 @@
 /** The operations on a log in a directory, each compared with the batches that the log must have. */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import {
-  buildBatch,
-  lastOffset,
-  type ParsedBatch,
-  parseBatches,
-  type RecordSpec,
-  readBatches,
-} from '../../wire/batch.ts';
+import { lastOffset, type ParsedBatch, parseBatches, readBatches } from '../../wire/batch.ts';
+import { type BatchSpec, buildBatch, type RecordSpec } from '../../wire/build-batch.ts';
 import { toBase64 } from '../../wire/bytes.ts';
 import type { LibraryStage } from './library-model.ts';
 import { recordText } from './record-text.ts';
 
+export type LogStage = Omit<LibraryStage, 'renumber'>;
+
 export interface State {
-  stage: LibraryStage;
+  stage: LogStage;
   startOffset: bigint;
   readonly batches: ParsedBatch[];
   /** The number of batches that must survive. */
@@ -42,12 +38,16 @@ function recordOf(label: string, length: number): RecordSpec {
 
 /** No batch is larger than a segment. */
 export async function append(state: State, count = 1, valueBytes = 0): Promise<void> {
-  const { stage, batches, segmentBytes } = state;
-  const length = Math.min(valueBytes, Math.floor((segmentBytes - 80) / count) - 12);
+  const length = Math.min(valueBytes, Math.floor((state.segmentBytes - 80) / count) - 12);
   const records = Array.from({ length: count }, (_, at) => recordOf(`${state.written}.${at}`, length));
-  const { baseOffset } = await stage.call('log.append', { batch: toBase64(buildBatch({ records })) });
+  await appendBatch(state, { records });
+}
+
+export async function appendBatch(state: State, batch: BatchSpec): Promise<void> {
+  const { stage, batches } = state;
+  const { baseOffset } = await stage.call('log.append', { batch: toBase64(buildBatch(batch)) });
   stage.check('PRD-007', 'the base offset', baseOffset, String(endOf(state)), 'offset');
-  batches.push(...parseBatches(buildBatch({ records, baseOffset: endOf(state) })));
+  batches.push(...parseBatches(buildBatch({ ...batch, baseOffset: endOf(state) })));
   state.written += 1;
 }
 
@@ -83,11 +83,6 @@ export async function expectOutOfRange({ stage }: State, offset: bigint): Promis
   stage.advise('FET-001', `the error at offset ${offset}`, error ?? 'none', 'OFFSET_OUT_OF_RANGE');
 }
 
-async function readAll(state: State, requirement: RequirementId): Promise<void> {
-  for (let at = 0; at < state.batches.length; )
-    at += await read(state, state.batches[at]!.baseOffset, 100_000, requirement);
-}
-
 /** Batches that were not flushed may be lost, from the end. */
 export async function open(state: State, requirement: RequirementId = state.onOpen): Promise<void> {
   const { stage, batches, segmentBytes } = state;
@@ -97,7 +92,8 @@ export async function open(state: State, requirement: RequirementId = state.onOp
   check.oneOf(requirement, 'the log end offset', logEndOffset, ends.slice(state.flushed), 'lost-records');
   check(state.onOpen, 'the log start offset', logStartOffset, ends[0], 'lost-records');
   batches.length = ends.indexOf(logEndOffset);
-  await readAll(state, state.onOpen);
+  for (let at = 0; at < batches.length; )
+    at += await read(state, batches[at]!.baseOffset, 100_000, state.onOpen);
   stage.occurred({ [state.onOpen]: state.flushed > 0 });
 }
 
@@ -106,11 +102,27 @@ export async function crash(state: State): Promise<void> {
   state.onOpen = 'RCV-001';
 }
 
-export async function newLog(stage: LibraryStage, segmentBytes: number): Promise<State> {
+export async function newLog(stage: LogStage, segmentBytes: number): Promise<State> {
   const empty = { startOffset: 0n, batches: [], flushed: 0, written: 0 };
   const state: State = { ...empty, stage, segmentBytes, onOpen: 'LOG-012' };
   await open(state);
   return state;
+}
+
+/** Continues with a log that begins at this offset, and returns whether the library can do that. */
+export async function restartAt(state: State, startOffset: bigint): Promise<boolean> {
+  const { stage } = state;
+  if (stage.offers('log.restartAt')) {
+    const answer = await stage.ask('log.restartAt', { offset: String(startOffset) });
+    if (answer) Object.assign(state, { startOffset, batches: [], flushed: 0 });
+    return answer !== undefined;
+  }
+  await flush(state);
+  const batches = parseBatches(buildBatch({ records: [recordOf('given', 0)], baseOffset: startOffset }));
+  const directory = await stage.directoryWith(batches[0]!);
+  if (directory) Object.assign(state, { startOffset, batches, flushed: 1, stage: { ...stage, directory } });
+  await open(state);
+  return directory !== undefined;
 }
 
 /** Removes the last batches. Without the flush a crash could bring them back. */

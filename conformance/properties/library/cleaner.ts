@@ -2,7 +2,7 @@
 import { oneOf } from '../scenarios/fields.ts';
 import { stepKind } from '../scenarios/model.ts';
 import { cleaningRequirements, expectRound, roundOf, situationsIn } from './cleaning-rules.ts';
-import { DrawnLog, ending, optionalParts, restarting, rolling, waiting, writing } from './drawn-log.ts';
+import { anyProducer, DrawnLog, fileOf, logSteps, optionalParts, writing } from './drawn-log.ts';
 import { type LibraryModel, noFinalChecks } from './library-model.ts';
 
 const deleteRetentionMs = 1_000;
@@ -28,7 +28,7 @@ const clean = stepKind(
     const { stage, segments, rounds, nowMs } = log;
     if (segments.length < 2) return;
     const args = {
-      segments: log.files,
+      segments: segments.map(fileOf),
       firstDirtyOffset: String(log.firstDirtyOffset),
       now: String(nowMs),
       deleteRetentionMs: String(deleteRetentionMs),
@@ -43,16 +43,12 @@ const clean = stepKind(
     );
     stage.occurred(situationsIn(round));
     log.firstDirtyOffset = Number(cleanedOffset);
-    log.segments = segments
-      .map(({ baseOffset }, at) => ({
-        baseOffset,
-        batches: after.filter(
-          (batch) =>
-            batch.baseOffset >= baseOffset &&
-            batch.baseOffset < (segments[at + 1]?.baseOffset ?? log.endOffset),
-        ),
-      }))
-      .filter(({ batches }, at) => batches.length > 0 || at === 0 || at === segments.length - 1);
+    for (const segment of segments) segment.batches.length = 0;
+    for (const batch of after)
+      segments.findLast((each) => each.baseOffset <= batch.baseOffset)!.batches.push(batch);
+    log.segments = segments.filter(
+      ({ batches }, at) => batches.length > 0 || at === 0 || at === segments.length - 1,
+    );
   },
 );
 
@@ -64,11 +60,8 @@ export const cleaner: LibraryModel<CleanedLog> = {
   conditional: cleaningRequirements.filter((id) => id !== 'CMP-017'),
   operations: ['log.compact'],
   steps: {
-    'new-log': restarting(2),
-    write: writing(90),
-    end: ending(54),
-    roll: rolling(42),
-    wait: waiting(30),
+    ...logSteps({ 'new-log': 1, 'new-clock': 1, end: 54, roll: 42, wait: 30 }),
+    write: writing(90, anyProducer),
     clean,
   },
   optional: {

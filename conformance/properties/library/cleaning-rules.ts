@@ -16,6 +16,7 @@ import {
   readBatches,
 } from '../../wire/batch.ts';
 import { isAborted, transactionsIn } from './drawn-log.ts';
+import { without } from './lists.ts';
 import { bytesText, recordText } from './record-text.ts';
 
 export interface Round {
@@ -40,6 +41,7 @@ const higher = (a: bigint, b: bigint): bigint => (a > b ? a : b);
 const recordsOf = (batches: readonly ParsedBatch[]): ParsedRecord[] =>
   batches.flatMap(({ records }) => records);
 const isTombstone = ({ value }: ParsedRecord): boolean => value === null;
+const hasNoKey = ({ key }: ParsedRecord): boolean => key === null;
 
 const abortedIn = (batches: readonly ParsedBatch[]): ParsedBatch[] =>
   transactionsIn(batches)
@@ -48,33 +50,26 @@ const abortedIn = (batches: readonly ParsedBatch[]): ParsedBatch[] =>
 
 /** The records below an offset that have a key, and are neither markers nor aborted. */
 function rowsIn(batches: readonly ParsedBatch[], endOffset: bigint): ParsedRecord[] {
-  const aborted = abortedIn(batches);
-  return recordsOf(batches.filter((batch) => !batch.control && !aborted.includes(batch))).filter(
-    ({ key, offset }) => key !== null && offset < endOffset,
-  );
+  const committed = without(batches, abortedIn(batches)).filter(({ control }) => !control);
+  return recordsOf(committed).filter(({ key, offset }) => key !== null && offset < endOffset);
 }
 
 const lastOfKeys = (rows: readonly ParsedRecord[]): ParsedRecord[] => [
   ...new Map(rows.map((row) => [bytesText(row.key), row])).values(),
 ];
 
-function overwritten(rows: readonly ParsedRecord[]): ParsedRecord[] {
-  const last = lastOfKeys(rows);
-  return rows.filter((row) => !last.includes(row));
-}
+const overwritten = (rows: readonly ParsedRecord[]): ParsedRecord[] => without(rows, lastOfKeys(rows));
 
 const cleanedRows = ({ before, cleanedOffset }: Round): ParsedRecord[] => rowsIn(before, cleanedOffset);
 
-const hasRecord = (batches: readonly ParsedBatch[], { offset }: ParsedRecord): boolean =>
-  batches.some(({ records }) => records.some((each) => each.offset === offset));
-const hasBatchAt = (batches: readonly ParsedBatch[], offset: bigint): boolean =>
-  batches.some(({ baseOffset }) => baseOffset === offset);
+const offsetsOf = (records: readonly ParsedRecord[]): bigint[] => records.map(({ offset }) => offset);
+const baseOffsetsOf = (batches: readonly ParsedBatch[]): bigint[] => batches.map((each) => each.baseOffset);
+const lostBatches = ({ after }: Round, batches: readonly ParsedBatch[]): bigint[] =>
+  without(baseOffsetsOf(batches), baseOffsetsOf(after));
 const missing = ({ after }: Round, records: readonly ParsedRecord[]): bigint[] =>
-  records.filter((record) => !hasRecord(after, record)).map(({ offset }) => offset);
-const remaining = ({ after, cleanedOffset }: Round, records: readonly ParsedRecord[]): bigint[] =>
-  records
-    .filter((record) => record.offset < cleanedOffset && hasRecord(after, record))
-    .map(({ offset }) => offset);
+  without(offsetsOf(records), offsetsOf(recordsOf(after)));
+const remaining = (round: Round, records: readonly ParsedRecord[]): bigint[] =>
+  without(offsetsOf(records), missing(round, records)).filter((offset) => offset < round.cleanedOffset);
 
 /** The horizon that the batch has, or else would get in this round. */
 const horizonOf = ({ nowMs, deleteRetentionMs }: Round, batch: ParsedBatch): bigint =>
@@ -140,7 +135,8 @@ function expectKept(
   const { before, after, uncleanableOffset, reachedOffset } = round;
   const keeps = (requirement: RequirementId, what: string, records: readonly ParsedRecord[]): void =>
     check(requirement, what, missing(round, records), [], 'lost-records');
-  const kept = recordsOf(before).filter((record) => hasRecord(after, record));
+  const offsets = offsetsOf(recordsOf(after));
+  const kept = recordsOf(before).filter(({ offset }) => offsets.includes(offset));
   check('CMP-002', 'the records', recordsOf(after).map(recordText), kept.map(recordText), 'records');
   keeps('CMP-003', `the offsets that are missing from ${uncleanableOffset} on`, [
     ...rowsIn(before, reachedOffset).filter(({ offset }) => offset >= uncleanableOffset),
@@ -159,7 +155,7 @@ function expectKept(
   const table = (batches: readonly ParsedBatch[]): string[] => valuesIn(batches).map(recordText).sort();
   check('CMP-006', 'the committed values by key', table(after), table(before), 'records');
   const needed = transactionsIn(before)
-    .filter(({ batches }) => batches.some(({ baseOffset }) => hasBatchAt(after, baseOffset)))
+    .filter(({ batches }) => lostBatches(round, batches).length < batches.length)
     .flatMap(({ marker }) => marker?.records ?? []);
   check('CMP-006', 'the offsets of needed markers that are missing', missing(round, needed), [], 'records');
 }
@@ -170,11 +166,7 @@ function expectRemoved({ advise }: Comparisons, round: Round): void {
     advise(requirement, `the offsets of ${what} that remain`, remaining(round, records), []);
   removes('CMP-019', 'overwritten records', overwritten(cleanedRows(round)));
   removes('CMP-006', 'aborted records', recordsOf(abortedIn(before)));
-  removes(
-    'CMP-021',
-    'records without a key',
-    recordsOf(before).filter(({ key }) => key === null),
-  );
+  removes('CMP-021', 'records without a key', recordsOf(before).filter(hasNoKey));
   if (cleanedOffset === firstDirtyOffset) return;
   const expired = before.filter((batch) => horizonOf(round, batch) < nowMs);
   removes('CMP-005', 'expired tombstones', recordsOf(expired).filter(isTombstone));
@@ -230,10 +222,8 @@ function expectHeader({ check, advise }: Comparisons, round: Round, batch: Parse
 /** A broker rebuilds the state of its producers, and a consumer finds its next offset, from these batches. */
 function expectLastBatches({ advise }: Comparisons, round: Round): void {
   const { before, after, nowMs, cleanedOffset, reachedOffset } = round;
-  const keeps = (requirement: RequirementId, what: string, batches: readonly ParsedBatch[]): void => {
-    const lost = batches.map(({ baseOffset }) => baseOffset).filter((offset) => !hasBatchAt(after, offset));
-    advise(requirement, `the base offsets of ${what} that are missing`, lost, []);
-  };
+  const keeps = (requirement: RequirementId, what: string, batches: readonly ParsedBatch[]): void =>
+    advise(requirement, `the base offsets of ${what} that are missing`, lostBatches(round, batches), []);
   const newest = new Map(
     before.filter(({ producerId }) => producerId >= 0n).map((each) => [each.producerId, each]),
   );
@@ -246,8 +236,9 @@ function expectLastBatches({ advise }: Comparisons, round: Round): void {
   );
   const withData = last.filter(({ control }) => !control);
   keeps('CMP-007', 'last batches of producers', withData);
+  // A log that is loaded from its segments learns no producer from a marker that is already empty.
   const headers = [
-    ...last.filter(({ control }) => control),
+    ...last.filter(({ control, records }) => control && records.length > 0),
     ...before.filter((batch) => lastOffset(batch) + 1n === reachedOffset && cleanedOffset === reachedOffset),
   ];
   keeps('CMP-032', 'needed headers', headers);
@@ -258,7 +249,7 @@ function expectLastBatches({ advise }: Comparisons, round: Round): void {
   advise(
     'CMP-008',
     'the base offsets of empty batches with a codec or a base timestamp',
-    malformed.map(({ baseOffset }) => baseOffset),
+    baseOffsetsOf(malformed),
     [],
   );
   const markers = recordsOf(before.filter((batch) => batch.control && horizonOf(round, batch) > nowMs));
@@ -303,7 +294,7 @@ const situations: Partial<Record<RequirementId, (round: Round) => boolean>> = {
   'CMP-016': hasRemoved,
   'CMP-017': (round) => hasRemoved(round) && cleanedIn(round).some(({ codec }) => codec !== 'none'),
   'CMP-019': (round) => overwritten(cleanedRows(round)).length > 0,
-  'CMP-021': (round) => recordsOf(cleanedIn(round)).some(({ key }) => key === null),
+  'CMP-021': (round) => recordsOf(cleanedIn(round)).some(hasNoKey),
   'CMP-032': (round) => cleanedIn(round).some(({ control }) => control),
 };
 

@@ -3,19 +3,12 @@
  *
  * Units   offsets and milliseconds are numbers here, and strings in operations.
  */
-import type { LibraryArgs } from '../../driver/library/operations.ts';
-import {
-  type BatchSpec,
-  buildBatch,
-  controlTypeOf,
-  type ParsedBatch,
-  parseBatches,
-  type RecordSpec,
-} from '../../wire/batch.ts';
+import { controlTypeOf, type ParsedBatch, parseBatches } from '../../wire/batch.ts';
+import { buildBatch, type RecordSpec } from '../../wire/build-batch.ts';
 import { joinBytes, toBase64 } from '../../wire/bytes.ts';
 import { between, type Field, listOf, oneOf, recordOf } from '../scenarios/fields.ts';
-import { type Step, type StepKind, stepKind } from '../scenarios/model.ts';
-import { int64Boundary, type LibraryStage, type OptionalParts } from './library-model.ts';
+import { type Step, type StepKind, type StepKinds, stepKind } from '../scenarios/model.ts';
+import { int64Boundary, type LibraryStage, type OptionalParts, renumbering } from './library-model.ts';
 
 export interface Segment {
   readonly baseOffset: number;
@@ -46,11 +39,13 @@ export function transactionsIn(batches: readonly ParsedBatch[]): Transaction[] {
 
 export const bytesOf = ({ batches }: Segment): Uint8Array => joinBytes(batches.map(({ bytes }) => bytes));
 
-/** −1 for a segment without batches. */
-export const largestTimestampOf = ({ batches }: Segment): number =>
-  Math.max(-1, ...batches.map(({ maxTimestamp }) => Number(maxTimestamp)));
+export const fileOf = (segment: Segment): { baseOffset: string; log: string } => ({
+  baseOffset: String(segment.baseOffset),
+  log: toBase64(bytesOf(segment)),
+});
 
 const idempotentProducer = 3;
+export const anyProducer: Field<number> = oneOf(0, 0, 1, 2, idempotentProducer);
 
 export class DrawnLog {
   readonly stage: LibraryStage;
@@ -69,13 +64,6 @@ export class DrawnLog {
     return this.segments.flatMap(({ batches }) => batches);
   }
 
-  get files(): LibraryArgs<'log.compact'>['segments'] {
-    return this.segments.map((segment) => ({
-      baseOffset: String(segment.baseOffset),
-      log: toBase64(bytesOf(segment)),
-    }));
-  }
-
   /** Begins an empty log whose offsets, producer ids and epochs are as large as this number and their types allow. */
   restart(start: number): void {
     this.#start = start;
@@ -85,7 +73,7 @@ export class DrawnLog {
   }
 
   /** Producer 0 has no producer id, and 1 and 2 write transactions. In a restarted log their ids differ only above 32 bits. */
-  append(producer: number, records: NonNullable<BatchSpec['records']>, control = false): void {
+  append(producer: number, records: readonly RecordSpec[], control = false): void {
     const baseSequence = control ? -1 : (this.#sequences.get(producer) ?? 0);
     if (!control) this.#sequences.set(producer, baseSequence + records.length);
     const ofProducer = producer > 0 && {
@@ -104,11 +92,6 @@ export class DrawnLog {
     this.segments.at(-1)!.batches.push(...parseBatches(bytes));
     this.endOffset += records.length;
   }
-
-  roll(): void {
-    if (this.segments.at(-1)!.batches.length > 0)
-      this.segments.push({ baseOffset: this.endOffset, batches: [] });
-  }
 }
 
 const row = recordOf({
@@ -122,25 +105,15 @@ const latin1 = (text: string): Uint8Array => Buffer.from(text, 'latin1');
 /** The first two are equal if they are read as UTF-8, and the next two as C strings. */
 const keys = { a: 'k\xfa', b: 'k\xfb', c: 'c', d: 'c\0d', e: 'e', f: 'f', g: '' } as const;
 
+const headers = [latin1('\x80'), null].map((value) => ({ key: 'h', value }));
+
 /** Some values are empty, which makes no tombstone, and some records have headers. */
 const contentAt = (offset: number): RecordSpec => ({
   value: latin1(offset % 7 === 6 ? '' : `v${offset % 1_000}\xff`),
-  headers:
-    offset % 3 === 1
-      ? [
-          { key: 'h', value: latin1('\x80') },
-          { key: 'h', value: null },
-        ]
-      : [],
+  headers: offset % 3 === 1 ? headers : [],
 });
 
-export const restarting = (count: number): StepKind<DrawnLog> =>
-  stepKind(count, { near: int64Boundary }, async (log: DrawnLog, { near }) => log.restart(near - 10));
-
-export const writing = (
-  count: number,
-  producer: Field<number> = oneOf(0, 0, 1, 2, idempotentProducer),
-): StepKind<DrawnLog> =>
+export const writing = (count: number, producer: Field<number>): StepKind<DrawnLog> =>
   stepKind(count, { producer, rows: listOf(row, 1, 3) }, async (log: DrawnLog, step) =>
     log.append(
       step.producer,
@@ -153,24 +126,31 @@ export const writing = (
     ),
   );
 
-/** A coordinator may also write a marker for a producer without records. */
-export const ending = (count: number): StepKind<DrawnLog> =>
-  stepKind(count, { producer: between(1, 2), commits: oneOf(true, false) }, async (log: DrawnLog, step) => {
-    const marker = {
-      key: Uint8Array.of(0, 0, 0, Number(step.commits)),
-      value: new Uint8Array(6),
-      timestamp: BigInt(log.nowMs),
-    };
-    log.append(step.producer, [marker], true);
-  });
-
-export const rolling = (count: number): StepKind<DrawnLog> =>
-  stepKind(count, {}, async (log: DrawnLog) => log.roll());
-
-export const waiting = (count: number): StepKind<DrawnLog> =>
-  stepKind(count, { ms: oneOf(1, 500, 999, 1_000, 1_001) }, async (log: DrawnLog, { ms }) => {
+const kinds = {
+  'new-log': stepKind(0, { near: int64Boundary }, async (log: DrawnLog, { near }) => log.restart(near - 10)),
+  'new-clock': stepKind(0, { near: int64Boundary }, async (log: DrawnLog, { near }) => {
+    log.restart(near - 10);
+    log.nowMs = near - 200;
+  }),
+  // A coordinator may also write a marker for a producer without records.
+  end: stepKind(0, { producer: between(1, 2), commits: oneOf(true, false) }, async (log: DrawnLog, step) => {
+    const key = Uint8Array.of(0, 0, 0, Number(step.commits));
+    log.append(step.producer, [{ key, value: new Uint8Array(6), timestamp: BigInt(log.nowMs) }], true);
+  }),
+  roll: stepKind(0, {}, async ({ segments, endOffset }: DrawnLog) => {
+    if (segments.at(-1)!.batches.length > 0) segments.push({ baseOffset: endOffset, batches: [] });
+  }),
+  wait: stepKind(0, { ms: oneOf(1, 500, 999, 1_000, 1_001) }, async (log: DrawnLog, { ms }) => {
     log.nowMs += ms;
-  });
+  }),
+  renumber: renumbering<DrawnLog>(0),
+};
+
+/** The named steps, each as often as given. */
+export const logSteps = (counts: Partial<Record<keyof typeof kinds, number>>): StepKinds<DrawnLog> =>
+  Object.fromEntries(
+    Object.entries(counts).map(([name, count]) => [name, { ...kinds[name as keyof typeof kinds], count }]),
+  );
 
 const withRows = (step: Step, change: (row: { readonly key: string | null }) => object): Step[] => [
   Array.isArray(step.rows) ? { ...step, rows: step.rows.map(change) } : step,
@@ -182,7 +162,7 @@ export const optionalParts: OptionalParts = {
     return [step.producer === 1 || step.producer === 2 ? { ...step, producer: 0 } : step];
   },
   'idempotent producers': (step) => [step.producer === idempotentProducer ? { ...step, producer: 0 } : step],
-  'large offsets': (step) => (step.do === 'new-log' ? [] : [step]),
+  'large offsets': (step) => (step.do === 'new-log' || step.do === 'new-clock' ? [] : [step]),
   tombstones: (step) => withRows(step, (each) => ({ ...each, isTombstone: false })),
   'records without a key': (step) => withRows(step, (each) => ({ ...each, key: each.key ?? 'a' })),
 };

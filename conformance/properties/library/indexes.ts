@@ -6,11 +6,11 @@ import { inspectDirectory } from '../../inspect/check-directory.ts';
 import { offsetEntries, timeEntries } from '../../inspect/index-entries.ts';
 import { memoryTree } from '../../inspect/source.ts';
 import { lastOffset, type ParsedBatch } from '../../wire/batch.ts';
-import { toBase64 } from '../../wire/bytes.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
 import { stepKind } from '../scenarios/model.ts';
-import { bytesOf, DrawnLog, restarting, rolling, type Segment, waiting, writing } from './drawn-log.ts';
-import { type LibraryModel, noFinalChecks, nth } from './library-model.ts';
+import { bytesOf, DrawnLog, fileOf, logSteps, type Segment, writing } from './drawn-log.ts';
+import { type LibraryModel, noFinalChecks } from './library-model.ts';
+import { nth } from './lists.ts';
 
 interface Entry {
   readonly offset: number;
@@ -128,11 +128,7 @@ const build = stepKind(
       0,
       bytesOf({ ...segment, batches: segment.batches.slice(0, step.batchesInInterval) }).length + step.beside,
     );
-    const args = {
-      baseOffset: String(segment.baseOffset),
-      log: toBase64(bytesOf(segment)),
-      indexIntervalBytes,
-    };
+    const args = { ...fileOf(segment), indexIntervalBytes };
     const built = await stage.ask('index.build', args);
     if (built === undefined) return;
     const { faults, positions, tooNear, times } = inspectIndexes(args, built);
@@ -164,10 +160,8 @@ export const indexes: LibraryModel<IndexedLog> = {
     'new-index': restart,
     add,
     'look-up': lookUp,
-    'new-log': restarting(2),
+    ...logSteps({ 'new-log': 1, 'new-clock': 1, roll: 2, wait: 8, renumber: 4 }),
     write: writing(48, oneOf(0)),
-    roll: rolling(2),
-    wait: waiting(8),
     build,
   },
   begin: async (stage) => new IndexedLog(stage),

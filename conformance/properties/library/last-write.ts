@@ -7,7 +7,6 @@
 import { readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** The content of each file. A directory, or a file that is too large to compare, has none. */
 type Contents = ReadonlyMap<string, Buffer | undefined>;
 
 interface Append {
@@ -30,15 +29,15 @@ function unlessRemoved<Value>(read: () => Value): Value | undefined {
   }
 }
 
+/** A directory, or a file that is too large to compare, has no content. */
+export function contentOf(path: string): Buffer | undefined {
+  const entry = statSync(path, { throwIfNoEntry: false });
+  return entry?.isFile() && entry.size <= mostBytes ? unlessRemoved(() => readFileSync(path)) : undefined;
+}
+
 function contentsOf(directory: string): Contents {
   const names = ['', ...readdirSync(directory, { recursive: true, encoding: 'utf8' })];
-  return new Map(
-    names.map((name) => {
-      const path = join(directory, name);
-      const entry = statSync(path);
-      return [path, entry.isFile() && entry.size <= mostBytes ? readFileSync(path) : undefined];
-    }),
-  );
+  return new Map(names.map((name) => join(directory, name)).map((path) => [path, contentOf(path)]));
 }
 
 /** An append makes the file longer, or fills zeros that were allocated in advance. */

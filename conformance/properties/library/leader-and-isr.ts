@@ -9,8 +9,9 @@ import {
   int64Boundary,
   type LibraryModel,
   type LibraryStage,
-  nth,
+  renumbering,
 } from './library-model.ts';
+import { nth } from './lists.ts';
 import { delivering, type Fate, Network, riskyFate } from './network.ts';
 
 type Args = LibraryArgs<'broker.leaderAndIsr'>;
@@ -34,18 +35,12 @@ const ids = [1, 2, 3];
 const [topicId, otherTopicId] = ['topicAAAAAAAAAAAAAAAAA', 'otherAAAAAAAAAAAAAAAAA'];
 const first = { partition: 0, leader: 1, leaderEpoch: 1 };
 
-const inOrder = (state: Args['state']): Args['state'] => ({
-  ...state,
-  partitions: state.partitions.toSorted((a, b) => a.partition - b.partition),
-});
-
 async function receive({ stage }: State, broker: Broker, input: Args['input']): Promise<void> {
   const before = broker.state;
   const config = { brokerId: broker.id, brokerEpoch: String(broker.epoch) };
   const answer = await stage.ask('broker.leaderAndIsr', { config, state: before, input });
   if (answer === undefined) return;
-  const { response } = answer;
-  const state = inOrder(answer.state);
+  const { state, response } = answer;
   const what = `LeaderAndIsr at broker ${broker.id}`;
   const isForEarlierProcess = Number(input.brokerEpoch) < broker.epoch;
   const refused = expectRefusal(stage, what, response.errorCode, [
@@ -60,41 +55,30 @@ async function receive({ stage }: State, broker: Broker, input: Args['input']): 
   if (refused) return stage.check(refused, `the state after a stale ${what}`, state, before);
   stage.check.errorCode('CTL-016', what, response.errorCode);
   stage.check('CTL-011', `the controller epoch after ${what}`, state.controllerEpoch, input.controllerEpoch);
-  const numbers = (all: readonly { partition: number }[]): number[] =>
-    all.map(({ partition }) => partition).sort();
-  stage.check(
-    'CTL-016',
-    `the partitions in the response to ${what}`,
-    numbers(response.partitions),
-    numbers(input.partitions),
-  );
+  const [answered, named] = [response, input].map(({ partitions }) => partitions.map((one) => one.partition));
+  stage.check('CTL-016', `the partitions in the response to ${what}`, answered, named);
   for (const { partition } of [...before.partitions, ...input.partitions]) {
-    const find = <Item extends { partition: number }>(all: readonly Item[]): Item | undefined =>
-      all.find((each) => each.partition === partition);
-    const [known, wanted, now] = [
-      find(before.partitions),
-      find(input.partitions),
-      find(state.partitions) ?? 'none',
-    ];
+    const find = <Item extends { partition: number }>(of: {
+      partitions: readonly Item[];
+    }): Item | undefined => of.partitions.find((each) => each.partition === partition);
+    const [known, wanted, now = 'none'] = [find(before), find(input), find(state)];
     const where = `partition ${partition} in ${what}`;
+    const isKnownTopic = input.topicId === topicId;
     const rejected =
       wanted &&
-      expectRefusal(stage, where, find(response.partitions)!.errorCode, [
-        ['CTL-013', code.INCONSISTENT_TOPIC_ID, input.topicId !== topicId],
+      expectRefusal(stage, where, find(response)!.errorCode, [
+        ['CTL-013', code.INCONSISTENT_TOPIC_ID, !isKnownTopic],
         [
           'CTL-012',
           code.STALE_CONTROLLER_EPOCH,
-          input.topicId === topicId && wanted.leaderEpoch <= (known?.leaderEpoch ?? -1),
+          isKnownTopic && wanted.leaderEpoch <= (known?.leaderEpoch ?? -1),
         ],
         ['CTL-014', code.UNKNOWN_TOPIC_OR_PARTITION, !wanted.replicas.includes(broker.id)],
       ]);
     if (wanted && !rejected) {
-      stage.check.errorCode('CTL-015', where, find(response.partitions)!.errorCode);
-      stage.check('CTL-015', `the state of ${where}`, now, {
-        partition,
-        leader: wanted.leader,
-        leaderEpoch: wanted.leaderEpoch,
-      });
+      const { leader, leaderEpoch } = wanted;
+      stage.check.errorCode('CTL-015', where, find(response)!.errorCode);
+      stage.check('CTL-015', `the state of ${where}`, now, { partition, leader, leaderEpoch });
     } else if (rejected !== 'CTL-014')
       stage.check(rejected ?? 'CTL-016', `the state of ${where}`, now, known ?? 'none');
   }
@@ -167,7 +151,15 @@ export const leaderAndIsr: LibraryModel<State> = {
   until: '4.0',
   conditional: ['CTL-011'],
   operations: ['broker.leaderAndIsr'],
-  steps: { elect, 'fail-over': failOver, restart, age, 'other-topic': otherTopic, deliver: delivering(12) },
+  steps: {
+    elect,
+    'fail-over': failOver,
+    restart,
+    age,
+    renumber: renumbering(6),
+    'other-topic': otherTopic,
+    deliver: delivering(12),
+  },
   begin: async (stage) => ({
     stage,
     network: new Network(),

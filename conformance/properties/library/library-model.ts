@@ -4,10 +4,11 @@ import type { CaseContext, CaseFacts } from '../../case.ts';
 import type { LibraryArgs, LibraryOk, LibraryOperationName } from '../../driver/library/operations.ts';
 import type { LibraryCalls } from '../../driver/library/subject.ts';
 import type { Comparisons } from '../../situations/workload/comparisons.ts';
-import { type Field, oneOf } from '../scenarios/fields.ts';
-import type { AnyModel, Step } from '../scenarios/model.ts';
+import type { ParsedBatch } from '../../wire/batch.ts';
+import { between, type Field, oneOf } from '../scenarios/fields.ts';
+import { type AnyModel, type Step, type StepKind, stepKind } from '../scenarios/model.ts';
 
-/** The play ends if `call` gets an `error`. After `unsupported` the steps are played again without `optional` parts. */
+/** The sets in a decision are in ascending order. The play ends if `call` gets an `error`. After `unsupported` the steps are played again without `optional` parts. */
 export interface LibraryStage extends Comparisons, LibraryCalls, Pick<CaseContext, 'enforces' | 'leaveOut'> {
   /** Like `call`, but returns `undefined` if the library does not offer or support it. The result of the case says so. */
   ask<Name extends LibraryOperationName>(
@@ -17,6 +18,10 @@ export interface LibraryStage extends Comparisons, LibraryCalls, Pick<CaseContex
   offers(operation: LibraryOperationName): boolean;
   /** For `conditional` requirements: whether the library has just handled the situation that each is about. */
   occurred(situations: Partial<Record<RequirementId, boolean>>): void;
+  /** Later requests have their numbers around this boundary. The model keeps its own. */
+  renumber(target: { readonly near: Magnitude; readonly place: number }): void;
+  /** A new directory whose log has only this batch, if the library can open one. This may close the open log. */
+  directoryWith(batch: ParsedBatch): Promise<string | undefined>;
 }
 
 export interface LibraryModel<State = unknown>
@@ -35,18 +40,25 @@ export interface LibraryModel<State = unknown>
 /** For each part that a library may not support, what remains of a step without it. */
 export type OptionalParts = Readonly<Record<string, (step: Step) => Step[]>>;
 
-/** Numbers on both sides of these have the wrong order as text or in a narrower type. The models count with safe integers. */
+/** Numbers on both sides of these have the wrong order in a narrower signed type, an unsigned one, as text, and as floating-point numbers. */
+export const magnitudes = {
+  '2^31': { int64: 2n ** 31n, int32: 2n ** 15n, int16: 2n ** 7n },
+  '2^32': { int64: 2n ** 32n, int32: 2n ** 16n, int16: 2n ** 8n },
+  '10^13': { int64: 10n ** 13n, int32: 10n ** 6n, int16: 10n ** 4n },
+  '2^62': { int64: 2n ** 62n, int32: 2n ** 30n, int16: 2n ** 14n },
+} as const;
+export type Magnitude = keyof typeof magnitudes;
+export const magnitude: Field<Magnitude> = oneOf(...(Object.keys(magnitudes) as Magnitude[]));
+
+export const renumbering = <State extends { readonly stage: LibraryStage }>(count: number): StepKind<State> =>
+  stepKind(count, { near: magnitude, place: between(0, 5) }, async ({ stage }, to) => stage.renumber(to));
+
+/** For the model's own numbers, which are safe integers. Small and large ones then meet in one request. */
 export const int64Boundary: Field<number> = oneOf(1_000, 2 ** 31, 2 ** 32, 10 ** 13, 2 ** 52);
 export const int32Boundary: Field<number> = oneOf(100, 2 ** 15, 2 ** 16, 10 ** 6, 2 ** 30);
 
 /** For a model that has checked everything in its steps. */
 export const noFinalChecks = async (): Promise<void> => undefined;
-
-/** Counts round the list, so that a drawn number fits any list but an empty one. */
-export const nth = <Item>(items: readonly Item[], number: number): Item | undefined =>
-  items[number % items.length];
-
-export const ascending = (ids: Iterable<number>): number[] => [...ids].sort((a, b) => a - b);
 
 /** An error code, the requirement that demands it, and whether its condition holds. */
 export type Refusal = readonly [requirement: RequirementId, errorCode: number, applies: boolean];

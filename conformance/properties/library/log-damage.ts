@@ -1,32 +1,14 @@
 /** What a crash leaves at the end of a log. It applies to libraries that append complete batches to a file, as Kafka does. */
-import {
-  appendFileSync,
-  closeSync,
-  existsSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  readSync,
-  statSync,
-  truncateSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
+import { contentOf } from './last-write.ts';
 
 /** A log may change the fields before the checksum. */
 const checksumAt = 17;
 
-/** A running library may remove a file at any time, and may have allocated a large one. */
-function endsWith(path: string, tail: Uint8Array): boolean {
-  const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-  if (size < tail.length) return false;
-  const [file, found] = [openSync(path, 'r'), Buffer.alloc(tail.length)];
-  readSync(file, found, 0, found.length, size - found.length);
-  closeSync(file);
-  return found.equals(tail);
-}
+const flipped = (bytes: Uint8Array, at: number): Uint8Array => bytes.with(at, bytes.at(at)! ^ 1);
 
 export const filesIn = (directory: string): string[] =>
   readdirSync(directory, { recursive: true, withFileTypes: true })
@@ -43,7 +25,7 @@ interface Flip {
 /** Flips a bit of this batch, if a `.log` file has it. */
 export function flipBitOf(directory: string, batch: ParsedBatch): Flip | undefined {
   const intact = batch.bytes.subarray(checksumAt);
-  const damaged = intact.with(-2, intact.at(-2)! ^ 1);
+  const damaged = flipped(intact, -2);
   const paths = filesIn(directory).filter((each) => each.endsWith('.log'));
   const path = paths.find((each) => readFileSync(each).includes(Buffer.from(intact)));
   if (path === undefined) return undefined;
@@ -60,7 +42,7 @@ export function flipBitOf(directory: string, batch: ParsedBatch): Flip | undefin
 export function fileEndingWith(directory: string, { bytes }: ParsedBatch): string | undefined {
   const tail = bytes.subarray(checksumAt);
   const paths = filesIn(directory);
-  const [path, ...others] = paths.filter((each) => endsWith(each, tail));
+  const [path, ...others] = paths.filter((each) => contentOf(each)?.subarray(-tail.length).equals(tail));
   const isLast = !path?.endsWith('.log') || path === paths.findLast((each) => each.endsWith('.log'));
   return others.length === 0 && isLast ? path : undefined;
 }
@@ -69,31 +51,29 @@ interface Damage {
   readonly title: string;
   readonly requirement: RequirementId;
   readonly losesBatch: boolean;
-  apply(path: string, batchBytes: number, amount: number): void;
+  apply(file: Uint8Array, batchBytes: number, amount: number): Uint8Array;
 }
+
+export const damageFile = (path: string, { apply }: Damage, last: ParsedBatch, amount: number): void =>
+  writeFileSync(path, apply(readFileSync(path), last.bytes.length, amount));
 
 export const damages: Readonly<Record<'cut' | 'zeros' | 'flip', Damage>> = {
   cut: {
     title: 'cut tails',
     requirement: 'RCV-002',
     losesBatch: true,
-    apply: (path, batchBytes, amount) =>
-      truncateSync(path, statSync(path).size - 1 - ((amount - 1) % (batchBytes - 1))),
+    apply: (file, batchBytes, amount) => file.subarray(0, -1 - ((amount - 1) % (batchBytes - 1))),
   },
   zeros: {
     title: 'zero-filled tails',
     requirement: 'RCV-006',
     losesBatch: false,
-    apply: (path, _, amount) => appendFileSync(path, Buffer.alloc(amount)),
+    apply: (file, _, amount) => Buffer.concat([file, Buffer.alloc(amount)]),
   },
   flip: {
     title: 'flipped bits',
     requirement: 'RCV-003',
     losesBatch: true,
-    apply(path, batchBytes, amount) {
-      const bytes = readFileSync(path);
-      const at = bytes.length - 1 - ((amount - 1) % (batchBytes - checksumAt));
-      writeFileSync(path, bytes.with(at, bytes[at]! ^ 1));
-    },
+    apply: (file, batchBytes, amount) => flipped(file, -1 - ((amount - 1) % (batchBytes - checksumAt))),
   },
 };

@@ -12,12 +12,13 @@ import {
   open,
   read,
   readEveryOffset,
+  restartAt,
   type State,
   truncate,
 } from './checked-log.ts';
 import { LastWrite } from './last-write.ts';
-import type { LibraryModel } from './library-model.ts';
-import { damages, fileEndingWith } from './log-damage.ts';
+import { type LibraryModel, magnitude, magnitudes } from './library-model.ts';
+import { damageFile, damages, fileEndingWith } from './log-damage.ts';
 
 /** With the first nearly every batch rolls; the others exceed a usual interval of the offset index. */
 const segmentSizes = [200, 1_000, 20_000, 1_000_000] as const;
@@ -40,7 +41,7 @@ const readBack = stepKind(
   { back: between(0, 60), maxBytes: oneOf(0, 100, 250, 1_000, 100_000) },
   async (state: State, { back, maxBytes }) => {
     const end = endOf(state);
-    await read(state, end - (BigInt(back) % (end + 1n)), maxBytes, 'PRD-009');
+    await read(state, end - (BigInt(back) % (end - state.startOffset + 1n)), maxBytes, 'PRD-009');
   },
 );
 
@@ -49,7 +50,15 @@ const readOutside = stepKind(2, { beyond: oneOf(1, 2, -1, 2 ** 32) }, async (sta
 });
 
 const cutBack = stepKind(2, { batches: between(1, 6) }, async (state: State, step) => {
-  if (state.stage.offers('log.truncate')) await truncate(state, step.batches);
+  // A log may know its start offset only from its first batch.
+  const keepsStart = state.startOffset === 0n || step.batches < state.batches.length;
+  if (keepsStart && state.stage.offers('log.truncate')) await truncate(state, step.batches);
+});
+
+const restart = stepKind(1, { near: magnitude, below: between(1, 12) }, async (state: State, step) => {
+  const startOffset = magnitudes[step.near].int64 - BigInt(step.below);
+  if (startOffset > endOf(state) && (await restartAt(state, startOffset))) await append(state);
+  await flush(state);
 });
 
 const flushes = oneOf(true, true, false);
@@ -74,7 +83,7 @@ const kill = stepKind(2, { flushes }, async (state: State, step) => {
 const damaging = (name: keyof typeof damages) =>
   stepKind(name === 'cut' ? 2 : 1, { bytes: between(1, 100) }, async (state: State, { bytes }) => {
     const { stage, batches } = state;
-    const { title, requirement, losesBatch, apply } = damages[name];
+    const { title, requirement, losesBatch } = damages[name];
     await flush(state);
     await append(state, 2);
     const last = batches.at(-1)!;
@@ -83,7 +92,7 @@ const damaging = (name: keyof typeof damages) =>
     await crash(state);
     const file = fileEndingWith(stage.directory, last);
     const isDamaged = file !== undefined && (!isBuffered || file.endsWith('.log'));
-    if (isDamaged) apply(file, last.bytes.length, bytes);
+    if (isDamaged) damageFile(file, damages[name], last, bytes);
     else
       stage.leaveOut(`some ${title}: the last batch was not the end of a ${isBuffered ? '.log ' : ''}file`);
     if (isDamaged && losesBatch) batches.pop();
@@ -119,6 +128,7 @@ export const log: LibraryModel<State> = {
     flush: stepKind(3, {}, flush),
     reopen,
     truncate: cutBack,
+    'new-log': restart,
   },
   faults: {
     checks: ['RCV-001', 'RCV-002', 'RCV-003', 'RCV-006'],

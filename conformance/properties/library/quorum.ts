@@ -12,8 +12,9 @@ import {
   int32Boundary,
   type LibraryModel,
   type LibraryStage,
-  nth,
+  renumbering,
 } from './library-model.ts';
+import { nth } from './lists.ts';
 import { delivering, type Fate, fate, Network } from './network.ts';
 
 type Vote = LibraryArgs<'quorum.vote'>;
@@ -286,7 +287,16 @@ export const quorum: LibraryModel<State> = {
   conditional,
   operations: [],
   anyOperations: ['quorum.vote', 'quorum.commit'],
-  steps: { 'new-quorum': form, campaign, append, fetch, observe, age, deliver: delivering(16) },
+  steps: {
+    'new-quorum': form,
+    campaign,
+    append,
+    fetch,
+    observe,
+    age,
+    renumber: renumbering(12),
+    deliver: delivering(16),
+  },
   begin: async (stage) => ({ stage, ...formed(3) }),
   end: async ({ network }) => await network.deliverAll(),
 };

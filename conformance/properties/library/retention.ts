@@ -3,13 +3,20 @@ import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { LibraryArgs } from '../../driver/library/operations.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
 import { stepKind } from '../scenarios/model.ts';
-import { bytesOf, DrawnLog, largestTimestampOf, restarting, rolling, waiting, writing } from './drawn-log.ts';
-import { type LibraryModel, noFinalChecks, nth } from './library-model.ts';
+import { bytesOf, DrawnLog, logSteps, type Segment, writing } from './drawn-log.ts';
+import { type LibraryModel, noFinalChecks } from './library-model.ts';
+import { nth } from './lists.ts';
 
 type Args = LibraryArgs<'retention.apply'>;
 
 const bytesFrom = (segments: Args['segments'], first: number): number =>
   segments.slice(first).reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+
+const largestTimestampOf = ({ batches }: Segment): number =>
+  Math.max(...batches.map(({ maxTimestamp }) => Number(maxTimestamp)));
+
+const ageOf = ({ largestTimestamp }: Args['segments'][number], now: number | string): number =>
+  Number(now) - Number(largestTimestamp);
 
 /** For each rule, whether it deletes a segment once all earlier ones are gone. */
 function rulesOf(args: Args): (readonly [RequirementId, (at: number) => boolean])[] {
@@ -19,13 +26,7 @@ function rulesOf(args: Args): (readonly [RequirementId, (at: number) => boolean]
   return [
     ['RET-010', (at) => Number(segments[at + 1]?.baseOffset) <= Number(args.logStartOffset)],
     ['RET-002', (at) => deletes && retentionBytes >= 0 && bytesFrom(segments, at + 1) >= retentionBytes],
-    [
-      'RET-001',
-      (at) =>
-        deletes &&
-        retentionMs >= 0 &&
-        Number(args.now) - Number(segments[at]!.largestTimestamp) > retentionMs,
-    ],
+    ['RET-001', (at) => deletes && retentionMs >= 0 && ageOf(segments[at]!, args.now) > retentionMs],
   ];
 }
 
@@ -85,7 +86,7 @@ const apply = stepKind(
     const startOffset = Math.min(first + step.deletedRecords, highWatermark);
     const args = {
       cleanupPolicy: step.policy,
-      retentionMs: limit(step.ageOf, () => log.nowMs - Number(nth(segments, step.ageOf)!.largestTimestamp)),
+      retentionMs: limit(step.ageOf, () => ageOf(nth(segments, step.ageOf)!, log.nowMs)),
       retentionBytes: limit(step.sizeFrom, () => bytesFrom(segments, step.sizeFrom)),
       now: String(log.nowMs),
       segments,
@@ -99,13 +100,8 @@ const apply = stepKind(
     expectDeleted(log, args, deletedSegments);
     log.segments.splice(0, deletedSegments);
     if (log.segments.length === 0) log.segments.push({ baseOffset: log.endOffset, batches: [] });
-    log.stage.check(
-      'RET-001',
-      'the log start offset',
-      logStartOffset,
-      String(Math.max(startOffset, log.segments[0]!.baseOffset)),
-      'offset',
-    );
+    const expected = Math.max(startOffset, log.segments[0]!.baseOffset);
+    log.stage.check('RET-001', 'the log start offset', logStartOffset, String(expected), 'offset');
   },
 );
 
@@ -116,10 +112,8 @@ export const retention: LibraryModel<DrawnLog> = {
   conditional: ['RET-001', 'RET-002', 'RET-003', 'RET-010', 'RET-011'],
   operations: ['retention.apply'],
   steps: {
-    'new-log': restarting(2),
+    ...logSteps({ 'new-log': 2, roll: 50, wait: 20, renumber: 6 }),
     write: writing(70, oneOf(0)),
-    roll: rolling(50),
-    wait: waiting(20),
     apply,
   },
   begin: async (stage) => new DrawnLog(stage),

@@ -100,6 +100,17 @@ class CaseRun {
   }
 }
 
+const keptResults = new WeakMap<LibrarySubject, Map<string, Promise<unknown>>>();
+
+function onceFor(subject: LibrarySubject): ModelContext['once'] {
+  const results = keptResults.get(subject) ?? new Map<string, Promise<unknown>>();
+  keptResults.set(subject, results);
+  return async <Value>(key: string, work: () => Promise<Value>) => {
+    if (!results.has(key)) results.set(key, work());
+    return (await results.get(key)) as Value;
+  };
+}
+
 function contextOf(run: CaseRun, { definition, subject, ...given }: Execution): ModelContext {
   const expect = makeExpect(definition.checks, (observation) => run.observe(observation));
   const call: ModelContext['call'] = async (operation, args) =>
@@ -126,6 +137,7 @@ function contextOf(run: CaseRun, { definition, subject, ...given }: Execution): 
     expect,
     offers: (operation) => subject.operations.has(operation),
     hasFeature: (feature) => subject.features?.includes(feature) ?? false,
+    once: onceFor(subject),
     leaveOut: (part) => void run.leftOut.add(part),
     markExchange: () => {
       const marked = run.last;

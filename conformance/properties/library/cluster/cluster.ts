@@ -1,8 +1,9 @@
 /** Brokers replicate one partition while they are fenced, restarted and reassigned, and their messages are delayed, repeated and dropped. */
-import { between, type Fields, oneOf, recordOf, type ValuesOf } from '../../scenarios/fields.ts';
+import { between, type Fields, oneOf, recordOf } from '../../scenarios/fields.ts';
 import { type StepKind, stepKind } from '../../scenarios/model.ts';
-import { int32Boundary, int64Boundary, type LibraryModel, nth } from '../library-model.ts';
-import { fate, riskyFate } from '../network.ts';
+import { int32Boundary, int64Boundary, type LibraryModel, renumbering } from '../library-model.ts';
+import { nth, without } from '../lists.ts';
+import { delivering, fate, riskyFate } from '../network.ts';
 import { lagMs } from './leadership.ts';
 import { type Broker, brokerIds, PlayedCluster, reliable } from './played-cluster.ts';
 
@@ -11,15 +12,16 @@ interface State {
 }
 
 /** A step after which the invariants are checked. */
-const step = <Of extends Fields>(
-  count: number,
-  fields: Of,
-  perform: (cluster: PlayedCluster, values: ValuesOf<Of>) => Promise<void>,
-): StepKind<State> =>
-  stepKind(count, fields, async ({ cluster }: State, values) => {
-    await perform(cluster, values);
+const verified = (kind: StepKind<PlayedCluster>): StepKind<State> => ({
+  ...kind,
+  async perform({ cluster }, values) {
+    await kind.perform(cluster, values);
     cluster.verify();
-  });
+  },
+});
+
+const step = <Of extends Fields>(...kind: Parameters<typeof stepKind<PlayedCluster, Of>>): StepKind<State> =>
+  verified(stepKind(...kind));
 
 const broker = oneOf<number | 'leader'>(1, 2, 2, 3, 3, 4, 'leader', 'leader');
 const alterPartition = recordOf({ request: riskyFate, response: riskyFate });
@@ -27,23 +29,10 @@ const alterPartition = recordOf({ request: riskyFate, response: riskyFate });
 const brokerOf = ({ brokers, controller }: PlayedCluster, which: number | 'leader'): Broker =>
   brokers[(which === 'leader' ? controller.partition.leader : which) - 1] ?? brokers[0]!;
 
-const heartbeatOf = ({ id, epoch }: Broker) => ({
-  brokerId: id,
-  brokerEpoch: epoch,
-  currentMetadataOffset: epoch,
-  wantFence: false,
-  wantShutDown: false,
-});
-
 /** Leader 0 is the latest one. */
-const produce = step(
-  40,
-  { leader: oneOf(0, 0, 1), acks: oneOf(1, 1, -1) },
-  async (cluster, { leader, acks }) => {
-    const target = nth(cluster.leaders, leader);
-    if (target) await cluster.lead(target, { event: 'append', acks }, reliable);
-  },
-);
+const produce = step(40, { leader: oneOf(0, 0, 1), acks: oneOf(1, 1, -1) }, async (cluster, values) => {
+  await cluster.append(nth(cluster.leaders, values.leader), values.acks);
+});
 
 const fetch = step(
   60,
@@ -56,11 +45,10 @@ const fetch = step(
 const catchUp = step(24, { unfences: oneOf(true, true, false), alterPartition }, async (cluster, values) => {
   const { brokers, controller } = cluster;
   for (const each of brokers.filter(({ id }) => values.unfences && controller.stateOf(id) === 'FENCED'))
-    await controller.heartbeat(heartbeatOf(each));
+    await controller.heartbeat(each);
   cluster.verify();
   cluster.learnAll();
-  for (const follower of [...brokers, ...brokers])
-    await cluster.fetch(follower, 99, reliable, values.alterPartition);
+  await cluster.catchUp([...brokers, ...brokers], values.alterPartition);
 });
 
 const learn = step(
@@ -89,14 +77,9 @@ const heartbeat = step(
   24,
   { broker, wants: oneOf('run', 'run', 'run', 'replay', 'fence', 'shut-down'), request: riskyFate },
   async (cluster, { wants, ...values }) => {
-    const sender = brokerOf(cluster, values.broker);
-    const request = {
-      ...heartbeatOf(sender),
-      wantFence: wants === 'fence',
-      wantShutDown: wants === 'shut-down',
-      ...(wants === 'replay' && { currentMetadataOffset: String(Number(sender.epoch) - 1) }),
-    };
-    await cluster.network.send(values.request, async () => await cluster.controller.heartbeat(request));
+    // A delayed heartbeat has the epoch of the process that has sent it.
+    const sender = { ...brokerOf(cluster, values.broker) };
+    await cluster.network.send(values.request, async () => await cluster.controller.heartbeat(sender, wants));
   },
 );
 
@@ -114,36 +97,30 @@ const restart = step(
     if (values.expires) await cluster.controller.expire(restarted.id);
     cluster.verify();
     await cluster.restart(restarted, values.how, values.request);
-    if (values.returns) await cluster.controller.heartbeat(heartbeatOf(restarted));
+    if (values.returns) await cluster.controller.heartbeat(restarted);
   },
 );
 
 const zombieFetch = step(12, { broker, alterPartition }, async (cluster, values) => {
   const { zombie } = brokerOf(cluster, values.broker);
-  if (zombie)
-    await cluster.fetch(
-      Object.assign(zombie, { known: cluster.controller.partition }),
-      99,
-      reliable,
-      values.alterPartition,
-    );
+  if (zombie === undefined) return;
+  zombie.known = cluster.controller.partition;
+  await cluster.catchUp([zombie], values.alterPartition);
 });
 
 /** What may happen while the AlterPartition that adds a follower, or its response, is on its way. */
 const meanwhile = {
   async writes(cluster: PlayedCluster, follower: Broker) {
-    const [leader] = cluster.leaders;
-    if (leader) await cluster.lead(leader, { event: 'append', acks: 1 }, reliable);
-    const others = cluster.brokers.filter((each) => each !== follower);
-    for (const other of [...others, ...others]) await cluster.fetch(other, 99, reliable, reliable);
+    await cluster.append(cluster.leaders[0]);
+    await cluster.catchUp(without([...cluster.brokers, ...cluster.brokers], [follower]));
   },
   expires: async ({ controller }: PlayedCluster, { id }: Broker) => await controller.expire(id),
   'shuts-down': async ({ controller }: PlayedCluster, follower: Broker) =>
-    await controller.heartbeat({ ...heartbeatOf(follower), wantShutDown: true }),
+    await controller.heartbeat(follower, 'shut-down'),
   async restarts(cluster: PlayedCluster, follower: Broker) {
     await cluster.controller.expire(follower.id);
     await cluster.restart(follower, 'wipe', 'sent');
-    await cluster.controller.heartbeat(heartbeatOf(follower));
+    await cluster.controller.heartbeat(follower);
   },
 };
 
@@ -158,19 +135,12 @@ const rejoin = step(
   async (cluster, values) => {
     const { controller } = cluster;
     const { replicas, leader } = controller.partition;
-    const follower = brokerOf(
-      cluster,
-      nth(
-        replicas.filter((id) => id !== leader),
-        values.follower,
-      )!,
-    );
+    const follower = brokerOf(cluster, nth(without(replicas, [leader]), values.follower)!);
     await controller.expire(follower.id);
-    await controller.heartbeat(heartbeatOf(follower));
+    await controller.heartbeat(follower);
     cluster.verify();
     cluster.learnAll();
-    for (let round = 0; round < 3; round++)
-      await cluster.fetch(follower, 99, reliable, { ...reliable, [values.delayed]: 'delayed' });
+    await cluster.catchUp([follower, follower, follower], { ...reliable, [values.delayed]: 'delayed' });
     await meanwhile[values.meanwhile](cluster, follower);
     await cluster.network.deliver(0);
   },
@@ -188,13 +158,13 @@ const moveLeader = step(
       to,
     );
     if (next === undefined) return;
-    controller.edit({ replicas: [next, ...replicas.filter((id) => id !== next)] });
+    controller.edit({ replicas: [next, ...without(replicas, [next])] });
     if (stage.offers('controller.electLeader')) await controller.elect('PREFERRED');
     else controller.edit({ leader: next, leaderEpoch: leaderEpoch + 1 });
     cluster.verify();
     const elected = brokerOf(cluster, next);
     cluster.learn(elected);
-    if (writes && elected.leadership) await cluster.lead(elected, { event: 'append', acks: 1 }, reliable);
+    if (writes) await cluster.append(elected);
   },
 );
 
@@ -216,7 +186,7 @@ const reassign = step(4, { replaced: between(0, 2) }, async ({ controller, stage
   if (addingReplicas.length > 0 || !stage.offers('controller.alterPartition')) return;
   const [removed, added] = [nth(replicas, replaced)!, brokerIds.find((id) => !replicas.includes(id))!];
   controller.edit({
-    replicas: [...replicas.filter((id) => id !== removed), added, removed],
+    replicas: [...without(replicas, [removed]), added, removed],
     addingReplicas: [added],
     removingReplicas: [removed],
   });
@@ -227,12 +197,6 @@ const age = step(6, { brokerEpoch: int64Boundary, epoch: int32Boundary }, async 
   cluster.controller.skipTo(values.brokerEpoch - 50, values.epoch - 3);
   cluster.learnAll();
 });
-
-const deliver = step(
-  36,
-  { age: between(0, 5) },
-  async ({ network }, values) => await network.deliver(values.age),
-);
 
 const conditional = [
   ...(['ELE-033', 'ELE-015', 'GUA-023', 'RAS-003', 'REG-006', 'REG-032'] as const),
@@ -291,7 +255,8 @@ function modelOf(
       elect,
       reassign,
       age,
-      deliver,
+      renumber: verified(renumbering(24)),
+      deliver: verified(delivering(36)),
     },
     begin: async (stage) => ({ cluster: new PlayedCluster(stage, settings, [1, 2, 3]) }),
     end: async ({ cluster }) => cluster.verify(),

@@ -6,11 +6,11 @@
 import * as code from '../../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../../spec/requirements/index.ts';
 import type { LibraryArgs, LibraryOk } from '../../../driver/library/operations.ts';
-import { ascending, expectRefusal, firstError, type LibraryStage, type Refusal } from '../library-model.ts';
+import { expectRefusal, firstError, type LibraryStage, type Refusal } from '../library-model.ts';
+import { ascending, without } from '../lists.ts';
 import {
   type Change,
   candidatesOf,
-  comparable,
   eligibleAfter,
   expectChange,
   isUnclean,
@@ -20,10 +20,10 @@ import {
   stateOf,
 } from './elections.ts';
 
-type Registration = LibraryArgs<'controller.registerBroker'>['state']['brokers'][number];
-type BrokerState = Registration['state'];
+type BrokerState = Metadata['brokers'][number]['state'];
 type BrokerChange = Partial<Metadata['brokers'][number]>;
-export type Heartbeat = LibraryArgs<'controller.heartbeats'>['input'][number];
+type Sender = Omit<Metadata['brokers'][number], 'state'>;
+type Intent = 'run' | 'replay' | 'fence' | 'shut-down';
 export type Proposal = LibraryArgs<'controller.alterPartition'>['input'];
 export type Altered = LibraryOk<'controller.alterPartition'>['response'];
 
@@ -34,17 +34,18 @@ const metadataVersion = 30;
 export const uuidOf = (kind: 'process' | 'directory', number: number): string =>
   `${kind}${number}_`.padEnd(22, 'A');
 
-/** The last replica stays in the ISR, and only a member of the ISR leads. */
-function withBrokerState({ brokers: old, partition }: Metadata, id: number, state: BrokerState): Metadata {
-  const brokers = old.map((broker) => (broker.id === id ? { ...broker, state } : broker));
-  const active = partition.isr.filter((each) => stateOf({ brokers, partition }, each) === 'UNFENCED');
-  const leader = active.includes(partition.leader) ? partition.leader : (active[0] ?? -1);
-  const isr = active.length > 0 ? active : partition.isr;
-  const leaderEpoch = partition.leaderEpoch + Number(leader !== partition.leader);
-  const partitionEpoch =
-    partition.partitionEpoch + Number(leader !== partition.leader || isr.length < partition.isr.length);
-  return { brokers, partition: { ...partition, leader, isr, leaderEpoch, partitionEpoch } };
-}
+const isEligible = ({ partition }: Metadata, id: number): boolean =>
+  partition.eligibleLeaderReplicas.includes(id);
+
+const processOf = (id: number, incarnationId: string) => ({
+  incarnationId,
+  logDirs: [uuidOf('directory', id)],
+});
+
+const withoutProcesses = ({ brokers, partition }: Metadata): Metadata => ({
+  brokers: brokers.map(({ id, epoch, state }) => ({ id, epoch, state })),
+  partition,
+});
 
 export class Controller {
   readonly settings: Settings;
@@ -84,28 +85,20 @@ export class Controller {
   /** A change for which there is no operation. */
   edit(change: Partial<Partition>): void {
     this.#lastLeader = change.leader ?? this.#lastLeader;
-    this.metadata = {
-      ...this.metadata,
-      partition: { ...this.partition, ...change, partitionEpoch: this.partition.partitionEpoch + 1 },
-    };
+    const partition = { ...this.partition, partitionEpoch: this.partition.partitionEpoch + 1, ...change };
+    this.metadata = { ...this.metadata, partition };
   }
 
   /** Raises the offset of the metadata log, and both epochs of the partition. */
   skipTo(offset: number, epoch: number): void {
     this.#nextOffset = Math.max(this.#nextOffset, offset);
     if (epoch <= Math.max(this.partition.leaderEpoch, this.partition.partitionEpoch)) return;
-    const partition = { ...this.partition, leaderEpoch: epoch, partitionEpoch: epoch };
-    this.metadata = { ...this.metadata, partition };
+    this.edit({ leaderEpoch: epoch, partitionEpoch: epoch });
   }
 
   /** Only a broker whose loss needs no further decision. */
   unregister(id: number): void {
-    if (
-      this.#sessions.has(id) ||
-      this.partition.eligibleLeaderReplicas.includes(id) ||
-      this.eligible.includes(id)
-    )
-      return;
+    if (this.#sessions.has(id) || isEligible(this.metadata, id) || this.eligible.includes(id)) return;
     this.metadata = { ...this.metadata, brokers: this.metadata.brokers.filter((broker) => broker.id !== id) };
     this.#incarnations.delete(id);
   }
@@ -113,30 +106,26 @@ export class Controller {
   async expire(brokerId: number): Promise<void> {
     if (!this.#sessions.delete(brokerId)) return;
     const answer = await this.#stage.ask('controller.expireSession', this.#request({ brokerId }));
-    if (answer === undefined)
-      return this.#keep(this.#change(withBrokerState(this.metadata, brokerId, 'FENCED')));
+    if (answer === undefined) return this.#setState(brokerId, 'FENCED');
     this.#expectBroker('REG-005', answer.state, brokerId, { state: 'FENCED' });
     this.#accept(this.#change(answer.state));
   }
 
-  async heartbeat(heartbeat: Heartbeat): Promise<void> {
-    const { brokerId, brokerEpoch, currentMetadataOffset, wantFence, wantShutDown } = heartbeat;
+  async heartbeat({ id: brokerId, epoch: brokerEpoch }: Sender, wants: Intent = 'run'): Promise<void> {
+    const isCaughtUp = wants !== 'replay';
+    const [wantFence, wantShutDown] = [wants === 'fence', wants === 'shut-down'];
+    const currentMetadataOffset = isCaughtUp ? brokerEpoch : String(Number(brokerEpoch) - 1);
+    const input = [{ brokerId, brokerEpoch, currentMetadataOffset, wantFence, wantShutDown }];
     const { check, ask } = this.#stage;
-    const refusals: Refusal[] = [
-      ['FEN-002', code.STALE_BROKER_EPOCH, brokerEpoch !== this.epochOf(brokerId)],
-    ];
+    const isStale = brokerEpoch !== this.epochOf(brokerId);
+    const refusals: Refusal[] = [['FEN-002', code.STALE_BROKER_EPOCH, isStale]];
     const before = this.stateOf(brokerId);
-    const isCaughtUp = Number(currentMetadataOffset) >= Number(brokerEpoch);
     const staysFenced = wantFence || wantShutDown || (before === 'FENCED' && !isCaughtUp);
     const wanted = staysFenced ? 'FENCED' : 'UNFENCED';
-    const answer = await ask('controller.heartbeats', {
-      ...this.#request([heartbeat]),
-      config: this.#config(),
-    });
-    if (firstError(refusals) === 0) this.#sessions.add(brokerId);
+    const answer = await ask('controller.heartbeats', { ...this.#request(input), config: this.#config() });
+    if (!isStale) this.#sessions.add(brokerId);
     if (answer === undefined) {
-      if (firstError(refusals) === 0)
-        this.#keep(this.#change(withBrokerState(this.metadata, brokerId, wanted)));
+      if (!isStale) this.#setState(brokerId, wanted);
       return;
     }
     check('REG-004', 'the number of responses to one heartbeat', answer.response.length, 1);
@@ -183,41 +172,26 @@ export class Controller {
   ): Promise<string | undefined> {
     const { check, ask } = this.#stage;
     const isKnown = this.#incarnations.get(brokerId) === incarnationId;
+    const { partition } = this;
     const lastEpoch = this.epochOf(brokerId);
-    const refusals: Refusal[] = [
-      ['REG-003', code.DUPLICATE_BROKER_REGISTRATION, !isKnown && this.#sessions.has(brokerId)],
-    ];
-    const directoriesOf = (id: number): string[] => [uuidOf('directory', id)];
+    const isDuplicate = !isKnown && this.#sessions.has(brokerId);
+    const refusals: Refusal[] = [['REG-003', code.DUPLICATE_BROKER_REGISTRATION, isDuplicate]];
     const brokers = this.metadata.brokers.map((each) => ({
       ...each,
-      incarnationId: this.#incarnations.get(each.id)!,
-      logDirs: directoriesOf(each.id),
+      ...processOf(each.id, this.#incarnations.get(each.id)!),
     }));
     const config = { ...this.#config(), clusterId, metadataVersion, sessions: ascending(this.#sessions) };
     const versions = { minMetadataVersion: 7, maxMetadataVersion: metadataVersion };
-    const input = {
-      brokerId,
-      clusterId,
-      incarnationId,
-      logDirs: directoriesOf(brokerId),
-      ...versions,
-      previousBrokerEpoch,
-    };
-    const answer = await ask('controller.registerBroker', {
-      config,
-      state: { ...this.metadata, brokers },
-      input,
-    });
+    const process = processOf(brokerId, incarnationId);
+    const input = { brokerId, clusterId, ...process, ...versions, previousBrokerEpoch };
+    const answer = await ask('controller.registerBroker', { config, state: { brokers, partition }, input });
+    const after = answer ? withoutProcesses(answer.state) : this.metadata;
     const what = `the registration of broker ${brokerId}`;
-    if (
-      answer
-        ? this.#isRefused(what, answer.response.errorCode, refusals, answer.state)
-        : firstError(refusals) !== 0
-    )
+    if (answer ? this.#isRefused(what, answer.response.errorCode, refusals, after) : isDuplicate)
       return undefined;
     const epoch = answer?.response.brokerEpoch ?? (isKnown ? lastEpoch! : config.nextOffset);
     const hasCrashed = !isKnown && previousBrokerEpoch !== lastEpoch;
-    if (hasCrashed) this.eligible = this.eligible.filter((id) => id !== brokerId);
+    if (hasCrashed) this.eligible = without(this.eligible, [brokerId]);
     const registration = {
       id: brokerId,
       epoch,
@@ -227,18 +201,16 @@ export class Controller {
       check.errorCode('REG-002', what, answer.response.errorCode);
       const least = String(Math.max(Number(epoch), Number(lastEpoch ?? -1) + 1));
       check('REG-002', `the broker epoch of ${what}`, epoch, isKnown ? lastEpoch : least);
-      this.#expectBroker(isKnown ? 'REG-031' : 'REG-004', answer.state, brokerId, registration);
-      const isEligible = ({ partition }: Metadata): boolean =>
-        partition.eligibleLeaderReplicas.includes(brokerId);
-      this.#stage.occurred({ 'ELE-015': hasCrashed && isEligible(this.metadata) });
+      this.#expectBroker(isKnown ? 'REG-031' : 'REG-004', after, brokerId, registration);
+      this.#stage.occurred({ 'ELE-015': hasCrashed && isEligible(this.metadata, brokerId) });
       if (hasCrashed)
         check(
           'ELE-015',
           `broker ${brokerId} as eligible leader after a crash`,
-          isEligible(answer.state),
+          isEligible(after, brokerId),
           false,
         );
-      this.#accept(this.#change(answer.state));
+      this.#accept(this.#change(after));
     } else this.metadata = this.#withBroker(brokerId, registration);
     this.#nextOffset = Math.max(this.#nextOffset, Number(epoch));
     this.#incarnations.set(brokerId, incarnationId);
@@ -260,7 +232,7 @@ export class Controller {
     const { errorCode, accepted } = answer.response;
     const what = `AlterPartition of broker ${input.brokerId}`;
     if (this.#isRefused(what, errorCode, refusals, answer.state)) return answer.response;
-    const { leader, leaderEpoch, partitionEpoch, replicas, isr: stored } = comparable(answer.state).partition;
+    const { leader, leaderEpoch, partitionEpoch, replicas, isr: stored } = answer.state.partition;
     const isRemoved = !replicas.includes(before.leader);
     check.errorCode(
       isRemoved ? 'ELE-011' : 'ELE-025',
@@ -274,12 +246,12 @@ export class Controller {
       stored,
       isr.filter((id) => replicas.includes(id)),
     );
-    const target = before.replicas.filter((id) => !before.removingReplicas.includes(id));
+    const target = without(before.replicas, before.removingReplicas);
     if (target.every((id) => isr.includes(id)))
       check('RAS-003', 'the replicas, once all are in sync,', replicas, target);
     check('ELE-025', `the partition epoch after ${what}`, partitionEpoch, before.partitionEpoch + 1);
     if (!isRemoved)
-      check('ELE-025', `the response to ${what}`, accepted && { ...accepted, isr: ascending(accepted.isr) }, {
+      check('ELE-025', `the response to ${what}`, accepted, {
         leader,
         leaderEpoch,
         partitionEpoch,
@@ -348,38 +320,42 @@ export class Controller {
   }
 
   #isRefused(what: string, errorCode: number, refusals: readonly Refusal[], after: Metadata): boolean {
+    const { check } = this.#stage;
     const requirement = expectRefusal(this.#stage, what, errorCode, refusals);
-    if (requirement)
-      this.#stage.check(
-        requirement,
-        `the state after the refusal of ${what}`,
-        comparable(after),
-        comparable(this.metadata),
-      );
+    if (requirement) check(requirement, `the state after the refusal of ${what}`, after, this.metadata);
     return requirement !== undefined;
+  }
+
+  /** The last replica stays in the ISR, and only a member of the ISR leads. */
+  #setState(id: number, state: BrokerState): void {
+    const { brokers, partition: old } = this.#withBroker(id, { state });
+    const active = old.isr.filter((each) => stateOf({ brokers, partition: old }, each) === 'UNFENCED');
+    const leader = active.includes(old.leader) ? old.leader : (active[0] ?? -1);
+    const isr = active.length > 0 ? active : old.isr;
+    const leaderEpoch = old.leaderEpoch + Number(leader !== old.leader);
+    const partitionEpoch = old.partitionEpoch + Number(leader !== old.leader || isr.length < old.isr.length);
+    this.#keep(this.#change({ brokers, partition: { ...old, leader, isr, leaderEpoch, partitionEpoch } }));
   }
 
   #withBroker(id: number, change: BrokerChange): Metadata {
     const { brokers, partition } = this.metadata;
     const changed = { ...brokers.find((each) => each.id === id)!, ...change };
-    return comparable({ brokers: [...brokers.filter((each) => each.id !== id), changed], partition });
+    const others = brokers.filter((each) => each.id !== id);
+    return { brokers: [...others, changed].sort((a, b) => a.id - b.id), partition };
   }
 
   #expectBroker(requirement: RequirementId, after: Metadata, id: number, change: BrokerChange): void {
-    this.#stage.check(
-      requirement,
-      'the brokers',
-      comparable(after).brokers,
-      this.#withBroker(id, change).brokers,
-    );
+    this.#stage.check(requirement, 'the brokers', after.brokers, this.#withBroker(id, change).brokers);
   }
 
-  #change(after: Metadata): Change {
+  /** Apache Kafka may list a replica as eligible that a reassignment has just removed. */
+  #change({ brokers, partition }: Metadata): Change {
+    const assigned = partition.eligibleLeaderReplicas.filter((id) => partition.replicas.includes(id));
     const { settings, partition: before, eligible } = this;
     return {
       settings,
       before,
-      after,
+      after: { brokers, partition: { ...partition, eligibleLeaderReplicas: assigned } },
       isr: before.isr,
       eligible,
       lastLeader: this.#lastLeader,
@@ -397,6 +373,6 @@ export class Controller {
     if (isUnclean(change)) this.uncleanEpoch = leaderEpoch;
     if (leader >= 0) this.#lastLeader = leader;
     this.eligible = eligibleAfter(change);
-    this.metadata = comparable(change.after);
+    this.metadata = change.after;
   }
 }

@@ -2,7 +2,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { LibraryArgs } from '../../../driver/library/operations.ts';
 import type { Comparisons } from '../../../situations/workload/comparisons.ts';
-import { ascending, type LibraryStage } from '../library-model.ts';
+import type { LibraryStage } from '../library-model.ts';
+import { ascending, without } from '../lists.ts';
 
 export type Settings = LibraryArgs<'controller.expireSession'>['config'];
 export type Metadata = LibraryArgs<'controller.expireSession'>['state'];
@@ -32,26 +33,25 @@ export function candidatesOf({ before, after, isr, eligible }: Change): number[]
     : active.filter((id) => eligible.includes(id) && before.eligibleLeaderReplicas.includes(id));
 }
 
-export const isUnclean = (change: Change): boolean => {
-  const { leader } = change.after.partition;
-  return leader >= 0 && leader !== change.before.leader && candidatesOf(change).length === 0;
-};
+const hasNewLeader = ({ before, after: { partition } }: Change): boolean =>
+  partition.leader >= 0 && partition.leader !== before.leader;
+
+export const isUnclean = (change: Change): boolean =>
+  hasNewLeader(change) && candidatesOf(change).length === 0;
 
 export function eligibleAfter(change: Change): number[] {
   const { settings, before, after, eligible } = change;
   const { isr, replicas } = after.partition;
   if (!settings.keepsEligibleLeaders || isr.length >= settings.minInsyncReplicas || isUnclean(change))
     return [];
-  return ascending(
-    replicas.filter((id) => !isr.includes(id) && (before.isr.includes(id) || eligible.includes(id))),
-  );
+  return ascending(without(replicas, isr).filter((id) => before.isr.includes(id) || eligible.includes(id)));
 }
 
 function expectLeader({ check, advise }: Comparisons, change: Change): void {
   const { settings, before, after, eligible, lastLeader, mayBeUnclean } = change;
   const { leader, isr } = after.partition;
   const candidates = candidatesOf(change);
-  const isNew = leader >= 0 && leader !== before.leader;
+  const isNew = hasNewLeader(change);
   if (isNew)
     check('ELE-001', `the state of the elected broker ${leader}`, stateOf(after, leader), 'UNFENCED');
   else if (stateOf(after, leader) === 'CONTROLLED_SHUTDOWN') return;
@@ -75,31 +75,22 @@ function expectLeader({ check, advise }: Comparisons, change: Change): void {
   else check('ELE-002', 'the leader, without a replica that has all records,', leader, -1);
 }
 
-/** With its sets in ascending order. */
-export const comparable = ({ brokers, partition }: Metadata): Metadata => ({
-  brokers: brokers.map(({ id, epoch, state }) => ({ id, epoch, state })).sort((a, b) => a.id - b.id),
-  partition: {
-    ...partition,
-    isr: ascending(partition.isr),
-    eligibleLeaderReplicas: ascending(partition.eligibleLeaderReplicas),
-  },
-});
-
 function assignmentOf(partition: Partition): object {
-  const sorted = comparable({ brokers: [], partition }).partition;
-  return { ...sorted, leaderEpoch: 0, partitionEpoch: 0, addingReplicas: [], removingReplicas: [] };
+  return { ...partition, leaderEpoch: 0, partitionEpoch: 0, addingReplicas: [], removingReplicas: [] };
 }
 
-function expectEpochs({ check, advise }: Comparisons, { before, after: { partition } }: Change): void {
+function expectEpochs({ check, advise }: Comparisons, change: Change): void {
+  const { before } = change;
+  const { partition } = change.after;
   const { leaderEpoch, partitionEpoch } = partition;
   const hasMoved = partition.leader !== before.leader;
   check.atLeast(
     'GUA-023',
     'the leader epoch',
     leaderEpoch,
-    before.leaderEpoch + Number(hasMoved && partition.leader >= 0),
+    before.leaderEpoch + Number(hasNewLeader(change)),
   );
-  if (hasMoved || String(ascending(partition.isr)) !== String(ascending(before.isr)))
+  if (hasMoved || !isDeepStrictEqual(partition.isr, before.isr))
     check.atLeast(
       'FEN-003.3',
       'the partition epoch, with a new leader or ISR,',
@@ -120,8 +111,8 @@ function expectEpochs({ check, advise }: Comparisons, { before, after: { partiti
 
 function noteSituations({ occurred }: LibraryStage, change: Change): void {
   const { before, after } = change;
-  const { leader, replicas } = after.partition;
-  const isElected = leader >= 0 && leader !== before.leader;
+  const { replicas } = after.partition;
+  const isElected = hasNewLeader(change);
   const isLeaderLost = stateOf(after, before.leader) === 'FENCED';
   occurred({
     'ELE-004': isLeaderLost && before.isr.length === 1,
@@ -134,25 +125,20 @@ function noteSituations({ occurred }: LibraryStage, change: Change): void {
 
 export function expectChange(checks: LibraryStage, change: Change): void {
   const { settings, before, after, isr, lastLeader } = change;
+  const { check, advise } = checks;
   const { partition } = after;
   const isReady = before.addingReplicas.every((id) => isr.includes(id) || partition.isr.includes(id));
-  const target = before.replicas.filter((id) => !before.removingReplicas.includes(id));
+  const target = without(before.replicas, before.removingReplicas);
   const hasEnded = isReady && partition.replicas.length === target.length;
-  checks.check('RAS-003', 'the replicas', partition.replicas, hasEnded ? target : before.replicas);
+  check('RAS-003', 'the replicas', partition.replicas, hasEnded ? target : before.replicas);
   expectLeader(checks, change);
   expectEpochs(checks, change);
   noteSituations(checks, change);
   const { length } = partition.isr;
   if (!settings.keepsEligibleLeaders) {
-    checks.advise.atLeast('ELE-004', 'the size of the ISR', length, 1);
+    advise.atLeast('ELE-004', 'the size of the ISR', length, 1);
     return;
   }
-  checks.advise(
-    'ELE-029',
-    'the eligible leader replicas',
-    ascending(partition.eligibleLeaderReplicas),
-    eligibleAfter(change),
-  );
-  if (partition.leader < 0)
-    checks.advise('ELE-029', 'the last known leader', partition.lastKnownElr, [lastLeader]);
+  advise('ELE-029', 'the eligible leader replicas', partition.eligibleLeaderReplicas, eligibleAfter(change));
+  if (partition.leader < 0) advise('ELE-029', 'the last known leader', partition.lastKnownElr, [lastLeader]);
 }

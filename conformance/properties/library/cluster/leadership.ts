@@ -4,9 +4,11 @@
  * Shape   the model notes what the leader has been told, which limits its answers. A library without the operation answers at these limits.
  * Units   milliseconds since the epoch began.
  */
+import { isDeepStrictEqual } from 'node:util';
 import * as code from '../../../../spec/protocol/generated/error-codes.ts';
 import type { LibraryArgs, LibraryOk } from '../../../driver/library/operations.ts';
-import { ascending, expectRefusal, firstError, type LibraryStage, type Refusal } from '../library-model.ts';
+import { expectRefusal, firstError, type LibraryStage, type Refusal } from '../library-model.ts';
+import { ascending, without } from '../lists.ts';
 import type { Metadata } from './elections.ts';
 import { divergenceOf, epochsOf, type ReplicaLog } from './replica-log.ts';
 
@@ -50,6 +52,7 @@ export class Leadership {
   readonly #stage: LibraryStage;
   readonly #log: ReplicaLog;
   readonly #start: Args['state'];
+  readonly #startOffset: number;
   readonly #events: LeaderEvent[] = [];
   #nowMs = 0;
 
@@ -72,6 +75,7 @@ export class Leadership {
       brokers,
     };
     this.#start = { isr, logEndOffset: String(log.epochs.length), highWatermark: String(log.highWatermark) };
+    this.#startOffset = log.epochs.length;
     this.isr = isr;
     this.partitionEpoch = partition.partitionEpoch;
     const unknown = (id: number): Follower => ({
@@ -80,17 +84,14 @@ export class Leadership {
       surelyMs: isr.includes(id) ? 0 : -Infinity,
       possiblyMs: 0,
     });
-    this.followers = new Map(replicas.filter((id) => id !== brokerId).map((id) => [id, unknown(id)]));
+    this.followers = new Map(without(replicas, [brokerId]).map((id) => [id, unknown(id)]));
   }
 
   /** Whether the metadata has nothing new for this leader. */
   knows({ brokers, partition }: Metadata): boolean {
     const known = [this.config.brokers, this.config.replicas, this.config.leaderEpoch, this.partitionEpoch];
-    return (
-      !this.#hasLostTrack &&
-      JSON.stringify(known) ===
-        JSON.stringify([brokers, partition.replicas, partition.leaderEpoch, partition.partitionEpoch])
-    );
+    const current = [brokers, partition.replicas, partition.leaderEpoch, partition.partitionEpoch];
+    return !this.#hasLostTrack && isDeepStrictEqual(known, current);
   }
 
   async play(event: LeaderEvent): Promise<Outcome> {
@@ -113,7 +114,7 @@ export class Leadership {
     }
     if (answer) {
       this.#expectHighWatermark(event, demands, Number(outcome.highWatermark));
-      check('ISR-006', 'the ISR of the leader', ascending(answer.state.isr), ascending(this.isr));
+      check('ISR-006', 'the ISR of the leader', answer.state.isr, this.isr);
       check('ISR-021', 'the log end offset of the leader', answer.state.logEndOffset, String(this.#end));
     }
     this.#log.highWatermark = Number(outcome.highWatermark);
@@ -124,13 +125,14 @@ export class Leadership {
     return this.#log.epochs.length;
   }
 
+  get #isBelowMinimum(): boolean {
+    return this.isr.length < this.config.minInsyncReplicas;
+  }
+
   #note(event: LeaderEvent): Demands {
     if (event.event === 'wait') this.#nowMs += event.ms;
     for (const follower of this.followers.values())
-      if (
-        follower.offset === this.#end ||
-        (follower.offset < 0 && this.#start.logEndOffset === String(this.#end))
-      )
+      if ((follower.offset < 0 ? this.#startOffset : follower.offset) === this.#end)
         follower.possiblyMs = this.#nowMs;
     if (event.event === 'fetch') return this.#noteFetch(event);
     if (event.event === 'answer') {
@@ -140,7 +142,7 @@ export class Leadership {
       this.proposal = undefined;
     }
     if (event.event !== 'append') return {};
-    const isRefused = event.acks === -1 && this.isr.length < this.config.minInsyncReplicas;
+    const isRefused = event.acks === -1 && this.#isBelowMinimum;
     if (!isRefused) this.#log.epochs.push(this.config.leaderEpoch);
     return { refusals: [['ISR-021', code.NOT_ENOUGH_REPLICAS, isRefused]] };
   }
@@ -185,9 +187,7 @@ export class Leadership {
   }
 
   #hasCaughtUp(id: number, highWatermark: number): boolean {
-    return (
-      (this.followers.get(id)?.offset ?? -1) >= Math.max(highWatermark, Number(this.#start.logEndOffset))
-    );
+    return (this.followers.get(id)?.offset ?? -1) >= Math.max(highWatermark, this.#startOffset);
   }
 
   #mayLeave(id: number): boolean {
@@ -207,7 +207,7 @@ export class Leadership {
   }
 
   #lowestEnd(ids: readonly number[]): number {
-    if (this.isr.length < this.config.minInsyncReplicas) return -1;
+    if (this.#isBelowMinimum) return -1;
     return Math.min(...ids.map((id) => this.followers.get(id)?.offset ?? this.#end));
   }
 
@@ -239,7 +239,7 @@ export class Leadership {
       'ISR-001': proposed.length < this.isr.length,
       'ISR-003': proposed.length > this.isr.length,
       'ISR-004': hasAdvanced,
-      'ISR-005': this.isr.length < this.config.minInsyncReplicas && this.#end > before,
+      'ISR-005': this.#isBelowMinimum && this.#end > before,
       'ISR-006': this.proposal !== undefined,
       'ISR-007': isReady && !this.#isEligible(fetcher),
       'ISR-021': outcome.errorCode === code.NOT_ENOUGH_REPLICAS,
@@ -268,41 +268,24 @@ export class Leadership {
   #expectProposal(event: LeaderEvent, demands: Demands, { proposedIsr, highWatermark }: Outcome): void {
     const { check } = this.#stage;
     if (proposedIsr && this.proposal)
-      check(
-        'ISR-006',
-        'the proposed ISR, while another proposal is open,',
-        ascending(proposedIsr),
-        this.proposal,
-      );
+      check('ISR-006', 'the proposed ISR, while another proposal is open,', proposedIsr, this.proposal);
     // A proposal whose fate is unknown may be sent again.
     if (proposedIsr && (this.proposal || event.event === 'answer')) return;
     const isr = proposedIsr ?? this.isr;
-    const added = isr.filter((id) => !this.isr.includes(id));
-    const removed = this.isr.filter((id) => !isr.includes(id));
-    check.none(
-      'ISR-007',
-      'the proposed replicas on fenced, stopping or restarted brokers',
-      added,
-      (id) => !this.#isEligible(id),
-    );
-    check.none(
-      'ISR-003',
-      'the proposed replicas that are behind',
-      added,
-      (id) => !this.#hasCaughtUp(id, this.#log.highWatermark),
-    );
-    check.none(
-      'ISR-003',
-      'the replicas that have caught up and are not proposed',
-      this.#mustJoin(demands, Number(highWatermark)),
-      (id) => !added.includes(id),
-    );
-    check.none('ISR-001', 'the removed replicas that do not lag', removed, (id) => !this.#mayLeave(id));
+    const added = without(isr, this.isr);
+    const ineligible = added.filter((id) => !this.#isEligible(id));
+    check('ISR-007', 'the proposed replicas on fenced, stopping or restarted brokers', ineligible, []);
+    const behind = added.filter((id) => !this.#hasCaughtUp(id, this.#log.highWatermark));
+    check('ISR-003', 'the proposed replicas that are behind', behind, []);
+    const omitted = without(this.#mustJoin(demands, Number(highWatermark)), added);
+    check('ISR-003', 'the replicas that have caught up and are not proposed', omitted, []);
+    const inSync = without(this.isr, isr).filter((id) => !this.#mayLeave(id));
+    check('ISR-001', 'the removed replicas that do not lag', inSync, []);
     // The first proposal during a wait stays open, and holds back the removal of others.
     if (event.event !== 'wait' || !this.#mayPropose || proposedIsr) return;
     const isOverdue = (id: number): boolean =>
       this.#nowMs - (this.followers.get(id)?.possiblyMs ?? this.#nowMs) > 1.5 * lagMs;
-    check.none('ISR-001', 'the lagging replicas that are not removed', isr, isOverdue);
+    check('ISR-001', 'the lagging replicas that are not removed', isr.filter(isOverdue), []);
   }
 
   #expectHighWatermark(event: LeaderEvent, { hasMoved }: Demands, highWatermark: number): void {
@@ -312,12 +295,7 @@ export class Leadership {
     const counted = [...this.isr, ...this.#joining];
     check.atLeast('FET-009', what, highWatermark, before);
     const most = Math.max(before, this.#lowestEnd(counted));
-    check.atMost(
-      this.isr.length < this.config.minInsyncReplicas ? 'ISR-005' : 'ISR-004',
-      what,
-      highWatermark,
-      most,
-    );
+    check.atMost(this.#isBelowMinimum ? 'ISR-005' : 'ISR-004', what, highWatermark, most);
     const isAccepted = event.event === 'answer' && event.errorCode === 0;
     if (!isAccepted && !hasMoved) return;
     // A leader may also wait for a follower outside the ISR that does not lag.

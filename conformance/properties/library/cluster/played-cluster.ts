@@ -33,6 +33,11 @@ export interface Fates {
 
 export const reliable: Fates = { request: 'sent', response: 'sent' };
 
+/** A process with its own copy of the log. */
+function processOf({ id, epoch, known, epochs }: Omit<Broker, 'highWatermark'>): Broker {
+  return { id, epoch, known, epochs: [...epochs], highWatermark: 0 };
+}
+
 export class PlayedCluster {
   readonly stage: LibraryStage;
   readonly network = new Network();
@@ -58,13 +63,7 @@ export class PlayedCluster {
     const brokers = brokerIds.map((id) => ({ id, epoch: String(id * 10), state: 'UNFENCED' as const }));
     this.stage = stage;
     this.controller = new Controller(stage, settings, { brokers, partition });
-    this.brokers = brokers.map(({ id, epoch }) => ({
-      id,
-      epoch,
-      known: partition,
-      epochs: [],
-      highWatermark: 0,
-    }));
+    this.brokers = brokers.map((broker) => processOf({ ...broker, known: partition, epochs: [] }));
     this.learnAll();
   }
 
@@ -110,6 +109,10 @@ export class PlayedCluster {
         event.event === 'answer' ? { ...reliable, request: 'dropped' } : fates,
       );
     return outcome;
+  }
+
+  async append(leader: Broker | undefined, acks: 1 | -1 = 1): Promise<void> {
+    if (leader?.leadership) await this.lead(leader, { event: 'append', acks }, reliable);
   }
 
   async #propose(broker: Broker, leadership: Leadership, fates: Fates): Promise<void> {
@@ -169,6 +172,11 @@ export class PlayedCluster {
     });
   }
 
+  /** The followers fetch all records, one after the other. */
+  async catchUp(followers: readonly Broker[], ofAlterPartition = reliable): Promise<void> {
+    for (const follower of followers) await this.fetch(follower, 99, reliable, ofAlterPartition);
+  }
+
   /** A new process registers, and replaces the old one if the controller accepts it. */
   async restart(broker: Broker, how: 'clean' | 'kill' | 'wipe', fate: Fate): Promise<void> {
     const { controller } = this;
@@ -178,13 +186,7 @@ export class PlayedCluster {
     await this.network.send(fate, async () => {
       const epoch = await controller.register(broker.id, incarnationId, previousEpoch);
       if (epoch === undefined) return;
-      broker.zombie = {
-        id: broker.id,
-        epoch: broker.epoch,
-        known: broker.known,
-        epochs: [...broker.epochs],
-        highWatermark: 0,
-      };
+      broker.zombie = processOf(broker);
       // The last replica that is known to have all records keeps them.
       const hasOthers = [...controller.partition.isr, ...controller.eligible].some((id) => id !== broker.id);
       if (how === 'wipe' && hasOthers && !isRegistered)

@@ -1,0 +1,10 @@
+/** Helpers for the lists of ids, batches and records in the models. */
+
+/** Counts round the list, so that a drawn number fits any list but an empty one. */
+export const nth = <Item>(items: readonly Item[], number: number): Item | undefined =>
+  items[number % items.length];
+
+export const ascending = (ids: Iterable<number>): number[] => [...ids].sort((a, b) => a - b);
+
+export const without = <Item>(items: readonly Item[], others: readonly Item[]): Item[] =>
+  items.filter((item) => !others.includes(item));
