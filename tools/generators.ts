@@ -12,6 +12,8 @@ import { collectLedger, lockPath } from '../conformance/ledger/collect.ts';
 import { renewLock } from '../conformance/ledger/lock.ts';
 import { chapterIndex } from '../conformance/ledger/parts.ts';
 import { toursPath } from '../conformance/ledger/tours.ts';
+import { scenarioSchema } from '../conformance/properties/scenarios/models.ts';
+import { jsonLines } from '../conformance/wire/json-lines.ts';
 import { pictureFiles } from '../docs/pictures/index.ts';
 import { caseIndexFile } from './case-index.ts';
 import { withChapterTable } from './chapter-table.ts';
@@ -85,7 +87,16 @@ const finds: Generator = { name: 'order of cases', generate: findsFile };
 
 const schemas: Generator = { name: 'schemas', generate: async () => schemaFiles() };
 
+/** allOf, a model, then, properties, steps, items, allOf, a kind of step. */
+const depthOfSteps = 8;
+const scenarios: Generator = {
+  name: 'schema of scenarios',
+  generate: async () =>
+    new Map([['spec/schemas/scenario.schema.json', jsonLines(scenarioSchema(), depthOfSteps)]]),
+};
+
 export const generators: readonly Generator[] = [
+  scenarios,
   caseIndex,
   ledger,
   operations,
@@ -99,5 +110,4 @@ export const generators: readonly Generator[] = [
 export const generatorPrograms: readonly string[] = [
   'spec/protocol/generate.ts',
   'reference/core/protocol/generate.ts',
-  'conformance/properties/scenarios/generate-schema.ts',
 ];

@@ -4,7 +4,7 @@
  * Shape   a commit without a response may take effect after a later one. So a group gets no commit after its first failure, and the
  *         committer goes on with a new group. Each group must then keep its last acknowledged offset, or have the one after it.
  */
-import { commitRequest, offsetsOf, requireStableIn } from '../../testkit/groups/commits.ts';
+import { commitRequest, offsetFetchRequest, offsetsOf } from '../../testkit/groups/commits.ts';
 import type { Target } from './partition-reader.ts';
 
 const pauseMs = 20;
@@ -35,13 +35,7 @@ async function commit(target: Target, group: string, offset: number): Promise<bo
 }
 
 async function returnsOffset({ client, topic, partition }: Target, groupId: string): Promise<boolean> {
-  const topics = [{ name: topic, partitionIndexes: [partition] }];
-  const version = client.client.version('OffsetFetch', 7);
-  const body = { groupId, topics, ...requireStableIn(version) };
-  const { response, errorCode } = await client.askCoordinator('group', groupId, [
-    'OffsetFetch',
-    version,
-    body,
-  ]);
+  const request = offsetFetchRequest(client, groupId, topic, [partition]);
+  const { response, errorCode } = await client.askCoordinator('group', groupId, request);
   return errorCode === 0 && response?.topics?.[0]?.partitions[0] !== undefined;
 }

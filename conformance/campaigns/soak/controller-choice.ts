@@ -6,7 +6,7 @@
 
 import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
 import type { Cluster } from '../../driver/subject/cluster.ts';
-import { metadataTopic } from '../../testkit/cluster/controllers.ts';
+import { ledQuorum } from '../../testkit/cluster/controllers.ts';
 import { type EnduringClient, Stalled } from './enduring-client.ts';
 
 const path = '/controller';
@@ -20,25 +20,14 @@ type Choice = (
   wanted: readonly number[],
 ) => Promise<number | undefined>;
 
-/** Only the active controller returns the quorum. */
-async function activeController(
-  client: EnduringClient,
-  { controllers }: Cluster,
-): Promise<number | undefined> {
-  const topics = [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }];
-  for (const node of controllers) {
-    const partition = (await client.ask(node, 'DescribeQuorum', 0, { topics }))?.topics[0]?.partitions[0];
-    if (partition?.errorCode === 0) return partition.leaderId;
-  }
-  return undefined;
-}
-
 /** Restarts the active controller until a wanted one has followed it. */
 export const chooseInQuorum: Choice = async (client, cluster, wanted) => {
   for (let attempt = 0; attempt < mostAttempts; attempt++) {
-    const active = await client.until('no controller is active', () => activeController(client, cluster));
-    if (wanted.includes(active)) return attempt === 0 ? undefined : active;
-    await cluster.restart(active, 'clean');
+    const { leader } = await client.until('no active controller', () =>
+      ledQuorum(client, cluster.controllers),
+    );
+    if (wanted.includes(leader)) return attempt === 0 ? undefined : leader;
+    await cluster.restart(leader, 'clean');
   }
   throw new Stalled(`none of the controllers ${wanted.join(', ')} becomes active`);
 };

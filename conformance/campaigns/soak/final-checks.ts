@@ -85,7 +85,7 @@ export class FinalChecks {
     tell('comparing the logs of all replicas');
     for (const [partition, acknowledged] of history.acknowledged.entries()) {
       const compare = async (): Promise<string[]> =>
-        logProblems(acknowledged, await storedLogs(cluster, `${topic}-${partition}`));
+        logProblems(acknowledged, await storedLogs(cluster, topic, partition));
       for (const problem of await client.lastWithin(10_000, compare, ({ length }) => length === 0))
         history.note({ message: `partition ${partition}: ${problem}` });
     }

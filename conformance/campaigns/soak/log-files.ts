@@ -1,43 +1,27 @@
 /** The log files of a partition: read them, and take away what a power failure would take. */
 
 import type { Cluster, NodeDisk } from '../../driver/subject/cluster.ts';
-import { type ParsedBatch, parseBatches } from '../../wire/batch.ts';
+import {
+  checkpointOffset,
+  namesIn,
+  recoveryPoints,
+  segmentsOf,
+} from '../../testkit/files/partition-directory.ts';
+import { lastOffset } from '../../wire/batch.ts';
 import type { ReplicaLog } from './replica-logs.ts';
 
-const checkpointFile = 'recovery-point-offset-checkpoint';
-
-/** The paths of the segments, oldest first. */
-async function segments(disk: NodeDisk, directory: string): Promise<string[]> {
-  const names = (await disk.list(directory)).map(({ name }) => name);
-  return names
-    .filter((name) => name.endsWith('.log'))
-    .sort()
-    .map((name) => `${directory}/${name}`);
-}
-
-/** All complete batches that these nodes have in the directory of a partition. */
+/** All complete batches that these nodes have of a partition. */
 export async function storedLogs(
   cluster: Cluster,
-  directory: string,
+  topic: string,
+  partition: number,
   nodes = cluster.nodes,
 ): Promise<ReplicaLog[]> {
   const logOf = async (node: number): Promise<ReplicaLog> => {
-    const disk = cluster.disk(node);
-    const batches: ParsedBatch[] = [];
-    for (const path of await segments(disk, directory))
-      batches.push(...parseBatches(await disk.read(path), { tolerant: true }));
-    return { node, batches };
+    const segments = await segmentsOf(cluster.disk(node), topic, partition);
+    return { node, batches: segments.flatMap(({ stream }) => stream.batches) };
   };
   return await Promise.all(nodes.map(logOf));
-}
-
-/** The offset up to which the partition was flushed. */
-async function recoveryPoint(disk: NodeDisk, topic: string, partition: number): Promise<bigint> {
-  const names = (await disk.list('')).map(({ name }) => name);
-  if (!names.includes(checkpointFile)) return 0n;
-  const text = Buffer.from(await disk.read(checkpointFile)).toString('latin1');
-  const row = text.split('\n').find((line) => line.startsWith(`${topic} ${partition} `));
-  return BigInt(row?.split(' ')[2] ?? 0);
 }
 
 /**
@@ -50,17 +34,12 @@ export async function loseUnflushed(
   partition: number,
   random: (bound: number) => number,
 ): Promise<number> {
-  const directory = `${topic}-${partition}`;
-  const hasReplica = (await disk.list('')).some(({ name }) => name === directory);
-  const path = hasReplica ? (await segments(disk, directory)).at(-1) : undefined;
-  if (path === undefined) return 0;
-  const flushedOffset = await recoveryPoint(disk, topic, partition);
-  const bytes = await disk.read(path);
-  const unflushed = parseBatches(bytes, { tolerant: true }).find(
-    ({ baseOffset, lastOffsetDelta }) => baseOffset + BigInt(lastOffsetDelta) >= flushedOffset,
-  );
-  if (!unflushed) return 0;
-  const sizeBytes = unflushed.position + random(bytes.byteLength - unflushed.position);
-  await disk.truncate(path, sizeBytes);
-  return bytes.byteLength - sizeBytes;
+  if (!(await namesIn(disk, '')).includes(`${topic}-${partition}`)) return 0;
+  const last = (await segmentsOf(disk, topic, partition)).at(-1);
+  const flushedOffset = (await checkpointOffset(disk, recoveryPoints, topic, partition)) ?? 0n;
+  const unflushed = last?.stream.batches.find((batch) => lastOffset(batch) >= flushedOffset);
+  if (!last || !unflushed) return 0;
+  const sizeBytes = unflushed.position + random(last.sizeBytes - unflushed.position);
+  await disk.truncate(`${last.stem}.log`, sizeBytes);
+  return last.sizeBytes - sizeBytes;
 }

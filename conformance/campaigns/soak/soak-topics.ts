@@ -9,11 +9,12 @@ import { errorCodes, errorRow } from '../../../spec/protocol/errors.ts';
 import { SubjectUnavailable } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import { nameOf } from '../../situations/workload/writers.ts';
-import type { NewTopic } from '../../testkit/admin/topics.ts';
+import { aTopic, type NewTopic } from '../../testkit/admin/topics.ts';
 import { askController, hasWholeIsr, partitionView } from '../../testkit/cluster/durable-topics.ts';
 import type { EnduringClient } from './enduring-client.ts';
 
 const timeoutMs = 30_000;
+const betweenTopicsMs = 250;
 /** Three replicas, of which two must acknowledge, survive the loss of one. */
 export const fewestForFailover = 3;
 
@@ -33,7 +34,7 @@ function formsOf(name: string, brokers: number): NewTopic[] {
 }
 
 /** Repeats the request after retriable errors. Returns the error code, and NONE if an earlier attempt has created the topic. */
-export async function tryCreate(client: EnduringClient, topic: NewTopic): Promise<number> {
+async function tryCreate(client: EnduringClient, topic: NewTopic): Promise<number> {
   return await client.until(`${topic.name} is not created`, async () => {
     const answer = await askController(client, 'CreateTopics', 5, { topics: [topic], timeoutMs });
     const code = answer?.topics[0]?.errorCode;
@@ -49,6 +50,13 @@ export async function createTopic(client: EnduringClient, name: string, brokers:
     if (errorCode === errorCodes.NONE) return;
   }
   throw new SubjectUnavailable(`the cluster refuses to create the topic ${name}: ${nameOf(errorCode)}`);
+}
+
+/** One more topic that no fault may lose. A controller also refuses it while all brokers are fenced. */
+export async function addEmptyTopic(client: EnduringClient, name: string): Promise<void> {
+  await client.pause(betweenTopicsMs);
+  const isCreated = async () => (await tryCreate(client, aTopic(name))) === errorCodes.NONE || undefined;
+  await client.until(`${name} is not created`, isCreated);
 }
 
 /** An earlier deletion may have taken effect without a response. */

@@ -1,6 +1,7 @@
 /** Tests that the checks of a soak find planted anomalies, and that its seed chooses the faults. */
 import { describe, expect, test } from 'vitest';
 import { chanceOf } from '../../driver/chance.ts';
+import { MemoryDisk } from '../../testkit/corruption/memory-disk.ts';
 import { buildBatch, parseBatches } from '../../wire/batch.ts';
 import { LeaderEpochs } from './enduring-client.ts';
 import { countFaults, planFaults } from './fault-plan.ts';
@@ -64,24 +65,10 @@ describe('metadata logs', () => {
 
 test('a power failure takes only what was not flushed', async () => {
   const [flushed, unflushed] = [batch(0, [0, 1]), batch(2, [2, 3])];
-  const log = Buffer.concat([flushed, unflushed]);
-  let size = log.byteLength;
-  const disk = {
-    list: async (path: string) =>
-      (path === '' ? ['recovery-point-offset-checkpoint', 't-0'] : ['0.log', '0.index']).map((name) => ({
-        name,
-        directory: false,
-        sizeBytes: 0,
-      })),
-    read: async (path: string) => (path.endsWith('.log') ? log : Buffer.from('0\n1\nt 0 2\n')),
-    truncate: async (_: string, sizeBytes: number) => {
-      size = sizeBytes;
-    },
-    write: async () => undefined,
-    remove: async () => undefined,
-  };
+  const disk = new MemoryDisk(new Map([['t-0/0.log', Buffer.concat([flushed, unflushed])]]));
+  await disk.write('recovery-point-offset-checkpoint', Buffer.from('0\n1\nt 0 2\n'));
   expect(await loseUnflushed(disk, 't', 0, () => 5)).toBe(unflushed.byteLength - 5);
-  expect(size).toBe(flushed.byteLength + 5);
+  expect(await disk.read('t-0/0.log')).toHaveLength(flushed.byteLength + 5);
 });
 
 const planOn = (capabilities, size, seed = 1, more = {}) =>

@@ -16,7 +16,6 @@ import { faultsByKind } from '../../timeline/fault-counts.ts';
 import { type Timeline, timelineOf } from '../../timeline/timeline.ts';
 import { commitUntil } from './committer.ts';
 import { chooseInQuorum, chooseInZooKeeper } from './controller-choice.ts';
-import { CreatedTopics } from './created-topics.ts';
 import { EnduringClient, finalReadMs, recoveryTimeoutMs, Stalled } from './enduring-client.ts';
 import { planFaults } from './fault-plan.ts';
 import { Faults } from './faults.ts';
@@ -27,7 +26,7 @@ import type { Target } from './partition-reader.ts';
 import { QuickFaults } from './quick-faults.ts';
 import { performScript } from './scripted-faults.ts';
 import { SoakSituations } from './soak-situations.ts';
-import { canFailOver, createTopic, deleteTopics } from './soak-topics.ts';
+import { addEmptyTopic, canFailOver, createTopic, deleteTopics } from './soak-topics.ts';
 import type { LoadOptions, SoakResult } from './soak-types.ts';
 import { SoakVerdict } from './soak-verdict.ts';
 import { canRestart, type StartOptions, startForSoak } from './start-cluster.ts';
@@ -77,7 +76,7 @@ class Soak {
   readonly #history: History;
   readonly #checks: FinalChecks;
   readonly #watch: ClusterWatch;
-  readonly #created: CreatedTopics;
+  #createdTopics = 0;
   readonly #faults: Faults;
   readonly #quick: QuickFaults;
   #transactor: Transactor | undefined;
@@ -103,10 +102,11 @@ class Soak {
     // As many partitions as brokers, so that each broker leads one.
     this.#history = new History(session.nodes.length, options.record);
     this.verdict = new SoakVerdict(session, this.#history, options);
-    this.#created = new CreatedTopics(this.#newClient(), `${this.#names.current}-created-`, session.limits);
     this.#quick = new QuickFaults(options);
     const isOfLoad = (name: string): boolean =>
-      this.#names.ofRound.includes(name) || this.#created.has(name) || this.#quick.topics.has(name);
+      this.#names.ofRound.includes(name) ||
+      name.startsWith(this.#names.created) ||
+      this.#quick.topics.has(name);
     const parts = { session, journal, history: this.#history, verdict: this.verdict, tell: this.#tell };
     this.#checks = new FinalChecks(parts, this.#names.stem, isOfLoad);
     const common = {
@@ -206,7 +206,7 @@ class Soak {
       acknowledgedIn: history.acknowledged,
       repeatedBatches: history.repeatedBatches,
       read: history.read,
-      createdTopics: this.#created.count,
+      createdTopics: this.#createdTopics,
       commits: history.commits,
       transactions: history.transactions,
       audits: this.#driver.audits,
@@ -226,7 +226,7 @@ class Soak {
     ];
     const writers = [
       ...this.#targets().map((each) => produce(each, this.#isIdempotent, () => this.#next(each.partition))),
-      this.#created.createUntil(() => areFaultsOver() || !this.#hasStandbyControllers),
+      this.#addEmptyTopics(this.#newClient()),
       ...coordinated.map((work) => work.catch(this.#noteStall)),
     ];
     const readers = this.#targets().map(async (target) => await consume(target, () => this.#isOver));
@@ -244,6 +244,13 @@ class Soak {
       for (const client of this.#clients)
         Object.assign(client, { isInterrupted: false, timeoutMs: finalReadMs });
     }
+  }
+
+  /** The limit of the subject leaves room for the two topics of the load. */
+  async #addEmptyTopics(client: EnduringClient): Promise<void> {
+    const most = this.#hasStandbyControllers ? (this.#session.limits?.maxTopics ?? Infinity) - 2 : 0;
+    for (; !this.#areFaultsOver && this.#createdTopics < most; this.#createdTopics++)
+      await addEmptyTopic(client, `${this.#names.created}${this.#createdTopics}`);
   }
 
   async #finish(): Promise<void> {

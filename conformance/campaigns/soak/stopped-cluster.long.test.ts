@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Cluster } from '../../driver/subject/cluster.ts';
 import { imageFiles } from '../../inspect/archive.ts';
-import { memoryTree } from '../../inspect/source.ts';
+import { MemoryDisk } from '../../testkit/corruption/memory-disk.ts';
 import { buildBatch } from '../../wire/batch.ts';
 import { examineStopped } from './stopped-cluster.ts';
 
@@ -15,10 +15,6 @@ const logOf = (...values: readonly string[]): Uint8Array =>
 /** Brokers 1 and 2 with these files; the test fails if a disk is read before the broker has stopped. */
 function clusterOf(...disks: readonly Files[]): Cluster {
   const stopped = new Set<number>();
-  const filesOf = (node: number): Files => {
-    expect(stopped).toContain(node);
-    return disks[node - 1]!;
-  };
   const cluster: Partial<Cluster> = {
     nodes: disks.map((_, at) => at + 1),
     controllers: [],
@@ -26,16 +22,10 @@ function clusterOf(...disks: readonly Files[]): Cluster {
       stopped.add(node);
       return { bySignal: false };
     },
-    disk: (node) => ({
-      list: async (path) =>
-        memoryTree(filesOf(node))
-          .list(path === '.' ? '' : path)
-          .map(({ name, kind, sizeBytes }) => ({ name, sizeBytes, directory: kind === 'directory' })),
-      read: async (path) => filesOf(node).get(path)!,
-      write: async () => undefined,
-      truncate: async () => undefined,
-      remove: async () => undefined,
-    }),
+    disk(node) {
+      expect(stopped).toContain(node);
+      return new MemoryDisk(disks[node - 1]!);
+    },
   };
   return cluster as Cluster;
 }

@@ -29,14 +29,14 @@ export async function examineStopped(cluster: Cluster, acknowledged: Acknowledge
   for (const [topic, partitions] of acknowledged) {
     for (const [partition, count] of partitions.entries()) {
       const name = `${topic}-${partition}`;
-      const logs = await storedLogs(cluster, name);
+      const logs = await storedLogs(cluster, topic, partition);
       for (const log of logs) lost += lostRecords(count, log).length;
       problems.push(...logProblems(count, logs).map((problem) => `${name}: ${problem}`));
     }
   }
   // `ktck check` compares each snapshot with the log before it, so equal metadata logs mean equal metadata.
   if (cluster.controllers.length > 0) {
-    const logs = await storedLogs(cluster, `${metadataTopic}-0`, all);
+    const logs = await storedLogs(cluster, metadataTopic, 0, all);
     problems.push(...sharedDifferences(logs).map((problem) => `${metadataTopic}: ${problem}`));
   }
   const findings = [];

@@ -7,6 +7,8 @@ export class TopicNames {
   readonly outliveSoak: boolean;
   /** The beginning of all names. */
   readonly stem: string;
+  /** That of the topics that are created during the faults. */
+  readonly created: string;
   /** The topic of the load. */
   current: string;
   /** That of its transactions, if the cluster serves them. */
@@ -18,6 +20,7 @@ export class TopicNames {
     this.stem =
       this.outliveSoak || limits?.prefix ? `${prefixOf(limits)}${wanted}-${Date.now().toString(36)}` : wanted;
     this.current = this.stem;
+    this.created = `${this.stem}-created-`;
   }
 
   get ofRound(): string[] {

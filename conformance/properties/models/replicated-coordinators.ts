@@ -142,16 +142,14 @@ async function verify(state: State): Promise<void> {
   await verifyRecords(state);
 }
 
+const coordinatorFor = ({ group, writers }: State, step: Failing): Coordinator =>
+  step.role === 'group-coordinator' ? group : writers[step.producer]!.coordinator;
+
 /** The partition that gives a broker the role; none if the cluster has no topic of Kafka's name for it. */
-async function partitionFor(
-  { failover: { brokers }, group, writers, logs }: State,
-  step: Failing,
-): Promise<Partition | undefined> {
-  if (step.role === 'leader') return logs[step.producer]!.partition;
-  const [topic, { key }] =
-    step.role === 'group-coordinator'
-      ? ['__consumer_offsets', group]
-      : ['__transaction_state', writers[step.producer]!.coordinator];
+async function partitionFor(state: State, step: Failing): Promise<Partition | undefined> {
+  if (step.role === 'leader') return state.logs[step.producer]!.partition;
+  const { brokers, key } = coordinatorFor(state, step);
+  const topic = step.role === 'group-coordinator' ? '__consumer_offsets' : '__transaction_state';
   const count = (await viewOf(brokers, topic))?.partitions.length ?? 0;
   return count === 0 ? undefined : new Partition(brokers, topic, partitionOfKey(key, count));
 }
@@ -172,10 +170,9 @@ const move = stepKind(5, { ...failing, follower: between(0, 1) }, async (state: 
   await verify(state);
 });
 
-async function holderOf({ group, writers, logs }: State, step: Failing): Promise<number> {
-  if (step.role !== 'leader')
-    return await (step.role === 'group-coordinator' ? group : writers[step.producer]!.coordinator).node();
-  return (await logs[step.producer]!.partition.untilLed()).leader;
+async function holderOf(state: State, step: Failing): Promise<number> {
+  if (step.role !== 'leader') return await coordinatorFor(state, step).node();
+  return (await state.logs[step.producer]!.partition.untilLed()).leader;
 }
 
 const lose = stepKind(2, { ...failing, how: lossField, delayMs: delayField }, async (state: State, step) => {

@@ -5,7 +5,7 @@
  */
 import { nonAsciiId } from '../../driver/client/ids.ts';
 import { firstErrorOf } from '../../driver/responses/wrong-response.ts';
-import { commitRequest, offsetIn, offsetsOf, requireStableIn } from '../../testkit/groups/commits.ts';
+import { commitRequest, offsetFetchRequest, offsetIn, offsetsOf } from '../../testkit/groups/commits.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { RisingOffset } from './rising-offset.ts';
 import type { Shared } from './shared.ts';
@@ -43,12 +43,10 @@ export class Group {
 
   /** The committed offset, if the node returns one. */
   async fetch(node: number): Promise<number | undefined> {
-    const version = this.#shared.judge.client.version('OffsetFetch', 7);
-    const topics = [{ name: this.#shared.partition.topic, partitionIndexes: [0] }];
-    const body = { groupId: this.id, topics, ...requireStableIn(version) };
+    const { brokers, topic } = this.#shared.partition;
     let offset: number | undefined;
     await this.#committed.read(node, async () => {
-      const response = await this.#shared.ask(node, ['OffsetFetch', version, body]);
+      const response = await this.#shared.ask(node, offsetFetchRequest(brokers, this.id, topic, [0]));
       if (!response || firstErrorOf(response as Tree)) return response && 'refused';
       offset = Number(offsetIn(response, 0));
       return this.#unordered.has(offset) ? undefined : offset;

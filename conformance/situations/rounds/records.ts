@@ -4,7 +4,6 @@
  * Shape   each idempotent producer writes one batch, and only sends that batch again.
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import { fetchBody, listOffsetsBody } from '../../driver/client/data-requests.ts';
 import { batchesOf, producedRow, succeeded } from '../../testkit/cluster/partition-requests.ts';
 import { producerIdRequest } from '../../testkit/producers/producer-ids.ts';
 import { batch, contents } from '../../testkit/records/batches.ts';
@@ -19,7 +18,6 @@ const partitionMaxBytes = 32_768;
 export class Records {
   lastStableOffset = 0;
   readonly #shared: Shared;
-  readonly #place: { readonly topic: string; readonly id: string; readonly partition: number };
   readonly #latest: RisingOffset;
   /** By node and isolation level, the next offset to fetch. */
   readonly #positions = new Map<number, number[]>();
@@ -33,7 +31,6 @@ export class Records {
 
   constructor(shared: Shared) {
     this.#shared = shared;
-    this.#place = { topic: shared.partition.topic, id: '', partition: 0 };
     const rule = { requirement: 'GUA-022', api: 'ListOffsets', what: 'the latest offset' } as const;
     this.#latest = new RisingOffset(shared, rule);
   }
@@ -93,13 +90,15 @@ export class Records {
 
   /** Fetches all that the node has not served yet. */
   async read(node: number, isolationLevel = 0): Promise<void> {
-    const version = this.#shared.judge.client.version('Fetch', 12);
     const positions = this.#positions.get(node) ?? [0, 0];
     this.#positions.set(node, positions);
     for (let from = -1; positions[isolationLevel]! > from; ) {
       from = positions[isolationLevel]!;
-      const asked = { ...this.#place, offset: BigInt(from), maxWaitMs: 0, isolationLevel, partitionMaxBytes };
-      const response = await this.#shared.ask(node, ['Fetch', version, fetchBody(version, asked)]);
+      const request = this.#shared.partition.fetchRequest(BigInt(from), {
+        isolationLevel,
+        partitionMaxBytes,
+      });
+      const response = await this.#shared.ask(node, request);
       const row = succeeded(response?.responses[0]?.partitions[0]);
       if (row && isolationLevel === 1) this.lastStableOffset = Number(row.lastStableOffset);
       for (const { offset, value } of contents(batchesOf(row))) {
@@ -122,10 +121,9 @@ export class Records {
   }
 
   async listLatest(node: number): Promise<void> {
-    const version = this.#shared.judge.client.version('ListOffsets', 7);
-    const body = listOffsetsBody(version, { ...this.#place, timestamp: -1n });
+    const request = this.#shared.partition.listRequest(-1n);
     await this.#latest.read(node, async () => {
-      const row = (await this.#shared.ask(node, ['ListOffsets', version, body]))?.topics[0]?.partitions[0];
+      const row = (await this.#shared.ask(node, request))?.topics[0]?.partitions[0];
       if (row?.errorCode !== NONE) return row && 'refused';
       this.#latest.raise(node, Number(row.offset));
       return Number(row.offset);

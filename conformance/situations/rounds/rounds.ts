@@ -5,9 +5,11 @@
  *         only then is progress required. A node loses data only while the others have all of it.
  * Units   milliseconds.
  */
+
 import { CaseEnded } from '../../driver/endings.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { type Awaited, promised } from '../../driver/waits.ts';
+import { ofMetadataLog } from '../../testkit/cluster/controllers.ts';
 import { type PartitionView, partitionView, survivesOneLoss } from '../../testkit/cluster/durable-topics.ts';
 import { followerFetchMs } from '../../testkit/cluster/held-followers.ts';
 import { type DelayOf, LastingFaults } from '../../testkit/cluster/lasting-faults.ts';
@@ -188,9 +190,8 @@ export class Rounds {
     if (cluster.controllers.length === 1) return cluster.controller;
     if (!shared.offers({ DescribeQuorum: 1 }))
       return (await this.#clients.topics.describe(this.#leader))?.controllerId;
-    const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];
     const version = client.version('DescribeQuorum', 1);
-    const response = await shared.ask(this.#leader, ['DescribeQuorum', version, { topics }], 500);
+    const response = await shared.ask(this.#leader, ['DescribeQuorum', version, ofMetadataLog], 500);
     return response?.topics[0]?.partitions[0]?.leaderId;
   }
 

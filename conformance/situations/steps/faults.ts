@@ -6,6 +6,7 @@
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { untestable } from '../../driver/endings.ts';
+import { ofMetadataLog } from '../../testkit/cluster/controllers.ts';
 import type { Scene } from '../scene.ts';
 import { ledBy } from '../workload/requests.ts';
 import { afterLoss, afterRestart } from '../workload/rules.ts';
@@ -224,12 +225,9 @@ export async function controllerAmong(
   { brokers, workload }: Scene,
   nodes: readonly number[],
 ): Promise<number | undefined> {
-  const { client } = brokers;
-  const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];
   const id = workload.offers('DescribeQuorum')
-    ? (await brokers.askAny('DescribeQuorum', client.version('DescribeQuorum', 1), { topics }))?.topics[0]
-        ?.partitions[0]?.leaderId
-    : (await brokers.askAny('Metadata', client.version('Metadata', 12), { topics: [] }))?.controllerId;
+    ? (await brokers.call(undefined, 'DescribeQuorum', ofMetadataLog, 1))?.topics[0]?.partitions[0]?.leaderId
+    : (await brokers.call(undefined, 'Metadata', { topics: [] }, 12))?.controllerId;
   return nodes.find((node) => node === id);
 }
 

@@ -5,7 +5,7 @@ import type { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import type { Partition } from '../../testkit/cluster/partition-requests.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
 import { ClassicRequests } from '../../testkit/groups/classic-requests.ts';
-import { offsetsOf } from '../../testkit/groups/commits.ts';
+import { offsetFetchRequest, offsetsOf } from '../../testkit/groups/commits.ts';
 import type { Check } from './judge.ts';
 import type { KnownLog } from './known-log.ts';
 import type { Rules } from './rules.ts';
@@ -84,9 +84,10 @@ export async function committedOffset(
   coordinator: Coordinator,
   { topic, index }: Partition,
 ): Promise<bigint | undefined> {
-  const version = coordinator.brokers.client.version('OffsetFetch', 7);
-  const body = { groupId: coordinator.key, topics: [{ name: topic, partitionIndexes: [index] }] };
-  const response = await coordinator.tryAsk(['OffsetFetch', version, body]);
+  const { brokers, key } = coordinator;
+  const response = await coordinator.tryAsk(
+    offsetFetchRequest(brokers, key, topic, [index], { isStable: false }),
+  );
   if (response === undefined || errorCodeOf('OffsetFetch', response) !== errorCodes.NONE) return undefined;
   return response.topics?.[0]?.partitions[0]?.committedOffset;
 }

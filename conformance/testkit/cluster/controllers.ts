@@ -1,8 +1,8 @@
 /**
  * Connections to single controllers, and the state of their quorum.
  *
- *     const leader = await activeController(context);
- *     const controller = await ControllerConnection.open(context, leader.id);
+ *     const { leader } = await untilLed(context);
+ *     const controller = await ControllerConnection.open(context, leader);
  *     const { errorCode } = await controller.call('BrokerHeartbeat', body);
  *
  * Errors  a cluster whose controllers are also brokers ends the case as untestable: clients do not reach them.
@@ -25,6 +25,8 @@ const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
 
 /** The topic of the metadata log. */
 export const metadataTopic = '__cluster_metadata';
+/** The body of a DescribeQuorum about it. */
+export const ofMetadataLog = { topics: [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }] };
 const metadataTopicId = 'AAAAAAAAAAAAAAAAAAAAAQ';
 
 /** A connection that uses the newest version of each API that both sides know. */
@@ -91,8 +93,7 @@ export class ControllerConnection {
 
 /** The active controller, as far as clients are told. In KRaft mode Metadata names any broker, and DescribeQuorum the right node. */
 export async function controllerOf(client: Client): Promise<number> {
-  const topics = [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }];
-  const quorum = client.versions('DescribeQuorum') && (await client.call('DescribeQuorum', 0, { topics }));
+  const quorum = client.versions('DescribeQuorum') && (await client.call('DescribeQuorum', 0, ofMetadataLog));
   const partition = quorum?.topics[0]?.partitions[0];
   if (partition?.errorCode === NONE) return partition.leaderId;
   return (await client.call('Metadata', client.version('Metadata', 12), { topics: [] })).controllerId ?? -1;
@@ -139,8 +140,7 @@ export interface Quorum {
 
 /** What DescribeQuorum answers about the metadata log: an error code, or the quorum. */
 export async function describeQuorum(controller: ControllerConnection): Promise<number | Quorum> {
-  const topics = [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }];
-  const answer = await controller.call('DescribeQuorum', { topics });
+  const answer = await controller.call('DescribeQuorum', ofMetadataLog);
   const partition = answer.topics[0]?.partitions[0];
   if (answer.errorCode !== NONE) return answer.errorCode;
   if (partition === undefined) return unexpected('no-answer', 'the DescribeQuorum response has no partition');
@@ -154,7 +154,7 @@ export async function describeQuorum(controller: ControllerConnection): Promise<
 }
 
 /** The quorum, if one of these controllers leads it and has committed a record of its epoch. */
-async function ledQuorum(
+export async function ledQuorum(
   context: Pick<Surroundings, 'client'>,
   controllers: readonly number[],
 ): Promise<Quorum | undefined> {

@@ -118,9 +118,13 @@ export class Partition {
     options: ReadOptions = {},
     atMostVersion = 12,
   ): Promise<FetchedRow | undefined> {
+    const request = this.fetchRequest(offset, options, atMostVersion);
+    return (await this.brokers.ask(node, ...request))?.responses[0]?.partitions[0];
+  }
+
+  fetchRequest(offset: bigint, options: ReadOptions, atMostVersion = 12): Request<'Fetch'> {
     const version = this.brokers.client.version('Fetch', atMostVersion);
-    const body = fetchBody(version, { ...this.#place, offset, maxWaitMs: 0, ...options });
-    return (await this.brokers.ask(node, 'Fetch', version, body))?.responses[0]?.partitions[0];
+    return ['Fetch', version, fetchBody(version, { ...this.#place, offset, maxWaitMs: 0, ...options })];
   }
 
   async listLatest(node: number, options: ReadOptions = {}): Promise<ListedRow | undefined> {
@@ -147,9 +151,12 @@ export class Partition {
     timestamp: bigint,
     options: ReadOptions = {},
   ): Promise<ListedRow | undefined> {
+    return (await this.brokers.ask(node, ...this.listRequest(timestamp, options)))?.topics[0]?.partitions[0];
+  }
+
+  listRequest(timestamp: bigint, options: ReadOptions = {}): Request<'ListOffsets'> {
     const version = this.brokers.client.version('ListOffsets', 7);
-    const body = listOffsetsBody(version, { ...this.#place, timestamp, ...options });
-    return (await this.brokers.ask(node, 'ListOffsets', version, body))?.topics[0]?.partitions[0];
+    return ['ListOffsets', version, listOffsetsBody(version, { ...this.#place, timestamp, ...options })];
   }
 
   get #place(): { topic: string; id: string; partition: number } {

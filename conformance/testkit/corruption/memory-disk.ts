@@ -11,7 +11,7 @@ import { type ByteSource, type DirectoryTree, type TreeEntry, Unreadable } from 
 export class MemoryDisk implements NodeDisk {
   readonly #files: Map<string, Uint8Array>;
 
-  private constructor(files: Map<string, Uint8Array>) {
+  constructor(files: Map<string, Uint8Array>) {
     this.#files = files;
   }
 

@@ -157,14 +157,15 @@ export function checkpointRows(text: string | undefined, fields: 2 | 3): string[
   return flaws.length === 0 && text !== '' ? rows.map(({ words }) => [...words]) : undefined;
 }
 
-/** The offset of partition 0 in an offset checkpoint, or `undefined` if it has no valid entry. */
+/** The offset of a partition in an offset checkpoint, or `undefined` if it has no valid entry. */
 export async function checkpointOffset(
   disk: NodeDisk,
   checkpoint: string,
   topic: string,
+  partition = 0,
 ): Promise<bigint | undefined> {
   const rows = checkpointRows(await textOf(disk, checkpoint), 3);
-  const row = rows?.find(([name, partition]) => name === topic && partition === '0');
+  const row = rows?.find(([name, index]) => name === topic && index === String(partition));
   return row && BigInt(row[2]!);
 }
 

@@ -92,15 +92,14 @@ export class Commits {
 
   /** With RequireStable, as consumers send it. */
   get fetchRequest(): Request<'OffsetFetch'> {
-    const [api, version, body] = this.unstableFetchRequest;
-    return [api, version, { ...body, ...requireStableIn(version) }];
+    return offsetFetchRequest(this.#brokers, this.#coordinator.key, this.#topic, this.#partitions);
   }
 
   /** Also gets an answer while a transaction has offsets pending. */
   get unstableFetchRequest(): Request<'OffsetFetch'> {
-    const topics = [{ name: this.#topic, partitionIndexes: [...this.#partitions] }];
-    const version = this.#brokers.client.version('OffsetFetch', 7);
-    return ['OffsetFetch', version, { groupId: this.#coordinator.key, topics }];
+    return offsetFetchRequest(this.#brokers, this.#coordinator.key, this.#topic, this.#partitions, {
+      isStable: false,
+    });
   }
 
   /** Checks each partition in a response to `fetchRequest`. Returns whether all agree with the acknowledged commits. */
@@ -190,6 +189,18 @@ export function commitRequest(
 ): Request<'OffsetCommit'> {
   const body = { groupId, memberId, generationIdOrMemberEpoch: generation, topics };
   return ['OffsetCommit', client.version('OffsetCommit', 8), body];
+}
+
+export function offsetFetchRequest(
+  { client }: Pick<Brokers, 'client'>,
+  groupId: string,
+  name: string,
+  partitionIndexes: readonly number[],
+  { isStable = true } = {},
+): Request<'OffsetFetch'> {
+  const version = client.version('OffsetFetch', 7);
+  const topics = [{ name, partitionIndexes }];
+  return ['OffsetFetch', version, { groupId, topics, ...(isStable && requireStableIn(version)) }];
 }
 
 /** The offset of a partition in a response to OffsetFetch for one topic. */
