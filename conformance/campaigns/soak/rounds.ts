@@ -35,7 +35,7 @@ export interface RoundsResult {
   readonly examination?: Examination;
   readonly problems: readonly string[];
   /** Why there is no verdict, if there is none. */
-  readonly undecided?: string;
+  readonly undecided?: string | undefined;
 }
 
 export async function soakInRounds(subject: Subject, options: RoundsOptions): Promise<RoundsResult> {
@@ -59,7 +59,7 @@ export async function soakInRounds(subject: Subject, options: RoundsOptions): Pr
     });
     results.set(topic, result);
     if (result.problems.length > 0 || result.undecided !== undefined)
-      return { ...sumOf([...results.values()]), problems: result.problems, ...undecidedIn(result) };
+      return { ...sumOf([...results.values()]), problems: result.problems, undecided: result.undecided };
   }
   const sum = sumOf([...results.values()]);
   progress('Stopping all nodes and checking their directories …');
@@ -75,9 +75,6 @@ export async function soakInRounds(subject: Subject, options: RoundsOptions): Pr
     return { ...sum, problems: [], undecided: error.message };
   }
 }
-
-const undecidedIn = ({ undecided }: SoakResult): Pick<RoundsResult, 'undecided'> =>
-  undecided === undefined ? {} : { undecided };
 
 function sumOf(results: readonly SoakResult[]): Omit<RoundsResult, 'examination' | 'problems' | 'undecided'> {
   const sum = (value: (result: SoakResult) => number): number =>

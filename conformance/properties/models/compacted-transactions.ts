@@ -8,10 +8,10 @@ import { committedIn } from '../../testkit/records/read-committed.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
 import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
 import {
+  expectCleaned,
   expectTombstones,
   expectUnchanged,
   lastOfKeysLacking,
-  leftAfterCleaning,
   offsetsOf,
   restartDuringCleaning,
   rowsField,
@@ -60,13 +60,13 @@ async function verify({ stage, table, transactions }: State): Promise<void> {
     [],
     'records',
   );
+  const lacking = lastOfKeysLacking(visible, found);
   // A tombstone that the log has, and that this consumer does not get, was not removed.
-  if (lastOfKeysLacking(visible, found).length > 0)
-    expectTombstones(stage, visible, dataOf(await table.read()));
+  if (lacking.length > 0) expectTombstones(stage, visible, dataOf(await table.read()));
   stage.check(
     'CMP-006',
     'the offsets of last committed values that are missing',
-    lastOfKeysLacking(visible, found),
+    lacking,
     [],
     'lost-records',
   );
@@ -109,15 +109,7 @@ async function cleanAll(state: State): Promise<void> {
     await writer.untilCompleted();
   }
   for (const [offset, { result }] of transactions) if (result === 'aborted') table.aborted.add(offset);
-  const left = await leftAfterCleaning(table);
-  stage.check(
-    'CMP-006',
-    'the offsets of aborted records that remain',
-    left.filter((offset) => table.aborted.has(offset)),
-    [],
-    'cleaned-log',
-  );
-  stage.check('CMP-019', 'the offsets of overwritten records that remain', left, []);
+  await expectCleaned(stage, table);
   await verify(state);
 }
 
