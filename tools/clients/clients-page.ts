@@ -6,7 +6,7 @@
 import { symbolOf } from '../../conformance/ledger/matrix.ts';
 import type { Ledger, Product } from '../../conformance/ledger/model.ts';
 import { exampleText, productName, stateTable } from '../../conformance/ledger/product-page.ts';
-import { cell, flowed, requirementLink } from '../../conformance/ledger/render.ts';
+import { cell, requirementLink } from '../../conformance/ledger/render.ts';
 import type { CommittedFailure } from '../../conformance/ledger/verdict-file.ts';
 import { causes } from './causes.ts';
 
@@ -24,14 +24,13 @@ export function clientsPage(ledger: Ledger): string {
   return `# Client libraries
 
 Each library ran the cases of the [chapter on clients](../../spec/text/41-clients.md) through its [adapter](../../examples/clients), with the library's defaults
-where the cases set or draw nothing. The numbers are requirements. These results do not keep the verdict of each case, so here a requirement counts as met
-if its checks have held. A report has a [stricter rule](../verdicts.md#when-a-requirement-is-met).
+where the cases set or draw nothing. The numbers are requirements, which are met by the [same rule](../verdicts.md#when-a-requirement-is-met) as in a report.
 
 ${stateTable('library', states)}
 
 ## Matrix
 ✓ passed · ✗ a MUST is violated · ! a SHOULD is violated · \`·\` does not apply: the library does not use the feature, or did not meet the changed answer.
-*not run*: some of its cases have no result. *unconfirmed*: a violation has shown with the reference behind the proxy, and not yet with Apache Kafka.
+*not run*: some of its cases have no result. *unconfirmed*: a violation has shown with the reference behind the proxy, and not in a run with Apache Kafka. Many faults depend on timing, so a run may miss a violation.
 
 | requirement | ${clients.map(({ verdicts }) => verdicts.subject.name).join(' | ')} |
 |---|${clients.map(() => ':-:|').join('')}
@@ -60,13 +59,12 @@ function libraryText(ledger: Ledger, { file, verdicts }: Product): string {
 function failureText(
   ledger: Ledger,
   library: string,
-  { requirement, verdict, action = '', example }: CommittedFailure,
+  { requirement, verdict, example }: CommittedFailure,
 ): string {
   const cause = causes[library]?.[requirement];
   if (verdict === 'fail' && cause === undefined)
     throw new Error(`${library} violates ${requirement}: add its cause to tools/clients/causes.ts`);
-  const [, fault = action] = /^Correct the client: (.*)\. [A-Z]/.exec(action) ?? [];
   const command = `npx node tests/external/client-libraries.external.ts --only ${library} --select '${example!.case}'`;
   const { title, level } = ledger.requirements.get(requirement)!;
-  return `**${requirementLink(ledger, requirement)} ${title}** (${level}): ${flowed(fault)}.${cause ? `\n${cause}` : ''}\nRepeat it: \`${command}\`${exampleText(example)}`;
+  return `**${requirementLink(ledger, requirement)} ${title}** (${level}).${cause ? `\n${cause}` : ''}\nRepeat it: \`${command}\`${exampleText(example)}`;
 }

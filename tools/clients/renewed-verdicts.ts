@@ -49,15 +49,18 @@ export function renewedVerdicts(
     throw new Error(`all reports must be of ${name} ${version}`);
   const results = reports.flatMap(({ cases }) => cases).filter(isDecided);
   const confirmed = [...committed.failures, ...onApache.flatMap(failuresIn)];
-  const failureOf = (id: string) => confirmed.find(({ requirement }) => requirement === id);
+  const isConfirmed = (id: string): boolean => confirmed.some(({ requirement }) => requirement === id);
   const requirements = { ...committed.requirements };
   const tested = new Set(results.flatMap(({ reqs }) => reqs));
   const states = assess({ header: reports[0]!.header, cases: results }).requirements;
   for (const { id, state } of states.filter((each) => tested.has(each.id))) {
-    if (isViolated(state)) requirements[id] = failureOf(id) ? state : 'unconfirmed';
+    if (isViolated(state)) requirements[id] = isConfirmed(id) ? state : 'unconfirmed';
     else if (hasAllCases(id, results)) requirements[id] = state;
   }
   const violated = Object.keys(requirements).filter((id) => isViolated(requirements[id]));
-  const failures = violated.sort().flatMap((id) => failureOf(id) ?? []);
+  const examples = [...[...onReference, ...onApache].flatMap(failuresIn), ...committed.failures];
+  const failures = violated
+    .sort()
+    .flatMap((id) => examples.find(({ requirement }) => requirement === id) ?? []);
   return { ...committed, ...originOf(reports[0]!), requirements, failures };
 }
