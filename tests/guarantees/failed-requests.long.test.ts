@@ -241,6 +241,22 @@ test.each([
   );
 });
 
+test('a latest offset inside a batch, at which Fetch returns nothing, fails no rule about appends', async () => {
+  const latestInside = {
+    apis: ['ListOffsets'],
+    response: (body) =>
+      withRows(body, 'topics.partitions', (row) => ({ ...row, offset: row.offset && row.offset - 1n })),
+  };
+  // Each batch of the case has two records.
+  const toNextBatch = (row) => ({ ...row, fetchOffset: row.fetchOffset + (row.fetchOffset % 2n) });
+  const skipsBatch = {
+    apis: ['Fetch'],
+    request: (sent) => ({ ...sent, body: withRows(sent.body, 'topics.partitions', toNextBatch) }),
+  };
+  const result = await run('idempotence/no-producer-id', [latestInside, skipsBatch]);
+  expect(checkedState('IDM-011', [result]), lineOf(result)).toBe('covered-pass');
+});
+
 describe('a loss needs a record that the broker had to keep', () => {
   test('an earliest offset above records that Fetch returns is a wrong offset', async () => {
     const response = (body) =>

@@ -23,7 +23,11 @@ export async function agreedEnd(client: Client, topic: string, partition: number
   if (isOutside) return highWatermark;
   const [lower, higher] = listed < highWatermark ? [listed, highWatermark] : [highWatermark, listed];
   const atLower = await client.fetch(topic, partition, lower, { maxWaitMs });
-  return atLower.errorCode === NONE && atLower.batches.length === 0 ? lower : higher;
+  if (atLower.errorCode !== NONE || atLower.batches.length > 0) return higher;
+  if (lower <= 0n) return lower;
+  // A broker that counts a batch as one record may also return nothing for an offset inside it.
+  const before = await client.fetch(topic, partition, lower - 1n, { maxWaitMs });
+  return before.batches.some((batch) => lastOffset(batch) >= lower) ? higher : lower;
 }
 
 export async function readToEnd(
