@@ -127,7 +127,9 @@ export class KnownLog {
     batch.isAcknowledged = true;
     if (baseOffset < 0n) return;
     if (batch.offset !== undefined) {
-      const rule = requirement ?? this.promised.get(batch.offset)?.requirement ?? this.rules.knowsRetry;
+      const keptBy = this.promised.get(batch.offset)?.requirement;
+      const isOfRead = keptBy === this.rules.keepsRead || keptBy === undisturbed.keepsRead;
+      const rule = requirement ?? (isOfRead ? undefined : keptBy) ?? this.rules.knowsRetry;
       const what = `the offset of a batch that is sent again to ${this.name}`;
       const isAppended = baseOffset >= this.end;
       this.check(rule, what, baseOffset, batch.offset, isAppended ? { consequence: 'records' } : {});
@@ -148,15 +150,10 @@ export class KnownLog {
       ['open', 'MARK-003'],
       ['aborted', 'MARK-007'],
     ] as const) {
-      const shown = visible.filter(({ value }) => this.outcomeOf(value) === outcome);
+      const hasOutcome = ({ value }: Content): boolean => this.outcomeOf(value) === outcome;
+      const shown = visible.filter(hasOutcome).map(({ offset }) => offset);
       const what = `the offsets of ${outcome} transactions that read_committed shows in ${this.name}`;
-      this.check(
-        rule,
-        what,
-        shown.map(({ offset }) => offset),
-        [],
-        { compares: 'records', isVacuous: !all.some(({ value }) => this.outcomeOf(value) === outcome) },
-      );
+      this.check(rule, what, shown, [], { compares: 'records', isVacuous: !all.some(hasOutcome) });
     }
     return visible;
   }

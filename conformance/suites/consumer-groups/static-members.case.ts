@@ -23,6 +23,9 @@ export default defineCase({
     a!.options = { topics: [topic], instanceId: 'one' };
     await untilAssigned(context, [a!, b!], 4);
     const [had, others, formerId] = [a!.has(), b!.has(), a!.id];
+    // A broker may correct such an assignment at any time.
+    if (had.length !== others.length)
+      context.untestable('the members do not get equal shares of the partitions');
 
     a!.begin(memberId(context, 2));
     const early = await a!.beat();
