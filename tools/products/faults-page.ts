@@ -39,6 +39,13 @@ const summaryTable = (some: readonly DescribedFault[]): string =>
     ...some.map(summaryRow),
   ].join('\n');
 
+/** Only a subject file offers power losses. */
+function subjectFor(fault: KnownFault): string {
+  return fault.case === 'situations/power'
+    ? '--subject tests/products/apache-kafka-cluster/ktck.subject.yaml'
+    : `apache-kafka@${fault.reproducedOn.at(-1)}`;
+}
+
 function faultSection(ledger: Ledger, fault: DescribedFault): string {
   const { since, until, reproducedOn, upstream } = fault;
   const violated = violatedBy(fault).map((id) => requirementLink(ledger, id));
@@ -46,7 +53,7 @@ function faultSection(ledger: Ledger, fault: DescribedFault): string {
 ${fault.symptom} This violates ${violated.join(' and ')}.
 
 \`\`\`sh
-ktck run apache-kafka@${reproducedOn.at(-1)} --select ${fault.case}
+ktck run ${subjectFor(fault)} --select ${fault.case}
 \`\`\`
 
 ${fault.evidence.map(({ shows, source }) => `- ${flowed(`${shows} (${source})`)}`).join('\n')}
