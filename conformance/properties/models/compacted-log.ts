@@ -66,15 +66,11 @@ export async function restartDuringCleaning(
   await untilServed(client, table.topic);
 }
 
-/** Closes the active segment and waits until the cleaner has removed all that it must. */
-export async function expectCleaned({ check }: Stage, table: Table): Promise<void> {
+/** Closes the active segment and waits for the cleaner. Returns the records that are left although they should be gone. */
+export async function leftAfterCleaning(table: Table): Promise<bigint[]> {
   await table.close();
   const survivors = new Set(offsetsOf(table.survivors));
   const superfluous = (found: readonly Content[]): bigint[] =>
     offsetsOf(found).filter((offset) => !survivors.has(offset));
-  const left = superfluous(dataOf(await table.readUntil((found) => superfluous(found).length === 0)));
-  const aborted = left.filter((offset) => table.aborted.has(offset));
-  if (table.aborted.size > 0)
-    check('CMP-006', 'the offsets of aborted records that remain', aborted, [], 'cleaned-log');
-  check('CMP-019', 'the offsets of overwritten records that remain', left, []);
+  return superfluous(dataOf(await table.readUntil((found) => superfluous(found).length === 0)));
 }

@@ -8,10 +8,10 @@ import { committedIn } from '../../testkit/records/read-committed.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
 import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
 import {
-  expectCleaned,
   expectTombstones,
   expectUnchanged,
   lastOfKeysLacking,
+  leftAfterCleaning,
   offsetsOf,
   restartDuringCleaning,
   rowsField,
@@ -109,7 +109,10 @@ async function cleanAll(state: State): Promise<void> {
     await writer.untilCompleted();
   }
   for (const [offset, { result }] of transactions) if (result === 'aborted') table.aborted.add(offset);
-  await expectCleaned(stage, table);
+  const left = await leftAfterCleaning(table);
+  const aborted = left.filter((offset) => table.aborted.has(offset));
+  stage.check('CMP-006', 'the offsets of aborted records that remain', aborted, [], 'cleaned-log');
+  stage.check('CMP-019', 'the offsets of overwritten records that remain', left, []);
   await verify(state);
 }
 

@@ -6,10 +6,10 @@ import { special } from '../../testkit/records/list-offsets.ts';
 import { oneOf } from '../scenarios/fields.ts';
 import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
 import {
-  expectCleaned,
   expectTombstones,
   expectUnchanged,
   lastOfKeysLacking,
+  leftAfterCleaning,
   restartDuringCleaning,
   rowsField,
   rowsFor,
@@ -70,7 +70,8 @@ export const compaction: Model<State> = {
   begin: async (stage) => ({ stage, table: await Table.create(stage, stage.topicName(), stage.durable) }),
 
   async end(state) {
-    await expectCleaned(state.stage, state.table);
+    const left = await leftAfterCleaning(state.table);
+    state.stage.check('CMP-019', 'the offsets of overwritten records that remain', left, []);
     await verify(state, 'CMP-001');
   },
 };
