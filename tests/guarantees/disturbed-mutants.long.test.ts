@@ -71,10 +71,11 @@ const regressions = [
   'TXN-018-a',
 ];
 
-/** In some cells these behave correctly. */
+/** In some cells these cannot show their bug. */
 const withoutEffect = [
   'ACK-004-c', // Other replicas keep what it deletes; situations/stop finds it by stopping all.
   'GUA-062-a', // Its bug ends with the first election.
+  'OLE-003-a', // It also changes the metadata log, so a cluster of several nodes does not start.
 ];
 
 const mutants = (await loadMutants())
