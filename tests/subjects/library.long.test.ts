@@ -2,36 +2,27 @@
  * Runs the cases for libraries on the mechanisms of the reference broker, and again with wrong answers to one operation at a time: every
  * case must fail for one of them. The models must also find bugs that need a sequence.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
-import { exceedsSafeIntegers, referenceLibrary } from '../../adapters/reference-library/reference-library.ts';
+import { afterAll, expect, test } from 'vitest';
 import { testSubject } from '../../cli/test-subject.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import { savedLibraryCase } from '../../conformance/library/cases/model-cases.ts';
-import type { LibraryCase } from '../../conformance/library/library-case.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
 import { libraryModels } from '../../conformance/properties/library/library-models.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { linesOf } from '../../conformance/reports/finding-text.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import type { CaseResult } from '../../conformance/result.ts';
-import { runLibrary } from '../../conformance/runner/scheduling/run-library.ts';
-import { checkedState } from '../../conformance/verdict/case-outcomes.ts';
-import { buildBatch, parseBatches, specOf } from '../../conformance/wire/batch.ts';
-import { toBase64 } from '../../conformance/wire/bytes.ts';
+import { parseBatches } from '../../conformance/wire/batch.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { bufferedLog } from '../support/buffered-log.ts';
 import { endAll, start } from '../support/children.ts';
 import { kafkajsLibrary } from '../support/kafkajs-library.ts';
+import { briefly, casesNamed, libraryRuns, verdictsOf } from '../support/library-runs.ts';
 import { logBugs, smallLog } from '../support/small-log.ts';
 
-const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-library-'));
-afterAll(() => rmSync(workDirectory, { recursive: true, force: true }));
-const options = { seed: 1, allowRemote: [], workDirectory, progress: () => undefined };
-const reference = await referenceLibrary.open('builtin:library', options);
-afterAll(() => reference.stop());
+const { workDirectory, options, reference, saved, offering, wrapping, run } = await libraryRuns();
 afterAll(endAll);
 
 /** The cases for which the reference has no code. */
@@ -42,9 +33,6 @@ const ofClients = [
   'produce/partition-of-a-key',
   'records/decode-varints',
 ];
-
-/** The scenarios that the runs have saved. */
-const saved = [];
 
 /** The same value with other numbers, flags and bytes, and shorter lists. */
 function altered(value: unknown): unknown {
@@ -70,44 +58,12 @@ const faultyIn = (subject: LibrarySubject, faulty: string): LibrarySubject => ({
   },
 });
 
-/** The case with the first value of each axis. */
-const briefly = (definition: LibraryCase): LibraryCase => ({
-  ...definition,
-  axes: Object.fromEntries(
-    Object.entries(definition.axes ?? {}).map(([name, values]) => [name, values.slice(0, 1)]),
-  ),
-});
-
-async function run(
-  subject: LibrarySubject,
-  cases: readonly LibraryCase[] = libraryCases,
-  profiles = ['protocol', 'disk', 'apache'],
-) {
-  const { results } = await runLibrary({
-    subject,
-    cases,
-    select: [],
-    claims: { profiles, release: '4.3.1' },
-    seed: 1,
-    failFast: false,
-    workDirectory,
-    started: () => undefined,
-    judged: () => undefined,
-    keepScenario: (scenario) => void saved.push(scenario),
-    store: () => ({ path: 'evidence/x.bin', sha256: '' }),
-  });
-  return results;
-}
-
-const casesNamed = (...ids: string[]) => libraryCases.filter(({ id }) => ids.includes(id));
 const savedCase = (model: string, steps) =>
   savedLibraryCase(
     'own/saved',
     libraryModels.find(({ name }) => name === model),
     steps,
   );
-const verdictsOf = (results: readonly CaseResult[]) => [...new Set(results.map(({ verdict }) => verdict))];
-
 const withVerdict = (wanted: string, results: readonly CaseResult[]) => [
   ...new Set(
     results.flatMap(({ checks }) => checks).flatMap(({ req, verdict }) => (verdict === wanted ? req : [])),
@@ -172,8 +128,6 @@ test('fuzz saves the failure of a library, and vitest replays it', async () => {
   await testSubject({ test: (_, body) => bodies.push(body) }, words);
   expect(bodies[0]).toThrow(/after .*(cut-tail|tear-write)/);
 }, 120_000);
-
-const offering = (operation: string): LibrarySubject => ({ ...reference, operations: new Set([operation]) });
 
 /** Each bug hides a part of the request from the reference. */
 const races = [
@@ -278,16 +232,6 @@ test.each([
   );
 });
 
-/** The reference with a function around each call of one operation, or of all with this prefix. */
-const wrapping = (prefix: string, wrap): LibrarySubject => ({
-  ...reference,
-  call: async (name, args) => {
-    if (!name.startsWith(prefix) || exceedsSafeIntegers(name, args)) return await reference.call(name, args);
-    const call = async (given) => structuredClone((await reference.call(name, given)).ok);
-    return { ok: await wrap(structuredClone(args), call) };
-  },
-});
-
 const guide = readFileSync(new URL('../../docs/guides/write-an-adapter.md', import.meta.url), 'utf8');
 const advisedProfiles = /`--profile (\S+)`/.exec(guide)[1].split(',');
 const decisions = libraryCases.filter(({ id, until }) => id.startsWith('decisions/') && !until);
@@ -375,119 +319,6 @@ test.each([
   const [faulty, correct] = [await smallLog(bug).open('', options), await smallLog().open('', options)];
   expect(withVerdict('fail', await run(faulty, casesNamed(id)))).toEqual([requirement]);
   expect(verdictsOf(await run(correct, casesNamed(id)))).toEqual(['pass']);
-});
-
-test.each([
-  ['text', String],
-  ['int32', (epoch) => BigInt.asIntN(32, BigInt(epoch))],
-  ['uint32', (epoch) => BigInt.asUintN(32, BigInt(epoch))],
-  ['floating-point numbers', Number],
-])('a broker that compares its epochs as %s fails without --release', async (_, read) => {
-  const call = async (name, { config, state, input }) => {
-    const isStale = input.brokerEpoch !== '-1' && read(input.brokerEpoch) < read(config.brokerEpoch);
-    return await reference.call(name, {
-      config: { ...config, brokerEpoch: '2' },
-      state,
-      input: { ...input, brokerEpoch: isStale ? '1' : '2' },
-    });
-  };
-  const results = await run({ ...reference, call }, casesNamed('decisions/leader-and-isr'));
-  expect(checkedState('CTL-010', results, { profiles: ['apache'], release: '4.3.1' })).toBe('covered-fail');
-});
-
-/** The probe of a log start offset measures time. */
-function stopClock(): void {
-  vi.useFakeTimers({ toFake: ['performance'] });
-  onTestFinished(() => void vi.useRealTimers());
-}
-
-const withInt64s = (value, change) =>
-  JSON.parse(JSON.stringify(value), (_, each) =>
-    typeof each === 'string' && /^\d+$/.test(each) ? String(change(BigInt(each))) : each,
-  );
-
-test.each([
-  ['leader.replicate', 'decisions/high-watermark-of-leader'],
-  ['follower.applyFetch', 'decisions/truncation'],
-  ['follower.applyFetch', 'properties/cluster'],
-  ['quorum.commit', 'properties/quorum'],
-  ['transactions.aborted', 'markers/aborted-transactions'],
-])('%s with offsets of 32 bits fails %s without naming a feature', async (operation, id) => {
-  stopClock();
-  const { call } = wrapping(operation, async (args, ask) =>
-    withInt64s(await ask(args), (number) => BigInt.asUintN(32, number)),
-  );
-  const subject = { ...offering(operation), call, features: [] };
-  expect(verdictsOf(await run(subject, casesNamed(id).map(briefly)))).toEqual(['fail']);
-});
-
-const passWithout = (part: string) => ({
-  verdict: 'pass',
-  leftOut: expect.arrayContaining([expect.stringContaining(part)]),
-});
-
-test.each([
-  ['throws for another log start offset', (start) => expect(start).toBe(0), 'fails with offsets from 100'],
-  ['fills its log from offset 0', (start) => vi.advanceTimersByTime(start), 'slows down'],
-  ['reserves memory from offset 0', (start) => expect(start).toBeLessThan(2 ** 40), 'slows down or fails'],
-])('a follower that %s passes without large offsets', async (_, prepare, reason) => {
-  stopClock();
-  const { call } = wrapping('follower.', async (args, ask) => {
-    prepare(Number(args.config.epochs[0]?.startOffset ?? 0));
-    return await ask(args);
-  });
-  const subject = { ...offering('follower.applyFetch'), call, features: [] };
-  const results = await run(subject, casesNamed('decisions/truncation', 'properties/cluster').map(briefly));
-  expect(results).toMatchObject([passWithout(reason), passWithout('any-log-start')]);
-});
-
-test.each([
-  ['has ids of 16 bits', (id) => id & 0xffff, { verdict: 'fail' }],
-  ['knows only the brokers 1 to 3', (id) => (id > 3 ? -1 : id), passWithout('any-broker-id')],
-])('LeaderAndIsr at a broker that %s, and names no feature', async (_, stored, result) => {
-  const subject = wrapping('broker.', async (args, call) => {
-    const answer = await call(args);
-    for (const partition of answer.state.partitions) partition.leader = stored(partition.leader);
-    return answer;
-  });
-  expect(await run({ ...subject, features: [] }, casesNamed('decisions/leader-and-isr'))).toMatchObject([
-    result,
-  ]);
-});
-
-test.each([
-  ['has offsets of 64 bits', (ok) => ok, { verdict: 'pass' }],
-  ['has offsets of 32 bits', (ok) => withInt64s(ok, (each) => BigInt.asUintN(32, each)), { verdict: 'fail' }],
-  ['has floating-point offsets', (ok) => withInt64s(ok, Number), passWithout('above 2^53')],
-  [
-    'always begins at 0',
-    (ok) => (ok.logStartOffset ? { ...ok, logStartOffset: '0' } : ok),
-    { verdict: 'inapplicable' },
-  ],
-])('large offsets without log.restartAt, in a log that %s', async (_, change, result) => {
-  const log = await smallLog().open('', options);
-  const call = async (name, args) => {
-    const answer = await log.call(name, args);
-    return answer.ok ? { ok: change(answer.ok) } : answer;
-  };
-  expect(await run({ ...log, call }, casesNamed('log/every-offset-large'))).toMatchObject([result]);
-});
-
-test.each([
-  ['keeps 32 bits of a timestamp', (time) => BigInt.asIntN(32, time), { verdict: 'fail' }],
-  [
-    'refuses the future',
-    (time) => (time < 2n ** 41n ? time : expect.unreachable()),
-    passWithout('timestamps near'),
-  ],
-])('large timestamps in a log that %s', async (_, stored, result) => {
-  const subject = wrapping('log.append', async ({ batch }, call) => {
-    const spec = specOf(parseBatches(Buffer.from(batch, 'base64'))[0]);
-    return await call({
-      batch: toBase64(buildBatch({ ...spec, baseTimestamp: stored(spec.baseTimestamp) })),
-    });
-  });
-  expect(await run(subject, casesNamed('log/every-offset-timestamps'))).toMatchObject([result]);
 });
 
 test('a cleaner may remove a marker that is already empty, as Apache Kafka does after loading a log', async () => {
