@@ -6,7 +6,7 @@
 
 import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
 import type { Cluster } from '../../driver/subject/cluster.ts';
-import { ledQuorum } from '../../testkit/cluster/controllers.ts';
+import { ofMetadataLog } from '../../testkit/cluster/controllers.ts';
 import { type EnduringClient, Stalled } from './enduring-client.ts';
 
 const path = '/controller';
@@ -20,12 +20,19 @@ type Choice = (
   wanted: readonly number[],
 ) => Promise<number | undefined>;
 
+/** Only the active controller returns the quorum. The others may not answer yet. */
+async function activeController(client: EnduringClient, cluster: Cluster): Promise<number | undefined> {
+  for (const node of cluster.controllers) {
+    const partition = (await client.ask(node, 'DescribeQuorum', 0, ofMetadataLog))?.topics[0]?.partitions[0];
+    if (partition?.errorCode === 0) return partition.leaderId;
+  }
+  return undefined;
+}
+
 /** Restarts the active controller until a wanted one has followed it. */
 export const chooseInQuorum: Choice = async (client, cluster, wanted) => {
   for (let attempt = 0; attempt < mostAttempts; attempt++) {
-    const { leader } = await client.until('no active controller', () =>
-      ledQuorum(client, cluster.controllers),
-    );
+    const leader = await client.until('no controller is active', () => activeController(client, cluster));
     if (wanted.includes(leader)) return attempt === 0 ? undefined : leader;
     await cluster.restart(leader, 'clean');
   }

@@ -105,7 +105,7 @@ class Soak {
     this.#quick = new QuickFaults(options);
     const isOfLoad = (name: string): boolean =>
       this.#names.ofRound.includes(name) ||
-      name.startsWith(this.#names.created) ||
+      name.startsWith(this.#names.ofEmpty) ||
       this.#quick.topics.has(name);
     const parts = { session, journal, history: this.#history, verdict: this.verdict, tell: this.#tell };
     this.#checks = new FinalChecks(parts, this.#names.stem, isOfLoad);
@@ -250,7 +250,7 @@ class Soak {
   async #addEmptyTopics(client: EnduringClient): Promise<void> {
     const most = this.#hasStandbyControllers ? (this.#session.limits?.maxTopics ?? Infinity) - 2 : 0;
     for (; !this.#areFaultsOver && this.#createdTopics < most; this.#createdTopics++)
-      await addEmptyTopic(client, `${this.#names.created}${this.#createdTopics}`);
+      await addEmptyTopic(client, `${this.#names.ofEmpty}${this.#createdTopics}`);
   }
 
   async #finish(): Promise<void> {
@@ -355,10 +355,7 @@ class Soak {
     };
     const plan = planFaults(this.#options, offer, chanceOf(seed, 'faults'));
     await this.#faults.untilWritten();
-    if (script !== undefined) {
-      await this.#perform(script);
-      return;
-    }
+    if (script !== undefined) return await this.#perform(script);
     await this.#chooseController();
     const first = this.#faults.done;
     for (const [at, fault] of [...plan.entries()].slice(first)) {

@@ -7,8 +7,8 @@ export class TopicNames {
   readonly outliveSoak: boolean;
   /** The beginning of all names. */
   readonly stem: string;
-  /** That of the topics that are created during the faults. */
-  readonly created: string;
+  /** The beginning of the names of the empty topics that are created during the faults. */
+  readonly ofEmpty: string;
   /** The topic of the load. */
   current: string;
   /** That of its transactions, if the cluster serves them. */
@@ -20,7 +20,7 @@ export class TopicNames {
     this.stem =
       this.outliveSoak || limits?.prefix ? `${prefixOf(limits)}${wanted}-${Date.now().toString(36)}` : wanted;
     this.current = this.stem;
-    this.created = `${this.stem}-created-`;
+    this.ofEmpty = `${this.stem}-created-`;
   }
 
   get ofRound(): string[] {

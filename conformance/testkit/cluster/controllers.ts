@@ -154,7 +154,7 @@ export async function describeQuorum(controller: ControllerConnection): Promise<
 }
 
 /** The quorum, if one of these controllers leads it and has committed a record of its epoch. */
-export async function ledQuorum(
+async function ledQuorum(
   context: Pick<Surroundings, 'client'>,
   controllers: readonly number[],
 ): Promise<Quorum | undefined> {
