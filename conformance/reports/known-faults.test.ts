@@ -45,6 +45,14 @@ test.each([
   expect(knownFaultOf({ caseId, verdict: 'fail', checks }, 'apache-kafka@2.8.2')?.id).toBe(id);
 });
 
+test('missing records after a power loss are a known bug only together with a gap', () => {
+  const missing = { req: 'ACK-002', key: 'missing', verdict: 'fail', difference: { kind: 'log' } };
+  const gap = { req: 'CMP-001', verdict: 'fail', difference: { kind: 'lost-records' } };
+  const idFor = (checks) =>
+    knownFaultOf({ caseId: 'situations/power', verdict: 'fail', checks }, 'apache-kafka@4.3.1')?.id;
+  expect([[missing], [gap, missing]].map(idFor)).toEqual([undefined, 'FAULT-25']);
+});
+
 test('a finished result gets a fault that was recorded later, only on a release that has it', () => {
   const checks = [
     { req: 'GUA-019', key: 'read-at-returned-leader', verdict: 'fail', difference: { kind: 'lost-records' } },

@@ -20,6 +20,8 @@ export function knownFaultOf(
   const release = releaseAt(address);
   if (verdict !== 'fail' || release === undefined) return undefined;
   const failed = checks.filter((check) => check.verdict === 'fail');
+  // Any bug can make records missing, so that finding alone identifies none.
+  if (failed.every(({ req, key }) => req === 'ACK-002' && key === 'missing')) return undefined;
   return faults.find(
     (fault) =>
       [fault.case, ...(fault.alsoIn ?? [])].includes(caseId) &&
