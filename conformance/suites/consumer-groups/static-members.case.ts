@@ -23,9 +23,8 @@ export default defineCase({
     a!.options = { topics: [topic], instanceId: 'one' };
     await untilAssigned(context, [a!, b!], 4);
     const [had, others, formerId] = [a!.has(), b!.has(), a!.id];
-    // A broker may correct such an assignment at any time.
-    if (had.length !== others.length)
-      context.untestable('the members do not get equal shares of the partitions');
+    // A broker may correct unequal shares at any time.
+    const isBalanced = had.length === others.length;
 
     a!.begin(memberId(context, 2));
     const early = await a!.beat();
@@ -36,10 +35,10 @@ export default defineCase({
     expect('CGP-008.1', gone.errorCode, 'error code when the member leaves temporarily').isError('NONE');
     a!.begin();
     await settle(context, [b!], others.length);
-    expect('CGP-008.1', b!.has(), 'partitions of the other member meanwhile').equals(others);
+    if (isBalanced) expect('CGP-008.1', b!.has(), 'partitions of the other member meanwhile').equals(others);
     expect('CGP-008.1', (await a!.beat()).errorCode, 'join with the same instance id').isError('NONE');
     await settle(context, [a!, b!], 4);
-    expect('CGP-008.1', a!.has(), 'partitions after the restart').equals(had);
+    if (isBalanced) expect('CGP-008.1', a!.has(), 'partitions after the restart').equals(had);
     const late = await a!.beat({ memberId: formerId });
     expect('CGP-008', late.errorCode, 'heartbeat with the former member id').isError('FENCED_INSTANCE_ID');
 
@@ -51,5 +50,6 @@ export default defineCase({
     next.begin(memberId(context, 3));
     await settle(context, [next, b!], 5);
     expect('CGP-008.3', next.has(), 'partitions after a restart with another topic').equals([`${other}-0`]);
+    if (!isBalanced) context.untestable('the members do not get equal shares of the partitions');
   },
 });
