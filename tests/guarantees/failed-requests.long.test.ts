@@ -14,7 +14,7 @@ import { checkedState } from '../../conformance/verdict/case-outcomes.ts';
 import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts';
 import { joinBytes } from '../../conformance/wire/bytes.ts';
 import { errorCodes } from '../../spec/protocol/errors.ts';
-import { isrClaims } from '../support/equal-nodes.ts';
+import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import { withLateMetadata } from '../support/late-metadata.ts';
 import { runCase } from '../support/one-case.ts';
 import { refusing } from '../support/refused-api.ts';
@@ -288,4 +288,21 @@ describe('a loss needs a record that the broker had to keep', () => {
     const definition = { id: 'a/b', why: '', checks: ['ACK-002'], destructive: true, run: write };
     expect(durabilityOf({ cases: (await simRun(subject, [definition])).results }).state).toBe(state);
   });
+});
+
+test.each([
+  ['two brokers refer to a coordinator once each', (count) => count === 1 || count === 4, 'pass'],
+  ['a broker keeps referring to a coordinator', (count) => count !== 3, 'fail'],
+])('producer ids when %s', async (_, isRefused, verdict) => {
+  let count = 0;
+  const refusal = { errorCode: errorCodes.NOT_COORDINATOR, producerId: -1n, producerEpoch: -1 };
+  const response = (body) => (body.errorCode === 0 && isRefused(++count) ? { ...body, ...refusal } : body);
+  const subject = withLimitations(await openEqualNodes(1), [{ apis: ['InitProducerId'], response }], 3);
+  const definition = (await briefSuite()).find(({ id }) => id === 'guarantees/producer-ids');
+  const fromStart = (context) => {
+    count = 0;
+    return definition.run(context);
+  };
+  const { results } = await simRun(subject, [{ ...definition, run: fromStart }], {}, { skipsRestarts: true });
+  expect(results[0].verdict, lineOf(results[0])).toBe(verdict);
 });

@@ -27,6 +27,7 @@ export default defineCase({
       );
     };
     await context.eachRequiredExample(cluster.nodes, async (node) => {
+      hasIssuer = false; // Each broker gets the whole time.
       const errorCode = await brokers.eventually(
         () => ask(node),
         (code) => code === NONE || (code === NOT_COORDINATOR && hasIssuer),
