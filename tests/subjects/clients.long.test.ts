@@ -416,7 +416,7 @@ test.runIf(isThorough)(
   },
 );
 
-test('every requirement for clients has a case that the Java client passes', () => {
+test('every requirement for clients has a case, and the Java client meets all but an unconfirmed CLT-002', () => {
   const ids = Object.keys(requirements).filter((id) => requirements[id].profile === 'client');
   expect([...new Set(clientCases.flatMap(({ checks }) => checks))].sort()).toEqual(ids);
   const java = JSON.parse(readFileSync(join(root, 'docs/generated/client-verdicts/java.json'), 'utf8'));

@@ -30,7 +30,7 @@ ${stateTable('library', states)}
 
 ## Matrix
 ✓ passed · ✗ a MUST is violated · ! a SHOULD is violated · \`·\` does not apply: the library does not use the feature, or did not meet the changed answer.
-*not run*: some of its cases have no result. *unconfirmed*: a violation has shown with the reference behind the proxy, and not in a run with Apache Kafka. Many faults depend on timing, so a run may miss a violation.
+*not run*: some of its cases have no result. *unconfirmed*: a violation has shown with the reference behind the proxy, and not in a run with Apache Kafka. That run confirms the requirement, not each case; the examples are from runs with the reference. Many faults depend on timing, so a run may miss a violation.
 
 | requirement | ${clients.map(({ verdicts }) => verdicts.subject.name).join(' | ')} |
 |---|${clients.map(() => ':-:|').join('')}

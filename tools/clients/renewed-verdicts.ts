@@ -1,7 +1,7 @@
 /**
  * Renews the committed verdicts of a library from runs that may have only some of the cases.
  *
- * Shape   a new violation is taken only from a run with Apache Kafka behind the proxy; without one its requirement is `unconfirmed`.
+ * Shape   a newly violated requirement counts only if a run with Apache Kafka behind the proxy violates it too; otherwise it is `unconfirmed`.
  *         Any other requirement changes only if all its cases have a verdict.
  */
 import { readReportSoFar } from '../../cli/io/read-report.ts';
