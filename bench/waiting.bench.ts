@@ -6,8 +6,8 @@
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { rmSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { appendFileSync, existsSync, mkdirSync, rmSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 import { temporaryDirectory } from '../reference/hosts/node/launch/temporary-directory.ts';
 import { flagsOf, refuse } from '../tools/flags.ts';
 import { median } from './lib/measure.ts';
@@ -20,6 +20,10 @@ const help = `Times everyday commands in fresh clones of HEAD and of another com
   npm run bench -- waiting 9abf902b --only start --turns 5   one of them, or ci; the default is 3 turns
   npm run bench -- waiting 9abf902b --subject FILE           also a whole run on this subject (--only run)
   npm run bench -- waiting 9abf902b --write                  puts the rows into docs/generated/bench.md
+
+The output of each command and the report of each run stay in out/waiting. To compare the verdicts of two runs:
+
+  npm run ktck -- diff out/waiting/run/before-1 out/waiting/run/now-1
 `;
 const { values: flags, positionals } = flagsOf(help, {
   options: {
@@ -34,12 +38,15 @@ const { values: flags, positionals } = flagsOf(help, {
 interface Work {
   readonly title: string;
   readonly argv: readonly string[];
+  /** The command takes `--out`, and exit code 1 is its verdict on the subject. */
+  readonly isRun?: boolean;
   /** Folders of the clone that are deleted before each turn. */
   readonly without?: readonly string[];
   /** Its first appearance in the output gets a row too. */
   readonly milestone?: { readonly title: string; readonly text: string };
 }
 
+const root = join(import.meta.dirname, '..');
 const ktck = [process.execPath, 'cli/ktck.ts'];
 const works: Readonly<Record<string, Work>> = {
   installation: {
@@ -57,7 +64,11 @@ const works: Readonly<Record<string, Work>> = {
   test: { title: '`npm test`', argv: ['npm', 'test'] },
   ci: { title: '`.ci/run`', argv: ['bash', '.ci/run'] },
   ...(flags.subject && {
-    run: { title: 'a whole run on the subject', argv: [...ktck, 'run', '--subject', resolve(flags.subject)] },
+    run: {
+      title: `a whole run on ${basename(dirname(resolve(flags.subject)))}`,
+      argv: [...ktck, 'run', '--subject', resolve(flags.subject)],
+      isRun: true,
+    },
   }),
 };
 
@@ -66,37 +77,49 @@ const turns = Number(flags.turns);
 const names = flags.only ?? Object.keys(works).filter((name) => name !== 'ci');
 if (commit === undefined || positionals.length > 1) refuse(help, 'Name one commit.');
 if (!Number.isInteger(turns) || turns < 1) refuse(help, '--turns takes a whole number above 0.');
+if (flags.subject && !existsSync(flags.subject)) refuse(help, `There is no file ${flags.subject}.`);
 if (!names.every((name) => Object.hasOwn(works, name)))
   refuse(help, `--only takes ${Object.keys(works).join(', ')}.`);
 
 function cloneOf(revision: string, cwd: string): string {
-  execFileSync('git', ['clone', '--quiet', join(import.meta.dirname, '..'), cwd]);
+  execFileSync('git', ['clone', '--quiet', root, cwd]);
   execFileSync('git', ['checkout', '--quiet', revision, '--'], { cwd });
   return cwd;
 }
 
-/** The times until the end and until the milestone. */
-async function timesOf({ title, argv, without = [], milestone }: Work, cwd: string): Promise<number[]> {
+/** The times until the end and until the milestone. The output is kept beside `out`, the folder for a report. */
+async function timesOf(work: Work, cwd: string, out: string): Promise<number[]> {
+  const { title, argv, isRun, without = [], milestone } = work;
   for (const folder of without) rmSync(join(cwd, folder), { recursive: true, force: true });
   const beganMs = performance.now();
   const elapsed = (): number => (performance.now() - beganMs) / 1000;
-  const child = spawn(argv[0]!, argv.slice(1), { cwd, stdio: ['ignore', 'pipe', 'ignore'] });
+  const args = [...argv.slice(1), ...(isRun ? ['--out', out] : [])];
+  const child = spawn(argv[0]!, args, { cwd, stdio: ['ignore', 'pipe', 'pipe'] });
+  const log = `${out}.log`;
+  for (const stream of [child.stdout, child.stderr])
+    stream.on('data', (bytes: Buffer) => appendFileSync(log, bytes));
   let reached: number | undefined;
   child.stdout.on('data', (bytes: Buffer) => {
     if (milestone && bytes.includes(milestone.text)) reached ??= elapsed();
   });
   const [status] = await once(child, 'close');
-  if (status !== 0) throw new Error(`${title} ended with ${status} in ${cwd}.`);
+  process.stderr.write(`  ${basename(cwd)}: ${elapsed().toFixed(2)} s, exit code ${status}\n`);
+  if (status !== 0 && !(isRun && status === 1)) throw new Error(`${title} failed. Its output is in ${log}.`);
   return [elapsed(), reached ?? Number.NaN];
 }
 
-async function rowsOf(work: Work, clones: readonly string[]): Promise<string[][]> {
+async function rowsOf(name: string, clones: readonly string[]): Promise<string[][]> {
+  const work = works[name]!;
+  const outputs = join(root, 'out/waiting', name);
+  rmSync(outputs, { recursive: true, force: true });
+  mkdirSync(outputs, { recursive: true });
   if (!work.without)
     for (const cwd of clones) execFileSync(process.execPath, ['scripts/launch.cjs', '--version'], { cwd });
   const times = clones.map((): number[][] => []);
   for (let turn = 1; turn <= turns; turn++) {
     process.stderr.write(`${work.title}: turn ${turn} of ${turns}\n`);
-    for (const [at, cwd] of clones.entries()) times[at]!.push(await timesOf(work, cwd));
+    for (const [at, cwd] of clones.entries())
+      times[at]!.push(await timesOf(work, cwd, join(outputs, `${basename(cwd)}-${turn}`)));
   }
   return [work, work.milestone ?? []].flat().map(({ title }, column) => {
     const [before, now] = times.map((own) => median(own.map((each) => each[column]!))) as [number, number];
@@ -107,7 +130,7 @@ async function rowsOf(work: Work, clones: readonly string[]): Promise<string[][]
 const { path, remove } = temporaryDirectory('ktck-waiting-');
 const clones = [cloneOf(commit, join(path, 'before')), cloneOf('HEAD', join(path, 'now'))];
 const rows: string[][] = [];
-for (const name of names) rows.push(...(await rowsOf(works[name]!, clones)));
+for (const name of names) rows.push(...(await rowsOf(name, clones)));
 await remove();
 const text = `Each command is timed from the start to the end of its process, in fresh clones of two commits that take turns. The figures are medians, in seconds.
 
