@@ -38,7 +38,7 @@ const { values: flags, positionals } = flagsOf(help, {
 interface Work {
   readonly title: string;
   readonly argv: readonly string[];
-  /** The command takes `--out`, and exit code 1 is its verdict on the subject. */
+  /** The command takes `--out`, and the exit codes 1 and 2 are its verdict on the subject. */
   readonly isRun?: boolean;
   /** Folders of the clone that are deleted before each turn. */
   readonly without?: readonly string[];
@@ -104,7 +104,8 @@ async function timesOf(work: Work, cwd: string, out: string): Promise<number[]> 
   });
   const [status] = await once(child, 'close');
   process.stderr.write(`  ${basename(cwd)}: ${elapsed().toFixed(2)} s, exit code ${status}\n`);
-  if (status !== 0 && !(isRun && status === 1)) throw new Error(`${title} failed. Its output is in ${log}.`);
+  if (!(isRun ? [0, 1, 2] : [0]).includes(status))
+    throw new Error(`${title} failed. Its output is in ${log}.`);
   return [elapsed(), reached ?? Number.NaN];
 }
 
