@@ -306,3 +306,20 @@ test.each([
   const { results } = await simRun(subject, [{ ...definition, run: fromStart }], {}, { skipsRestarts: true });
   expect(results[0].verdict, lineOf(results[0])).toBe(verdict);
 });
+
+test.each([
+  ['REQUEST_TIMED_OUT', 2, []],
+  ['NOT_CONTROLLER', 2, []],
+  ['REQUEST_TIMED_OUT', Infinity, ['PIPE-011']],
+  ['UNKNOWN_SERVER_ERROR', 1, ['PIPE-011']],
+])('the deletion of each topic gets %s %d times, which violates %j', async (error, times, failed) => {
+  const counts = new Map();
+  const answer = ({ body: { topicNames } }) => {
+    const count = (counts.get(topicNames[0]) ?? 0) + 1;
+    counts.set(topicNames[0], count);
+    const responses = topicNames.map((name) => ({ name, errorCode: errorCodes[error] }));
+    return count <= times ? { responses } : undefined;
+  };
+  const result = await run('log/every-name', [{ apis: ['DeleteTopics'], answer }]);
+  expect([result.failed, result.exitCode], lineOf(result)).toEqual([failed, failed.length]);
+});

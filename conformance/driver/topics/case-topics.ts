@@ -9,7 +9,7 @@ import type { Router } from '../client/router.ts';
 import { CaseEnded, unexpected, untestable } from '../endings.ts';
 import { runningNodes, type Session } from '../subject/session.ts';
 import { thresholds } from '../thresholds.ts';
-import { deleteTopics } from './delete-topics.ts';
+import { deleteTopic } from './delete-topics.ts';
 import { requireEmpty } from './existing-topic.ts';
 import { describeTopics } from './leaders.ts';
 import { elsewhere, type NewTopic, requirePlacement } from './placement.ts';
@@ -49,7 +49,7 @@ export class CaseTopics {
 
   /** Whether the topic was deleted, and is gone from Metadata. The cases of DeleteTopics report a failure. */
   async #discard(name: string): Promise<boolean> {
-    if ((await deleteTopics(this.#session, this.#client, [name])).length > 0) return false;
+    if (!(await deleteTopic(this.#session, this.#client, name))) return false;
     return await this.#untilEverywhere(name, 'unknown');
   }
 
@@ -81,10 +81,10 @@ export class CaseTopics {
 
   async delete(name: string): Promise<void> {
     this.#client.version('DeleteTopics');
-    const left = await deleteTopics(this.#session, this.#client, [name]);
+    const isDeleted = await deleteTopic(this.#session, this.#client, name);
     this.#router.topicIds.delete(name);
-    if (left.length === 0) this.#created.delete(name);
-    if (left.length > 0) unexpected('not-deleted', `the topic ${name} could not be deleted`);
+    if (!isDeleted) unexpected('not-deleted', `the topic ${name} could not be deleted`);
+    this.#created.delete(name);
     this.#deleted.add(name);
   }
 

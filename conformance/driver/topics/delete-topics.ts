@@ -3,12 +3,22 @@
  *
  * Errors  topics that could not be deleted are returned for the report. Without DeleteTopics these are all.
  */
-import { errorName } from '../../../spec/protocol/errors.ts';
-import type { Requester } from '../client/client.ts';
+import {
+  INVALID_TOPIC_EXCEPTION,
+  NONE,
+  UNKNOWN_TOPIC_OR_PARTITION,
+} from '../../../spec/protocol/generated/error-codes.ts';
+import type { Client, Requester } from '../client/client.ts';
+import { controllerErrors } from '../client/retriable-errors.ts';
 import { versionUpTo } from '../subject/ranges.ts';
 import type { Session } from '../subject/session.ts';
+import { thresholds } from '../thresholds.ts';
 
 const timeoutMs = 30_000;
+const retryBackoffMs = 250;
+
+const isAbsent = (errorCode: number | undefined): boolean =>
+  errorCode === NONE || errorCode === UNKNOWN_TOPIC_OR_PARTITION || errorCode === INVALID_TOPIC_EXCEPTION;
 
 /** Sends one DeleteTopics request and returns the names whose deletion it does not confirm. Topics that do not exist count as deleted. */
 export async function deleteTopics(
@@ -16,13 +26,31 @@ export async function deleteTopics(
   connection: Requester,
   names: readonly string[],
 ): Promise<string[]> {
+  const errors = await errorsOfDeletion(session, connection, names);
+  return names.filter((name) => !isAbsent(errors.get(name)));
+}
+
+/** Deletes a topic as a step of a case, and returns whether the subject confirms it. After a restart, a broker may not reach its controller at once. */
+export async function deleteTopic(session: Session, client: Client, name: string): Promise<boolean> {
+  const errors = await client.within(
+    thresholds.controllerMs,
+    async () => await errorsOfDeletion(session, client, [name]),
+    (found) => !controllerErrors.has(found.get(name)),
+    { intervalMs: retryBackoffMs },
+  );
+  return isAbsent(errors.get(name));
+}
+
+/** The error code for each name in the response. */
+async function errorsOfDeletion(
+  session: Session,
+  connection: Requester,
+  names: readonly string[],
+): Promise<Map<unknown, number>> {
   const range = session.common('DeleteTopics');
-  if (names.length === 0) return [];
-  if (!range) return [...names];
+  if (!range || names.length === 0) return new Map();
   const version = versionUpTo(range, 5);
   const asked = version >= 6 ? { topics: names.map((name) => ({ name })) } : { topicNames: [...names] };
   const body = await connection.call('DeleteTopics', version, { ...asked, timeoutMs });
-  const absent = new Set(['NONE', 'UNKNOWN_TOPIC_OR_PARTITION', 'INVALID_TOPIC_EXCEPTION']);
-  const errors = new Map(body.responses.map(({ name, errorCode }) => [name, errorName(errorCode)]));
-  return names.filter((name) => !absent.has(errors.get(name) ?? ''));
+  return new Map(body.responses.map(({ name, errorCode }) => [name, errorCode]));
 }
