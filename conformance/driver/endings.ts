@@ -208,5 +208,10 @@ export function untestable(cause: UntestableCause, reason: string): never {
   throw new CaseEnded({ kind: 'untestable', cause, reason });
 }
 
+/** Ends the case because the subject does not offer what it tests. Unlike after `untestable`, its other parameters can meet its requirements. */
+export function inapplicable(reason: string): never {
+  throw new CaseEnded({ kind: 'inapplicable', reason });
+}
+
 /** A line that says why a process ended, as common languages print it. */
 export const causeOfExit = /^(panic|fatal)|\b(ERROR|FATAL)\b|panicked at/;

@@ -108,6 +108,33 @@ test.each([...new Set(['hides:InitProducerId', ...everyNth(12, rows)])])(
   limits.timeout,
 );
 
+async function runWhole(caseId, ...changes) {
+  const subject = withLimitations(await openSimulated(isrClaims), changes);
+  const cases = suite.filter(({ id }) => id === caseId);
+  return (await simRun(subject, cases)).results;
+}
+
+test.each([
+  ['metadata/advertised-is-served', 'hides:DeleteRecords'],
+  ['legacy/release-four', 'hides:DeleteTopics'],
+  ['produce/versions-below-three', 'min:Produce:2'],
+  ['protocol/null-is-not-empty', 'min:Metadata:1'],
+  ['protocol/fields-named-partitions', 'max:TxnOffsetCommit:2'],
+  ['protocol/fields-no-errors', 'max:ElectLeaders:0'],
+])('a parameter of %s does not apply with %s', async (caseId, name) => {
+  const results = await runWhole(caseId, limitationNamed(name));
+  expect(new Set(results.map(({ verdict }) => verdict))).toEqual(new Set(['pass', 'inapplicable']));
+});
+
+test('a broker with fewer APIs meets the rule about advertised versions only if it serves them', async () => {
+  const fewer = limitationNamed('hides:DeleteRecords');
+  const statedWith = async (others) =>
+    statedAbout(await runWhole('metadata/advertised-is-served', fewer, ...others), isrClaims);
+  const unreadable = { apis: ['ListGroups'], frame: (payload) => payload.subarray(0, 5) };
+  expect((await statedWith([])).met).toContain('META-002');
+  expect((await statedWith([unreadable])).violated).toContain('META-002');
+});
+
 test('no law of the walk holds if no change succeeds, and the result names these APIs', async () => {
   const apis = [
     'AlterConfigs',

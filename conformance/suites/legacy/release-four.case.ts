@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { inapplicable } from '../../driver/endings.ts';
 import { plainPayload, sendAlone } from '../../testkit/cluster/raw-requests.ts';
 import { sequence } from '../../testkit/cluster/sequence.ts';
 
@@ -27,11 +28,11 @@ export default defineCase({
   axes: { api: Object.keys(firstVersions) },
   minEvidence: { refused: 1 },
 
-  async run({ client, expect, evidence, axis, untestable, eachExample }) {
+  async run({ client, expect, evidence, axis, eachExample }) {
     const api = axis.api as keyof typeof firstVersions;
     const rows = (await client.call('ApiVersions', 0, {})).apiKeys;
     const row = rows.find(({ apiKey }) => apiKey === apiKeys[api]);
-    if (row === undefined) return untestable(`${api} is not advertised`);
+    if (row === undefined) return inapplicable(`${api} is not advertised`);
     expect('OLD-029', row.minVersion, `lowest version of ${api}`).equals(firstVersions[api]);
     await eachExample(sequence(0, firstVersions[api]), async (version) => {
       const reply = await sendAlone(client, plainPayload(api, version));

@@ -1,5 +1,6 @@
 import { apiKeys } from '../../../spec/protocol/api-keys.ts';
 import { defineCase } from '../../case.ts';
+import { inapplicable } from '../../driver/endings.ts';
 import { isRefusal, plainPayload, type RawReply, sendAlone } from '../../testkit/cluster/raw-requests.ts';
 import { sequence } from '../../testkit/cluster/sequence.ts';
 import { decodeResponse } from '../../wire/request.ts';
@@ -55,11 +56,11 @@ export default defineCase({
   axes: { api: apis },
   minEvidence: { versions: 1 },
 
-  async run({ client, expect, evidence, axis, untestable, eachExample }) {
+  async run({ client, expect, evidence, axis, eachExample }) {
     const api = axis.api as (typeof apis)[number];
     const rows = (await client.call('ApiVersions', 0, {})).apiKeys;
     const row = rows.find((entry) => entry.apiKey === apiKeys[api]);
-    if (!row || row.maxVersion < 0) return untestable(`${api} is not advertised`);
+    if (!row || row.maxVersion < 0) return inapplicable(`${api} is not advertised`);
     const min = row.minVersion;
     const max = row.maxVersion;
     const request = messageOf(`${api}Request`);

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { inapplicable } from '../../driver/endings.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { legacyMessage } from '../../testkit/records/batches.ts';
 
@@ -10,14 +11,14 @@ export default defineCase({
   apis: { Produce: 3 },
   axes: { version: [0, 1, 2] },
 
-  async run({ client, expect, axis, topicName, untestable }) {
+  async run({ client, expect, axis, topicName }) {
     const topic = topicName();
     await client.createTopic(topic);
     const version = Number(axis.version);
     const advertised = (await client.call('ApiVersions', 0, {})).apiKeys;
     const produce = advertised.find(({ apiKey }) => apiKey === 0);
     if (Number(produce?.minVersion) > version)
-      untestable(`the subject does not advertise Produce v${version}`);
+      inapplicable(`the subject does not advertise Produce v${version}`);
     const message = legacyMessage(version === 2 ? 1 : 0, 'k', 'v', await wallClock(client));
     const connection = await client.connect();
     const partitionData = [{ index: 0, records: message }];

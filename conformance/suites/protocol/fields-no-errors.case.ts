@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { inapplicable } from '../../driver/endings.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { inEachVersion, only } from './response-fields.ts';
 
@@ -54,7 +55,7 @@ export default defineCase({
     const [body, ...paths] = questions[api]!(name);
     const expected = Object.fromEntries(paths.map((path) => [path, only(0)]));
     if (client.version(api) < (firstWithCode[api] ?? 0))
-      context.untestable(`the subject offers ${api} only in versions without an error code`);
+      inapplicable(`the subject offers ${api} only in versions without an error code`);
     await inEachVersion(context, 'RSP-002', api, { body, expected });
   },
 });

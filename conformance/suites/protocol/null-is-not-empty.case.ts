@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { inapplicable } from '../../driver/endings.ts';
 import {
   bodyStart,
   bytesOf,
@@ -23,12 +24,12 @@ export default defineCase({
   axes: { api: Object.keys(arrays), end: ['lowest', 'highest'] },
   minEvidence: { refused: 1 },
 
-  async run({ client, expect, evidence, axis, untestable }) {
+  async run({ client, expect, evidence, axis }) {
     const api = String(axis.api);
     const range = client.versions(api);
     const { at, until } = arrays[api]!;
     if (!range || range.min > until)
-      return untestable(`the subject offers no version of ${api} whose array must not be null`);
+      return inapplicable(`the subject offers no version of ${api} whose array must not be null`);
     const version = axis.end === 'lowest' ? range.min : Math.min(range.max, until);
     const whole = plainPayload(api, version);
     const start = bodyStart(api, version) + at(version);
