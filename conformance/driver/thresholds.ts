@@ -27,8 +27,6 @@ export const thresholds = {
   failoverMs: 15_000,
   /** Until every broker knows a new topic. The case goes on afterwards, because it may have cut one off. */
   metadataMs: 10_000,
-  /** For so long the deletion of a topic is repeated while the controller is missing or busy: the time of a failover. */
-  controllerMs: 15_000,
   /** The least wait for the state of a requirement that a full wait has failed. It can fail no other requirement. */
   overdueMs: 15_000,
   /** For further states in a case that has already failed after a timeout. It only leaves out further checks. */

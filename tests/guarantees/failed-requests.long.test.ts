@@ -323,3 +323,18 @@ test.each([
   const result = await run('log/every-name', [{ apis: ['DeleteTopics'], answer }]);
   expect([result.failed, result.exitCode], lineOf(result)).toEqual([failed, failed.length]);
 });
+
+test('the time of slow responses counts towards the limit of a deletion', async () => {
+  let requests = 0;
+  const answer = ({ body: { topicNames } }) => {
+    if (topicNames.length === 1) requests++;
+    const responses = topicNames.map((name) => ({ name, errorCode: errorCodes.REQUEST_TIMED_OUT }));
+    return requests < 30 ? { responses } : undefined;
+  };
+  const result = await run(
+    'log/every-name',
+    [{ apis: ['DeleteTopics'], answer }],
+    (name) => name === 'DeleteTopics' && 5_000,
+  );
+  expect(result.verdict, lineOf(result)).not.toBe('pass');
+});

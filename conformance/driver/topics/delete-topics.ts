@@ -10,6 +10,7 @@ import {
 } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Client, Requester } from '../client/client.ts';
 import { controllerErrors } from '../client/retriable-errors.ts';
+import { perform } from '../subject/perform.ts';
 import { versionUpTo } from '../subject/ranges.ts';
 import type { Session } from '../subject/session.ts';
 import { thresholds } from '../thresholds.ts';
@@ -32,13 +33,15 @@ export async function deleteTopics(
 
 /** Deletes a topic as a step of a case, and returns whether the subject confirms it. After a restart, a broker may not reach its controller at once. */
 export async function deleteTopic(session: Session, client: Client, name: string): Promise<boolean> {
-  const errors = await client.within(
-    thresholds.controllerMs,
-    async () => await errorsOfDeletion(session, client, [name]),
-    (found) => !controllerErrors.has(found.get(name)),
-    { intervalMs: retryBackoffMs },
-  );
-  return isAbsent(errors.get(name));
+  let deadlineMs: number | undefined;
+  for (;;) {
+    const errorCode = (await errorsOfDeletion(session, client, [name])).get(name);
+    if (!controllerErrors.has(errorCode)) return isAbsent(errorCode);
+    const { monotonicMs } = await client.now();
+    deadlineMs ??= monotonicMs + session.deadlines.scaled(thresholds.failoverMs);
+    if (monotonicMs >= deadlineMs) return false;
+    await perform(session.subject, 'time.advance', { ms: retryBackoffMs });
+  }
 }
 
 /** The error code for each name in the response. */
