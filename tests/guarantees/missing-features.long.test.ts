@@ -11,6 +11,7 @@ import { smallFaults } from '../../conformance/mutants/messages/faults.ts';
 import { withNumbers } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
+import { assess } from '../../conformance/verdict/assessment.ts';
 import { decidingCases } from '../../conformance/verdict/deciding-cases.ts';
 import { requirementIds, requirements } from '../../spec/requirements/index.ts';
 import { briefly } from '../../tools/mutants/limited/limited-run.ts';
@@ -108,6 +109,8 @@ test.each([...new Set(['hides:InitProducerId', ...everyNth(12, rows)])])(
   limits.timeout,
 );
 
+const stateOf = (wanted, cases) => assess({ cases }).requirements.find(({ id }) => id === wanted).state;
+
 async function runWhole(caseId, ...changes) {
   const subject = withLimitations(await openSimulated(isrClaims), changes);
   const cases = suite.filter(({ id }) => id === caseId);
@@ -119,7 +122,6 @@ test.each([
   ['legacy/release-four', 'hides:DeleteTopics'],
   ['produce/versions-below-three', 'min:Produce:2'],
   ['protocol/null-is-not-empty', 'min:Metadata:1'],
-  ['protocol/fields-named-partitions', 'max:TxnOffsetCommit:2'],
   ['protocol/fields-no-errors', 'max:ElectLeaders:0'],
 ])('a parameter of %s does not apply with %s', async (caseId, name) => {
   const results = await runWhole(caseId, limitationNamed(name));
@@ -128,11 +130,18 @@ test.each([
 
 test('a broker with fewer APIs meets the rule about advertised versions only if it serves them', async () => {
   const fewer = limitationNamed('hides:DeleteRecords');
-  const statedWith = async (others) =>
-    statedAbout(await runWhole('metadata/advertised-is-served', fewer, ...others), isrClaims);
+  const stateWith = async (...others) =>
+    stateOf('META-002', await runWhole('metadata/advertised-is-served', fewer, ...others));
   const unreadable = { apis: ['ListGroups'], frame: (payload) => payload.subarray(0, 5) };
-  expect((await statedWith([])).met).toContain('META-002');
-  expect((await statedWith([unreadable])).violated).toContain('META-002');
+  expect([await stateWith(), await stateWith(unreadable)]).toEqual(['covered-pass', 'covered-fail']);
+});
+
+test('an API that is offered only in versions that a case cannot ask leaves its requirement undecided', async () => {
+  const results = await runWhole(
+    'protocol/fields-named-partitions',
+    limitationNamed('max:TxnOffsetCommit:2'),
+  );
+  expect(results.find(({ axes }) => axes.api === 'TxnOffsetCommit').verdict).toBe('untestable');
 });
 
 test('no law of the walk holds if no change succeeds, and the result names these APIs', async () => {

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { nonAsciiId } from '../../driver/client/ids.ts';
-import { inapplicable } from '../../driver/endings.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { inEachVersion, type Question } from './response-fields.ts';
@@ -131,7 +130,7 @@ export default defineCase({
         bytes,
       });
       if (client.version(api) < (question.from ?? 0))
-        inapplicable(`the subject offers ${api} only before version ${question.from}`);
+        context.untestable(`the subject offers ${api} only before version ${question.from}`);
       await inEachVersion(context, 'RSP-001', api, question);
     }
   },
