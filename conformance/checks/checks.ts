@@ -194,13 +194,13 @@ const withoutSuccess: readonly Cause[] = [
 ];
 
 /**
- * A valid request that fails violates PIPE-011. Before a SHOULD it violates nothing, because the broker may just not follow that.
+ * A valid request that fails violates PIPE-011, whatever the level of the next check.
  * Invalid requests, missing data and the calls of libraries are about the next requirement that the case was going to check.
  */
 export function requirementOf(
   { definition, observations, enforces }: Omit<Checked, 'ending'>,
   { requirement: named, invalid, diagnosis, after, consequence, checksBefore, isPartialRead }: Unexpected,
-): RequirementId | undefined {
+): RequirementId {
   if (named) return named;
   const frames = framesOfEnding(diagnosis, after);
   const api = frames?.[0]?.api;
@@ -213,17 +213,15 @@ export function requirementOf(
     return enforces(invalid.requirement) ? invalid.requirement : next;
   if (!frames || (api === undefined && triggerIn(definition, next) === 'invalid')) return next;
   if (withoutResponse.includes(diagnosis) || diagnosis === 'error-answer') return readableResponse;
-  const { harm, level } = requirements[next];
-  const lacksData = harm === 'data' && (isAboutData(consequence) || isPartialRead);
-  if (!withoutSuccess.includes(diagnosis) || lacksData || !enforces(next)) return next;
-  return level === 'MUST' ? readableResponse : undefined;
+  const lacksData = requirements[next].harm === 'data' && (isAboutData(consequence) || isPartialRead);
+  return withoutSuccess.includes(diagnosis) && !lacksData && enforces(next) ? readableResponse : next;
 }
 
 /** An early end is a failed check without a clause. */
 function unexpectedCheck(checked: Checked, ending: Unexpected): CheckResult {
   const { definition, isAfterFault = false } = checked;
   const { diagnosis, awaited } = ending;
-  const requirement = requirementOf(checked, ending) ?? readableResponse;
+  const requirement = requirementOf(checked, ending);
   const frames = framesOfEnding(diagnosis, ending.after) ?? [];
   // Consumers fetch again if a response lacks their partition.
   const isTolerated = diagnosis === 'missing-partition' && frames[0]?.api === 'Fetch';

@@ -10,7 +10,7 @@ import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import { triggers } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import type { CaseFacts } from '../case.ts';
-import { checksOf, heldNames, requirementOf, showsWrongData, triggerIn } from '../checks/checks.ts';
+import { checksOf, heldNames, showsWrongData, triggerIn } from '../checks/checks.ts';
 import { exchangeOf, framesOfEnding } from '../checks/exchanges.ts';
 import type { Checked, Observations } from '../checks/first-cause.ts';
 import { type Claims, isEnforced } from '../claims.ts';
@@ -46,7 +46,7 @@ export type Judgement = Pick<Trace, 'extent' | 'contradictions'> &
 /** Decides the verdict of one run of a case. */
 export function judge(definition: CaseFacts, trace: Trace, claims: Claims): Judgement {
   const enforces = (id: RequirementId): boolean => isEnforced(requirements[id], claims);
-  const ending = enforcedEnding(definition, trace, enforces);
+  const ending = enforcedEnding(trace, enforces);
   const checked = { ...trace, definition, ending, enforces };
   const checks = checksOf(checked);
   const { extent, contradictions } = trace;
@@ -95,13 +95,10 @@ function verdictOf(trace: CheckedTrace, checks: readonly CheckResult[]): Omit<Ju
 
 /** A case cannot go on without a state that the subject has not promised, and nothing is known about its remaining checks. */
 function enforcedEnding(
-  definition: CaseFacts,
-  { ending, observations, after = [] }: Trace,
+  { ending, after = [] }: Trace,
   enforces: (id: RequirementId) => boolean,
 ): Ending | undefined {
   if (ending?.kind !== 'unexpected') return ending;
-  if (!requirementOf({ definition, observations, enforces }, { after, ...ending }))
-    return { kind: 'inconclusive', cause: 'refused', reason: ending.message };
   if (ending.requirement === undefined || enforces(ending.requirement)) return { after, ...ending };
   const reason = `${ending.message}; ${ending.requirement} requires this, but the broker does not claim it`;
   return { kind: 'untestable', cause: 'declined', reason };

@@ -12,7 +12,7 @@ import { wholeErrorOf } from '../checks/exchanges.ts';
 import { type Checked, refusalsBefore } from '../checks/first-cause.ts';
 import type { Observation } from '../driver/checks/expectations.ts';
 import type { TranscriptFrame } from '../driver/client/transcript.ts';
-import type { Ending } from '../driver/endings.ts';
+import type { Unexpected } from '../driver/endings.ts';
 import { columnOf } from '../emulated-clients/columns.ts';
 import { isCorrupt, isPassingError } from './rule.ts';
 
@@ -32,7 +32,7 @@ const ofDefects = /^(UNKNOWN_SERVER_ERROR|UNSUPPORTED_VERSION)$/;
 const ofAnswers = /^(UNKNOWN_TOPIC_|OFFSET_OUT_OF_RANGE|LEADER_NOT_AVAILABLE|MEMBER_ID_REQ)|_NOT_FOUND$/;
 
 /** The ending in place of the failure, if its own response has failed, or an API that the case needs has returned only errors. */
-export function failedRequest(state: CaseState, failure: Failure): Ending | undefined {
+export function failedRequest(state: CaseState, failure: Failure): Unexpected | undefined {
   const { definition, refusals, enforces } = state;
   const { requirement, after = [] } = failure;
   if (!enforces(requirement) || isCorrupt({ diag: '', ...failure })) return undefined;
@@ -44,9 +44,7 @@ export function failedRequest(state: CaseState, failure: Failure): Ending | unde
   const frames = candidates.find((each) => isCause(state, failure, each));
   if (frames === undefined) return undefined;
   const message = `${frames.at(-1)!.api} returned ${wholeErrorOf(frames)}`;
-  return requirements[requirement].level === 'MUST'
-    ? { kind: 'unexpected', diagnosis: 'error-answer', message, consequence: 'error', after: [frames] }
-    : { kind: 'inconclusive', cause: 'refused', reason: message };
+  return { kind: 'unexpected', diagnosis: 'error-answer', message, consequence: 'error', after: [frames] };
 }
 
 function isCause(state: CaseState, failure: Failure, frames: readonly TranscriptFrame[]): boolean {
@@ -74,7 +72,7 @@ function isCause(state: CaseState, failure: Failure, frames: readonly Transcript
   if (frames[0]!.api === checkedFrames(failure)[0]?.api)
     return isEmpty === true && frames === after?.[0] && !isOfInvalid(requirement);
   const isRefusedChange = !changesNothing(frames[0]!.api) && !isPassingError(error);
-  return isRefusedChange && requirements[requirement].level === 'MUST' && !definition.checks.some(mayProvoke);
+  return isRefusedChange && !definition.checks.some(mayProvoke);
 }
 
 /** Whether a refusal can be the wrong decision that the requirement is about. Those for known clients are about every error. */

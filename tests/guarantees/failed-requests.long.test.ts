@@ -71,15 +71,15 @@ describe('what is not known to be excusable counts', () => {
 
 describe('a valid request that fails leaves the requirement of its case undecided', () => {
   test.each([
-    ['DeleteTopics', 'config/deleted-topic', 'CFG-038', 2],
-    ['SyncGroup', 'groups/generations', 'GRP-015', 1],
-    ['JoinGroup', 'groups/slow-members', 'GRP-010', 1],
-    ['Fetch', 'validation/max-timestamp', 'VAL-024', 2],
-  ])('%s in %s', async (api, caseId, requirement, exitCode) => {
+    ['DeleteTopics', 'config/deleted-topic', 'CFG-038'],
+    ['SyncGroup', 'groups/generations', 'GRP-015'],
+    ['JoinGroup', 'groups/slow-members', 'GRP-010'],
+    ['Fetch', 'validation/max-timestamp', 'VAL-024'],
+  ])('%s in %s', async (api, caseId, requirement) => {
     const result = await run(caseId, [failing(api, 'UNKNOWN_SERVER_ERROR'), unassigned]);
     expect([result.exitCode, result.failed, checkedState(requirement, [result])], lineOf(result)).toEqual([
-      exitCode,
-      exitCode === 1 ? ['PIPE-011'] : [],
+      1,
+      ['PIPE-011'],
       'untestable',
     ]);
   });
@@ -150,6 +150,22 @@ describe('a valid request that fails leaves the requirement of its case undecide
     const results = await resultsWith([stub], ({ id }) => id === 'groups/changed-protocols');
     expect([results[0].verdict, violated(results)], lineOf(results[0])).toEqual(['inconclusive', []]);
   });
+
+  test.each(['UNKNOWN_SERVER_ERROR', 'KAFKA_STORAGE_ERROR'])(
+    'reads that get %s after an invalid batch was rightly refused',
+    async (error) => {
+      let hasRefused = false;
+      const reads = ['ListOffsets', 'Fetch'].map((api) => {
+        const stub = refusing(api, error);
+        return { ...stub, answer: (...args) => (hasRefused ? stub.answer(...args) : undefined) };
+      });
+      const result = await run('validation/undecompressable', reads, (name, count) => {
+        if (name === 'CreateTopics' || name === 'Produce') hasRefused = name === 'Produce' && count > 0;
+      });
+      expect([result.exitCode, result.failed], lineOf(result)).toEqual([1, ['PIPE-011']]);
+      expect(checkedState('VAL-011', [result])).not.toBe('covered-warn');
+    },
+  );
 
   test('a Fetch that returns no records below the high watermark', async () => {
     const results = await resultsWith([withoutRecords], ({ id }) => id === 'records/codecs');

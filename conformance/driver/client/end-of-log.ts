@@ -11,7 +11,7 @@ const [latest, earliest] = [-1n, -2n];
 const maxWaitMs = 500;
 
 export async function agreedEnd(client: Client, topic: string, partition: number): Promise<bigint> {
-  const { offset: listed } = await client.listOffset(topic, partition, latest);
+  const { offset: listed, errorCode: listError } = await client.listOffset(topic, partition, latest);
   let fetched = await client.fetch(topic, partition, listed, { maxWaitMs: 0 });
   const isOutside = fetched.errorCode === OFFSET_OUT_OF_RANGE;
   if (isOutside) {
@@ -19,6 +19,10 @@ export async function agreedEnd(client: Client, topic: string, partition: number
     fetched = await client.fetch(topic, partition, start > 0n ? start : 0n, { maxWaitMs: 0 });
   }
   const { errorCode, highWatermark } = fetched;
+  if (errorCode !== NONE && listError !== NONE) {
+    const [ofList, ofFetch] = [listError, errorCode].map((code) => errorName(code) ?? `error ${code}`);
+    unexpected('error-answer', `ListOffsets returned ${ofList}, and Fetch returned ${ofFetch}`, 'error');
+  }
   if (errorCode !== NONE || highWatermark === listed || highWatermark < 0n) return listed;
   if (isOutside) return highWatermark;
   const [lower, higher] = listed < highWatermark ? [listed, highWatermark] : [highWatermark, listed];

@@ -210,7 +210,7 @@ export class CaseRun {
     if (this.#unchecked.includes(requirement) || caseSubject.isHalted) return;
     const failed = passed ? undefined : this.failedRequestBehind(observation);
     if (failed && !execution.definition.isDrawn) throw new CaseEnded(failed);
-    if (failed?.kind === 'unexpected') return void this.failedRequests.set(failed.message, failed);
+    if (failed) return void this.failedRequests.set(failed.message, failed);
     const isViolation =
       !passed && this.context.enforces(requirement) && requirements[requirement].level === 'MUST';
     caseSubject.isHalted = isViolation && execution.debugging?.haltsAt(requirement) === true;
@@ -220,7 +220,7 @@ export class CaseRun {
     this.positions.push(this.transcript.position);
   }
 
-  failedRequestBehind(failure: Parameters<typeof failedRequest>[1]): Ending | undefined {
+  failedRequestBehind(failure: Parameters<typeof failedRequest>[1]): Unexpected | undefined {
     const state = { ...this.trace, definition: this.execution.definition, enforces: this.context.enforces };
     return failedRequest({ ...state, positions: this.positions }, failure);
   }

@@ -90,8 +90,7 @@ export class Examples {
   get violations(): Unexpected[] {
     const all = this.#endings
       .filter((ending) => ending.kind === 'unexpected')
-      .filter(({ requirement }) => requirement === undefined || this.#case.enforces(requirement))
-      .filter((ending) => requirementOf(this.#case, ending) !== undefined);
+      .filter(({ requirement }) => requirement === undefined || this.#case.enforces(requirement));
     const causeOf = (ending: Unexpected): string => {
       const { api, error } = exchangeOf(framesOfEnding(ending.diagnosis, ending.after)) ?? {};
       return `${requirementOf(this.#case, ending)} ${ending.diagnosis} ${api} ${error}`;
