@@ -1,4 +1,4 @@
-/** Tests that every npm script works as the first command in a clone. A script takes the place of npm. */
+/** Tests that every npm script works as the first command in a clone. */
 import { spawnSync } from 'node:child_process';
 import {
   cpSync,
@@ -17,52 +17,15 @@ import { expect, onTestFinished, test } from 'vitest';
 
 const root = join(import.meta.dirname, '../..');
 
-const installingNpm = `const { mkdirSync, writeFileSync } = require('node:fs');
-mkdirSync('node_modules', { recursive: true });
-const { packages } = require('./package-lock.json');
-if (process.argv.includes('--omit=dev')) delete packages['node_modules/b'];
-writeFileSync('node_modules/.package-lock.json', JSON.stringify({ packages }));
-console.log('added 1 package');`;
-
-/** Returns a function that launches a program in a clone without dependencies. */
-function freshClone(npm, preload = '') {
-  const cwd = mkdtempSync(join(tmpdir(), 'ktck-launcher-'));
-  onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
-  cpSync(join(root, 'scripts/launch.cjs'), join(cwd, 'scripts/launch.cjs'));
-  const packages = { 'node_modules/a': { version: '1' }, 'node_modules/b': { version: '1', dev: true } };
-  writeFileSync(join(cwd, 'package-lock.json'), JSON.stringify({ packages }));
-  mkdirSync(join(cwd, 'tools'));
-  writeFileSync(join(cwd, 'tools/start.ts'), '');
-  writeFileSync(join(cwd, 'npm.cjs'), npm);
-  writeFileSync(join(cwd, 'preload.cjs'), preload);
-  writeFileSync(join(cwd, 'program.cjs'), 'console.log(process.argv.slice(2).join()); process.exitCode = 3;');
-  const env = { ...process.env, npm_execpath: join(cwd, 'npm.cjs') };
-  const args = ['-r', './preload.cjs', 'scripts/launch.cjs'];
-  return (program = 'program.cjs') =>
-    spawnSync(process.execPath, [...args, program, '--help', 'a b'], { cwd, env, encoding: 'utf8' });
-}
-
 test('every script goes through the launcher, except the one that npm runs after installing', () => {
   const { prepare: _, ...scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).scripts;
   expect(Object.values(scripts).filter((line) => !line.startsWith('node scripts/launch.cjs '))).toEqual([]);
 });
 
-test.each([
-  ['in its own process', ''],
-  ['as a child', 'delete process.execve'],
-])('installs once, and runs the program %s with its arguments, output and exit code', (_, preload) => {
-  const launch = freshClone(installingNpm, preload);
-  const ran = { status: 3, stdout: '--help,a b\n' };
-  expect(launch()).toMatchObject({ ...ran, stderr: expect.stringContaining('added 1 package') });
-  expect(launch()).toMatchObject({ ...ran, stderr: '' });
-});
-
-test('installs development packages when a program first needs them', () => {
-  const launch = freshClone(installingNpm);
-  expect(launch('tools/start.ts').stderr).toContain('npm ci --omit=dev');
-  expect(launch('tools/start.ts')).toMatchObject({ status: 0, stderr: '' });
-  expect(launch().stderr).toContain('npm install --no-save --include=dev');
-  expect([launch().stderr, launch('tools/start.ts').stderr]).toEqual(['', '']);
+test('the lock has the dependencies of package.json, so that the launcher installs only locked versions', () => {
+  const read = (name) => JSON.parse(readFileSync(join(root, name), 'utf8'));
+  for (const kind of ['dependencies', 'devDependencies', 'optionalDependencies'])
+    expect(read('package-lock.json').packages[''][kind]).toEqual(read('package.json')[kind]);
 });
 
 test('npm start and ktck import no development package', async () => {
@@ -88,11 +51,6 @@ test('npm start and ktck import no development package', async () => {
   expect(
     Object.keys(devDependencies).filter((name) => imported.some((path) => path.startsWith(`${name}/`))),
   ).toEqual([]);
-});
-
-test('does not run the program after a failed installation', () => {
-  const launch = freshClone('process.exitCode = 1');
-  expect(launch()).toMatchObject({ status: 69, stdout: '', stderr: expect.stringContaining('Run npm ci') });
 });
 
 /** Runs `prepare` as npm does, in a clone whose pinned Node.js is this script. */

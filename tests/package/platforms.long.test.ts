@@ -23,9 +23,9 @@ test.each([
   [24, 0, /^$/],
 ])('a clone whose pinned Node.js cannot start, on Node.js %i', (major, exitCode, words) => {
   const pinned = join(cwd, 'node_modules/.bin/node');
-  cpSync(join(root, 'scripts/launch.cjs'), join(cwd, 'scripts/launch.cjs'));
+  cpSync(join(root, 'scripts'), join(cwd, 'scripts'), { recursive: true });
   mkdirSync(join(pinned, '..'), { recursive: true });
-  writeFileSync(join(cwd, 'node_modules/.package-lock.json'), '{"packages":{}}');
+  writeFileSync(join(cwd, 'package-lock.json'), '{"packages":{}}');
   writeFileSync(pinned, '#!/no/such/loader\n', { mode: 0o755 });
   const { status, stderr } = node(release(major), 'scripts/launch.cjs', '--version');
   expect([status, stderr, existsSync(pinned)]).toEqual([exitCode, expect.stringMatching(words), false]);
