@@ -27,17 +27,13 @@ export const olderFaults: readonly DescribedFault[] = faults.filter((fault) => !
 export const unconfirmedIn = (some: readonly KnownFault[]): number =>
   some.filter(({ upstream }) => upstream === undefined).length;
 
-function summaryRow(fault: DescribedFault): string {
+function summaryItem(fault: DescribedFault): string {
   const link = `[${fault.id}](#${anchorOf(faultTitle(fault))})`;
-  return `| ${link} | ${fault.symptom} | ${fault.condition} | ${fault.reproducedOn.join(', ')} | ${fault.upstream ?? 'not confirmed'} |`;
+  const facts = `Reproduced on ${fault.reproducedOn.join(', ')}; ${fault.upstream ?? 'not confirmed'}.`;
+  return `- **${link}** ${fault.symptom}<br>Condition: ${fault.condition}. ${facts}`;
 }
 
-const summaryTable = (some: readonly DescribedFault[]): string =>
-  [
-    '| bug | what an application sees | needs | reproduced on | Apache ticket |',
-    '|---|---|---|---|---|',
-    ...some.map(summaryRow),
-  ].join('\n');
+const summaryList = (some: readonly DescribedFault[]): string => some.map(summaryItem).join('\n');
 
 /** Only a subject file offers power losses. */
 function subjectFor(fault: KnownFault): string {
@@ -85,11 +81,11 @@ Each bug is a violation of a MUST of this project's specification. **The Apache 
 ### Current releases
 These were reproduced on ${newestRelease} or later.
 
-${summaryTable(currentFaults)}
+${summaryList(currentFaults)}
 
 ### Only older releases
 
-${summaryTable(olderFaults)}
+${summaryList(olderFaults)}
 
 Each command below downloads and starts the release, which needs JDK 17 and Maven. In a clone, \`ktck\` is \`npm run ktck --\`.
 The run reports the failure as a [known bug](../verdicts.md#known-bugs-of-apache-kafka), and so exits with 0.

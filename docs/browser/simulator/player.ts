@@ -45,7 +45,7 @@ export function Player({ fixed, isPreview }: PlayerProps): VNode {
     [
       h('div', { class: 'bar' }, [
         fixed ? h('b', {}, scenario.title) : chooser(scenario, setStart),
-        ruleSwitch(scenario, start, setStart),
+        ruleSwitch(scenario, start, view?.steps ?? start.step ?? 0, setStart),
       ]),
       start.notice && h('p', { role: 'alert' }, start.notice),
       failure && h('p', { role: 'alert' }, `The simulation has stopped: ${failure}`),
@@ -82,10 +82,16 @@ const chooser = (chosen: Scenario, setStart: SetStart): VNode =>
     ),
   ]);
 
-function ruleSwitch({ id, rule }: Scenario, { hasRule }: Start, setStart: SetStart): VNode | undefined {
+/** The switch shows the same step of the other run. */
+function ruleSwitch(
+  { id, rule }: Scenario,
+  { hasRule }: Start,
+  step: number,
+  setStart: SetStart,
+): VNode | undefined {
   if (rule === undefined) return undefined;
   const requirement = rule.mutant.replace(/-[a-z]+$/, '');
-  const onChange = (): void => setStart(freshStart(id, !hasRule));
+  const onChange = (): void => setStart({ ...freshStart(id, !hasRule), step });
   return h('span', { class: hasRule ? 'rule' : 'rule off' }, [
     h('label', {}, [
       h('input', { type: 'checkbox', role: 'switch', checked: hasRule, onChange }),

@@ -9,6 +9,8 @@ export interface Start {
   readonly hasRule: boolean;
   readonly actions: readonly TimedAction[];
   readonly untilMs: number;
+  /** The run then goes on to the end of this step. */
+  readonly step?: number;
   /** Why this is not the run that the link asked for. */
   readonly notice?: string;
 }

@@ -51,7 +51,8 @@ export function useRun(start: Start, mutant: string | undefined, tours: boolean)
     setView(undefined);
     setFailure(undefined);
     play(tours ? 'tour' : 'off');
-    void send({ do: 'open', scenario: start.scenario, actions: start.actions, untilMs: start.untilMs });
+    const { scenario, actions, untilMs, step } = start;
+    void send({ do: 'open', scenario, actions, untilMs, ...(step !== undefined && { step }) });
     return opened.close;
   }, [start, mutant]);
 

@@ -1,91 +1,102 @@
-/** Two runs of a counterexample side by side, with its rule and without it: the replicas after each step. */
+/** The two runs of a counterexample, with its rule and without it: the replicas after each step. */
 import { type ClusterView, lostValues, type NodeView } from '../../simulator/model/view.ts';
 import type { Counterexample } from '../../simulator/scenarios/counterexamples/define.ts';
 import {
   box,
   type Drawing,
   LINE_HEIGHT,
-  line,
   MARGIN,
   type Picture,
   type Point,
   type Tone,
   text,
-  WIDTH,
   wrapped,
 } from './svg.ts';
 
 /** The view after each step. */
 type Run = readonly ClusterView[];
 
-const GAP = 16;
+/** A phone shows the text of a picture of this width about as large as that of the page. */
+const WIDTH = 320;
 const FULL_WIDTH = WIDTH - 2 * MARGIN;
-const COLUMN_WIDTH = (FULL_WIDTH - GAP) / 2;
 const BROKER_HEIGHT = 3 * LINE_HEIGHT + 6;
 
-const leftOf = (column: number): number => MARGIN + column * (COLUMN_WIDTH + GAP);
+/** Draws one part of the picture from the height `top` down. */
+type Row = (top: number) => Drawing;
 
 export function pictureOfRuns(
   { title, steps, setup, result, rule }: Counterexample,
   runs: readonly [withRule: Run, withoutRule: Run],
 ): Picture {
-  const rows: readonly ((top: number) => Drawing)[] = [
-    (top) => sideBySide(top, ['With the rule', 'Without the rule'], 'strong'),
+  const rows: readonly Row[] = [
     ...steps.flatMap((step, at) => [
-      (top: number) => band(top, `${at + 1}. ${step.title}. ${step.text}`),
-      (top: number) =>
-        clusters(
-          top,
-          runs.map((run) => run[at]!),
-        ),
+      band(`${at + 1}. ${step.title}. ${step.text}`),
+      ...comparison(runs[0][at]!, runs[1][at]!),
     ]),
-    (top) => band(top, 'Result'),
-    (top) => sideBySide(top, [result.text, rule.without.text]),
+    band('Result'),
+    paragraph('With the rule', 'strong'),
+    paragraph(result.text),
+    paragraph('Without the rule', 'strong'),
+    paragraph(rule.without.text),
   ];
+
   const elements: string[] = [];
   let height = 0;
   for (const row of rows) {
     const drawn = row(height);
     elements.push(...drawn.elements);
-    height += drawn.height + 6;
+    height += drawn.height + 4;
   }
+
   return {
     title,
+    width: WIDTH,
     drawing: { elements, height },
     legend: { green: 'in the ISR', yellow: 'eligible', absent: 'neither', red: 'leads without the record' },
-    caption: `A box shows a broker, its log and its high watermark (HW). The topic has min.insync.replicas=${setup.topicSettings?.['min.insync.replicas']}. The right side runs the mutant ${rule.mutant}.`,
+    caption: `A box shows a broker, its log and its high watermark (HW). The topic has min.insync.replicas=${setup.topicSettings?.['min.insync.replicas']}. The run without the rule uses the mutant ${rule.mutant}.`,
   };
 }
 
-function band(top: number, words: string): Drawing {
+/** Shows the two runs one above the other, or only once while they look the same. */
+function comparison(withRule: ClusterView, withoutRule: ClusterView): Row[] {
+  const drawn = (view: ClusterView): string => cluster(view)(0).elements.join();
+  if (drawn(withRule) === drawn(withoutRule)) return [paragraph('In both runs', 'strong'), cluster(withRule)];
+  return [
+    paragraph('With the rule', 'strong'),
+    cluster(withRule),
+    paragraph('Without the rule', 'strong'),
+    cluster(withoutRule),
+  ];
+}
+
+function band(words: string): Row {
   const lines = wrapped(words, FULL_WIDTH - 12);
   const height = lines.length * LINE_HEIGHT + 6;
-  const background = box({ x: MARGIN, y: top }, FULL_WIDTH, height, 'band');
-  return { elements: [background, ...text({ x: MARGIN + 6, y: top + 3 }, lines, 'start')], height };
-}
-
-function sideBySide(top: number, texts: readonly string[], style = ''): Drawing {
-  const columns = texts.map((words) => wrapped(words, COLUMN_WIDTH));
-  return {
-    elements: columns.flatMap((lines, at) =>
-      text({ x: leftOf(at) + COLUMN_WIDTH / 2, y: top }, lines, style),
-    ),
-    height: Math.max(...columns.map(({ length }) => length)) * LINE_HEIGHT,
+  return (top) => {
+    const background = box({ x: MARGIN, y: top }, FULL_WIDTH, height, 'band');
+    return { elements: [background, ...text({ x: MARGIN + 6, y: top + 3 }, lines, 'start')], height };
   };
 }
 
-function clusters(top: number, views: readonly ClusterView[]): Drawing {
-  const boxes = views.flatMap((view, column) => {
-    const brokers = view.nodes.filter(({ kind }) => kind === 'broker');
-    const width = COLUMN_WIDTH / brokers.length;
-    return brokers.flatMap((node, at) =>
-      broker({ x: leftOf(column) + at * width, y: top }, width, node, view),
-    );
+function paragraph(words: string, style = ''): Row {
+  const lines = wrapped(words, FULL_WIDTH - 12);
+  return (top) => ({
+    elements: text({ x: MARGIN + 6, y: top }, lines, `start ${style}`.trim()),
+    height: lines.length * LINE_HEIGHT,
   });
-  const clients = sideBySide(top + BROKER_HEIGHT + 3, views.map(clientText));
-  const height = BROKER_HEIGHT + 3 + clients.height;
-  const divider = line({ x: WIDTH / 2, y: top }, { x: WIDTH / 2, y: top + height }, 'rule');
-  return { elements: [...boxes, ...clients.elements, divider], height };
+}
+
+/** Shows the brokers, and below them what the client has seen. */
+function cluster(view: ClusterView): Row {
+  const brokers = view.nodes.filter(({ kind }) => kind === 'broker');
+  const width = FULL_WIDTH / brokers.length;
+  return (top) => {
+    const boxes = brokers.flatMap((node, at) =>
+      broker({ x: MARGIN + at * width, y: top }, width, node, view),
+    );
+    const client = paragraph(clientText(view))(top + BROKER_HEIGHT + 3);
+    return { elements: [...boxes, ...client.elements], height: BROKER_HEIGHT + client.height + 8 };
+  };
 }
 
 function broker(

@@ -30,6 +30,8 @@ export interface Picture {
   /** What the picture shows, for readers who do not see it. */
   readonly title: string;
   readonly drawing: Drawing;
+  /** `WIDTH` by default. A narrower picture has larger text on a phone. */
+  readonly width?: number;
   readonly legend?: Legend;
   /** A remark below the picture, such as the source of its data. */
   readonly caption?: string;
@@ -108,12 +110,12 @@ export function arrow(from: Point, to: Point, style = 'solid'): string[] {
   return [line(from, to, style), `<path d="${through([to, corner(3), corner(-3)])}Z" class="head"/>`];
 }
 
-function legendAt(top: number, legend: Legend): Drawing {
+function legendAt(top: number, legend: Legend, pictureWidth: number): Drawing {
   const elements: string[] = [];
   let [x, y] = [MARGIN, top + 12];
   for (const [tone, meaning] of Object.entries(legend) as [Tone, string][]) {
     const width = 18 + widthOf(meaning);
-    if (x + width > WIDTH - MARGIN) [x, y] = [MARGIN, y + LINE_HEIGHT + 4];
+    if (x + width > pictureWidth - MARGIN) [x, y] = [MARGIN, y + LINE_HEIGHT + 4];
     elements.push(box({ x, y: y + 1 }, 13, 13, tone), ...text({ x: x + 18, y }, [meaning], 'start'));
     x += width + 16;
   }
@@ -121,20 +123,20 @@ function legendAt(top: number, legend: Legend): Drawing {
 }
 
 export function svgOf(
-  { title, drawing, legend = {}, caption }: Picture,
+  { title, drawing, width = WIDTH, legend = {}, caption }: Picture,
   writer = '`npm run update` from docs/pictures',
 ): string {
-  const key = legendAt(drawing.height, legend);
-  const remark = caption === undefined ? [] : wrapped(caption, WIDTH - 2 * MARGIN);
+  const key = legendAt(drawing.height, legend, width);
+  const remark = caption === undefined ? [] : wrapped(caption, width - 2 * MARGIN);
   const remarkHeight = remark.length === 0 ? 0 : 10 + remark.length * LINE_HEIGHT;
   const height = Math.ceil(key.height + remarkHeight + 2 * MARGIN);
-  const size = `width="${WIDTH * SCALE}" height="${Math.ceil(height * SCALE)}" viewBox="0 ${-MARGIN} ${WIDTH} ${height}"`;
+  const size = `width="${width * SCALE}" height="${Math.ceil(height * SCALE)}" viewBox="0 ${-MARGIN} ${width} ${height}"`;
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" ${size} role="img">`,
     `<!-- Written by ${writer}. -->`,
     `<title>${escaped(title)}</title>`,
     `<style>${colours}</style>`,
-    box({ x: 0, y: -MARGIN }, WIDTH, height, 'page'),
+    box({ x: 0, y: -MARGIN }, width, height, 'page'),
     ...drawing.elements,
     ...key.elements,
     ...text({ x: MARGIN, y: key.height + 10 }, remark, 'start quiet'),
