@@ -1,5 +1,6 @@
 /** The exit code of a run with its reason; see docs/verdicts.md. */
 import { hasFailed } from '../../attempts.ts';
+import { isOwnCase } from '../../case.ts';
 import { realLibrary } from '../../emulated-clients/columns.ts';
 import { type CaseResult, caseName } from '../../result.ts';
 import { isKnownFailure } from '../exit-code.ts';
@@ -37,7 +38,8 @@ export function exitOf(run: RunFacts, features: readonly FeatureResult[], demand
   const wantsRealClients = header?.invocation?.argv?.includes('--real-clients');
   const rows: [code: number, reason: string | false | undefined][] = [
     [130, stoppedEarly === 'interrupted' && 'the run was interrupted'],
-    [70, tests('hit a bug in ktck', ({ verdict }) => verdict === 'kit-fault')],
+    [70, tests('hit a bug in ktck', ({ verdict, caseId }) => verdict === 'kit-fault' && !isOwnCase(caseId))],
+    [70, tests('hit an error in your own case (--cases)', ({ verdict }) => verdict === 'kit-fault')],
     [1, tests('failed', hasFailed)],
     [1, unmet && `the feature ${unmet.feature?.id} is claimed, but ${unmet.reason}`],
     [2, tests('ended with an error of the adapter', ({ verdict }) => verdict === 'harness-fault')],
