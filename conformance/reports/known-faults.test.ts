@@ -47,10 +47,12 @@ test.each([
 
 test('missing records after a power loss are a known bug only together with a gap', () => {
   const missing = { req: 'ACK-002', key: 'missing', verdict: 'fail', difference: { kind: 'log' } };
-  const gap = { req: 'CMP-001', verdict: 'fail', difference: { kind: 'lost-records' } };
+  const loss = { req: 'CMP-001', verdict: 'fail', difference: { kind: 'lost-records' } };
+  const gap = { ...loss, key: 'gap-after-power-loss' };
   const idFor = (checks) =>
     knownFaultOf({ caseId: 'situations/power', verdict: 'fail', checks }, 'apache-kafka@4.3.1')?.id;
-  expect([[missing], [gap, missing]].map(idFor)).toEqual([undefined, 'FAULT-25']);
+  expect(idFor([gap, missing])).toBe('FAULT-25');
+  for (const checks of [[missing], [loss, missing], [gap, loss]]) expect(idFor(checks)).toBeUndefined();
 });
 
 test('a finished result gets a fault that was recorded later, only on a release that has it', () => {

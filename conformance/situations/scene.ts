@@ -127,6 +127,7 @@ export class Scene {
       this.#lost.set(node, how);
       if (isKill) this.killed.add(node);
       else this.killed.delete(node);
+      if (how === 'power') for (const log of this.workload.logs) log.lostPower.add(node);
     }
     this.workload.isAfterKill ||= isKill;
     for (const log of this.workload.logs) log.wasAsked = false;

@@ -180,7 +180,7 @@ async function fitToSpeed({ judge, plain, logs }: Workload): Promise<void> {
     judge.leaveOut(`${dropped.length} of ${length} partitions, because writes are slow`);
 }
 
-/** Each requirement fails once for each consequence, however many cells show it. */
+/** Each requirement fails once for each key and consequence, however many cells show it. */
 function judgeOf(context: CaseContext, failed: Set<string>, isUndisturbed: () => boolean): Judge {
   const check: Check = (named, what, actual, expected, stated) => {
     if (isDeepStrictEqual(actual, expected))
@@ -189,7 +189,7 @@ function judgeOf(context: CaseContext, failed: Set<string>, isUndisturbed: () =>
     const { harm, trigger } = requirements[requirement];
     const meaning = { ...(isUndisturbed() && { trigger }), ...meaningOf(stated) };
     const difference = differenceOf(actual, { values: [expected], text: '' }, meaning.compares);
-    const cause = `${named} ${meaning.consequence ?? consequenceOf(difference, harm)}`;
+    const cause = `${named} ${meaning.key} ${meaning.consequence ?? consequenceOf(difference, harm)}`;
     if (!failed.has(cause)) context.expect(named, actual, what, meaning).equals(expected);
     if (context.enforces(requirement)) failed.add(cause);
   };

@@ -6,6 +6,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import recorded from '../../spec/known-faults.json' with { type: 'json' };
+import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import { appliesTo } from '../driver/subject/releases.ts';
 import type { CaseResult, CheckResult, KnownFault } from '../result.ts';
 
@@ -20,8 +21,8 @@ export function knownFaultOf(
   const release = releaseAt(address);
   if (verdict !== 'fail' || release === undefined) return undefined;
   const failed = checks.filter((check) => check.verdict === 'fail');
-  // Any bug can make records missing, so that finding alone identifies none.
-  if (failed.every(({ req, key }) => req === 'ACK-002' && key === 'missing')) return undefined;
+  // Any bug can harm acknowledged data, so those findings alone identify none.
+  if (failed.every(({ req }) => ofAcknowledgedData.some((id) => id === req))) return undefined;
   return faults.find(
     (fault) =>
       [fault.case, ...(fault.alsoIn ?? [])].includes(caseId) &&

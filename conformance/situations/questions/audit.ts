@@ -121,7 +121,7 @@ function checkStart(log: KnownLog, { start }: Snapshot): void {
   log.wasCleaned ||= log.state.cleanup === 'retention' && start > 0n;
 }
 
-function checkRecords(log: KnownLog, { start, batches, records }: Snapshot): void {
+function checkRecords(log: KnownLog, { leader, start, batches, records }: Snapshot): void {
   const damaged = batches.filter(({ crcValid }) => !crcValid).map(({ baseOffset }) => baseOffset);
   log.advise('FET-015', `the batches of ${log.name} with a wrong checksum`, damaged, []);
   const unordered = records.filter(({ offset }, at) => at > 0 && offset <= records[at - 1]!.offset);
@@ -159,7 +159,14 @@ function checkRecords(log: KnownLog, { start, batches, records }: Snapshot): voi
     log.check(keptBy, `the offsets that ${log.name} has lost`, missing, [], {
       compares: 'lost-records',
       isVacuous: keptBy === 'CMP-001' ? !log.wasCleaned : log.promised.size === 0,
+      ...(log.lostPower.has(leader) && isOneGap(missing, records) && { key: 'gap-after-power-loss' }),
     });
+}
+
+/** Whether the log has no record between the missing offsets, and goes on after them. */
+function isOneGap(missing: readonly bigint[], records: Snapshot['records']): boolean {
+  const next = records.find(({ offset }) => missing.some((each) => each <= offset));
+  return next !== undefined && missing.every((each) => each < next.offset);
 }
 
 /** The time that a leader has given a record is the same at each later leader. */

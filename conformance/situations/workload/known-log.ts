@@ -60,6 +60,8 @@ export class KnownLog {
   mayBeUnknown = false;
   /** From this offset on, a replica that is away may have other records than the leader. */
   divergesAt: bigint | undefined;
+  /** The brokers that have lost power since the partition was created. */
+  readonly lostPower = new Set<number>();
   hasLoweredLimit = false;
   /** Whether a leader has been seen without a record that compaction or retention may remove. */
   wasCleaned = false;
