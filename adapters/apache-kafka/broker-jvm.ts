@@ -7,9 +7,9 @@
  */
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { dirname, join, sep } from 'node:path';
 import { Permits } from '../../conformance/driver/permits.ts';
+import { usableProcessors } from '../common/machine-share.ts';
 import type { OutputLog } from '../common/output-log.ts';
 import { ManagedProcess } from '../common/processes.ts';
 import { hostClass } from './broker-host.ts';
@@ -44,7 +44,7 @@ interface Jvm {
 /** Starts brokers, and keeps the JVMs that can run another one. */
 export class BrokerJvms {
   /** Limits how many brokers start at the same time. */
-  readonly starts = new Permits(startsPerCore * availableParallelism());
+  readonly starts = new Permits(startsPerCore * usableProcessors());
   readonly #options: JvmOptions;
   readonly #isHost: boolean;
   readonly #idle: Jvm[] = [];

@@ -31,9 +31,7 @@ test('the CPU time of a node counts, also when it has ended', ({ skip }) => {
 
 test('keeps to the memory limit of a container, and says when it limits the jobs', () => {
   const note = vi.fn();
-  const memory = vi.spyOn(process, 'availableMemory').mockReturnValue(64 * gibibyte);
-  expect(defaultJobs({ clock: 'real' }, note)).toBeGreaterThan(1);
-  memory.mockReturnValue(gibibyte / 2);
-  expect(defaultJobs({ clock: 'real' }, note)).toBe(1);
+  expect(defaultJobs({ clock: 'real' }, note, 64 * gibibyte)).toBeGreaterThan(1);
+  expect(defaultJobs({ clock: 'real' }, note, gibibyte / 2)).toBe(1);
   expect(note.mock.calls).toEqual([[expect.stringMatching(/^Only 512 MiB .* --jobs 1\./)]]);
 });

@@ -3,9 +3,8 @@
  *
  * Units   bytes.
  */
-import { availableParallelism } from 'node:os';
+import { availableBytes, usableProcessors } from '../../adapters/common/machine-share.ts';
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
-import { availableBytes } from './own-load.ts';
 
 /** Memory of one broker that a case may need for itself. */
 const brokerBytes = 512 * 1024 * 1024;
@@ -14,10 +13,13 @@ const casesPerCore = 4;
 /** A broker that serves all cases alone must not be overloaded by them. */
 const mostOnOneCluster = 8;
 
-export function defaultJobs({ clock, openAnother }: Subject, note: (line: string) => void): number {
+export function defaultJobs(
+  { clock, openAnother }: Subject,
+  note: (line: string) => void,
+  freeBytes = availableBytes(),
+): number {
   if (clock === 'virtual') return 1;
-  const wanted = Math.min(casesPerCore * availableParallelism(), openAnother ? Infinity : mostOnOneCluster);
-  const freeBytes = availableBytes();
+  const wanted = Math.min(casesPerCore * usableProcessors(), openAnother ? Infinity : mostOnOneCluster);
   const jobs = Math.max(1, Math.min(wanted, Math.floor(freeBytes / brokerBytes)));
   if (jobs < wanted)
     note(

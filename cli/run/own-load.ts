@@ -2,14 +2,15 @@
  * Decides by the CPU and memory of the run's own processes whether more work may start.
  *
  * Shape   the own processes are this one and its descendants. Nodes in containers are none, so whatever load the machine has gained
- *         since the start also counts as the run's.
+ *         since the start also counts as the run's. Under a CPU quota, only the load within that quota counts.
  * Units   loads are numbers of busy processors; times are real milliseconds.
  * Source  proc(5): /proc/PID/stat has the parent in field 4, CPU times in ticks of 10 ms in 14 to 17, and resident pages in 24.
  */
 import { readdirSync, readFileSync } from 'node:fs';
-import { availableParallelism, cpus, freemem, loadavg } from 'node:os';
+import { cpus, loadavg } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { availableBytes, type CpuShare, cpuShare } from '../../adapters/common/machine-share.ts';
 import { grouped } from '../../conformance/driver/grouped.ts';
 
 const sampleMs = 300;
@@ -36,9 +37,6 @@ export interface Load {
 export const busyShareOf = ({ cores, own, others, thread, runnable }: Load): number =>
   Math.max(thread, own / Math.max(cores / Math.max(2, runnable), cores - others));
 
-/** `freemem()` ignores the limit of a container. Node.js has `availableMemory()` since 20.13. */
-export const availableBytes = (): number => process.availableMemory?.() ?? freemem();
-
 /** Returns a function that says whether there is room for more work. */
 export async function watchRoom(): Promise<() => boolean> {
   const first = sample();
@@ -62,27 +60,26 @@ interface Usage {
   readonly bytes: number;
 }
 
-interface Sample extends Usage {
+interface Sample extends Usage, CpuShare {
   readonly atMs: number;
-  readonly machineMs: number;
   readonly threadMs: number;
   readonly freeBytes: number;
 }
 
 const sample = (): Sample => ({
   ...ownUsage(),
+  ...cpuShare(),
   atMs: performance.now(),
-  machineMs: cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0),
   threadMs: performance.eventLoopUtilization().active,
   freeBytes: availableBytes(),
 });
 
 function loadBetween(from: Sample, to: Sample, mostOthers: number): Load {
   const rateOf = (time: keyof Sample): number => Math.max(0, to[time] - from[time]) / (to.atMs - from.atMs);
-  const all = Math.max(rateOf('machineMs'), rateOf('cpuMs'));
+  const all = Math.max(rateOf('busyMs'), rateOf('cpuMs'));
   const others = Math.min(mostOthers, all - rateOf('cpuMs'));
-  const cores = availableParallelism();
-  // The load average is that of the host, also in a container.
+  const { cores } = to;
+  // The load average is that of the host, also in a container: a quota does not protect from an overload.
   const runnable = loadavg()[0]! / Math.max(cores, cpus().length);
   return { cores, own: all - others, others, thread: rateOf('threadMs'), runnable };
 }

@@ -3,9 +3,10 @@
  *
  * Errors  `SubjectUnavailable` if the adapter does not answer or the brokers do not start; `CommandError` 64 without a command.
  */
-import { availableParallelism } from 'node:os';
+
 import { openClient } from '../../adapters/client/client-adapter.ts';
 import { embeddedCluster } from '../../adapters/client/embedded-cluster.ts';
+import { usableProcessors } from '../../adapters/common/machine-share.ts';
 import type { Claims } from '../../conformance/claims.ts';
 import { clientCases } from '../../conformance/client/client-cases.ts';
 import type { AdapterOptions } from '../../conformance/driver/subject/operations.ts';
@@ -46,7 +47,7 @@ export async function runOnClient(
   );
   try {
     const session = await prepareCluster(brokers, claims.release);
-    const jobs = request.jobs ?? casesPerCore * availableParallelism();
+    const jobs = request.jobs ?? casesPerCore * usableProcessors();
     const report = new RunReport(request);
     report.opened(
       { ...subject, kind: 'client', capabilities: [...subject.operations] },
