@@ -26,7 +26,7 @@ const { all, verbose } = flagsOf(help, {
 }).values;
 
 const screen = standardScreen('stdout');
-const progress = new Progress(standardScreen(), { verbose });
+const progress = new Progress(standardScreen(), { verbose, isOnlyLive: true });
 const extent = all ? 'all cases, the long ones in part' : 'one test for each requirement';
 screen.write(`Testing the reference broker (KRaft and ZooKeeper mode; ${extent})\n\n`);
 

@@ -1,7 +1,7 @@
 /**
  * `npm test`: the unit and smoke tests, then the names of the others and their commands. Arguments go to vitest; the long
  * tests run only if an argument names their files or their project. Their names end with `.long.test.ts`.
- * The last line is `N passed, N failed`, for programs.
+ * Without arguments it lists only the files that fail. The last line is `N passed, N failed`, for programs.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -14,11 +14,13 @@ const root = join(import.meta.dirname, '..');
 const out = mkdtempSync(join(tmpdir(), 'ktck-test-'));
 const summaryPath = join(out, 'vitest.json');
 const vitest = join(root, 'node_modules/vitest/vitest.mjs');
-const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${summaryPath}`];
 const given = process.argv.slice(2);
 const { filter, options } = parseCLI(['vitest', 'run', ...given], { allowUnknownOptions: true });
 const isChosen = filter.length > 0 || options.project !== undefined;
 const projects = isChosen ? [] : ['--project=smoke', '--project=unit'];
+const quiet = [`--reporter=${join(root, 'tools/quiet-reporter.ts')}`, '--silent=passed-only'];
+const shown = given.length > 0 ? ['--reporter=default'] : quiet;
+const reporters = [...shown, '--reporter=json', `--outputFile.json=${summaryPath}`];
 const args = [vitest, 'run', ...reporters, ...projects, ...given];
 const run = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit', env: withCompileCache() });
 

@@ -5,10 +5,13 @@ import { Progress } from './terminal.ts';
 
 afterEach(() => void vi.useRealTimers());
 
-function shown(isTTY: boolean): string[] {
+function shown(isTTY: boolean, options = {}): string[] {
   vi.useFakeTimers();
   const written: string[] = [];
-  const progress = new Progress({ write: (text) => written.push(text), isTTY, colour: false, columns: 200 });
+  const progress = new Progress(
+    { write: (text) => written.push(text), isTTY, colour: false, columns: 200 },
+    options,
+  );
   progress.tally.plan('a/quick', 2, 1_000);
   progress.tally.plan('a/slow', 1, 3_000);
   progress.started('a/slow');
@@ -39,6 +42,11 @@ test('a log gets a line every 15 seconds, also while no case ends', () => {
 
 test('a terminal gets one line that is written again every second', () => {
   expect(shown(true).at(-1)).toBe('2 tests done (25 %), 1 failed (PRD-002), 31 s; running a/slow');
+});
+
+test('progress that is only live leaves a log alone', () => {
+  expect(shown(false, { isOnlyLive: true })).toEqual([]);
+  expect(shown(true, { isOnlyLive: true })).toEqual(shown(true));
 });
 
 test.each([

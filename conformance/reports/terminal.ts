@@ -41,20 +41,28 @@ export const colourOf = (verdict: Verdict | 'breaks'): keyof typeof codes => {
 
 const [liveLineMs, logLineMs] = [100, 15_000];
 
+interface ProgressOptions {
+  /** Each test gets a line when it ends. */
+  readonly verbose?: boolean | undefined;
+  /** A log gets no lines of progress, because they would interrupt results that appear during the run. */
+  readonly isOnlyLive?: boolean;
+}
+
 /** Shows a run while it happens. */
 export class Progress {
   readonly tally = new Tally();
   readonly #screen: Screen;
   readonly #isVerbose: boolean;
+  readonly #isOnlyLive: boolean;
   readonly #beganMs = performance.now();
   #shownAtMs = performance.now();
   #timer: NodeJS.Timeout | undefined;
   #lineIsOpen = false;
 
-  /** With `verbose` each test gets a line when it ends. */
-  constructor(screen: Screen, { verbose = false }: { readonly verbose?: boolean | undefined } = {}) {
+  constructor(screen: Screen, { verbose = false, isOnlyLive = false }: ProgressOptions = {}) {
     this.#screen = screen;
     this.#isVerbose = verbose;
+    this.#isOnlyLive = isOnlyLive;
   }
 
   note(line: string): void {
@@ -100,6 +108,8 @@ export class Progress {
 
   #show(): void {
     const { isTTY, columns: width } = this.#screen;
+    if (this.#isOnlyLive && !isTTY) return;
+
     const nowMs = performance.now();
     const intervalMs = isTTY ? (this.#lineIsOpen ? liveLineMs : 0) : logLineMs;
     if (nowMs - this.#shownAtMs < intervalMs) return;
