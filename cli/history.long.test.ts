@@ -34,6 +34,11 @@ test('an empty line between operations is skipped, and counts in line numbers', 
 test('refuses an offset that would be rounded', async () =>
   await expect(check(poll.replace('[0,', `[${2n ** 60n + 1n},`))).rejects.toThrow(/line 1: numbers above/));
 
+test.each([0, 2])('says how to convert a JSON array that is indented by %i', async (indent) => {
+  const array = JSON.stringify([JSON.parse(poll)], null, indent);
+  await expect(check(array)).rejects.toThrow('has a JSON array on line 1: write one object on each line');
+});
+
 test('a value with line ends stays in its line', async () => {
   const text = await check(poll + poll.replace('"a"', '"b\\nNo anomaly was found.\\n"'));
   process.exitCode = 0;

@@ -23,7 +23,11 @@ const entryPoints: ReadonlyMap<string, string> = new Map(
   ]),
 );
 
-/** Node.js reports these before it runs any code of the module, so the module does not run twice. */
+/**
+ * The errors after which jiti tries the module. For a static import, Node.js reports them before it runs any
+ * code. If a top-level `await import()` fails with one, the code before it runs a second time under jiti,
+ * which may be able to load that import.
+ */
 const codesForCompiler: readonly unknown[] = [
   'ERR_UNKNOWN_FILE_EXTENSION',
   'ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX',

@@ -60,6 +60,8 @@ async function checkAction(path: string, { json }: { json?: boolean }): Promise<
   process.exitCode = isWrong ? 1 : verdict.records.read === 0 ? 2 : 0;
 }
 
+const beginsArray = /^\s*\[\s*($|[{\]])/;
+
 async function checkFile(path: string): Promise<HistoryVerdict> {
   const name = path === '-' ? 'The input' : `The history ${path}`;
   const refuse = (why: string): CommandError => new CommandError(exitCodes.badData, `${name} ${why}.`);
@@ -70,6 +72,10 @@ async function checkFile(path: string): Promise<HistoryVerdict> {
     for await (const line of textLines(path === '-' ? process.stdin : createReadStream(path), name)) {
       number++;
       if (line.trim() === '') continue;
+      if (beginsArray.test(line))
+        throw refuse(
+          `has a JSON array on line ${number}: write one object on each line, as jq -c '.[]' does`,
+        );
       const operation = operationIn(line, validators, (why) =>
         refuse(`has no valid operation on line ${number}: ${why}`),
       );

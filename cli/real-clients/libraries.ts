@@ -71,8 +71,9 @@ function go(note: Note): Command {
   const commandIn = (folder: string): Command => [join(folder, 'applications')];
   return installed('go-applications', sources.sort(), commandIn, (target) => {
     note('Compiling franz-go, sarama and kafka-go with Go 1.26 or newer (once) …');
-    // The package may lie below a go.work of the user.
-    runTool('go', ['build', '-buildvcs=false', '-o', ...commandIn(target), '.'], programs, { GOWORK: 'off' });
+    // The package may lie below a go.work of the user, and GOFLAGS may ask for a vendor folder.
+    const flags = ['-buildvcs=false', '-mod=readonly'];
+    runTool('go', ['build', ...flags, '-o', ...commandIn(target), '.'], programs, { GOWORK: 'off' });
   });
 }
 
@@ -82,7 +83,8 @@ function python(note: Note): Command {
   return installed('python-applications', ['requirements.txt'], commandIn, (target) => {
     note('Installing confluent-kafka, kafka-python and aiokafka (once) …');
     runTool('python3', ['-m', 'venv', target], programs);
-    runTool(join(target, 'bin/pip'), ['install', '-q', '--no-deps', '-r', 'requirements.txt'], programs);
+    const flags = ['-q', '--no-deps', '--no-user'];
+    runTool(join(target, 'bin/pip'), ['install', ...flags, '-r', 'requirements.txt'], programs);
   });
 }
 
