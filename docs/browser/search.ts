@@ -14,8 +14,8 @@ interface Hit {
   readonly url: string;
   readonly title: string;
   readonly summary?: string | undefined;
-  /** HTML from Pagefind, which escapes the text of the pages. */
-  readonly excerpt?: string;
+  /** The whole text of a section. */
+  readonly content?: string;
 }
 
 interface Found {
@@ -39,9 +39,7 @@ async function find(query: string): Promise<Found> {
   const isOnDisk = location.protocol === 'file:';
   const inText = isOnDisk ? [] : await hitsInText(query);
   const exact = pagesAskedFor(query, pages);
-  const occurs = inText.some(({ excerpt = '' }) =>
-    excerpt.replace(/<.*?>/g, '').toLowerCase().includes(query.toLowerCase()),
-  );
+  const occurs = inText.some(({ content = '' }) => content.toLowerCase().includes(query.toLowerCase()));
   const corrected = exact.length > 0 || occurs ? undefined : correctedName(query, pages);
   const named = (corrected ? pagesNamed(corrected, pages) : exact).slice(0, MOST_NAMED);
   const others = inText.filter(({ url }) => !named.some((hit) => hit.url === url));
@@ -93,11 +91,7 @@ export function Search(): VNode {
 const hitList = ({ query, hits, note }: Found): VNode =>
   h('div', { class: 'hits', 'data-query': query, tabIndex: -1 }, [
     h('p', { role: 'status' }, note),
-    hits.map(({ url, title, summary, excerpt }) =>
-      h('a', { href: siteUrl(url) }, [
-        h('b', {}, title),
-        summary && h('span', {}, summary),
-        excerpt && h('span', { dangerouslySetInnerHTML: { __html: excerpt } }),
-      ]),
+    hits.map(({ url, title, summary }) =>
+      h('a', { href: siteUrl(url) }, [h('b', {}, title), summary && h('span', {}, summary)]),
     ),
   ]);

@@ -37,6 +37,37 @@ const synonyms: readonly (readonly [RegExp, string])[] = [
   [/^fsync\w*$/, 'flush'],
   [/^acked$/, 'acknowledged'],
   [/^hwm?$/, 'watermark'],
+  [/^(servers?|machines?|hosts?)$/, 'broker node'],
+  [/^(readers?|subscribers?)$/, 'consumer'],
+  [/^(writers?|senders?|publishers?)$/, 'producer'],
+  [/^(master|primary)$/, 'leader'],
+  [/^(cop(y|ies|ied|ying)|backups?|mirror\w*)$/, 'replicate replica'],
+  [/^(shar(e|es|ed|ing)|divid\w+)$/, 'assign share'],
+  [/^remember\w*$/, 'store commit'],
+  [/^(progress|position|bookmark)$/, 'offset'],
+  [/^(eras|purg|discard)\w*$/, 'delete remove'],
+  [/^(big|large|huge)(g?e?r|g?e?st)?$/, 'size large'],
+  [/^(breaks?|broken?|outages?|gone)$/, 'fail failure'],
+  [/^(undo\w*|cancel\w*|rollback)$/, 'abort'],
+  [/^(allow(s|ed)?|access|rights|permissions?)$/, 'permission acl'],
+  [/^encrypt\w*$/, 'tls'],
+  [/^(s3|cloud|archiv\w+|offload\w*)$/, 'remote tier'],
+  [/^(settings?|options?|configs?)$/, 'setting configuration'],
+  [/^(rewinds?|replays?|seeks?)$/, 'lookup offset'],
+  [/^(date|yesterday|ago)$/, 'time timestamp'],
+  [/^(safely|cleanly)$/, 'controlled orderly'],
+  [/^(safe|durable)$/, 'committed survive'],
+];
+
+/** Everyday phrases whose single words mean something else, and the word that replaces each. */
+const phrases: readonly (readonly [RegExp, string])[] = [
+  [/\b(thr[oe]w\w* (away|out)|g[eo]t\w* rid of)\b/g, 'delete'],
+  [/\b(go|goes|going|went) (down|offline)\b/g, 'fails'],
+  [/\bslow\w* down\b/g, 'throttle'],
+  [/\b(shut\w* down|turn\w* off(?= (a|the) (broker|server|node)))\b/g, 'shutdown'],
+  [/\b(?<!\b(a|the|its) )(log|sign)s? in\b/g, 'login'],
+  [/\broll\w* back\b/g, 'abort'],
+  [/\b(keep\w* up|fall\w* behind)\b/g, 'lag'],
 ];
 
 /** Each word is a search of its own, so a pasted text is cut here. */
@@ -44,9 +75,9 @@ const MOST_KEYWORDS = 12;
 
 /** A query that has only stop words keeps them. */
 export function keywordsOf(query: string): string[] {
+  const plain = phrases.reduce((text, [phrase, word]) => text.replace(phrase, word), query.toLowerCase());
   const words =
-    query
-      .toLowerCase()
+    plain
       .replace(/\w+n['’]t\b/g, '')
       .replace(/(?<=[a-z])-(?=[a-z])/g, ' ')
       .match(/[\p{L}\d]+(?:[._=-]-?[\p{L}\d]+)*/gu) ?? [];

@@ -8,6 +8,8 @@ import { sectionsOf } from './sections.ts';
 test.each([
   ["Why doesn't a Fetch wait?", ['fetch', 'wait']],
   ['What does min.insync.replicas do with acks=-1?', ['min.insync.replicas', 'acks=-1']],
+  ['Can I log in when a broker goes down?', ['login', 'broker', 'fails']],
+  ['the log in memory', ['log', 'memory']],
   ['why', ['why']],
   ['"?', []],
 ])('the keywords of %j are %j', (query, keywords) => {
@@ -29,6 +31,27 @@ test('a chapter is divided at its headings, without empty sections and without t
     { url: 'chapters/10-fetch.html#purpose', kind: 'overview', page: 'Fetch', heading: 'Purpose' },
     { url: 'chapters/10-fetch.html#sizes', kind: 'rules' },
   ]);
+});
+
+test.each([
+  ['<p>It reads\n<code>log.dirs</code>. It writes.</p>', 'It reads log.dirs.'],
+  ['<table><td>a</td></table><pre>b</pre><p><img src="c"></p><ul><li>An item.</li></ul>', 'An item.'],
+  ['<div class="requirement"><p>FET-001 A title</p><p>It MUST wait.</p></div>'.repeat(4), 'It MUST wait.'],
+  ['<table><td>a</td></table>', ''],
+])('the summary of a section is its first sentence (%#)', (body, summary) => {
+  const html = `<div class="tsd-panel tsd-typography"><h1 id="a">A</h1>${body}<div class="col-sidebar">`;
+  expect(sectionsOf({ slug: 'chapters/10-fetch' }, html)).toMatchObject([{ summary }]);
+});
+
+test('a section that cannot be loaded does not hide the others', async () => {
+  const loaders = [
+    async () => null,
+    () => Promise.reject(new Error('no connection')),
+    async () => ({ raw_url: '/loaded', meta: { title: '' } }),
+  ];
+  const results = loaders.map((data, id) => ({ id, score: 1, words: [], data }));
+  const search = await sectionSearch({ options: async () => undefined, search: async () => ({ results }) });
+  expect(await search('leader', 10)).toMatchObject([{ url: 'loaded' }]);
 });
 
 test('a section comes before a requirement with the same words, and need not have all words', async () => {

@@ -28,15 +28,22 @@ const REASON_BONUS = 0.25;
 /** The headings of so many sections are loaded, each with a request. */
 const CANDIDATES = 30;
 
-/** A word counts most in a heading. */
-const ranking = { pageLength: 0.5, metaWeights: { title: 1.2, page: 0.8 } };
+/** A word counts most in a heading. The summary only repeats a part of the text. */
+const ranking = { pageLength: 0.5, metaWeights: { title: 1.2, page: 0.8, summary: 0 } };
+
+interface Fragment {
+  readonly raw_url: string;
+  readonly content: string;
+  readonly meta: { readonly title: string; readonly page?: string; readonly summary?: string };
+}
 
 interface Match {
   readonly id: string;
   readonly score: number;
   /** The positions of the matching words. */
   readonly words: readonly number[];
-  data(): Promise<{ raw_url: string; meta: { title: string; page?: string }; excerpt: string }>;
+  /** Yields `null` if the section could not be loaded. */
+  data(): Promise<Fragment | null>;
 }
 
 export interface Pagefind {
@@ -55,8 +62,9 @@ interface FoundSection {
   readonly score: number;
   readonly url: string;
   readonly title: string;
-  /** HTML from Pagefind, which escapes the text of the pages. */
-  readonly excerpt: string;
+  /** Its first sentence and its whole text, both without markup. */
+  readonly summary: string | undefined;
+  readonly content: string;
 }
 
 export type SectionSearch = (query: string, count: number) => Promise<FoundSection[]>;
@@ -79,7 +87,7 @@ export async function sectionSearch(pagefind: Pagefind): Promise<SectionSearch> 
     });
     const candidates = scored.sort(byScore).slice(0, CANDIDATES);
     const found = await Promise.all(candidates.map((candidate) => loaded(candidate, query)));
-    return found.sort(byScore).slice(0, count);
+    return found.flat().sort(byScore).slice(0, count);
   };
 }
 
@@ -112,12 +120,15 @@ function scoreOf(matches: readonly Match[]): number {
 const areNear = (one: Match, other: Match): boolean =>
   one.words.some((here) => other.words.some((there) => Math.abs(here - there) <= NEAR_WORDS));
 
-/** A heading that resembles the query raises the score. The excerpt surrounds the keyword that scores highest. */
-async function loaded({ matches, score }: Candidate, query: string): Promise<FoundSection> {
-  const [best] = matches.toSorted(byScore);
-  const { raw_url, meta, excerpt } = await best!.data();
+/** Loads a section, or none if that fails. A heading that resembles the query raises the score. */
+async function loaded({ matches, score }: Candidate, query: string): Promise<FoundSection[]> {
+  const fragment = await matches[0]!.data().catch(() => null);
+  if (fragment === null) return [];
+
+  const { raw_url, meta, content } = fragment;
   const title = meta.page ? `${meta.page} › ${meta.title}` : meta.title;
   const givesReason = [query, meta.title].every((text) => /^why\b/i.test(text));
   const bonus = HEADING_BONUS * resemblance(query, meta.title) ** 2 + (givesReason ? REASON_BONUS : 0);
-  return { url: raw_url.replace(/^\//, ''), title, excerpt, score: score * (1 + bonus) };
+  const url = raw_url.replace(/^\//, '');
+  return [{ url, title, summary: meta.summary, content, score: score * (1 + bonus) }];
 }

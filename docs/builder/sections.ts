@@ -10,10 +10,11 @@ export interface Section {
   /** With the anchor of its heading. */
   readonly url: string;
   readonly kind: SectionKind;
-  /** All three are HTML. The first section of a page has the title of the page as its heading. */
+  /** All four are HTML. The first section of a page has the title of the page as its heading. */
   readonly heading: string;
   readonly page: string;
   readonly body: string;
+  readonly summary: string;
 }
 
 /** A longer list of rules would match almost every query, so only their titles count. Each rule is also found by itself. */
@@ -26,6 +27,7 @@ const explanations = new Set(['why-no-record-is-lost', 'kafka-in-ten-minutes']);
 const specialChapters = /-(directories|legacy|migration|tiered)$/;
 const overviews = new Set(['purpose', 'an-example', 'design']);
 const rule = /<div class="requirement">.*?<\/div>/gs;
+const asides = /<p>(<strong>Code:|Sources?: |Other terms are in).*?<\/p>|<img [^>]*>/gs;
 
 function kindOf({ slug }: SitePage, anchor: string, body: string): SectionKind {
   if (!(slug.startsWith('chapters/') || explanations.has(slug)) || anchor === 'not-covered') return 'other';
@@ -43,11 +45,14 @@ export function sectionsOf(page: SitePage, html: string): Section[] {
   const parts = [...content.matchAll(/<h[1-3] id="([^"]*)"[^>]*>(.*?)<\/h[1-3]>(.*?)(?=<h[1-3] id=|$)/gs)];
   const title = withoutTags(parts[0]?.[2] ?? '');
   const url = `${page.slug}.html`;
+  const wholePage = (kind: SectionKind, body: string): Section[] => [
+    { url, kind, heading: title, page: '', body, summary: firstSentenceOf(body) },
+  ];
+
   // The rest of such a page lists the evidence.
   if (page.slug.startsWith('requirements/'))
-    return [{ url, kind: 'requirement', heading: title, page: '', body: parts[0]![3]!.split('<table>')[0]! }];
-  if (page.folder === 'Protocol reference')
-    return [{ url, kind: 'other', heading: title, page: '', body: content }];
+    return wholePage('requirement', parts[0]![3]!.split('<table>')[0]!);
+  if (page.folder === 'Protocol reference') return wholePage('other', content);
   return parts
     .map(([, anchor, heading, body], at) => ({
       url: at === 0 ? url : `${url}#${anchor}`,
@@ -55,6 +60,7 @@ export function sectionsOf(page: SitePage, html: string): Section[] {
       heading: withoutTags(heading!),
       page: at === 0 ? '' : title,
       body: searchedPartOf(body!),
+      summary: firstSentenceOf(body!),
     }))
     .filter(({ heading, body }) => heading !== 'Try it' && withoutTags(body) !== '');
 }
@@ -62,12 +68,26 @@ export function sectionsOf(page: SitePage, html: string): Section[] {
 function searchedPartOf(body: string): string {
   const isLongList = (body.match(rule)?.length ?? 0) > MOST_QUOTED_RULES;
   return body
-    .replace(/<p>(<strong>Code:|Sources?: |Other terms are in).*?<\/p>|<img [^>]*>/gs, '')
+    .replace(asides, '')
     .replace(rule, (block) => (isLongList ? block.replace(/<\/p>.*/s, '</p></div>') : block));
 }
 
-/** A page of its own, from which Pagefind takes the text, the titles and the kind. */
-export const indexedHtml = ({ kind, heading, page, body }: Section): string =>
+/** The first sentence of a section's prose, or of its first rule. Tables and code have none. */
+function firstSentenceOf(body: string): string {
+  const prose = body
+    .replace(asides, '')
+    .replace(rule, (block) => block.replace(/<p>.*?<\/p>/s, ''))
+    .replace(/<(table|pre|details|nav)\b.*?<\/\1>/gs, '');
+  const paragraphs = [...prose.matchAll(/<(p|li)\b[^>]*>(.*?)<\/\1>/gs)].map(([, , html]) =>
+    withoutTags(html!),
+  );
+  const first = paragraphs.find((text) => text !== '') ?? '';
+  return first.replace(/\s+/g, ' ').split(/(?<=[.?!]) /)[0]!;
+}
+
+/** A page of its own, from which Pagefind takes the text, the titles, the summary and the kind. */
+export const indexedHtml = ({ kind, heading, page, body, summary }: Section): string =>
   `<html><body data-pagefind-filter="kind:${kind}">
-<p data-pagefind-ignore><b data-pagefind-meta="title">${heading}</b><b data-pagefind-meta="page">${page}</b></p>
+<p data-pagefind-ignore><b data-pagefind-meta="title">${heading}</b><b data-pagefind-meta="page">${page}</b>
+<b data-pagefind-meta="summary">${summary}</b></p>
 ${body}</body></html>`;

@@ -55,7 +55,7 @@ function hashInNode(scenario: Scenario): string {
   return session.cluster.traceHash;
 }
 
-/** Goes to the last step and back, and looks for the point of the scenario in the picture. */
+/** Goes to the last step, looks for the lost record in the picture, goes back, and switches the rule there. */
 export async function faultsOfSteps(page: Page): Promise<string[]> {
   await page.goto('simulator.html#scenario=leader-failover&rule=off');
   await page.getByRole('button', { name: '4. Write r3' }).press('Enter');
@@ -63,6 +63,8 @@ export async function faultsOfSteps(page: Page): Promise<string[]> {
   const lost = await page.locator('.slot.bad b').allTextContents();
   await page.getByRole('button', { name: 'Back', exact: true }).press('Enter');
   await page.locator('.guide[data-steps="3"] [aria-current]:has-text("Kill the leader")').waitFor();
+  await page.getByRole('switch').press('Space');
+  await page.locator('.player:not(:has(.rule.off)) .guide[data-steps="3"]').waitFor();
   await page.goto('index.html');
   await page.locator('.guide[data-steps="2"]').waitFor();
   return lost.join() === 'r2' ? [] : [`the picture marks [${lost}] as lost, not r2`];
