@@ -81,7 +81,7 @@ describe('exit codes', () => {
       '--out',
       out,
     ]);
-    expect(ran.stdout).toMatch(/Tests +\d+ failed; exit 1\n +Report .*\n$/);
+    expect(ran.stdout).toMatch(/Exit 1 .*\n +Tests +\d+ failed\n +Report .*\n$/);
   });
 });
 

@@ -202,9 +202,9 @@ async function describeStage(subject: Subject, session: Session, claims: Claims)
   const { nextStage } = assess({ header, cases });
   const basis =
     cases.length > 0
-      ? `This includes the results in ${folder}.`
+      ? `This includes the results in ${folder}${nextStage?.isReached ? '' : ', which do not cover all earlier stages'}.`
       : 'No case has run yet, so an earlier stage may still fail.';
-  if (nextStage !== undefined) tell(`\n${wrap(`${nextStage} ${basis}`)}`);
+  if (nextStage !== undefined) tell(`\n${wrap(`${nextStage.text} ${basis}`)}`);
 }
 
 /** None if the report is missing or damaged. */

@@ -8,6 +8,7 @@ import {
   leftOutText,
   nothingTestedText,
   notRunNotice,
+  selectionText,
   unfinishedText,
 } from '../../conformance/reports/not-run.ts';
 import { someOf } from '../../conformance/reports/phrases.ts';
@@ -54,10 +55,10 @@ export function endingText(run: SubjectRun, screen: Screen, options: EndingOptio
 
 /** The last lines of a run, and why it has tested nothing if that is so. */
 export function totalLines({ report, summary, folder }: SubjectRun, screen: Screen): string {
-  const { exitCode } = summary;
+  const { exitCode, exitReason } = summary;
   const results = report?.cases ?? [];
   const nothing = nothingTestedText(results);
-  const total = `${totalsText(results)}${unfinishedText(summary)}${exitCode === 0 ? '' : `; exit ${exitCode}`}`;
+  const total = `${totalsText(results)}${unfinishedText(summary)}${exitCode === 0 || exitReason ? '' : `; exit ${exitCode}`}`;
   return [
     nothing ? paragraph(harmless(nothing), screen, leadOf('Skipped')) : '',
     exitLine(summary, screen),
@@ -89,10 +90,21 @@ function remarksOn(report: Report): Rows {
     Expected: bugs.length > 0 && `Known bugs of this release do not fail the run: ${someOf(bugs, 5)}.`,
     Cleanup:
       summary.leftovers.length > 0 && `Topics that could not be deleted: ${someOf(summary.leftovers, 1)}`,
-    Next: assess(report).nextStage,
+    Next: stageAdvice(report),
+    Scope: selectionText(report),
     Budget: leftOutText(summary),
     Stopped: notRunNotice(summary, header.subject)?.text,
   };
+}
+
+/** The user does not build these subjects. `builtin:limited/stage:N` plays a broker that is being built. */
+const readyMade = /^(builtin:(?!limited\/stage:)|reference-process|apache-kafka@)/;
+
+/** Advises the next stage of the guide "Build a broker", if this run has passed the earlier ones. */
+function stageAdvice(report: Report): string | undefined {
+  if (readyMade.test(report.header.subject.address)) return undefined;
+  const { nextStage } = assess(report);
+  return nextStage?.isReached ? nextStage.text : undefined;
 }
 
 function commandsAfter({ header }: Report, { summary, folder }: SubjectRun): Rows {

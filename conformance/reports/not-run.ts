@@ -1,10 +1,11 @@
 /** What a report says about cases that did not run: how many, why, and how to run them. */
 
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import type { CaseResult, Header, Summary } from '../result.ts';
+import type { CaseResult, Header, Report, Summary } from '../result.ts';
 import { asTyped, quoted } from '../runner/command-line.ts';
+import { selectingFlags } from '../verdict/assessment.ts';
 import { isSkipped } from '../verdict/first-tests.ts';
-import { counted, someOf } from './phrases.ts';
+import { counted, listed, someOf } from './phrases.ts';
 
 /** A sentence, and the command that helps where there is one. */
 export interface NotRunNotice {
@@ -38,6 +39,12 @@ export function nothingTestedText(results: readonly CaseResult[]): string | unde
   const why =
     first.reason ?? `its requirements have the profile ${checked[0]?.profile}, or belong to another release`;
   return `Nothing was tested, because no selected case applies: ${why}. Try builtin:reference without --release and --profile, or ${apache}.`;
+}
+
+/** Names the flags that have limited the run to some cases, if there are any. */
+export function selectionText(report: Report): string | undefined {
+  const flags = selectingFlags(report);
+  return flags.length > 0 ? `This run was limited by ${listed(flags)}.` : undefined;
 }
 
 /** What a run with a time limit left out, and what that means. */

@@ -55,6 +55,10 @@ export const totalsText = (results: readonly CaseResult[]): string =>
     .map(({ outcome, count }) => `${count.toLocaleString('en')} ${outcome}`)
     .join(', ') || 'none ran';
 
+/** Whether the run says nothing about the feature, not even why it cannot be tested. Reports fold these. */
+export const isUntouched = ({ state, reason, met, warned, isUnmetClaim }: FeatureResult): boolean =>
+  state === 'not tested' && reason === undefined && met + warned === 0 && !isUnmetClaim;
+
 /** For example `2 failed (1 known)` or `not offered: the broker lacks EndTxn`. */
 export function resultText(result: FeatureResult): string {
   const { state, met, warned, failed, known, crashes, reason, isUnmetClaim } = result;

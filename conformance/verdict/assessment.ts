@@ -7,17 +7,18 @@ import type { RequirementState, Summary } from '../result.ts';
 import { type CaseOutcomes, caseOutcomes } from './case-outcomes.ts';
 import { type Demands, type Exit, exitOf } from './run/exit.ts';
 import { type FeatureResult, featureResults } from './run/features.ts';
-import { nextStage } from './run/next-stage.ts';
+import { type NextStage, nextStage } from './run/next-stage.ts';
 import { quickOutcome, quickRunText } from './run/quick-run.ts';
 import { requirementStates } from './run/requirements.ts';
 import { cutsOf, hasMutants, type RunFacts } from './run/run-facts.ts';
 
 export { ownTitle } from './run/features.ts';
+export { selectingFlags } from './run/run-facts.ts';
 export type { FeatureResult, RunFacts };
 
 export interface Assessment extends Exit, Pick<Summary, 'requirements'> {
   readonly features: readonly FeatureResult[];
-  readonly nextStage: string | undefined;
+  readonly nextStage: NextStage | undefined;
   /** The flags and events that have kept cases from running. */
   readonly cuts: readonly string[];
 }

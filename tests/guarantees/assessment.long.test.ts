@@ -147,9 +147,8 @@ describe(repeating('tests/guarantees/assessment.long.test.ts'), { timeout: 300_0
   test('a feature has a tick only with all its cases and APIs', async () => {
     expect((await run(['fencing'])).text).toContain('✓ Epoch fencing');
     const cut = await run(['fencing'], { tests: 2 });
-    expect(cut.text).toMatch(
-      /~ Epoch fencing.*partial: \d+ of \d+ cases did not run in full \(--select, --budget/,
-    );
+    expect(cut.text).toMatch(/~ Epoch fencing.*partial: [1-3] of \d+ cases ran/);
+    expect(cut.text.match(/--select|Budget .*--budget/g)).toHaveLength(2);
     expect(cut.text).toMatch(/Tests .* cases did not finish/);
     expect(statementOf(cut.report).summary).toMatch(/partial run \(--select, --budget 3600s\); \d+ cases/);
     const limitations = ['max:OffsetFetch:5', 'max:TxnOffsetCommit:2'].map(limitationNamed);
@@ -182,7 +181,7 @@ describe(repeating('tests/guarantees/assessment.long.test.ts'), { timeout: 300_0
     expect(some.featureNamed('committed-offsets')).toMatchObject({ state: 'failing', reason: undefined });
     const all = await run(ofOffsets, { limitations: [wrongOffsets(() => true)] });
     expect(all.featureNamed('committed-offsets').reason).toContain('its first test');
-    expect(all.nextStage).toMatch(/is 5, .*make committed-offsets\/last-commit/);
+    expect(all.nextStage.text).toMatch(/is 5, .*make committed-offsets\/last-commit/);
   });
 
   test('the rows of the terminal add up to the counts of the report, also with a skipped feature', async () => {

@@ -10,10 +10,11 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { endingText } from '../../cli/run/run-ending.ts';
 import { type RunRequest, runSubject } from '../../cli/run/run-subject.ts';
 import { ignoredFeatures } from '../../conformance/mutants/messages/features.ts';
-import { featureTable } from '../../conformance/reports/feature-table.ts';
+import { featureLine, featureTable } from '../../conformance/reports/feature-table.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { renderStatement } from '../../conformance/reports/formats/markdown-statement.ts';
 import { openIn } from '../../conformance/reports/open-entries.ts';
+import { countsOf, statementOf } from '../../conformance/reports/statement.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
 import { selectCases } from '../../conformance/runner/plan.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
@@ -65,11 +66,27 @@ describe(repeating('tests/subjects/features.long.test.ts'), { timeout: 300_000 }
       expect(outcome.exitCode, endingText(outcome, screen)).toBe(0);
       // Only the sample keeps a feature from conforming.
       for (const { state, reason = state } of select.map(outcome.resultOf))
-        expect(reason).toMatch(/^(conforming|\d+ of \d+ cases did not run in full \(--select\))$/);
+        expect(reason).toMatch(/^(conforming|\d+ of \d+ cases ran( \(\d+ in part\))?(, \d+ skipped)?)$/);
       if (stage === commands.length) expect(outcome.nextStage).toBeUndefined();
-      else expect(outcome.nextStage).toContain(`Test it with ${commands[stage]}.`);
+      else expect(outcome.nextStage.text).toContain(`Test it with ${commands[stage]}.`);
     },
   );
+
+  test('a run advises a stage only if it has passed the earlier ones', async () => {
+    const ofStage2 = ['produce/read-your-write', 'fetch/long-poll', 'offsets/by-time'];
+    const textAfter = async (select) => endingText(await run('stage:2', select), screen);
+    expect(await textAfter(ofStage2)).not.toContain('next stage');
+    expect(await textAfter(['protocol/correlation-ids', ...ofStage2])).toMatch(/next stage .* is 3/);
+  });
+
+  test('counts untested requirements as the statement does, and folds untouched features', async () => {
+    const { report, resultOf } = await run('stage:9', ['produce/read-your-write']);
+    for (const { untested, items } of statementOf(report).features)
+      expect(untested).toBe(countsOf(items).at(-1));
+    const ticked = { ...resultOf('records'), state: 'conforming' };
+    expect(featureLine(ticked, 0, screen)).toMatch(/✓ Records .* met, [1-9]\d* not tested\n/);
+    expect(renderStatement(report)).toMatch(/Compaction, Transactions.* \| not tested \|/);
+  });
 
   test.each(everyNth(2, Object.keys(ignoredFeatures)))(
     'a broker that ignores %s fails that first, and meets none of it',

@@ -91,6 +91,6 @@ test('doctor and run name the same next stage', limits, () => {
     'is 2, "Write and read records": implement Produce v7, Fetch v10, CreateTopics v2, ListOffsets v1.';
   expect(words(ktck('doctor', 'builtin:limited/stage:1').stdout)).toContain(stage);
   expect(
-    words(ktck('run', 'builtin:limited/stage:1', '--select', 'protocol/joined-frames').stdout),
+    words(ktck('run', 'builtin:limited/stage:1', '--select', 'protocol/correlation-ids').stdout),
   ).toContain(stage);
 });

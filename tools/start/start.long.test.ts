@@ -114,7 +114,7 @@ describe('a run', () => {
   test('prints a core row before other jobs begin, and its statement names the rule', async () => {
     const { exitCode, text, afterJobs, report } = await start();
     expect(exitCode).toBe(0);
-    expect(afterJobs[0]).toMatch(/^ {2}✓ Compaction +1 requirement met\n$/);
+    expect(afterJobs[0]).toMatch(/^ {2}✓ Compaction +1 requirement met, \d+ not tested\n$/);
     expect(text).toMatch(/✓ Records +1 requirement met/);
     expect(statementOf(report)).toMatchObject({
       command: 'npm start',

@@ -11,7 +11,7 @@ import {
   statementOf,
   statementTitle,
 } from '../statement.ts';
-import { resultText } from '../verdict-words.ts';
+import { isUntouched, resultText } from '../verdict-words.ts';
 import { code, escaped, linkOrText, tableRow } from './markdown-text.ts';
 
 export function renderStatement(report: Report): string {
@@ -31,18 +31,29 @@ const headLines = (statement: Statement): string[] => [
   ...featureLines(statement),
 ];
 
-export const featureLines = ({ features }: Statement): string[] => [
-  tableRow(featureHeads),
-  tableRow(featureHeads.map((_, at) => (at < 2 ? '---' : '---:'))),
-  ...features.map((each) =>
-    tableRow([
-      each.title,
-      resultText(each.state === 'partial' ? each : { ...each, reason: undefined }),
-      ...countsOf(each.items).map((count) => count || ''),
-    ]),
-  ),
-  '',
-];
+/** A table with a row for each feature. Those that the run has not touched share the last row. */
+export function featureLines({ features }: Statement): string[] {
+  const rowOf = (title: string, result: string, items: readonly Item[]): string =>
+    tableRow([title, result, ...countsOf(items).map((count) => count || '')]);
+  const shown = features.filter((each) => !isUntouched(each));
+  const folded = features.filter(isUntouched);
+  const foldedTitles = folded.map(({ title }) => title).join(', ');
+  const foldedItems = folded.flatMap(({ items }) => items);
+
+  return [
+    tableRow(featureHeads),
+    tableRow(featureHeads.map((_, at) => (at < 2 ? '---' : '---:'))),
+    ...shown.map((each) =>
+      rowOf(
+        each.title,
+        resultText(each.state === 'partial' ? each : { ...each, reason: undefined }),
+        each.items,
+      ),
+    ),
+    ...(folded.length > 0 ? [rowOf(foldedTitles, 'not tested', foldedItems)] : []),
+    '',
+  ];
+}
 
 export function statementLines(report: Report): string[] {
   const statement = statementOf(report);

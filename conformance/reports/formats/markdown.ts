@@ -12,7 +12,7 @@ import { clientTable, clientTableTitle } from '../client-table.ts';
 import { linesOf, testsText } from '../finding-text.ts';
 import { type Finding, findingsOf } from '../findings.ts';
 import { evidenceLines, faultsIn, faultTitle, violatedBy } from '../known-faults.ts';
-import { leftOutText } from '../not-run.ts';
+import { leftOutText, selectionText } from '../not-run.ts';
 import { statementOf } from '../statement.ts';
 import { verdictWords } from '../verdict-words.ts';
 import { type Entry, entriesOf } from './entries.ts';
@@ -31,7 +31,9 @@ export function renderMarkdown(report: Report): string {
   return [
     `## kafka-tck: ${subject}`,
     '',
-    ...[leftOutText(summary)].flatMap((text) => (text === undefined ? [] : [text, ''])),
+    ...[selectionText(report), leftOutText(summary)].flatMap((text) =>
+      text === undefined ? [] : [text, ''],
+    ),
     `Tested as Kafka ${header.subject.claims.release} (${header.subject.claims.profiles.join(', ')}): ${verdictOf(report)}.`,
     '',
     ...(header.baseline

@@ -1,7 +1,8 @@
 /** The report arranged for reading: cases with their runs and the worst verdict of each, and the headline. */
 
 import type { CaseResult, Report, Verdict } from '../../result.ts';
-import { isViolatedByKnownFaults } from '../known-faults.ts';
+import { faultsIn, isViolatedByKnownFaults } from '../known-faults.ts';
+import { counted, someOf } from '../phrases.ts';
 
 /** One case with all its runs. */
 export interface CaseView {
@@ -70,11 +71,13 @@ export function headline(report: Report): {
     return { tone: 'bad', text: 'The subject crashed or stopped answering.' };
   if (exitCode === 2)
     return { tone: 'unsure', text: `${passed} requirements hold; others could not be decided.` };
-  if (known > 0)
-    return {
-      tone: 'unsure',
-      text: `${passed} requirements hold; known bugs of this release violate ${known}.`,
-    };
+  if (known > 0) {
+    const bugs = faultsIn(report.cases).map(({ id }) => id);
+    const cause =
+      bugs.length === 1 ? 'A known bug of this release violates' : 'Known bugs of this release violate';
+    const rest = passed > 0 ? ` The subject meets ${counted(passed, 'other')}.` : '';
+    return { tone: 'unsure', text: `${cause} ${counted(known, 'requirement')} (${someOf(bugs)}).${rest}` };
+  }
   if (warned > 0)
     return {
       tone: 'good',

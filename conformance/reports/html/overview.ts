@@ -10,7 +10,7 @@ import { durabilityOf } from '../durability.ts';
 import { type FindingLine, linesOf } from '../finding-text.ts';
 import { type Finding, findingsOf } from '../findings.ts';
 import { faultsIn } from '../known-faults.ts';
-import { leftOutText, notRunNotice } from '../not-run.ts';
+import { leftOutText, notRunNotice, selectionText } from '../not-run.ts';
 import { counted } from '../phrases.ts';
 import { statementOf } from '../statement.ts';
 import { type TestOutcome, totalsOf } from '../verdict-words.ts';
@@ -44,12 +44,13 @@ export function overview(report: Report): VNode {
     ...notRun(report),
     h('p', { class: 'muted' }, [
       `Tested as Kafka ${claims.release} with the ${profiles} ${claims.profiles.join(', ')}. `,
-      'Only a violated MUST within this scope counts as a failure.',
+      'Only a violated MUST within this scope counts as a failure. ',
+      selectionText(report),
     ]),
     ...wrongs(report),
+    ...knownFaults(report),
     ...featureView(statementOf(report)),
     ...clients(report),
-    ...knownFaults(report),
     h('h3', {}, 'Tests'),
     tiles(report),
     ...repeated(report),

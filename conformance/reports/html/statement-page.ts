@@ -2,6 +2,7 @@
 
 import type { VNode } from 'preact';
 import type { Report } from '../../result.ts';
+import { counted } from '../phrases.ts';
 import {
   clientHeads,
   countsOf,
@@ -12,7 +13,7 @@ import {
   statementOf,
   statementTitle,
 } from '../statement.ts';
-import { resultText } from '../verdict-words.ts';
+import { isUntouched, resultText } from '../verdict-words.ts';
 import { h } from './element.ts';
 import { command, page, requirementLink, row, table } from './parts.ts';
 import { featureKey } from './requirement-pages.ts';
@@ -36,8 +37,20 @@ export function statementPage(report: Report): VNode {
   ]);
 }
 
-/** A feature opens the list of its requirements. */
+/** The features with a result, and the others in a folded table. */
 export function featureView({ features }: Statement): VNode[] {
+  const shown = features.filter((each) => !isUntouched(each));
+  const folded = features.filter(isUntouched);
+  const title = `${counted(folded.length, 'feature')} not tested`;
+  return [
+    h('h3', {}, 'By feature'),
+    ...(shown.length > 0 ? [featureTable('By feature', shown)] : []),
+    ...(folded.length > 0 ? [h('details', {}, [h('summary', {}, title), featureTable(title, folded)])] : []),
+  ];
+}
+
+/** A feature opens the list of its requirements. */
+function featureTable(title: string, features: Statement['features']): VNode {
   const rows = features.map((each) =>
     row([
       h('a', { href: `#/requirements?${featureKey(each.feature)}` }, each.title),
@@ -49,7 +62,7 @@ export function featureView({ features }: Statement): VNode[] {
       ...countsOf(each.items).map((count, at) => h('span', { class: `number ${tones[at]}` }, count || '')),
     ]),
   );
-  return [h('h3', {}, 'By feature'), table('By feature', featureHeads, rows, 'counts')];
+  return table(title, featureHeads, rows, 'counts');
 }
 
 function groupView({ reason, issue, apis, items }: Reasoned): VNode {

@@ -4,7 +4,9 @@
  * Shape   pure functions. The counts are of requirements, and a crash counts as one failure.
  */
 import { type Feature, featureOf, features } from '../../../spec/features/index.ts';
+import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { failedChecks, isGone } from '../../attempts.ts';
+import { isEnforced } from '../../claims.ts';
 import { grouped } from '../../driver/grouped.ts';
 import type { RequirementState, Summary } from '../../result.ts';
 import { type CaseOutcomes, hasOnly } from '../case-outcomes.ts';
@@ -28,6 +30,8 @@ export interface FeatureResult {
   readonly crashes: number;
   /** Violated SHOULDs. */
   readonly warned: number;
+  /** The MUSTs and SHOULDs that apply to the subject, and are neither met nor violated. */
+  readonly untested: number;
   /** Whether one of its cases has a result. */
   readonly isSelected: boolean;
   /** The subject does not claim it, does not offer it, or lacks what its first test needs. */
@@ -83,6 +87,7 @@ export function featureResults(run: Run): FeatureResult[] {
       known: known.length + crashes.filter(isKnownFailure).length,
       crashes: crashes.length,
       warned: having('covered-warn').length,
+      untested: own.filter(({ id, state }) => !state.startsWith('covered') && isDemanded(id, run)).length,
       isSelected: ran.length > 0,
       isAbsent: !!absence && (absence.state !== 'not tested' || first?.ending?.cause === 'capability'),
       isUnmetClaim: !!first && !!absence && !!header?.subject.claims.features?.includes(feature!.id),
@@ -91,6 +96,12 @@ export function featureResults(run: Run): FeatureResult[] {
   const hasResult = ({ isSelected, state, met, warned }: FeatureResult): boolean =>
     isSelected || state !== 'not tested' || met + warned > 0;
   return all.filter((each) => (advertisedBy(run) && each.feature?.firstTest) || hasResult(each));
+}
+
+function isDemanded(id: string, { header }: RunFacts): boolean {
+  const requirement = requirements[id as RequirementId];
+  const isBinding = requirement.level !== 'MAY' && !requirement.status;
+  return isBinding && header !== undefined && isEnforced(requirement, header.subject.claims);
 }
 
 /** Of a feature that exists and has no failure. `run` has only its requirements. */
@@ -109,17 +120,42 @@ function progressOf(feature: Feature | undefined, ran: readonly string[], run: R
   );
   const advertised = advertisedBy(run);
   const lacking = feature && advertised ? lackingVersions([feature], advertised) : [];
-  const cut = cutsOf(run).join(', ');
+  const own = [...new Set([...(feature && hasMutants(run) ? casesOfFeature(feature.id) : []), ...ran])];
   const reason = [
-    unfinished[0] &&
-      `${unfinished.length} of ${needed.length} cases did not run in full (${cut || unfinished[0]})`,
+    unfinished[0] && extentText(own, begun, unfinished, run),
     undecided[0] && `${undecided[0]}${undecided[1] ? ` and ${undecided.length - 1} more` : ''} did not pass`,
     lacking[0] && `the broker lacks ${lacking.join(', ')}`,
-    !hasMutants(run) && !unfinished[0] && stopOf(run) && `the run was cut short (${cut})`,
+    !hasMutants(run) && !unfinished[0] && stopOf(run) && 'the run was cut short',
   ]
     .filter(Boolean)
     .join('; ');
   return reason ? { state: 'partial', reason } : { state: 'conforming' };
+}
+
+/**
+ * Says how many of a feature's own cases ran, for example `5 of 114 cases ran (2 in part), 70 skipped`. It
+ * names an unfinished case if these counts and the flags of the run do not explain what is missing.
+ */
+function extentText(
+  own: readonly string[],
+  begun: readonly string[],
+  unfinished: readonly string[],
+  run: Run,
+): string {
+  const { outcomes } = run;
+  const wasSkipped = (id: string): boolean =>
+    outcomes.has(id) && !begun.includes(id) && hasOnly(outcomes.get(id)!, 'inapplicable', 'untestable');
+  const skipped = own.filter(wasSkipped);
+  const ran = own.filter((id) => (outcomes.has(id) || begun.includes(id)) && !wasSkipped(id));
+  const inPart = ran.filter((id) => unfinished.includes(id));
+  const isExplained = cutsOf(run).length > 0 && unfinished.some((id) => own.includes(id));
+
+  return [
+    `${ran.length} of ${own.length} cases ran`,
+    inPart.length > 0 ? ` (${inPart.length} in part)` : '',
+    skipped.length > 0 ? `, ${skipped.length} skipped` : '',
+    isExplained ? '' : `; ${unfinished[0]} did not run in full`,
+  ].join('');
 }
 
 function progressInQuickRun(feature: Feature | undefined, quick: QuickOutcome): Standing {

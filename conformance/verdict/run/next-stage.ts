@@ -8,16 +8,23 @@ import { type Feature, features } from '../../../spec/features/index.ts';
 import { nextStageText, type Stage, stages } from '../../../spec/features/stages.ts';
 import { hasFailed } from '../../attempts.ts';
 import { isKnownFailure } from '../exit-code.ts';
-import { featureOfResult, isFirstTest } from '../first-tests.ts';
+import { featureOfResult, firstResultsOf, isFirstTest, isSkipped } from '../first-tests.ts';
 import { advertisedBy, lackingVersions } from './features.ts';
 import type { Advertised, RunFacts } from './run-facts.ts';
 
-/** One or two sentences; `undefined` for a broker that has all stages and passes their first tests. */
-export const nextStage = (run: RunFacts): string | undefined =>
+export interface NextStage {
+  /** One or two sentences. */
+  readonly text: string;
+  /** Whether these results show that the earlier stages pass: their first tests ran, and nothing failed. */
+  readonly isReached: boolean;
+}
+
+/** Returns `undefined` for a broker that has all stages and passes their first tests. */
+export const nextStage = (run: RunFacts): NextStage | undefined =>
   firstOpenStage({ ...run, cases: run.cases.filter(({ caseId }) => isFirstTest(caseId)) }) &&
   firstOpenStage(run);
 
-function firstOpenStage(run: RunFacts): string | undefined {
+function firstOpenStage(run: RunFacts): NextStage | undefined {
   const advertised = advertisedBy(run);
   if (advertised === undefined) return undefined;
   const { claims, untestableFeatures = {} } = run.header!.subject;
@@ -37,9 +44,22 @@ function firstOpenStage(run: RunFacts): string | undefined {
     if (tasks.length === 0) continue;
     const further = lackingVersions(begun, advertised).filter((api) => !apis.includes(api));
     const rest = further.length > 0 ? ` Later stages also lack ${further.join(', ')}.` : '';
-    return `${nextStageText(stages[at]!, tasks)}${rest}`;
+    const earlier = open.slice(0, at).flat();
+    const isReached = earlier.every((feature) => isSettled(feature, run));
+    return { text: `${nextStageText(stages[at]!, tasks)}${rest}`, isReached };
   }
   return undefined;
+}
+
+/** Whether the first test of the feature has passed, cannot run on this subject, or has failed as expected. */
+function isSettled(feature: Feature, { cases }: RunFacts): boolean {
+  const results = firstResultsOf(feature, cases);
+  return (
+    results.length > 0 &&
+    results.every(
+      (each) => ['pass', 'warn'].includes(each.verdict) || isSkipped(each) || isKnownFailure(each),
+    )
+  );
 }
 
 /** A feature before the last claimed one that is not claimed itself is left out on purpose. */

@@ -25,12 +25,12 @@ export const stopOf = ({ summary, footer }: RunFacts): string | undefined =>
   summary?.leftOut?.reason ?? summary?.notRun?.reason ?? footer?.stoppedEarly;
 
 /** The flags and events that have kept cases out of the run. */
-export function cutsOf(run: RunFacts): string[] {
+export const cutsOf = (run: RunFacts): string[] => [selectingFlags(run), stopOf(run) ?? []].flat();
+
+/** The flags that have selected the cases, without their values. */
+export function selectingFlags(run: RunFacts): string[] {
   const { argv = [], select = [], skip = [], shard } = run.header?.invocation ?? {};
   const given = { '--select': select[0], '--skip': skip[0], '--shard': shard };
   const typed = argv.flatMap((word) => /^--(?:select|skip|req|level)(?==|$)/.exec(word) ?? []);
-  return [
-    ...new Set([...Object.entries(given).flatMap(([flag, value]) => (value ? flag : [])), ...typed]),
-    stopOf(run) ?? [],
-  ].flat();
+  return [...new Set([...Object.entries(given).flatMap(([flag, value]) => (value ? flag : [])), ...typed])];
 }
