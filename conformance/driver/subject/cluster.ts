@@ -1,3 +1,4 @@
+import type { KnownBugId } from './known-bugs.ts';
 import type { Limits, PowerLoss, RemoteObject, RemoteTier, Waits } from './operations.ts';
 
 /** Stops, starts and damages the subject's nodes. A call for which the subject lacks the capability ends the case as untestable. */
@@ -22,6 +23,8 @@ export interface Cluster {
   readonly remoteTier?: RemoteTier;
   /** Needs the capability `objects`. */
   readonly remote: RemoteObjects;
+  /** Whether the subject is a release of Apache Kafka with this known bug. Only then may a case avoid it. */
+  hasKnownBug(id: KnownBugId): boolean;
   /** Stops a node. `bySignal` says whether a signal ended the process. A kill with `powerLoss` also takes unsynced data. */
   stop(node: number, how: 'clean' | 'kill', powerLoss?: PowerLoss): Promise<{ bySignal: boolean }>;
   start(node: number, config?: Readonly<Record<string, string>>): Promise<void>;

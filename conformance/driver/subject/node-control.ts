@@ -7,6 +7,7 @@
 
 import { CaseEnded, type Ending, OperationFailed, untestable } from '../endings.ts';
 import type { Cluster, NodeDisk, RemoteObjects } from './cluster.ts';
+import { hasKnownBug } from './known-bugs.ts';
 import { fromBase64, perform, toBase64 } from './perform.ts';
 import { goneEnding, probe, runningNodes, type Session } from './session.ts';
 
@@ -53,6 +54,7 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
     burst: session.limits?.burst,
     ...(remoteTier && { remoteTier }),
     remote: remoteObjects(session),
+    hasKnownBug: (id) => hasKnownBug(subject, id),
     stop,
     start,
     restart: async (node, how, between) => {

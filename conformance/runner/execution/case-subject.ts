@@ -63,6 +63,7 @@ export class CaseSubject {
       capabilities: subject.capabilities,
       clock: subject.clock,
       ...(subject.keepsTopics === undefined ? {} : { keepsTopics: subject.keepsTopics }),
+      ...(subject.knownAs && { knownAs: subject.knownAs }),
       ...(subject.stopsAllNodes && { stopsAllNodes: true }),
       ...(subject.hasOwnControllers && { hasOwnControllers: true }),
       ...(subject.waits && { waits: subject.waits }),

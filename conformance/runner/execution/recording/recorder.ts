@@ -27,6 +27,7 @@ export interface RecordedSession {
   readonly capabilities: readonly string[];
   readonly clock: Subject['clock'];
   readonly waits?: Subject['waits'];
+  readonly knownAs?: string;
   /** The configurations that topics of the cases need on this cluster, if any case has asked for them. */
   readonly defaults?: Readonly<Record<string, string>> | undefined;
   /** The prefix of the case's topics, and whether it deletes them. */
@@ -54,13 +55,14 @@ export class Recorder {
 
   constructor(session: Session, naming: Pick<RecordedSession, 'prefix' | 'tidy'>) {
     const { subject, advertised } = session;
-    const { capabilities, clock, waits = {} } = subject;
+    const { capabilities, clock, waits = {}, knownAs } = subject;
     this.#facts = {
       cluster: { ...dataOf(session), learnt: { ...session.learnt } },
       advertised: [...advertised],
       capabilities: [...capabilities],
       clock,
       waits,
+      ...(knownAs && { knownAs }),
       ...naming,
     };
     const call: Subject['call'] = async (operation, args) => {
@@ -88,6 +90,7 @@ export class Recorder {
         capabilities,
         clock,
         waits,
+        ...(knownAs && { knownAs }),
         ...(subject.outputs && { outputs: subject.outputs }),
         call,
         diagnostics: () => subject.diagnostics(),

@@ -60,7 +60,7 @@ export class Replay {
 
   /** The session as the case saw it. `release` is the one whose requirements are judged. */
   session(subject: Pick<Subject, 'name' | 'version' | 'address'>, release: string): Session {
-    const { cluster, advertised, capabilities, clock, waits = {} } = this.facts;
+    const { cluster, advertised, capabilities, clock, waits = {}, knownAs } = this.facts;
     const ranges = new Map(advertised);
     return {
       ...cluster,
@@ -69,6 +69,7 @@ export class Replay {
         capabilities: new Set(capabilities as readonly Capability[]),
         clock,
         waits,
+        ...(knownAs && { knownAs }),
         call: async (operation, args) => (await this.#answer(operation, args)) as never,
         diagnostics: () => '',
         stop: async () => undefined,
