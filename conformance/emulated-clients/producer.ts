@@ -79,11 +79,10 @@ export class Producer {
     }
   }
 
-  /** One request with acks=0 for each value, all on the connection that it returns. */
-  async sendWithoutAcks(partition: number, values: readonly string[]): Promise<Connection> {
+  /** One request with acks=0 for each value, all on this connection. */
+  async sendWithoutAcks(connection: Connection, partition: number, values: readonly string[]): Promise<void> {
     const player = this.#player;
     const version = player.version('Produce', this.#versionLimit())!;
-    const connection = await player.client.connect(await player.client.leaderOf(this.#topic.name, partition));
     for (const value of values)
       await player.begin(
         connection,
@@ -91,7 +90,6 @@ export class Producer {
         version,
         await this.#request([{ partition, values: [value] }], 0),
       );
-    return connection;
   }
 
   #versionLimit(): number {

@@ -3,9 +3,11 @@
  *
  * Errors  `Broken`; see player.ts.
  */
+
 import { rowsOf } from '../driver/client/destinations.ts';
 import { zstdApis } from '../driver/subject/ranges.ts';
 import { contents } from '../testkit/records/batches.ts';
+import { storeInPortions } from '../testkit/records/paced-writes.ts';
 import { type ParsedBatch, parseBatches } from '../wire/batch.ts';
 import { frameOf } from './forms.ts';
 import { Broken, type Player } from './player.ts';
@@ -62,7 +64,11 @@ async function requireStored(
   player: Player,
   { name }: Topic,
   written: readonly (readonly string[] | undefined)[],
-  rules: { readonly lost: Broken['requirement']; readonly repeated?: Broken['requirement'] },
+  rules: {
+    readonly lost: Broken['requirement'];
+    readonly repeated?: Broken['requirement'];
+    readonly isUnacknowledged?: boolean;
+  },
 ): Promise<void> {
   await player.until(async () => {
     const logs = await storedValues(player.client, name);
@@ -75,7 +81,7 @@ async function requireStored(
       return new Broken(
         `Fetch does not return ${lost} of the ${count} records that were written`,
         rules.lost,
-        { consequence: 'lost' },
+        { consequence: rules.isUnacknowledged ? 'state' : 'lost' },
       );
     if (rules.repeated && logs.flat().length > count)
       throw new Broken('a batch that an idempotent producer sends again is stored twice', rules.repeated, {
@@ -112,8 +118,11 @@ export async function produce(player: Player, name: string): Promise<void> {
   const topic = await findTopic(player, 'produce', name);
   await writeRounds(player, topic, isIdempotentByDefault(player), false);
   const producer = new Producer(player, topic);
-  const connection = await producer.sendWithoutAcks(0, valuesWithoutAcks);
-  await requireStored(player, topic, producer.written, { lost: 'PRD-001.3' });
+  const connection = await player.client.connect(await player.client.leaderOf(name));
+  await storeInPortions(player.client, valuesWithoutAcks, async (values) => {
+    await producer.sendWithoutAcks(connection, 0, values);
+    await requireStored(player, topic, producer.written, { lost: 'PRD-001.3', isUnacknowledged: true });
+  });
   // A client that closes its connection with unread responses resets it, and the broker drops the requests that it has not read.
   if (player.failsOn('a response to acks=0') && (await connection.receiveFrame(1)).kind === 'frame')
     throw new Broken(

@@ -59,7 +59,9 @@ export function focusOf(journal: Journal, suspicion: Suspicion): Focus {
         event.atMs < (reading?.atMs ?? Infinity) && (about === 'data' ? isOfData : about === reading?.api),
     );
     const own = names.has(scope.name) || partition !== undefined ? contradictionsIn(reading, scope) : [];
-    const fitting = [...earlier, ...own];
+    const fitting = [...earlier, ...own].filter(
+      ({ onlyFor }) => !onlyFor || onlyFor === suspicion.requirement,
+    );
     const hasValue = fitting.some(({ value }) => value && difference?.expected.includes(value));
     const score = 2 * Number(hasValue) + Number(names.has(scope.name));
     // A case may compare a log long after it has read it.

@@ -65,6 +65,8 @@ export interface Contradiction {
   isLoss?: boolean;
   /** Without it the contradiction only explains a check that a case has failed. */
   readonly violates?: Violation;
+  /** Some correct brokers do this, so it explains only a failure of this requirement. */
+  readonly onlyFor?: string;
 }
 
 export const offsetsText = (first: number, last: number): string =>

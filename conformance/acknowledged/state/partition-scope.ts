@@ -100,7 +100,7 @@ export class PartitionScope extends Scope {
     this.#newest = { view, epoch, event };
     if (epoch >= 0 && leader >= 0 && before?.event.role === role && !isSameTerm) {
       const text = `is the second leader in epoch ${epoch}${source}`;
-      this.contradict({ event, earlier: before.event, text, about: reading.api });
+      this.contradict({ event, earlier: before.event, text, about: reading.api, onlyFor: 'GUA-023' });
     }
   }
 

@@ -5,6 +5,7 @@
  * Errors  the case is untestable if one request, fetch session or connection needs partitions that the subject has put on
  *         different brokers by its own choice.
  */
+
 import {
   NOT_CONTROLLER,
   NOT_COORDINATOR,
@@ -19,6 +20,7 @@ import type { Reply } from './client.ts';
 import type { Connections } from './connections.ts';
 import { Coordinators, type Exchange } from './coordinators.ts';
 import { destinationOf, hasError, type NamedPartition } from './destinations.ts';
+import { KeptLeaders } from './kept-leaders.ts';
 
 const notLeader: ReadonlySet<unknown> = new Set([NOT_LEADER_OR_FOLLOWER]);
 const notController: ReadonlySet<unknown> = new Set([NOT_CONTROLLER]);
@@ -37,6 +39,7 @@ export class Router {
   readonly #connections: Connections;
   /** The leaders of the other topics when they were created, by partition. */
   readonly #firstLeaders = new Map<string, readonly (number | undefined)[]>();
+  readonly #keptLeaders = new KeptLeaders();
   readonly #topicsInSessions = new Set<string>();
   #nodeOfSessions: number | undefined;
   #wasRefused = false;
@@ -93,22 +96,25 @@ export class Router {
   async leaderOf(partitions: readonly NamedPartition[]): Promise<number | undefined> {
     if (this.#session.nodes.length === 1 || partitions.length === 0) return undefined;
     const named = this.#byName(partitions);
-    const found = await runningLeadersOf(this.#session, await this.#connections.shared(), named);
+    const found = await this.#leadersOf(named);
     const [first, ...others] = new Set(found.filter((leader) => leader !== undefined));
     if (others.length === 0 || named.some(({ topic }) => this.placedByCase.has(topic))) return first;
     return untestable('declined', spread);
   }
 
-  /** After a node was stopped or started, coordinators and fetch sessions may be elsewhere. */
+  /** After a node was stopped or started, leaders, coordinators and fetch sessions may be elsewhere. */
   forget(): void {
     this.coordinators.forget();
+    this.#keptLeaders.forget();
     this.#nodeOfSessions = undefined;
   }
 
   /** Remembers where the subject has put a topic whose replicas the case did not choose. */
   async noteCreated(topic: string, partitions: number, mustBeOnFirst: boolean): Promise<void> {
     const named = Array.from({ length: partitions }, (_, partition) => ({ topic, partition, isId: false }));
-    const leaders = await runningLeadersOf(this.#session, await this.#connections.shared(), named);
+    // Where several nodes can lead it, a further topic joins the first one.
+    this.#keptLeaders.keep(named, this.#firstLeaders.size > 0 ? [this.usualNode] : []);
+    const leaders = await this.#leadersOf(named);
     this.#firstLeaders.set(topic, leaders);
     if (mustBeOnFirst && leaders.some((leader) => leader !== this.#connections.firstRunning))
       untestable(
@@ -142,6 +148,14 @@ export class Router {
     this.#nodeOfSessions = node;
     for (const { topic } of named) this.#topicsInSessions.add(topic);
     return (leader ?? node) === node ? node : untestable('declined', spread);
+  }
+
+  async #leadersOf(named: readonly NamedPartition[]): Promise<readonly (number | undefined)[]> {
+    const read = async (): Promise<(number | undefined)[]> =>
+      await runningLeadersOf(this.#session, await this.#connections.shared(), named);
+    // A case that has chosen the replicas moves their leader on purpose.
+    const isPlacedByCase = named.some(({ topic }) => this.placedByCase.has(topic));
+    return await (isPlacedByCase ? read() : this.#keptLeaders.find(named, read));
   }
 
   #byName(partitions: readonly NamedPartition[]): NamedPartition[] {

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import { fetchMany, fill, offsetsIn, partitionsOf } from '../../testkit/records/fetches.ts';
 import { leaderEpochOf } from '../../testkit/records/list-offsets.ts';
@@ -11,14 +12,16 @@ export default defineCase({
   checks: ['FET-008'],
   axes: { version: fewVersions },
 
-  async run({ client, expect, axis, topicName }) {
+  async run(context) {
+    const { client, expect, axis, topicName } = context;
     const name = topicName();
-    const { topicId } = await client.createTopic(name, { partitions: 2, mayHaveMore: true });
+    const { topicId, others } = await createWithOneLeader(context, name, 2);
+    const other = others[0]!;
     await fill(client, name, { batches: 1, recordsEach: 2 });
     const version = versionAt(client, 'Fetch', axis.version);
     // The partition with the error comes first. It must not use up the byte limit.
     const asked = [
-      { index: 1, offset: 77n },
+      { index: other, offset: 77n },
       { index: 0, offset: 0n },
     ];
     const body = fetchMany(version, { name, id: topicId }, asked, {
@@ -30,7 +33,7 @@ export default defineCase({
     const partitions = partitionsOf(await connection.call('Fetch', version, body));
     const elapsed = (await client.now()).monotonicMs - monotonicMs;
     expect('FET-008', elapsed, 'milliseconds until the response', 'duration').atMost(patienceMs);
-    expect('FET-008', partitions.get(1)?.errorCode, 'error code at offset 77 of an empty log').isError(
+    expect('FET-008', partitions.get(other)?.errorCode, 'error code at offset 77 of an empty log').isError(
       'OFFSET_OUT_OF_RANGE',
     );
     expect('FET-008', offsetsIn(partitions.get(0))[0], 'first offset of the good partition').equals(0n);

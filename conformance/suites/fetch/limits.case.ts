@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import { fetchMany, fill, offsetsIn, partitionsOf } from '../../testkit/records/fetches.ts';
 import { readBatches } from '../../wire/batch.ts';
@@ -10,15 +11,17 @@ export default defineCase({
   axes: { version: fewVersions, limit: [1_000, 2_500, 5_000] },
   minEvidence: { limited: 2 },
 
-  async run({ client, expect, axis, evidence, topicName }) {
+  async run(context) {
+    const { client, expect, axis, evidence, topicName } = context;
     const name = topicName();
-    const { topicId } = await client.createTopic(name, { partitions: 2, mayHaveMore: true });
+    const { topicId, others } = await createWithOneLeader(context, name, 2);
+    const other = others[0]!;
     const sent = await fill(client, name, { batches: 12, recordsEach: 2, valueBytes: 300 });
-    for (const bytes of sent) await client.store(name, 1, bytes);
+    for (const bytes of sent) await client.store(name, other, bytes);
     const version = versionAt(client, 'Fetch', axis.version);
     const limit = Number(axis.limit);
     const ask = async (maxBytes: number, ...partitionMaxBytes: number[]): Promise<Uint8Array[]> => {
-      const asked = partitionMaxBytes.map((own, index) => ({ index, offset: 0n, maxBytes: own }));
+      const asked = [0, other].map((index, at) => ({ index, offset: 0n, maxBytes: partitionMaxBytes[at]! }));
       const answer = await client.call(
         'Fetch',
         version,

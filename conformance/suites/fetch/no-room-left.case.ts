@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
 import { fetchMany, fill, partitionsOf } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
@@ -9,28 +10,33 @@ export default defineCase({
   axes: { isolationLevel: [0, 1] },
   minEvidence: { fullResponses: 1 },
 
-  async run({ client, expect, axis, evidence, topicName, eachExample }) {
+  async run(context) {
+    const { client, expect, axis, evidence, topicName, eachExample } = context;
     const name = topicName();
-    const { topicId: id } = await client.createTopic(name, { partitions: 2, mayHaveMore: true });
+    const { topicId: id, others } = await createWithOneLeader(context, name, 2);
+    const other = others[0]!;
     const [sent] = await fill(client, name, { batches: 1, recordsEach: 2, valueBytes: 300 });
-    await client.store(name, 1, sent!);
+    await client.store(name, other, sent!);
     const version = client.version('Fetch', 12);
-    const asked = [0, 1].map((index) => ({ index, offset: 0n, maxBytes: 1_000_000 }));
+    const asked = [0, other].map((index) => ({ index, offset: 0n, maxBytes: 1_000_000 }));
     await eachExample([1, sent!.length], async (maxBytes) => {
       const body = fetchMany(version, { name, id }, asked, { maxBytes });
       const rows = partitionsOf(
         await client.call('Fetch', version, { ...body, isolationLevel: Number(axis.isolationLevel) }),
       );
       // A broker that ignores max_bytes never runs out of room.
-      const isVacuous = Boolean(rows.get(1)?.records?.length);
-      expect('FET-044', rows.get(1)?.errorCode, 'error code of the second partition', { isVacuous }).isError(
-        'NONE',
-      );
+      const isVacuous = Boolean(rows.get(other)?.records?.length);
+      expect('FET-044', rows.get(other)?.errorCode, 'error code of the second partition', {
+        isVacuous,
+      }).isError('NONE');
       if ((rows.get(0)?.records?.length ?? 0) < maxBytes) return;
       evidence('fullResponses');
-      expect('FET-005', rows.get(1)?.records?.length ?? 0, 'bytes of the second partition', 'detail').atMost(
-        0,
-      );
+      expect(
+        'FET-005',
+        rows.get(other)?.records?.length ?? 0,
+        'bytes of the second partition',
+        'detail',
+      ).atMost(0);
     });
   },
 });

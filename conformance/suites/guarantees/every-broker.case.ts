@@ -93,7 +93,7 @@ export default defineCase({
     if (inTurn[0] === traffic.leader) inTurn.reverse();
     for (const node of inTurn) {
       await traffic.write();
-      if (traffic.leader === node) await traffic.killLeader();
+      if (traffic.leader === node) await traffic.killWhileWriting(node);
       else {
         await brokers.kill(node);
         const record = await brokers.afterFailover(traffic.tryWrite);

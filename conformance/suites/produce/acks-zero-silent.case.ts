@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { thresholds } from '../../driver/thresholds.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -25,6 +26,12 @@ export default defineCase({
         .isAnswer()
         .orStop();
     expect('PRD-001.1', reply, 'the first bytes after three requests with acks=0').isAnswer().orStop();
+    // A broker may answer the next request before it has flushed the records.
+    await client.within(
+      thresholds.responseMs,
+      async () => await client.fetch(topic, 0, 0n),
+      ({ highWatermark }) => highWatermark >= 3n,
+    );
     const end = await endOffset(client, topic);
     expect('PRD-001.3', end, 'log end offset after three Produce requests with acks=0', 'records').equals(3n);
     evidence('appended', Number(end));

@@ -1,6 +1,9 @@
 import { defineCase } from '../../case.ts';
+import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, flipBit, records } from '../../testkit/records/batches.ts';
+
+const unknownPartition = 9_999;
 
 export default defineCase({
   id: 'produce/independent-partitions',
@@ -9,17 +12,19 @@ export default defineCase({
   axes: { version: { api: 'Produce', from: 3 } },
   minEvidence: { appended: 2, refused: 1 },
 
-  async run({ client, expect, axis, evidence, topicName, eachExample }) {
+  async run(context) {
+    const { client, expect, axis, evidence, topicName, eachExample } = context;
     const topic = topicName();
-    const { topicId } = await client.createTopic(topic, { partitions: 3 });
+    const { topicId, others } = await createWithOneLeader(context, topic, 3);
+    const [second = 1, third = 2] = others;
     const version = Number(axis.version);
     const good = batch(records(2, await wallClock(client)));
     const bad = flipBit(good, good.length - 1, 3);
     const partitionData = [
       { index: 0, records: good },
-      { index: 1, records: bad },
-      { index: 2, records: good },
-      { index: 9, records: good },
+      { index: second, records: bad },
+      { index: third, records: good },
+      { index: unknownPartition, records: good },
     ];
     const named = version >= 13 ? { topicId } : { name: topic };
     const body = { transactionalId: null, acks: -1, timeoutMs: 15_000 };
@@ -34,18 +39,18 @@ export default defineCase({
     const codes = new Map(partitions.map(({ index, errorCode }) => [index, errorCode]));
     expect(
       'PRD-008.1',
-      partitions.map(({ index }) => Number(index)).sort(),
+      partitions.map(({ index }) => Number(index)).sort((a, b) => a - b),
       'partitions in the response',
-    ).equals([0, 1, 2, 9]);
-    for (const index of [0, 2])
+    ).equals([0, second, third, unknownPartition]);
+    for (const index of [0, third])
       expect('PRD-008.2', codes.get(index), `error code of good partition ${index}`).isError('NONE');
-    const refused = [1, 9].filter((index) => codes.get(index) !== 0);
+    const refused = [second, unknownPartition].filter((index) => codes.get(index) !== 0);
     evidence('refused', refused.length);
     await eachExample(
       [
         [0, 2n],
-        [1, refused.includes(1) ? 0n : 2n], // PRD-010 decides whether a wrong checksum is refused.
-        [2, 2n],
+        [second, refused.includes(second) ? 0n : 2n], // PRD-010 decides whether a wrong checksum is refused.
+        [third, 2n],
       ] as const,
       async ([partition, end]) => {
         expect(
@@ -56,7 +61,7 @@ export default defineCase({
         ).equals(end);
       },
     );
-    evidence('appended', [0, 2].filter((index) => codes.get(index) === 0).length);
+    evidence('appended', [0, third].filter((index) => codes.get(index) === 0).length);
 
     const unknown = version >= 13 ? { topicId: 'S6fzKX5hQ0eYdGkzcnV0dw' } : { name: topicName('missing') };
     const topicData = [unknown, named].map((name) => ({ ...name, partitionData: partitionData.slice(0, 1) }));

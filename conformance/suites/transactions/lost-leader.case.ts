@@ -1,9 +1,10 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { transactionErrors } from '../../driver/client/retriable-errors.ts';
+import { thresholds } from '../../driver/thresholds.ts';
 import { promised } from '../../driver/waits.ts';
 import { electingApis } from '../../testkit/admin/move-leader.ts';
 import { partitionOfKey, partitionsOf } from '../../testkit/cluster/internal-topics.ts';
-import { untilPartition } from '../../testkit/cluster/replicas.ts';
+import { partitionState, untilPartition } from '../../testkit/cluster/replicas.ts';
 import {
   findCoordinator,
   fixedCoordinator,
@@ -34,6 +35,24 @@ async function tryMoveCoordinator({ client }: CaseContext, id: string, node: num
   return await client.within(timeoutMs, elect, Boolean);
 }
 
+/** Waits until the partition of a stopped broker has no leader. On shared storage another broker leads it. */
+async function untilWithoutLeader(context: CaseContext, topic: string, stopped: number): Promise<void> {
+  const { client, cluster } = context;
+  if (context.enforces('ELE-002')) {
+    const awaited = promised('ELE-002', 'a partition without a leader');
+    await untilPartition(client, topic, ({ leader }) => leader === -1, awaited);
+    return;
+  }
+
+  const leader = await client.within(
+    2 * (cluster.waits.failoverMs ?? thresholds.failoverMs),
+    async () => (await partitionState(client, topic))?.leader,
+    (named) => named !== undefined && named !== stopped,
+  );
+  if (leader !== -1)
+    context.untestable('the partition still has a leader after its only replica has stopped');
+}
+
 export default defineCase({
   id: 'transactions/lost-leader',
   why: 'A partition that misses its marker holds back its READ_COMMITTED consumers, and may lose committed records.',
@@ -55,12 +74,7 @@ export default defineCase({
     await producer.add(topic);
     await producer.write(topic, 'a');
     await cluster.stop(leader, 'clean');
-    await untilPartition(
-      client,
-      topic,
-      (state) => state.leader === -1,
-      promised('ELE-002', 'a partition without a leader'),
-    );
+    await untilWithoutLeader(context, topic, leader);
     await producer.end(true);
     // A coordinator that gets the id back must send the pending marker again.
     const third = cluster.nodes.find((node) => node !== coordinator && node !== leader)!;

@@ -111,10 +111,16 @@ export class Traffic {
     this.#position = (this.read.at(-1)?.offset ?? -1n) + 1n;
   }
 
-  /** Kills the leader while records are on their way to it, and goes on writing and reading until it has ended. Returns its id. */
+  /** Finds the leader with a write, and kills it as `killWhileWriting` does. Returns its id. */
   async killLeader(): Promise<number> {
     await this.write();
     const { leader } = this;
+    await this.killWhileWriting(leader);
+    return leader;
+  }
+
+  /** Kills a broker while records are on their way to it, and writes and reads there until it has ended. */
+  async killWhileWriting(leader: number): Promise<void> {
     const connections = await this.#brokers.acceptedConnections(leader, inFlight);
     await this.send(connections);
     await this.readAt(leader);
@@ -132,7 +138,6 @@ export class Traffic {
     });
     await Promise.all([killing, writing()]);
     await this.collect();
-    return leader;
   }
 
   /** Writes one more record, and reads the log of the leader up to it: a record that is missing then is lost, not late. */

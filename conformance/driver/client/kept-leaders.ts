@@ -1,0 +1,41 @@
+/**
+ * Lets a case stay with the leaders that Metadata has named before. A cluster on shared storage may name
+ * another node in each response, while the connections and the fetch session of a case are on one node.
+ *
+ * Shape   the leaders of a request come from one current Metadata response, so no former leader is used.
+ */
+import type { NamedPartition } from './destinations.ts';
+
+/** By the position of the partition; `undefined` if it has none. */
+type Leaders = readonly (number | undefined)[];
+
+/** A choice by chance among three nodes misses one of them so often in one of 17,000 attempts. */
+const mostResponses = 24;
+
+const keyOf = ({ topic, partition }: NamedPartition): string => `${topic}/${partition}`;
+
+export class KeptLeaders {
+  readonly #leaders = new Map<string, number | undefined>();
+
+  /** Reads the leaders until they are the kept ones. If these are not named again, it keeps the new ones. */
+  async find(partitions: readonly NamedPartition[], read: () => Promise<Leaders>): Promise<Leaders> {
+    const kept = partitions.map((each) => this.#leaders.get(keyOf(each)));
+    const isOther = (leader: number | undefined, at: number): boolean =>
+      leader !== undefined && kept[at] !== undefined && leader !== kept[at];
+
+    let leaders = await read();
+    for (let responses = 1; responses < mostResponses && leaders.some(isOther); responses++)
+      leaders = await read();
+
+    this.keep(partitions, leaders);
+    return leaders;
+  }
+
+  keep(partitions: readonly NamedPartition[], leaders: Leaders): void {
+    for (const [at, partition] of partitions.entries()) this.#leaders.set(keyOf(partition), leaders[at]);
+  }
+
+  forget(): void {
+    this.#leaders.clear();
+  }
+}
