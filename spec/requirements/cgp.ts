@@ -684,4 +684,17 @@ export const cgp = area('CGP', {
     seenBy: ['wire'],
     source: [`${MANAGER}#classicGroupJoinToConsumerGroup`],
   }),
+  'CGP-054': must({
+    title: 'New partitions come with a higher member epoch',
+    text: `A member that is assigned the partitions of a new topic, or new partitions of a topic, MUST get a higher
+      member epoch than it had before they were created.`,
+    why: `The epoch in a heartbeat or a commit tells the coordinator which assignment the member knows.`,
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'ordinary',
+    applies,
+    seenBy: ['wire'],
+    followsFrom: ['CGP-012'],
+    source: [`${MANAGER}#onMetadataUpdate`, 'KIP-848'],
+  }),
 });

@@ -339,8 +339,9 @@ export const top = area('TOP', {
     text: `CreatePartitions MUST return INVALID_REPLICA_ASSIGNMENT (39) when the number of assignments differs from
       the number of new partitions, or when an assignment is empty, names a broker twice, names an unknown
       broker, or has a different number of replicas than the topic. A valid assignment MUST be applied.`,
-    why: 'A manual assignment names exactly the brokers that have to hold the replicas.',
-    profile: 'protocol',
+    why: `A manual assignment names exactly the brokers that have to hold the replicas. On shared storage no broker
+      holds one, so a cluster may ignore or refuse it.`,
+    profile: 'isr',
     harm: 'other',
     trigger: 'invalid',
     applies: { ...bothModes, since: '3.3' },
@@ -781,5 +782,17 @@ export const top = area('TOP', {
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
     source: ['spec/fixtures/client-requests.json'],
+  }),
+  'TOP-064': must({
+    title: 'An accepted assignment creates all its partitions',
+    text: `If CreateTopics or CreatePartitions with a manual assignment succeeds, the topic MUST get one partition for
+      each entry of the assignment, on whichever brokers.`,
+    why: `With an assignment, CreateTopics states the number of partitions in no other way.`,
+    profile: 'protocol',
+    harm: 'client',
+    trigger: 'fault',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [`${REPLICATION}#createTopic`],
   }),
 });

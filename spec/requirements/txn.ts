@@ -217,6 +217,7 @@ export const txn = area('TXN', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '4.0' },
     seenBy: ['wire'],
+    followsFrom: ['TXN-055'],
     source: [`${COORDINATOR}#endTxnEpochBumped`, 'KIP-890', 'KAFKA-18401'],
   }),
   'TXN-016': must({
@@ -714,5 +715,30 @@ export const txn = area('TXN', {
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
     source: ['spec/fixtures/client-requests.json'],
+  }),
+  'TXN-054': must({
+    title: 'The offsets of an open transaction survive a restart',
+    text: `If a transaction is committed after its coordinators were shut down and started again, the offsets that
+      TxnOffsetCommit has added to it before MUST take effect.`,
+    why: `Otherwise the output of the transaction is visible, and its input is processed again.`,
+    profile: 'protocol',
+    harm: 'data',
+    trigger: 'node-loss',
+    applies: { ...always, since: '2.8' },
+    seenBy: ['wire', 'lifecycle'],
+    followsFrom: ['TXN-012', 'TXN-027'],
+    source: ['KIP-98'],
+  }),
+  'TXN-055': must({
+    title: 'An EndTxn that has raised the epoch can be retried',
+    text: `If EndTxn from version 5 on has returned a higher epoch, the same request with the former epoch MUST get the
+      same response once the transaction is completed, until the next one begins.`,
+    why: `A producer that has lost the response would otherwise be fenced, and never learn the outcome.`,
+    profile: 'protocol',
+    harm: 'client',
+    trigger: 'fault',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${COORDINATOR}#endTxnEpochBumped`, 'KIP-890'],
   }),
 });

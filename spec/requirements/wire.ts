@@ -344,4 +344,18 @@ export const wire = area('WIRE', {
     source: [`${READER_GENERATOR}#generateClassReader`],
     observed: ['confluent-kafka 2.16 crashes on a Produce v9 response with current_leader'],
   }),
+  'WIRE-024': must({
+    title: 'Names with different bytes are different names',
+    text: `A broker MUST NOT take two names as the same if their bytes differ, even if only in letter case, accents,
+      punctuation or trailing spaces. This holds for topics, groups, members, instance ids, group protocols,
+      transactional ids, client ids, users and the resources of ACLs. A broker may refuse a name as invalid.`,
+    why: `Many databases and file systems compare names more loosely. Two applications then share records, offsets or
+      permissions. Apache Kafka names directories after topics, so it needs a case-sensitive file system for this.`,
+    profile: 'protocol',
+    harm: 'data',
+    trigger: 'fault',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/TopicPartition.java#equals'],
+  }),
 });

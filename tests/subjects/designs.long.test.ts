@@ -29,7 +29,7 @@ const passing: Record<string, string[]> = {
   'design:all-replicas': [
     'protocol/unknown-tags',
     'reassignment/impossible-replicas',
-    'controller/partitions-assigned',
+    'controller/assigned-count',
   ],
   'design:no-fetch-sessions': ['fetch/sessions-declined'],
   'design:no-replica-apis': ['guarantees/killed-leader'],

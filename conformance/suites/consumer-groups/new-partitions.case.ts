@@ -10,7 +10,7 @@ import {
 export default defineCase({
   id: 'consumer-groups/new-partitions',
   why: 'Records of new partitions are read without a restart of the consumers.',
-  checks: ['CGP-012'],
+  checks: ['CGP-012', 'CGP-054'],
   apis: { ...consumerApis, CreatePartitions: 0 },
   since: consumersSince,
 
@@ -22,16 +22,19 @@ export default defineCase({
     await settle(context, [a!], 1);
     expect('CGP-012', a!.has(), 'partitions of the topic that exists').equals([`${known}-0`]);
 
+    const expectAdded = async (partitions: readonly string[], event: string): Promise<void> => {
+      const { epoch } = a!;
+      await settle(context, [a!], partitions.length);
+      expect('CGP-012', a!.has(), `partitions after ${event}`).equals(partitions).orStop();
+      expect('CGP-054', a!.epoch, `member epoch after ${event}`).atLeast(epoch + 1);
+    };
+
     const topics = [{ name: known, count: 3, assignments: null }];
     const body = { topics, timeoutMs: 30_000, validateOnly: false };
     await client.call('CreatePartitions', body);
-    await settle(context, [a!], 3);
-    expect('CGP-012', a!.has(), 'partitions after the topic got more').equals(partitionsOf(known, 3));
+    await expectAdded(partitionsOf(known, 3), 'the topic got more');
 
     const { topicId } = await client.createTopic(missing, { partitions: 1 });
-    await settle(context, [a!], 4);
-    expect('CGP-012', a!.has(), 'partitions after the other topic was created').equals(
-      [...partitionsOf(known, 3), `${topicId}-0`].sort(),
-    );
+    await expectAdded([...partitionsOf(known, 3), `${topicId}-0`].sort(), 'the other topic was created');
   },
 });

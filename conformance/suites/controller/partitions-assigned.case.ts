@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { type Growth, grow, grown, partitionsOf } from '../../testkit/admin/create-partitions.ts';
-import { listsEveryNode } from '../../testkit/cluster/listed-replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -49,8 +48,7 @@ export default defineCase({
 
     const fitting = await grow(client, [[topic, 4, [[node], [node]]]], { version });
     expect('TOP-031.2', fitting.get(topic), 'a valid assignment').isError('NONE').orStop();
-    if (!(await listsEveryNode(context)))
-      expect('TOP-031.2', await replicasOf(4), 'replicas').equals([...before, [node], [node]]);
+    expect('TOP-031.2', await replicasOf(4), 'replicas').equals([...before, [node], [node]]);
     await client.expectAlive();
   },
 });

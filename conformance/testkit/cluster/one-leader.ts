@@ -11,6 +11,12 @@ export interface LedTogether {
   readonly others: readonly number[];
 }
 
+export interface LedPartitions {
+  readonly topic: string;
+  readonly topicId: string;
+  readonly partitions: readonly number[];
+}
+
 /** Creates a topic with so many partitions that an even placement gives `count` of them to each broker. */
 export async function createWithOneLeader(
   { client, cluster, untestable }: CaseContext,
@@ -52,5 +58,31 @@ export async function createForOneNode(
     const partitions = [...(led.get(node) ?? []), index];
     if (partitions.length === count) return { node, partitions };
     led.set(node, partitions);
+  }
+}
+
+/** Creates topics until one broker leads `partitions` partitions in each of `count` topics, and returns these. */
+export async function createOnOneLeader(
+  { client, cluster, topicName }: Pick<CaseContext, 'client' | 'cluster' | 'topicName'>,
+  count: number,
+  partitions: number,
+): Promise<LedPartitions[]> {
+  const total = partitions * cluster.nodes.length;
+  const byLeader = new Map<number, LedPartitions[]>();
+
+  // In each topic some broker leads enough partitions, so the loop ends.
+  for (let number = 1; ; number++) {
+    const topic = topicName(`t${number}`);
+    const { topicId } = await client.createTopic(topic, { partitions: total, mayHaveMore: true });
+    const leaders: number[] = [];
+    for (let index = 0; index < total; index++) leaders.push(await client.leaderOf(topic, index));
+
+    for (const leader of new Set(leaders)) {
+      const own = leaders.flatMap((each, index) => (each === leader ? [index] : []));
+      if (own.length < partitions) continue;
+      const led = [...(byLeader.get(leader) ?? []), { topic, topicId, partitions: own.slice(0, partitions) }];
+      if (led.length === count) return led;
+      byLeader.set(leader, led);
+    }
   }
 }

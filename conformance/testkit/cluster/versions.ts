@@ -2,7 +2,9 @@
  * A few versions of an API instead of all of them, for rules that do not depend on the version: the oldest,
  * the one in daily use, and the newest.
  */
+
 import type { Client } from '../../driver/client/client.ts';
+import { CaseEnded } from '../../driver/endings.ts';
 
 export const fewVersions = ['lowest', 'usual', 'highest'] as const;
 
@@ -22,4 +24,11 @@ export function versionAt(client: Client, api: keyof typeof known, place: unknow
   const lowest = Math.max(range.min, known[api].from, from);
   if (place === 'lowest') return Math.min(lowest, range.max);
   return place === 'highest' ? range.max : Math.min(Math.max(known[api].usual, lowest), range.max);
+}
+
+/** Ends the case as inapplicable unless the subject has each API from this version on. */
+export function requireApis(client: Client, apis: Readonly<Record<string, number>>): void {
+  for (const [api, least] of Object.entries(apis))
+    if (client.version(api) < least)
+      throw new CaseEnded({ kind: 'inapplicable', reason: `the subject does not offer ${api} v${least}` });
 }

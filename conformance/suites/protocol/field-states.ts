@@ -1,0 +1,386 @@
+/**
+ * For each API with fields beside its list: a state in which these fields change the result, and a request
+ * with two entries at each level. With the varied values no request changes the state.
+ */
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { CaseContext } from '../../case.ts';
+import { nonAsciiId } from '../../driver/client/ids.ts';
+import { aTopic } from '../../testkit/admin/topics.ts';
+import { createOnOneLeader } from '../../testkit/cluster/one-leader.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
+import { consumerApis, openConsumers, untilAssigned } from '../../testkit/groups/consumer-member.ts';
+import { groupOffsetApis } from '../../testkit/producers/transactional-offsets.ts';
+import type { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import { openPatientProducer, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
+import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import {
+  byName,
+  component,
+  describeQuotas,
+  entitiesIn,
+  ofClient,
+  quotaApis,
+  set,
+} from '../../testkit/security/quotas.ts';
+import type { Tree, Value } from '../../wire/tree.ts';
+
+export interface PreparedRequest {
+  readonly body: Tree;
+  /** Reads what a request would have changed. */
+  readonly state?: () => Promise<Value[]>;
+}
+
+export interface FieldState {
+  readonly api: string;
+  /** The lowest version with these fields, and the highest one with this form. */
+  readonly versions: readonly [min: number, max: number];
+  readonly alsoNeeds?: Readonly<Record<string, number>>;
+  /** Values for fields that are no flags. */
+  readonly values?: Tree;
+  /** The fields of the response that depend on them, besides the error codes. */
+  readonly shownIn?: readonly string[];
+  /** Its request names topics that do not exist. */
+  readonly hasUnknownTopics?: boolean;
+  /** The requirement that forbids a change of the state. */
+  readonly keptBy?: RequirementId;
+  prepare(context: CaseContext): Promise<PreparedRequest>;
+}
+
+const timeoutMs = 15_000;
+const topicResource = 2;
+const settings = { 'retention.ms': '90000000', 'retention.bytes': '900000000' };
+const partitionIndexes = [0, 1];
+const offsetTransactionApis = { ...transactionApis, ...groupOffsetApis };
+
+const twoNames = ({ topicName }: CaseContext, stem: string): string[] =>
+  [1, 2].map((at) => topicName(`${stem}${at}`));
+
+async function twoTopics(context: CaseContext): Promise<string[]> {
+  const names = twoNames(context, 't');
+  for (const name of names) await context.client.createTopic(name, { partitions: 2, mayHaveMore: true });
+  return names;
+}
+
+const groupIdOf = ({ topicName }: CaseContext, suffix: string): string => nonAsciiId(topicName(suffix));
+
+/** The suffixes of two groups with one coordinator, so that the client does not divide their request. */
+async function twoGroups(context: CaseContext): Promise<string[]> {
+  const byCoordinator = new Map<number, string>();
+  for (;;) {
+    const suffix = `g${byCoordinator.size}`;
+    const node = await context.client.coordinatorOf('group', groupIdOf(context, suffix));
+    const other = byCoordinator.get(node);
+    if (other !== undefined) return [other, suffix];
+    byCoordinator.set(node, suffix);
+  }
+}
+
+const lastingProducer = async (context: CaseContext): Promise<TransactionalProducer> =>
+  ((await openPatientProducer(context)) ?? (await openProducer(context))).followCoordinator();
+
+/** Reads metadata once the brokers know a newer topic, and so have applied the earlier changes too. */
+function afterEarlierChanges(
+  { client, topicName }: CaseContext,
+  read: () => Promise<Value[]>,
+): () => Promise<Value[]> {
+  let reads = 0;
+  return async () => {
+    await client.createTopic(topicName(`later${reads++}`));
+    return await read();
+  };
+}
+
+/** Asks for all topics, because a request that names one might create it. */
+const partitionCounts = (context: CaseContext, names: readonly string[]): (() => Promise<Value[]>) =>
+  afterEarlierChanges(context, async () => {
+    const { client } = context;
+    const version = client.version('Metadata', 9);
+    const { topics } = await client.call('Metadata', version, { topics: version === 0 ? [] : null });
+    return names.map((name) => topics.find((topic) => topic.name === name)?.partitions.length ?? 0);
+  });
+
+const describedResource = (
+  resourceName: string,
+): { resourceType: number; resourceName: string; configurationKeys: string[] } => ({
+  resourceType: topicResource,
+  resourceName,
+  configurationKeys: Object.keys(settings),
+});
+
+const alteration = (api: string, lastVersion: number): FieldState => ({
+  api,
+  versions: [0, lastVersion],
+  alsoNeeds: { DescribeConfigs: 0 },
+  keptBy: 'CFG-010',
+  async prepare(context) {
+    const names = await twoTopics(context);
+    const configs = Object.entries(settings).map(([name, value]) => ({ name, value }));
+    return {
+      body: {
+        resources: names.map((resourceName) => ({ resourceType: topicResource, resourceName, configs })),
+      },
+      state: afterEarlierChanges(context, async () => {
+        const { results } = await context.client.call('DescribeConfigs', {
+          resources: names.map(describedResource),
+        });
+        const described = results.flatMap((result) => result.configs);
+        return configs.map(({ name, value }) =>
+          described.some((each) => each.name === name && each.value === value),
+        );
+      }),
+    };
+  },
+});
+
+/** Each partition begins with a record of an open transaction. */
+const withOpenTransaction =
+  (fields: Tree, topicField: string, entryOf: (partition: number) => Tree): FieldState['prepare'] =>
+  async (context) => {
+    const led = await createOnOneLeader(context, 2, 2);
+    const producer = await lastingProducer(context);
+    for (const { topic, partitions } of led) {
+      await producer.add(topic, ...partitions);
+      for (const partition of partitions) await producer.write(topic, 'open', { partition });
+    }
+    const topics = led.map(({ topic, partitions }) => ({
+      [topicField]: topic,
+      partitions: partitions.map(entryOf),
+    }));
+    return { body: { replicaId: -1, ...fields, topics } };
+  };
+
+const commitsOf = (names: readonly string[]): { name: string; partitions: Tree[] }[] =>
+  names.map((name) => ({
+    name,
+    partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, committedOffset: 7n })),
+  }));
+
+/** The entries of OffsetFetch for groups whose offsets are in an open transaction. */
+async function withPendingOffsets(context: CaseContext, suffixes: readonly string[]): Promise<Tree[]> {
+  const names = await twoTopics(context);
+  const producer = await lastingProducer(context);
+  const groupIds = suffixes.map((suffix) => groupIdOf(context, suffix));
+  for (const groupId of groupIds) {
+    await producer.addOffsets(groupId);
+    await producer.commitOffsets(groupId, commitsOf(names));
+  }
+  return groupIds.map((groupId) => ({ groupId, topics: names.map((name) => ({ name, partitionIndexes })) }));
+}
+
+/** A commit of the only member of a group. */
+async function commitOfMember(context: CaseContext, generationField: string): Promise<PreparedRequest> {
+  const names = await twoTopics(context);
+  const group = await findGroup(context);
+  const [member] = await group.stable({ sessionTimeoutMs: 120_000 });
+  return {
+    body: {
+      groupId: group.id,
+      memberId: member!.id,
+      [generationField]: member!.generation,
+      topics: commitsOf(names),
+    },
+    async state() {
+      const offsets: Value[] = [];
+      for (const name of names)
+        for (const partition of partitionIndexes)
+          offsets.push(
+            (await fetchOffset(context.client, group.id, name, { partition })).committedOffset ?? -1n,
+          );
+      return offsets;
+    },
+  };
+}
+
+export const fieldStates: Readonly<Record<string, FieldState>> = {
+  'Metadata-unknown': {
+    api: 'Metadata',
+    versions: [4, 13],
+    hasUnknownTopics: true,
+    keptBy: 'META-006',
+    async prepare(context) {
+      const names = twoNames(context, 'missing');
+      return {
+        body: { topics: names.map((name) => ({ name })), allowAutoTopicCreation: false },
+        state: partitionCounts(context, names),
+      };
+    },
+  },
+  Metadata: {
+    api: 'Metadata',
+    versions: [8, 10],
+    shownIn: ['topicAuthorizedOperations', 'clusterAuthorizedOperations'],
+    prepare: async (context) => ({ body: { topics: (await twoTopics(context)).map((name) => ({ name })) } }),
+  },
+  CreateTopics: {
+    api: 'CreateTopics',
+    versions: [1, 7],
+    keptBy: 'TOP-018',
+    async prepare(context) {
+      const names = twoNames(context, 'new');
+      const topics = names.map((name) => aTopic(name) as Tree);
+      return { body: { topics, timeoutMs }, state: partitionCounts(context, names) };
+    },
+  },
+  CreatePartitions: {
+    api: 'CreatePartitions',
+    versions: [0, 3],
+    keptBy: 'TOP-033',
+    async prepare(context) {
+      const names = await twoTopics(context);
+      const topics = names.map((name) => ({ name, count: 3, assignments: null }));
+      return { body: { topics, timeoutMs }, state: partitionCounts(context, names) };
+    },
+  },
+  DescribeConfigs: {
+    api: 'DescribeConfigs',
+    versions: [1, 4],
+    shownIn: ['synonyms', 'documentation'],
+    async prepare(context) {
+      const names = twoNames(context, 't');
+      for (const name of names) await context.client.createTopic(name, { optionalConfigs: settings });
+      return { body: { resources: names.map(describedResource) } };
+    },
+  },
+  AlterConfigs: alteration('AlterConfigs', 2),
+  IncrementalAlterConfigs: alteration('IncrementalAlterConfigs', 1),
+  AlterClientQuotas: {
+    api: 'AlterClientQuotas',
+    versions: [0, 1],
+    alsoNeeds: quotaApis,
+    keptBy: 'QTA-025',
+    async prepare(context) {
+      const ids = twoNames(context, 'client');
+      const entries = ids.map((id) =>
+        set(ofClient(id), { producer_byte_rate: 1e9, consumer_byte_rate: 1e9 }),
+      );
+      return {
+        // The first list of an entry is the one that is divided.
+        body: { entries: entries.map(({ ops, entity }) => ({ ops, entity })) },
+        state: afterEarlierChanges(context, async () => {
+          const found: string[] = [];
+          for (const id of ids)
+            found.push(
+              ...entitiesIn(await describeQuotas(context.client, [component('client-id', byName, id)])),
+            );
+          return found;
+        }),
+      };
+    },
+  },
+  Produce: {
+    api: 'Produce',
+    versions: [3, 12],
+    values: { acks: 2 },
+    keptBy: 'PRD-002',
+    async prepare(context) {
+      const { client } = context;
+      const led = await createOnOneLeader(context, 2, 2);
+      const records = await aBatch(client);
+      const topicData = led.map(({ topic, partitions }) => ({
+        name: topic,
+        partitionData: partitions.map((index) => ({ index, records })),
+      }));
+      return {
+        body: { transactionalId: null, acks: -1, timeoutMs, topicData },
+        async state() {
+          const ends: bigint[] = [];
+          for (const { topic, partitions } of led)
+            for (const partition of partitions) ends.push(await client.endOffset(topic, partition));
+          return ends;
+        },
+      };
+    },
+  },
+  Fetch: {
+    api: 'Fetch',
+    versions: [4, 12],
+    alsoNeeds: transactionApis,
+    values: { isolationLevel: 1 },
+    shownIn: ['records'],
+    prepare: withOpenTransaction({ maxWaitMs: 100, minBytes: 1 }, 'topic', (partition) => ({
+      partition,
+      fetchOffset: 0n,
+      partitionMaxBytes: 1_048_576,
+    })),
+  },
+  ListOffsets: {
+    api: 'ListOffsets',
+    versions: [2, 9],
+    alsoNeeds: transactionApis,
+    values: { isolationLevel: 1 },
+    shownIn: ['offset'],
+    prepare: withOpenTransaction({}, 'name', (partitionIndex) => ({ partitionIndex, timestamp: -1n })),
+  },
+  FindCoordinator: {
+    api: 'FindCoordinator',
+    versions: [4, 6],
+    // A group and a transactional id may have the same coordinator, so only an unknown type shows a difference.
+    values: { keyType: 99 },
+    prepare: async (context) => ({ body: { coordinatorKeys: twoNames(context, 'key') } }),
+  },
+  OffsetCommit: {
+    api: 'OffsetCommit',
+    versions: [2, 9],
+    alsoNeeds: { ...groupApis, ...offsetApis },
+    values: { generationIdOrMemberEpoch: 1_000, memberId: 'ktck-nobody', groupInstanceId: 'ktck-nobody' },
+    prepare: async (context) => await commitOfMember(context, 'generationIdOrMemberEpoch'),
+  },
+  TxnOffsetCommit: {
+    api: 'TxnOffsetCommit',
+    versions: [3, 4],
+    alsoNeeds: { ...groupApis, ...offsetTransactionApis },
+    values: { generationId: 1_000, memberId: 'ktck-nobody', groupInstanceId: 'ktck-nobody' },
+    async prepare(context) {
+      const { body } = await commitOfMember(context, 'generationId');
+      const producer = await lastingProducer(context);
+      await producer.addOffsets(String(body.groupId));
+      const { transactionalId, producerId, producerEpoch } = producer;
+      return { body: { ...body, transactionalId, producerId, producerEpoch } };
+    },
+  },
+  OffsetFetch: {
+    api: 'OffsetFetch',
+    versions: [7, 7],
+    alsoNeeds: offsetTransactionApis,
+    prepare: async (context) => ({ body: (await withPendingOffsets(context, ['group']))[0]! }),
+  },
+  'OffsetFetch-groups': {
+    api: 'OffsetFetch',
+    versions: [8, 9],
+    alsoNeeds: offsetTransactionApis,
+    prepare: async (context) => ({
+      body: { groups: await withPendingOffsets(context, await twoGroups(context)) },
+    }),
+  },
+  DescribeGroups: {
+    api: 'DescribeGroups',
+    versions: [3, 6],
+    alsoNeeds: offsetApis,
+    shownIn: ['authorizedOperations'],
+    async prepare(context) {
+      const topic = context.topicName();
+      await context.client.createTopic(topic);
+      const groups = (await twoGroups(context)).map((suffix) => groupIdOf(context, suffix));
+      for (const groupId of groups) await storeOffsets(context.client, groupId, [{ topic, offset: 0n }]);
+      return { body: { groups } };
+    },
+  },
+  ConsumerGroupDescribe: {
+    api: 'ConsumerGroupDescribe',
+    versions: [0, 1],
+    alsoNeeds: consumerApis,
+    shownIn: ['authorizedOperations'],
+    async prepare(context) {
+      const topic = context.topicName();
+      await context.client.createTopic(topic);
+      const groupIds: string[] = [];
+      for (const group of await twoGroups(context)) {
+        const [member] = await openConsumers(context, 1, { topics: [topic], group });
+        await untilAssigned(context, [member!], 1);
+        groupIds.push(member!.groupId);
+      }
+      return { body: { groupIds } };
+    },
+  },
+};

@@ -1,0 +1,67 @@
+import {
+  NONE,
+  TOPIC_ALREADY_EXISTS,
+  UNKNOWN_TOPIC_OR_PARTITION,
+} from '../../../spec/protocol/generated/error-codes.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import { controllerErrors, leaderErrors } from '../../driver/client/retriable-errors.ts';
+import { thresholds } from '../../driver/thresholds.ts';
+import { aTopic, create } from '../../testkit/admin/topics.ts';
+import { mustSucceed } from '../../testkit/cluster/retries.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, contents, records } from '../../testkit/records/batches.ts';
+import { asciiSpellings, compareNames, type NamedValues } from './compare-names.ts';
+
+/** The value of a topic is the number of its records. */
+async function open({ client, expect }: CaseContext): Promise<NamedValues> {
+  const filled = new Set<string>();
+  return {
+    async write(name, count) {
+      const errorCode = (await create(client, client.version('CreateTopics', 7), [aTopic(name)])).get(
+        name,
+      )?.errorCode;
+      if (controllerErrors.has(errorCode)) mustSucceed('CreateTopics', errorCode);
+      if (errorCode === TOPIC_ALREADY_EXISTS && filled.size > 0)
+        expect('WIRE-024', errorCode, 'error code for a new topic with a similar name')
+          .isError('NONE')
+          .orStop();
+      if (errorCode !== NONE) return false;
+
+      await client.store(name, 0, batch(records(count, await wallClock(client))));
+      filled.add(name);
+      return true;
+    },
+    async read(name) {
+      const isPending = (code: number): boolean =>
+        leaderErrors.has(code) && (filled.has(name) || code !== UNKNOWN_TOPIC_OR_PARTITION);
+      const { errorCode, batches } = await client.within(
+        thresholds.metadataMs,
+        async () => await client.fetch(name, 0, 0n),
+        (result) => !isPending(result.errorCode),
+      );
+      if (filled.has(name) && errorCode !== UNKNOWN_TOPIC_OR_PARTITION) mustSucceed('Fetch', errorCode);
+      return batches.length === 0
+        ? 0
+        : contents(filled.has(name) ? await client.fetchAll(name, 0) : batches).length;
+    },
+    remove:
+      client.versions('DeleteTopics') &&
+      (async (name) => {
+        await client.deleteTopic(name);
+        filled.delete(name);
+      }),
+  };
+}
+
+const apis = { Metadata: 4, CreateTopics: 0, Produce: 3, Fetch: 4 };
+
+export default defineCase({
+  id: 'protocol/similar-topics',
+  why: 'A table or a file system that ignores letter case gives two topics one log.',
+  checks: ['WIRE-024'],
+  apis,
+  mayDamage: true,
+
+  run: async (context) =>
+    await compareNames(context, 'topic name', { spellings: asciiSpellings, apis, open }),
+});
