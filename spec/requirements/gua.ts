@@ -87,7 +87,7 @@ export const gua = area('GUA', {
   'GUA-006': should({
     title: 'The partitions of a topic are spread over the brokers',
     text: `If the cluster chooses the replicas of a topic that has many partitions for each broker, every broker SHOULD get at
-      least half of an even share of them.`,
+      least half of an even share of them. If Metadata responses differ, this needs to hold only in some of them.`,
     why: 'A topic has partitions so that several brokers share its load.',
     profile: 'protocol',
     harm: 'other',

@@ -1,8 +1,12 @@
-/** Tests that the cases of the guarantees assume no replication between brokers. */
+/** Tests that the profile `protocol` assumes no replication, placement, stable leaders or quick flushes. */
+
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { isViolation } from '../../conformance/checks/checks.ts';
+import { withChangedMessages } from '../../conformance/mutants/messages/changed-messages.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { allProfiles, repeating, seed, simRun } from '../support/sim-run.ts';
+import { briefly } from '../../tools/mutants/limited/limited-run.ts';
+import { allProfiles, isThorough, limits, lineOf, repeating, seed, simRun } from '../support/sim-run.ts';
 import { onSharedStorage } from './shared-storage.ts';
 
 const cases = await loadSuite();
@@ -20,8 +24,6 @@ test('a correct cluster on shared storage violates no MUST of the guarantees', {
       reason ?? checks.find((check) => check.verdict !== 'pass')?.req,
     ]);
   expect(others, repeating('tests/guarantees/shared-storage.long.test.ts')).toEqual([
-    // Each broker shows all partitions on itself.
-    ['guarantees/placement', 'warn', 'GUA-006'],
     [
       'guarantees/leader-epochs',
       'untestable',
@@ -33,3 +35,69 @@ test('a correct cluster on shared storage violates no MUST of the guarantees', {
     ['guarantees/lost-power', 'untestable', 'the subject does not support powerLoss'],
   ]);
 });
+
+const claims = { profiles: ['protocol'], release: '4.3.1' };
+const variants = [
+  { leaders: 'hash', flushMs: 100 },
+  { leaders: 'rotate', flushMs: 250 },
+  { leaders: 'rotate', flushMs: 1_000, refusesReplicas: true },
+];
+const passing = [
+  ...[
+    'fetch/limits',
+    'fetch/no-room-left',
+    'fetch/error-is-immediate',
+    'fetch/progress',
+    'fetch/known-clients',
+  ],
+  ...['produce/independent-partitions', 'produce/known-clients', 'produce/acks-zero-many'],
+  ...[
+    'fetch-sessions/changes-only',
+    'fetch-sessions/same-reads',
+    'metadata/described-partitions',
+    'protocol/unknown-tags',
+  ],
+];
+const withThreeReplicas = ['guarantees/every-broker', 'guarantees/placement', 'guarantees/lone-leader'];
+/** They ask for the settings of each broker, which only the one behind the three has. */
+const ofBrokerSettings = ['config/listed-resources', 'config/not-described', 'config/sources'];
+
+async function resultsOn(subject, selected) {
+  const brief = selected.map((each) => briefly(each, []));
+  return (await simRun(subject, brief, {}, { claims, allowCrash: false }).finally(() => subject.stop()))
+    .results;
+}
+
+test.each(variants)('the variant %o fails no case', limits, async (variant) => {
+  const mustPass = [...passing, ...(variant.refusesReplicas ? [] : withThreeReplicas)];
+  const isFixed = ({ id }) => !/^(situations|properties)/.test(id) && !ofBrokerSettings.includes(id);
+  const selected = cases.filter((each) => (isThorough ? isFixed(each) : mustPass.includes(each.id)));
+
+  const results = await resultsOn(onSharedStorage(await openSimulated(claims, '', seed), variant), selected);
+  const wrong = results.filter(({ caseId, verdict }) =>
+    mustPass.includes(caseId)
+      ? verdict !== 'pass'
+      : !['pass', 'warn', 'untestable', 'inapplicable'].includes(verdict),
+  );
+  expect(wrong.map(lineOf), repeating('tests/guarantees/shared-storage.long.test.ts')).toEqual([]);
+});
+
+test.each(['produce/acks-zero-many', 'produce/known-clients'])(
+  '%s fails if records with acks=0 are dropped, and calls none lost',
+  limits,
+  async (id) => {
+    let requests = 0;
+    const dropping = {
+      apis: ['Produce'],
+      request: (sent) =>
+        sent.body.acks === 0 && ++requests > 256 ? { ...sent, body: { ...sent.body, topicData: [] } } : sent,
+    };
+    const subject = withChangedMessages(await openSimulated(claims), [dropping]);
+    const [{ checks }] = await resultsOn(
+      subject,
+      cases.filter((each) => each.id === id),
+    );
+    expect(checks.filter(isViolation).map(({ req }) => req)).toContain('PRD-001');
+    expect(checks.map(({ consequence }) => consequence)).not.toContain('lost');
+  },
+);

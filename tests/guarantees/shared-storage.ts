@@ -33,6 +33,11 @@ const ids = [1, 2, 3];
 const storageNode = 1;
 const unknownBroker = 999;
 const produceKey = 0;
+/** Only the coordinator fills these lists. */
+const lists: Readonly<Record<string, string>> = {
+  ListGroups: 'groups',
+  ListTransactions: 'transactionStates',
+};
 const addressOf = (id: number): NodeAddress => ({ id, host: '127.0.0.1', port: 9_000 + id });
 const brokerOf = (nodeId: number): Tree => ({ nodeId, host: '127.0.0.1', port: addressOf(nodeId).port });
 const hashOf = (name: unknown): number => Buffer.from(String(name)).reduce((sum, byte) => sum + byte, 0);
@@ -72,9 +77,16 @@ function seenAt(
     });
 
   return {
-    apis: ['Metadata', 'DescribeTopicPartitions', 'DescribeCluster', 'FindCoordinator'],
+    apis: [
+      'Metadata',
+      'DescribeTopicPartitions',
+      'DescribeCluster',
+      'FindCoordinator',
+      ...Object.keys(lists),
+    ],
     response(body, { api }) {
       if (api === 'FindCoordinator') return withRows(coordinator(body), 'coordinators', coordinator);
+      if (api in lists) return node === running()[0] ? body : { ...body, [lists[api]!]: [] };
       const listed = ({ nodeId, ...address }: Tree): Tree => ({
         ...address,
         [api === 'Metadata' ? 'nodeId' : 'brokerId']: nodeId!,

@@ -125,7 +125,9 @@ export class Coordinators {
   async #divided(keyType: KeyType, entries: readonly Value[]): Promise<[number | undefined, Value[]][]> {
     const parts = new Map<number | undefined, Value[]>();
     for (const entry of entries) {
-      const node = await this.#nodeOf(keyType, String(keyOf(entry)));
+      const found = await this.#nodeOf(keyType, String(keyOf(entry)));
+      // On one broker only some ids were looked up, which must not divide the request.
+      const node = this.#session.nodes.length === 1 ? undefined : found;
       if (!parts.has(node)) parts.set(node, []);
       parts.get(node)!.push(entry);
     }

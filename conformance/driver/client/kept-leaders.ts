@@ -12,6 +12,16 @@ type Leaders = readonly (number | undefined)[];
 /** A choice by chance among three nodes misses one of them so often in one of 17,000 attempts. */
 const mostResponses = 24;
 
+/** Reads Metadata until it names the wanted leaders, but only a limited number of times. Returns the last value. */
+export async function untilNamed<Value>(
+  read: () => Promise<Value>,
+  isWanted: (value: Value) => boolean,
+): Promise<Value> {
+  let value = await read();
+  for (let responses = 1; responses < mostResponses && !isWanted(value); responses++) value = await read();
+  return value;
+}
+
 const keyOf = ({ topic, partition }: NamedPartition): string => `${topic}/${partition}`;
 
 export class KeptLeaders {
@@ -23,10 +33,7 @@ export class KeptLeaders {
     const isOther = (leader: number | undefined, at: number): boolean =>
       leader !== undefined && kept[at] !== undefined && leader !== kept[at];
 
-    let leaders = await read();
-    for (let responses = 1; responses < mostResponses && leaders.some(isOther); responses++)
-      leaders = await read();
-
+    const leaders = await untilNamed(read, (found) => !found.some(isOther));
     this.keep(partitions, leaders);
     return leaders;
   }

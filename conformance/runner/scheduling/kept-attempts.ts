@@ -29,8 +29,6 @@ export class KeptAttempts {
     if (!this.#host.keepsTopics) return;
     const topics = data.acknowledged.topics.map(({ name }) => name);
     this.#topics.set(data, topics);
-    // Clusters that can run side by side have storage of their own, which goes with them.
-    if (this.#parts.options.subject.openAnother) return;
     for (const topic of topics) this.#parts.record.leftovers.add(topic);
   }
 

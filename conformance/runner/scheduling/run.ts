@@ -147,7 +147,8 @@ export class Run {
       return {
         results,
         ...(Object.values(faults).some(Boolean) && { faults }),
-        leftovers: [...leftovers].sort(),
+        // Clusters that can run side by side have storage of their own, which is discarded with them.
+        leftovers: subject.openAnother ? [] : [...leftovers].sort(),
         ...(stoppedEarly === undefined ? {} : { stoppedEarly }),
         ...(notRun === undefined ? {} : { notRun }),
         ...(partly.length === 0 ? {} : { partly }),

@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { createLedTogether } from '../../testkit/cluster/one-leader.ts';
 import { openSession } from '../../testkit/records/fetch-session.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 
@@ -10,10 +11,9 @@ export default defineCase({
   apis: { Fetch: 7 },
   axes: { version: { api: 'Fetch', from: 7 } },
 
-  async run({ client, expect, axis, topicName, untestable }) {
-    const [busy, idle] = [topicName('busy'), topicName('idle')];
-    await client.createTopic(busy);
-    await client.createTopic(idle);
+  async run(context) {
+    const { client, expect, axis, untestable } = context;
+    const [busy, idle] = await createLedTogether(context, ['busy', 'idle']);
     const version = Number(axis.version);
     const read = [busy, idle].map((topic) => ({ topic, offset: 0n }));
     const session = await openSession(client, untestable, { version, read });

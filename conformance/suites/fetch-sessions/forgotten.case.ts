@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { createLedTogether } from '../../testkit/cluster/one-leader.ts';
 import { openSession } from '../../testkit/records/fetch-session.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 
@@ -9,10 +10,9 @@ export default defineCase({
   apis: { Fetch: 7 },
   axes: { version: { api: 'Fetch', from: 7 } },
 
-  async run({ client, expect, axis, topicName, untestable }) {
-    const [kept, dropped] = [topicName('kept'), topicName('dropped')];
-    await client.createTopic(kept);
-    await client.createTopic(dropped);
+  async run(context) {
+    const { client, expect, axis, untestable } = context;
+    const [kept, dropped] = await createLedTogether(context, ['kept', 'dropped']);
     const version = Number(axis.version);
     const read = [kept, dropped].map((topic) => ({ topic, offset: 0n }));
     const session = await openSession(client, untestable, { version, read });

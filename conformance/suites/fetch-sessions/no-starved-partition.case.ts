@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { createLedTogether } from '../../testkit/cluster/one-leader.ts';
 import { openSession } from '../../testkit/records/fetch-session.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 
@@ -11,10 +12,10 @@ export default defineCase({
   checks: ['FSN-026'],
   apis: { Fetch: 7 },
 
-  async run({ client, expect, topicName, untestable }) {
-    const topics = [topicName('a'), topicName('b')];
+  async run(context) {
+    const { client, expect, untestable } = context;
+    const topics = await createLedTogether(context, ['a', 'b']);
     for (const topic of topics) {
-      await client.createTopic(topic);
       await fill(client, topic, { batches: 2, recordsEach: 1 });
     }
     const read = topics.map((topic) => ({ topic, offset: 0n }));

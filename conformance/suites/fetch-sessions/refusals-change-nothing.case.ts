@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { createLedTogether } from '../../testkit/cluster/one-leader.ts';
 import { fetchWith, openSession } from '../../testkit/records/fetch-session.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 
@@ -9,10 +10,10 @@ export default defineCase({
   checks: ['FSN-024'],
   apis: { Fetch: 7 },
 
-  async run({ client, expect, topicName, untestable, eachExample }) {
-    const [moved, forgotten, added] = [topicName('moved'), topicName('forgotten'), topicName('added')];
+  async run(context) {
+    const { client, expect, untestable, eachExample } = context;
+    const [moved, forgotten, added] = await createLedTogether(context, ['moved', 'forgotten', 'added']);
     for (const topic of [moved, forgotten, added]) {
-      await client.createTopic(topic);
       await fill(client, topic, { batches: 2, recordsEach: 1 });
     }
     const changes = {

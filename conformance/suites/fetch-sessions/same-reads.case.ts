@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { createLedTogether } from '../../testkit/cluster/one-leader.ts';
 import { fetchWith, openSession, type ReadPartition } from '../../testkit/records/fetch-session.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 
@@ -13,9 +14,9 @@ export default defineCase({
   apis: { Fetch: 7 },
   minEvidence: { comparisons, recordsRead: writes },
 
-  async run({ client, expect, evidence, topicName, random, untestable }) {
-    const topics = [topicName('a'), topicName('b'), topicName('c')];
-    for (const topic of topics) await client.createTopic(topic);
+  async run(context) {
+    const { client, expect, evidence, random, untestable } = context;
+    const topics = await createLedTogether(context, ['a', 'b', 'c']);
     const next = new Map(topics.map((topic) => [topic, 0n]));
     const read = () => [...next].map(([topic, offset]) => ({ topic, offset }));
     const session = await openSession(client, untestable, { read: read() });

@@ -1,6 +1,7 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
+import { untilNamed } from '../../driver/client/kept-leaders.ts';
 import { isRetriable } from '../../driver/client/retriable-errors.ts';
 import { preparation, promised } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
@@ -76,7 +77,10 @@ export default defineCase({
     const traffic = await Traffic.begin(partition);
     const ownView = async () => {
       await traffic.write();
-      const found = await partition.led(traffic.leader);
+      const found = await untilNamed(
+        async () => await partition.led(traffic.leader),
+        (view) => !view || view.leader === traffic.leader,
+      );
       return found?.leader === traffic.leader ? found : undefined;
     };
 

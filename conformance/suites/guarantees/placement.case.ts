@@ -1,8 +1,10 @@
 import { defineCase } from '../../case.ts';
+import { untilNamed } from '../../driver/client/kept-leaders.ts';
 import { promised } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createTopic, type PartitionView, topicApis, viewOf } from '../../testkit/cluster/durable-topics.ts';
 import { withAllBrokers } from '../../testkit/cluster/fenced-brokers.ts';
+import { byName } from '../../testkit/cluster/metadata.ts';
 
 /** So many that a placement by chance gives each broker half of them, except once in a thousand runs. */
 const perBroker = 32;
@@ -16,7 +18,7 @@ export default defineCase({
   apis: topicApis,
 
   async run(context) {
-    const { cluster, expect, topicName } = context;
+    const { client, cluster, expect, topicName } = context;
     const brokers = new Brokers(context);
     const placed = async (
       partitions: number,
@@ -30,9 +32,22 @@ export default defineCase({
       });
     };
 
+    // On shared storage the load may be spread by client, by the broker that is asked, or by response.
+    let clients = 0;
+    const shownOn = async (node: number): Promise<number> => {
+      const version = client.version('Metadata', 9);
+      const connection = await client.connect(node);
+      const body = byName(version, [topicName('factor-1')]);
+      const { topics } = await connection.call('Metadata', version, body, { clientId: `ktck-${clients++}` });
+      await connection.close();
+      return topics[0]?.partitions.filter(({ replicaNodes }) => replicaNodes.includes(node)).length ?? 0;
+    };
+
     const single = await withAllBrokers(context, () => placed(perBroker * cluster.nodes.length, 1));
     for (const node of cluster.nodes) {
-      const held = single.filter(({ replicas }) => replicas.includes(node)).length;
+      const isEnough = (count: number): boolean => count >= perBroker / 2;
+      const first = single.filter(({ replicas }) => replicas.includes(node)).length;
+      const held = isEnough(first) ? first : await untilNamed(() => shownOn(node), isEnough);
       expect('GUA-006', held, `number of the ${single.length} partitions on broker ${node}`).atLeast(
         perBroker / 2,
       );

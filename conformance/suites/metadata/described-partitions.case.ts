@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { untilNamed } from '../../driver/client/kept-leaders.ts';
 import { byName, topicNamed, topicsOf } from '../../testkit/cluster/metadata.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -22,16 +23,21 @@ export default defineCase({
   checks: ['META-023'],
   apis: { DescribeTopicPartitions: 0, Metadata: 10 },
 
-  async run({ client, expect, topicName, untestable }) {
+  async run({ client, expect, topicName, untestable, recentExchanges }) {
     const [topic, missing] = [topicName('known'), topicName('missing')];
     const { topicId } = await client.createTopic(topic, { partitions: 3 });
     const version = client.version('Metadata', 12);
-    const metadata = await client.call('Metadata', version, byName(version, [topic]));
     const pages = await allPages(client, [topic], { limit: 2_000, mostPages: 4 });
     const entries = pages.map((page) => topicNamed(page, topic));
     expect('META-023.1', entries[0]?.errorCode, 'error code of the topic').isError('NONE').orStop();
     expect('META-023.1', entries[0]?.topicId, 'topic id').equals(topicId);
-    expect('META-023.1', statesOf(entries), 'partitions').equals(statesOf([topicNamed(metadata, topic)]));
+    const after = recentExchanges();
+    const inMetadata = await untilNamed(
+      async () =>
+        statesOf([topicNamed(await client.call('Metadata', version, byName(version, [topic])), topic)]),
+      (states) => states.join() === statesOf(entries).join(),
+    );
+    expect('META-023.1', statesOf(entries), 'partitions', { after }).equals(inMetadata);
 
     const unknown = topicNamed(await describeTopics(client, [missing]), missing);
     expect('META-023', unknown?.errorCode, 'error code of an unknown topic').isError(

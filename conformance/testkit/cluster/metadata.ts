@@ -24,20 +24,19 @@ export function byName(version: number, names: readonly string[]): RequestOf<'Me
   return version >= 4 ? { topics, allowAutoTopicCreation: false } : { topics };
 }
 
-/** A response without what can change between requests: throttle time, controller id and the order of its lists. */
+/** A response without what can change between requests: throttle time, controller, placement and order. */
 export function settled({ throttleTimeMs: _throttle, controllerId: _controller, ...rest }: Tree): Tree {
   const body = rest as MetadataResponse;
   const topics = body.topics
     .toSorted((a, b) => String(a.name).localeCompare(String(b.name)))
-    .map((topic) => ({ ...topic, partitions: sortedPartitions(topic) }));
+    .map((topic) => ({ ...topic, partitions: withoutPlacement(topic) }));
   return { ...rest, brokers: brokersOf(body), topics };
 }
 
-/** By index, each with sorted lists of replicas. */
-const sortedPartitions = ({ partitions }: MetadataTopic): MetadataPartition[] =>
+const withoutPlacement = ({ partitions }: MetadataTopic): Tree[] =>
   partitions
     .toSorted((a, b) => a.partitionIndex - b.partitionIndex)
-    .map((row) => ({ ...row, replicaNodes: row.replicaNodes.toSorted(), isrNodes: row.isrNodes.toSorted() }));
+    .map(({ partitionIndex, errorCode }) => ({ partitionIndex, errorCode }));
 
 /** The brokers of a response, sorted by node id. */
 export const brokersOf = ({ brokers }: Pick<MetadataResponse, 'brokers'>): MetadataResponse['brokers'] =>

@@ -5,6 +5,8 @@ import { preparation } from '../../driver/waits.ts';
 import { Brokers } from './brokers.ts';
 import { createTopic } from './durable-topics.ts';
 
+const mostMisses = 24;
+
 export interface LedTogether {
   readonly topicId: string;
   /** The partitions besides 0 that its leader leads too. */
@@ -13,7 +15,6 @@ export interface LedTogether {
 
 export interface LedPartitions {
   readonly topic: string;
-  readonly topicId: string;
   readonly partitions: readonly number[];
 }
 
@@ -73,16 +74,37 @@ export async function createOnOneLeader(
   // In each topic some broker leads enough partitions, so the loop ends.
   for (let number = 1; ; number++) {
     const topic = topicName(`t${number}`);
-    const { topicId } = await client.createTopic(topic, { partitions: total, mayHaveMore: true });
+    await client.createTopic(topic, { partitions: total, mayHaveMore: true });
     const leaders: number[] = [];
     for (let index = 0; index < total; index++) leaders.push(await client.leaderOf(topic, index));
 
     for (const leader of new Set(leaders)) {
       const own = leaders.flatMap((each, index) => (each === leader ? [index] : []));
       if (own.length < partitions) continue;
-      const led = [...(byLeader.get(leader) ?? []), { topic, topicId, partitions: own.slice(0, partitions) }];
+      const led = [...(byLeader.get(leader) ?? []), { topic, partitions: own.slice(0, partitions) }];
       if (led.length === count) return led;
       byLeader.set(leader, led);
     }
   }
+}
+
+/** Creates a topic with one partition for each suffix, all with one leader. It tries other names if necessary. */
+export async function createLedTogether<const Suffixes extends readonly string[]>(
+  { client, topicName, untestable }: Pick<CaseContext, 'client' | 'topicName' | 'untestable'>,
+  suffixes: Suffixes,
+): Promise<{ [At in keyof Suffixes]: string }> {
+  const topics: string[] = [];
+  let firstLeader: number | undefined;
+
+  for (let misses = 0; topics.length < suffixes.length; ) {
+    if (misses === mostMisses) untestable(`the case needs ${suffixes.length} topics with one leader`);
+    const topic = topicName(`${suffixes[topics.length]}${misses || ''}`);
+    await client.createTopic(topic);
+
+    const leader = await client.leaderOf(topic);
+    firstLeader ??= leader;
+    if (leader === firstLeader) topics.push(topic);
+    else misses++;
+  }
+  return topics as { [At in keyof Suffixes]: string };
 }

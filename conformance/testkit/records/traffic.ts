@@ -12,6 +12,7 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Log, StoredRecord } from '../../driver/checks/expect.ts';
 import type { Connection } from '../../driver/client/client.ts';
+import { untilNamed } from '../../driver/client/kept-leaders.ts';
 import { preparation } from '../../driver/waits.ts';
 import { lastOffset } from '../../wire/batch.ts';
 import type { Brokers } from '../cluster/brokers.ts';
@@ -68,13 +69,18 @@ export class Traffic {
     );
   }
 
-  /** One Produce to the leader, if Metadata names one that runs. */
-  readonly tryWrite = async (): Promise<StoredRecord | undefined> =>
-    await this.#partition.atLeader(async (leader) => {
-      const record = await this.writeAt(leader);
-      if (record) this.leader = leader;
-      return record;
-    });
+  /** One Produce to the leader, if Metadata names one that runs. Of several leaders it prefers the last one. */
+  readonly tryWrite = async (): Promise<StoredRecord | undefined> => {
+    const led = await untilNamed(
+      async () => await this.#partition.led(),
+      (found) => !found || found.leader === this.leader || !this.#brokers.running.includes(this.leader),
+    );
+    if (!led) return undefined;
+
+    const record = await this.writeAt(led.leader);
+    if (record) this.leader = led.leader;
+    return record;
+  };
 
   /** Writes until this many more records are acknowledged, and returns the last. */
   async write(count = 1): Promise<StoredRecord> {
