@@ -8,6 +8,16 @@ export const hasFailed = (attempt: Attempt): boolean => attempt.verdict === 'fai
 export const failedChecks = ({ checks }: Pick<Attempt, 'checks'>): CheckResult[] =>
   checks.filter(({ verdict }) => verdict === 'fail');
 
+/** Whether the check has failed only because of an earlier violation, which is at least as severe. */
+export const isFollowUp = (
+  { followUpOf, verdict }: CheckResult,
+  { checks }: Pick<Attempt, 'checks'>,
+): boolean =>
+  followUpOf !== undefined &&
+  checks.some(
+    (cause) => cause.req === followUpOf && !cause.followUpOf && ['fail', verdict].includes(cause.verdict),
+  );
+
 export function attemptOf(result: Attempt): Attempt {
   const present = attemptFields.filter((name) => result[name] !== undefined);
   return Object.fromEntries(present.map((name) => [name, result[name]])) as Attempt;

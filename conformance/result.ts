@@ -99,6 +99,10 @@ export interface CheckResult {
   readonly afterErrors?: Readonly<Record<string, string>>;
   /** Whether the case had stopped, paused or cut off a node. */
   readonly isAfterFault?: boolean;
+  /** The retriable error of an earlier request, whose result the case lacks. */
+  readonly unsettledError?: string;
+  /** Of a first test: this failure does not show that the feature is absent or ignored. */
+  readonly isSideIssue?: true;
   /** A successful retry clears this failure; see verdict/rule.ts. */
   readonly isTransient?: true;
   /** Why the check does not count. Its verdict is `untestable` or `inconclusive`. */
@@ -115,6 +119,8 @@ export interface ResultEnding {
   readonly trigger?: Trigger;
   /** None of the cases that were running ended the subject when they ran again. */
   readonly isRace?: true;
+  /** The case lacked the result of a request that had got a retriable error, so a retry may decide it. */
+  readonly isTransient?: true;
 }
 
 export type { ReadBack };
@@ -354,6 +360,7 @@ export type RequirementState =
   | 'covered-pass'
   | 'covered-fail'
   | 'covered-warn'
+  | 'undecided'
   | 'untestable'
   | 'excluded'
   | 'not-selected';
@@ -436,6 +443,8 @@ export interface Summary {
     readonly level: Level;
     readonly profile: Profile;
     readonly state: RequirementState;
+    /** Why it is undecided. */
+    readonly reason?: string;
   }[];
   readonly slowest: readonly { readonly caseId: string; readonly durationMs: number }[];
   /** Topics of the run that could not be deleted. */

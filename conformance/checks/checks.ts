@@ -104,6 +104,8 @@ function failedCheck(checked: Checked, observation: Observation, number: number)
     ...(definedBy && definedBy !== id && { followsFrom: definedBy }),
     ...(errors.length > 0 && { afterErrors: Object.fromEntries(errors) }),
     ...(isAfterFault !== undefined && { isAfterFault }),
+    ...(observation.unsettledError && { unsettledError: observation.unsettledError }),
+    ...(observation.isSideIssue && { isSideIssue: true }),
     consequence: consequenceOfObservation(observation),
     trigger: observation.trigger ?? triggerOfFailure(checked.definition, observation),
     specUrl: specUrlOf(id),
@@ -235,6 +237,7 @@ function unexpectedCheck(checked: Checked, ending: Unexpected): CheckResult {
     ...(awaited !== undefined && { at: awaited }),
     ...('isAfterFault' in checked && { isAfterFault }),
     after: [frames],
+    unsettledError: checked.unsettledError,
     consequence: ending.consequence ?? (isTolerated ? 'detail' : 'stall'),
     trigger: triggerIn(definition, requirement, isAfterFault),
   };

@@ -6,7 +6,7 @@
 
 import type { TranscriptFrame } from '../driver/client/transcript.ts';
 import { isReading } from '../driver/responses/response-checks.ts';
-import type { WrongResponse } from '../driver/responses/wrong-response.ts';
+import { endOfResponse, type WrongResponse } from '../driver/responses/wrong-response.ts';
 import { allFieldsOf, nameOf } from './checked-field.ts';
 
 export const ofLogs: readonly string[] = [
@@ -33,16 +33,44 @@ const routing: readonly string[] = ['Metadata', 'FindCoordinator', 'CreateTopics
 
 /** `later` is a request and its response. */
 export function dependsOn(
-  { exchange: { api }, field, actual }: WrongResponse,
+  { exchange: { api, received }, field, actual }: WrongResponse,
   later: readonly TranscriptFrame[],
 ): boolean {
   const laterApi = later.at(-1)?.api;
   if (laterApi === undefined || laterApi === api || routing.includes(api)) return true;
   if (derived[api]?.includes(laterApi)) return true;
-  // Requests also have longer names, such as generationIdOrMemberEpoch.
-  return later
+
+  // After a wrong header, any field may have been read at the wrong position.
+  if (field === endOfResponse)
+    return allFieldsOf(received).some(
+      (node) => Boolean(node.value) && carries(later, nameOf(node), node.value),
+    );
+  return carries(later, field, actual);
+}
+
+/** Whether the frames have this value in such a field. Requests have longer names: generationIdOrMemberEpoch. */
+const carries = (frames: readonly TranscriptFrame[], field: string, value: unknown): boolean =>
+  field !== 'correlationId' &&
+  frames
     .flatMap(allFieldsOf)
-    .some((node) => node.value === actual && nameOf(node).toLowerCase().includes(field.toLowerCase()));
+    .some((node) => node.value === value && nameOf(node).toLowerCase().includes(field.toLowerCase()));
+
+const resourceFields = /^(name|topic|topicId|resourceName|groupId|(v3AndBelowT|t)ransactionalId)$/;
+
+const resourcesIn = (frames: readonly TranscriptFrame[]): unknown[] =>
+  frames
+    .flatMap(allFieldsOf)
+    .flatMap((node) => (node.value && resourceFields.test(nameOf(node)) ? [node.value] : []));
+
+/** Whether two exchanges name the same topic, group or transactional id. Without any name, their API decides. */
+export function shareResource(
+  earlier: readonly TranscriptFrame[],
+  later: readonly TranscriptFrame[],
+): boolean {
+  const named = new Set(resourcesIn(earlier));
+  return named.size > 0
+    ? resourcesIn(later).some((name) => named.has(name))
+    : earlier[0]?.api === later[0]?.api;
 }
 
 /** If such a request is refused, the broker is still in the state that the case assumes. */

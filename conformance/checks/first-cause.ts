@@ -12,13 +12,13 @@ import type { CaseFacts } from '../case.ts';
 import { consequenceOfObservation, isAboutData, isHarmless } from '../driver/checks/consequences.ts';
 import type { Observation } from '../driver/checks/expectations.ts';
 import type { Consequence } from '../driver/checks/meaning.ts';
-import { show } from '../driver/checks/values.ts';
+import { same, show } from '../driver/checks/values.ts';
 import type { RecentExchanges, TranscriptFrame } from '../driver/client/transcript.ts';
 import type { Cause, Ending, Unexpected } from '../driver/endings.ts';
 import type { Reach, Refusal, WrongResponse } from '../driver/responses/wrong-response.ts';
 import type { CheckResult } from '../result.ts';
 import { checkedField, checkedFrames, nameOf } from './checked-field.ts';
-import { changesNothing, dependsOn } from './dependence.ts';
+import { changesNothing, dependsOn, shareResource } from './dependence.ts';
 
 /** The diagnosis of a check that was made below the case. */
 export const wrongResponse = 'wrong-response';
@@ -32,6 +32,8 @@ export interface Observations {
   readonly earlierEndings?: readonly Unexpected[];
   /** The case has stopped, paused or cut off a node. */
   readonly isAfterFault?: boolean;
+  /** The retriable error of a request whose result the case lacks. */
+  readonly unsettledError?: string | undefined;
 }
 
 /** One run of a case. */
@@ -80,17 +82,21 @@ export function causesIn(attempt: Checked): Causes {
     );
   }
   const misleading = steps.filter(isMisleading).slice(0, mostCauses);
+  const accepted = steps.filter(isAcceptance).slice(0, mostCauses);
   for (const [at, later] of failed.entries())
     note(
       later,
       wrong.find((each) => explainsCheck(each, later))?.observation ??
-        misleading.find((each) => failed.indexOf(each) < at && explainsLater(each, later)),
+        misleading.find((each) => failed.indexOf(each) < at && explainsLater(each, later)) ??
+        accepted.find((each) => failed.indexOf(each) < at && followsAcceptance(each, later)),
     );
   if (ending && isStuck(ending)) {
     const consequence = (ending.kind === 'unexpected' && ending.consequence) || 'stall';
     const frames = brokenExchange(ending);
     const cause = wrong.find((each) => reaches(each.reach, consequence) && dependsOn(each, frames));
-    note(ending, cause?.observation ?? (frames.length === 0 ? misleading[0] : undefined));
+    const isWait = ending.kind === 'unexpected' && ending.diagnosis === 'timed-out';
+    const step = misleading[0] ?? accepted.find((each) => isWait && isMust(each) && mayHaveChanged(each));
+    note(ending, cause?.observation ?? (frames.length === 0 ? step : undefined));
   }
   const counted = new Set([...declared.map(({ observation }) => observation), ...causes.values()]);
   return {
@@ -108,12 +114,16 @@ const positionOf = (after: RecentExchanges = []): number =>
 export const refusalsBefore = (refusals: readonly Refusal[] = [], after?: RecentExchanges): Refusal[] =>
   refusals.filter(({ from, until }) => from <= positionOf(after) && (!until || positionOf(after) < until));
 
+/** A case that waits for another response gets the same one many times, after other correlation ids. */
+const isSameResponse = (one: TranscriptFrame | undefined, other: TranscriptFrame): boolean =>
+  same(one?.bytes.subarray(4), other.bytes.subarray(4));
+
 /** If the response should have had an error, its error code is wrong, and not the values that go with an error. */
 const lacksError = ({ exchange, actual }: WrongResponse, failed: Observation): boolean =>
   (actual === -1n || actual === -1 || actual === '' || actual === null) &&
   failed.difference?.kind === 'error' &&
   failed.difference.actual === 'NONE' &&
-  (failed.after ?? []).some((frames) => frames.at(-1) === exchange.received);
+  (failed.after ?? []).some((frames) => isSameResponse(frames.at(-1), exchange.received));
 
 const isStuck = (ending: Ending): boolean =>
   ending.kind === 'unexpected' || (ending.kind === 'inconclusive' && stuck.includes(ending.cause));
@@ -161,11 +171,39 @@ function followsWrongLog(wrong: WrongResponse, later: Observation): boolean {
   return mayFollow && dependsOn(wrong, checkedFrames(later));
 }
 
-/** Whether the case is in another state than it assumes. After an invalid request that was accepted, it checks that state. */
+/** Whether the case is in another state than it assumes. `followsAcceptance` covers accepted requests. */
 function isMisleading(observation: Observation): boolean {
   const consequence = consequenceOfObservation(observation);
   const trigger = observation.trigger ?? requirements[observation.requirement].trigger;
-  return !isHarmless(consequence) && consequence !== 'accepted' && trigger !== 'invalid';
+  // A rule about invalid requests can also name the valid ones.
+  const isOfValid = trigger !== 'invalid' || (consequence === 'error' && isMust(observation));
+  return !isHarmless(consequence) && consequence !== 'accepted' && isOfValid;
+}
+
+const isMust = ({ requirement }: Observation): boolean => requirements[requirement].level === 'MUST';
+
+/** Whether a request has succeeded that should have got an error code. */
+const isAcceptance = ({ difference }: Observation): boolean =>
+  difference?.kind === 'error' &&
+  difference.actual === 'NONE' &&
+  !difference.errors?.includes('MEMBER_ID_REQUIRED');
+
+const mayHaveChanged = (accepted: Observation): boolean => !changesNothing(checkedFrames(accepted)[0]?.api);
+
+/** Whether the later check assumes that a request was refused, which the broker has accepted. */
+function followsAcceptance(accepted: Observation, later: Observation): boolean {
+  const consequence = consequenceOfObservation(later);
+  // Under the same requirement, wrong data is the harm that the request has done.
+  const showsHarm = later.requirement === accepted.requirement && isAboutData(consequence);
+  if (showsHarm || consequence === 'lost' || showsOtherRecords(later)) return false;
+  if (isMust(later) && !isMust(accepted)) return false;
+
+  const first = checkedFrames(accepted);
+  const second = checkedFrames(later);
+  if (first.length === 0) return false;
+  // One response can have the results of several independent entries, each with its error code.
+  if (first.at(-1) === second.at(-1)) return later.difference?.kind !== 'error';
+  return !isAcceptance(later) && mayHaveChanged(accepted) && shareResource(first, second);
 }
 
 function explainsLater(earlier: Observation, later: Observation): boolean {

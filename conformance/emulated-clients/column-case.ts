@@ -51,9 +51,15 @@ export async function reporting(
   if (lacks && named !== own)
     expect.undeclared(named, lacks, 'the missing versions', { message, consequence }).equals([]);
   if (lacks) throw new CaseEnded({ kind: 'inapplicable', reason: message, lacks });
-  if (diagnosis) throw new CaseEnded({ kind: 'unexpected', diagnosis, message, requirement: own });
   const { requirement } = splitClause<RequirementId>(named);
   const violated = requirements[requirement].level === 'MUST' && enforces(requirement) ? named : own;
+  if (diagnosis)
+    throw new CaseEnded({
+      kind: 'unexpected',
+      diagnosis,
+      message,
+      requirement: violated === own ? own : requirement,
+    });
   const stated = { ...meaning, message, trigger: 'ordinary' } as const;
   if (errorCode !== undefined) expect.undeclared(violated, errorCode, 'error code', stated).isError('NONE');
   else expect.undeclared(violated, 'broken', theApplication, { ...stated, consequence }).equals('working');

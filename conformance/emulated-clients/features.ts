@@ -7,7 +7,7 @@ import type { Tree } from '../wire/tree.ts';
 import { administer } from './administration.ts';
 import { connect, connectAgain } from './api-versions.ts';
 import type { PlayedApi, PlayedClient } from './clients.ts';
-import type { ClientFeature } from './columns.ts';
+import { type ClientFeature, columns } from './columns.ts';
 import { consume, consumeInGroup } from './consuming.ts';
 import { Broken, isRefusal, type Player } from './player.ts';
 import { prepareTopic } from './preparation.ts';
@@ -97,7 +97,7 @@ async function playUntilBroken(player: Player, feature: ClientFeature, topic: st
   const mayUseV2 = player.facts.hasTransactionsV2 && player.version('EndTxn') !== undefined;
   player.require(apis.filter((api) => !(mayUseV2 && api === 'AddPartitionsToTxn')));
   try {
-    const apiVersions = await connect(player);
+    const apiVersions = await connect(player).catch(asFailedConnection);
     if (feature !== 'connect') await connectAgain(player);
     await prepareTopic(player.client, feature, topic);
     await features[feature].play(player, topic, apiVersions);
@@ -105,6 +105,12 @@ async function playUntilBroken(player: Player, feature: ClientFeature, topic: st
     const wasServed = error instanceof Broken && !error.facts.diagnosis && !isRefusal(error);
     throw (wasServed ? undefined : player.unadvertised(apis)) ?? error;
   }
+}
+
+/** A client that cannot connect violates the requirement about connections, whatever it was going to do. */
+function asFailedConnection(error: unknown): never {
+  if (!(error instanceof Broken) || error.requirement || error.facts.lacks) throw error;
+  throw new Broken(error.message, columns.connect.requirement, error.facts);
 }
 
 async function listTopics(player: Player): Promise<void> {

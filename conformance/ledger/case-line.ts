@@ -4,11 +4,12 @@
  * Shape   one line for each case: its digest, the day and commit of its run, the counts of its verdicts, and
  *         its requirements with their states unless `covered-pass`. For example
  *         `3fa81c07d2e4 2026-12-26 0123abcd pass=7 warn=1; PRD-001 PRD-002=covered-warn`.
- *         The digest `-` says that the case has to run again. A third part has `partial` for a case that did not run in full, and
+ *         The digest `-` says that the case has to run again. A third part has `partial` for a case that did not run in full,
+ *         `codes` for one that has failed only on wrong error codes, and
  *         `detail` for a first test that violates its requirement although the feature works.
  */
 import { features } from '../../spec/features/index.ts';
-import { assess } from '../verdict/assessment.ts';
+import { type Assessment, assess } from '../verdict/assessment.ts';
 import { type CaseOutcome, hasOnly } from '../verdict/case-outcomes.ts';
 
 export interface CaseOrigin {
@@ -32,7 +33,7 @@ const onlyFailsAsFirstTest = (caseId: string | undefined, outcome: CaseOutcome):
 export function caseLine(verdicts: CaseVerdicts, caseId?: string): string {
   const { digest, date, commit, counts, states: own, isPartial, breaksFeature } = verdicts;
   const isDetail = !breaksFeature && onlyFailsAsFirstTest(caseId, verdicts);
-  const marks = `${isPartial ? ' partial' : ''}${isDetail ? ' detail' : ''}`;
+  const marks = `${isPartial ? ' partial' : ''}${verdicts.hasOnlyWrongCodes ? ' codes' : ''}${isDetail ? ' detail' : ''}`;
   const words = (values: object): string =>
     Object.entries(values)
       .map(([name, value]) => (value === usualState ? name : `${name}=${value}`))
@@ -56,13 +57,13 @@ export function parseCaseLine(line: string): CaseVerdicts {
 }
 
 /** The state of each requirement by today's rule, whenever the cases have run. */
-export function statesOfLines(lines: Readonly<Record<string, string>>): Record<string, string> {
+export function requirementsOfLines(lines: Readonly<Record<string, string>>): Assessment['requirements'] {
   const outcomes = Object.entries(lines).map(([id, line]): [string, CaseOutcome] => {
     const outcome = parseCaseLine(line);
     const marks = line.split(';')[2] ?? '';
     const breaksFeature = !marks.includes('detail') && onlyFailsAsFirstTest(id, outcome);
-    return [id, { ...outcome, isPartial: marks.includes('partial'), breaksFeature }];
+    const hasOnlyWrongCodes = marks.includes('codes');
+    return [id, { ...outcome, isPartial: marks.includes('partial'), breaksFeature, hasOnlyWrongCodes }];
   });
-  const { requirements } = assess({ cases: [], outcomes: new Map(outcomes) });
-  return Object.fromEntries(requirements.map(({ id, state }) => [id, state]));
+  return assess({ cases: [], outcomes: new Map(outcomes) }).requirements;
 }

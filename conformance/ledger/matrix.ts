@@ -23,6 +23,7 @@ const symbol: Readonly<Record<string, string>> = {
   'covered-fail': '✗',
   'known-fault': 'K',
   'covered-warn': '!',
+  undecided: '?',
   untestable: '○',
   excluded: '·',
   'not-selected': '·',
@@ -34,7 +35,7 @@ const verdictMarks = ['✗', 'K', '!', '✓'];
 export const symbolOf = (state = ''): string => symbol[state] ?? state;
 
 export const legend = `✓ met; ✗ a MUST is violated; K a [known bug](faults.md) of the release; ! a SHOULD is violated;
-○ not testable on this product; \`·\` does not apply, or has no case for brokers; *${NOT_RUN}*: the run left it out, used a weaker form of its case, or is older than the case.`;
+? undecided, for the reason on the page of the product; ○ not testable on this product; \`·\` does not apply, or has no case for brokers; *${NOT_RUN}*: the run left it out, used a weaker form of its case, or is older than the case.`;
 
 /** The matrix once had a section for each chapter. Links to it now lead to the first feature of that chapter. */
 export const formerChapters = ({ chapters }: Ledger, feature: Feature): Chapter[] =>
@@ -109,7 +110,7 @@ function overviewCell(ledger: Ledger, product: Product, feature: Feature, addres
   const { count, worst, checked } = tally(ledger, product, [feature]);
   const link = (text: string): string => `[${text}](${address(feature, product)})`;
   const notRun = count(NOT_RUN);
-  if (worst === undefined) return link(notRun > 0 ? NOT_RUN : count('○') > 0 ? '○' : '·');
+  if (worst === undefined) return link([NOT_RUN, '?', '○'].find((mark) => count(mark) > 0) ?? '·');
   return link(`${worst} ${count('✓')}/${checked}${notRun > 0 ? ` <small>${notRun} ${NOT_RUN}</small>` : ''}`);
 }
 
@@ -120,10 +121,18 @@ function runTable(ledger: Ledger): string {
       ({ date, commit, cases }) => `${date}&nbsp;\`${commit}\`&nbsp;(${cases})`,
     );
     const name = `[${productName(product.verdicts)}](${productPath(product)})`;
-    const others = ['✗', 'K', '!', '○', NOT_RUN].map((mark) => count(mark) || '');
+    const others = ['✗', 'K', '!', '?', '○', NOT_RUN].map((mark) => count(mark) || '');
     return row([name, runs.join('<br>'), `${count('✓')}&nbsp;of&nbsp;${checked}`, ...others]);
   });
-  const heads = ['met of checked', 'MUST violated', 'known bugs', 'SHOULD violated', 'not testable', NOT_RUN];
+  const heads = [
+    'met of checked',
+    'MUST violated',
+    'known bugs',
+    'SHOULD violated',
+    'undecided',
+    'not testable',
+    NOT_RUN,
+  ];
   return [
     row(['product', 'measured (cases)', ...heads]),
     `|---|---|${'--:|'.repeat(heads.length)}`,
@@ -141,6 +150,7 @@ function apacheCoverage(ledger: Ledger): string {
   const reasonOf = (id: string, marks: readonly string[]): string => {
     if (casesOf(id).every(({ mayCrash }) => mayCrash)) return 'its cases run only with `--allow-crash`';
     if (marks.includes(NOT_RUN)) return NOT_RUN;
+    if (marks.includes('?')) return 'undecided';
     return marks.includes('○') ? 'not testable on these releases' : 'applies to none of these releases';
   };
   const exceptions = ids.flatMap((id) => {
@@ -200,6 +210,7 @@ export function matrixOverview(ledger: Ledger, address: Address): string {
 export function requirementTable(ledger: Ledger, feature: Feature): string {
   const verdict = (product: Product, id: string): string => {
     const mark = markOf(ledger, product, id);
+    if (mark === '?') return `[?](${productPath(product)}#undecided)`;
     const hasEvidence =
       mark !== '✓' &&
       verdictMarks.includes(mark) &&

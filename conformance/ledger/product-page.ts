@@ -5,12 +5,14 @@
  */
 
 import { type Feature, featureOf, features } from '../../spec/features/index.ts';
+import { grouped } from '../driver/grouped.ts';
 import { clientTable, clientTableTitle } from '../reports/client-table.ts';
 import { evidenceLines, faultTitle, violatedBy } from '../reports/known-faults.ts';
 import type { ClientCell, KnownFault } from '../result.ts';
 import { quoted } from '../runner/command-line.ts';
 import { knownFaults } from '../verdict/known-faults.ts';
 import { harmless } from '../wire/harmless.ts';
+import { requirementsOfLines } from './case-line.ts';
 import type { Ledger, Product } from './model.ts';
 import { flowed, type Page, requirementLink } from './render.ts';
 import { runsOf } from './renewed-verdicts.ts';
@@ -43,6 +45,7 @@ const heads: Readonly<Record<string, string>> = {
   'covered-fail': 'MUST violated',
   'known-fault': 'known bugs',
   'covered-warn': 'SHOULD violated',
+  undecided: 'undecided',
   untestable: 'skipped',
 };
 
@@ -57,6 +60,7 @@ export function productPages(ledger: Ledger): Page[] {
         ? [`## ${clientTableTitle}`, clientFeatureTable(product.verdicts.clients)]
         : []),
       failureList(ledger, product),
+      ...undecidedList(ledger, product),
       versionTable(product),
     ].join('\n\n')}\n`,
   }));
@@ -87,8 +91,10 @@ function measuredText({ requirements }: Ledger, { verdicts }: Product): string {
 
 /** A row for each name that has a requirement with a verdict. */
 export function stateTable(title: string, rows: ReadonlyMap<string, readonly string[]>): string {
-  const hasKnownFaults = [...rows.values()].some((found) => found.includes('known-fault'));
-  const columns = Object.keys(heads).filter((state) => hasKnownFaults || state !== 'known-fault');
+  const occurring = new Set([...rows.values()].flat());
+  const columns = Object.keys(heads).filter(
+    (state) => occurring.has(state) || !['known-fault', 'undecided'].includes(state),
+  );
   const lines = [...rows]
     .map(([name, found]) => ({
       name,
@@ -140,6 +146,18 @@ function failureList(ledger: Ledger, { verdicts }: Product): string {
     ];
   });
   return ['## What does not work', ...parts].join('\n\n');
+}
+
+/** The section that says why requirements are undecided, if there are any. */
+function undecidedList(ledger: Ledger, { verdicts }: Product): string[] {
+  const undecided = requirementsOfLines(verdicts.cases ?? {}).filter(
+    ({ id, reason }) => reason && verdicts.requirements[id] === 'undecided',
+  );
+  const items = [...grouped(undecided, ({ reason }) => reason)].map(
+    ([reason, some]) =>
+      `- ${some.map(({ id }) => requirementLink(ledger, id, toRoot)).join(', ')}: ${reason}.`,
+  );
+  return items.length > 0 ? [['## Undecided', ...items].join('\n')] : [];
 }
 
 /** Failures with the same remedy have one cause. */

@@ -1,6 +1,6 @@
 /** Renews committed verdicts in part: says which cases have to run, and joins their results with those of the others. Pure functions. */
 import { grouped } from '../driver/grouped.ts';
-import { parseCaseLine, statesOfLines } from './case-line.ts';
+import { parseCaseLine, requirementsOfLines } from './case-line.ts';
 import type { CommittedFailure, CommittedVerdicts } from './verdict-file.ts';
 
 const exampleOf = ({ example }: CommittedFailure): string => example?.case.split('[')[0] ?? '';
@@ -46,7 +46,7 @@ export function staleCases(
 /** The deciding cases of a requirement may have changed since the run. Verdicts without cases stay as they are. */
 export function reassessed(verdicts: CommittedVerdicts): CommittedVerdicts {
   if (verdicts.cases === undefined) return verdicts;
-  const states = statesOfLines(verdicts.cases);
+  const states = Object.fromEntries(requirementsOfLines(verdicts.cases).map(({ id, state }) => [id, state]));
   const known = Object.keys(verdicts.requirements).map((id) => [id, states[id] ?? 'not-selected']);
   return { ...verdicts, requirements: Object.fromEntries(known) };
 }

@@ -5,7 +5,7 @@
  * Shape   one failure for each requirement and kind of verdict, with one example: what was expected and found, and the exchange.
  */
 
-import { isGone } from '../attempts.ts';
+import { isFollowUp, isGone } from '../attempts.ts';
 import { isViolation, readableResponse } from '../checks/checks.ts';
 import { grouped } from '../driver/grouped.ts';
 import { adviceFor } from '../reports/causes.ts';
@@ -91,7 +91,7 @@ export function committedVerdicts(
   const results = cases;
   const stateIn = (some: readonly CaseResult[], id: string, state: string): [string, string] => [
     id,
-    isViolatedByKnownFaults(id, some) ? 'known-fault' : state,
+    state === 'covered-fail' && isViolatedByKnownFaults(id, some) ? 'known-fault' : state,
   ];
   const states = new Map(assess({ header, cases }).requirements.map(({ id, state }) => [id, state]));
   const byCase = grouped(results, ({ caseId }) => caseId);
@@ -136,7 +136,8 @@ interface Violation {
 function violationsOf(result: CaseResult): Violation[] {
   const { verdict, reqs, checks, reason = verdict } = result;
   if (isGone(result)) return [{ requirement: reqs[0]!, verdict, action: '', found: reason, result }];
-  return checks.filter(isViolation).map((check) => {
+  const violations = checks.filter((check) => isViolation(check) && !isFollowUp(check, result));
+  return violations.map((check) => {
     const { rule, hint } = adviceFor(check);
     return {
       requirement: check.req,

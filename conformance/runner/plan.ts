@@ -143,7 +143,7 @@ export function levelOf(definition: Pick<CaseFacts, 'checks'>): Level {
 export function selectCases<Case extends CaseOutline>(all: readonly Case[], selection: Selection): Case[] {
   const select = parsePatterns(selection.select);
   const skip = parsePatterns(selection.skip);
-  const reqs = selection.reqs.map((id) => knownRequirement(id));
+  const reqs = selection.reqs.map(knownRequirement).flatMap((id) => [id, requirements[id].exceptionTo ?? id]);
   for (const text of [...selection.select, ...selection.skip]) {
     const patterns = parsePatterns([text]);
     const isFeature = selection.select.includes(text) && featureNamed(text) !== undefined;

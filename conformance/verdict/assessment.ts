@@ -31,10 +31,11 @@ export function assess(
   const { outcomes = caseOutcomes(run.cases, run.header?.subject.claims) } = run;
   const quickRun = run.header?.invocation?.quickRun;
   const quick = quickRun && quickOutcome(quickRun, run);
-  const stateOf = requirementStates(outcomes, hasMutants(run), quick?.met);
+  const standingOf = requirementStates(outcomes, hasMutants(run), quick?.met);
   const states = requirementIds.map((id) => {
     const { level, profile } = requirements[id];
-    return { id, level, profile, state: stateOf(id) as RequirementState };
+    const { state, reason } = standingOf(id);
+    return { id, level, profile, state: state as RequirementState, ...(reason && { reason }) };
   });
   const features = featureResults({ ...run, requirements: states, outcomes, quick });
   return {

@@ -126,7 +126,7 @@ describe('verdicts', () => {
 
 test.each([
   ['passes', 'PRD-029', 1, undefined, 'covered-pass'],
-  ['fails another requirement', 'PRD-009', 2, undefined, 'untestable'],
+  ['fails another requirement', 'PRD-009', 2, undefined, 'undecided'],
   ['has a warning', 'PRD-024', 2, undefined, 'covered-pass'],
   ['stops at a warning', 'PRD-024', 2, { kind: 'stopped' }, 'untestable'],
 ])('the state of a requirement whose case %s', (_, other, value, ending, state) => {

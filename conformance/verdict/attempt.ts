@@ -51,6 +51,8 @@ export function judge(definition: CaseFacts, trace: Trace, claims: Claims): Judg
   const checks = checksOf(checked);
   const { extent, contradictions } = trace;
   const decided = { ...verdictOf(checked, checks), checks, ...(extent && { extent }), contradictions };
+  const hasNoVerdict = decided.verdict === 'untestable' || decided.verdict === 'inconclusive';
+  if (hasNoVerdict && trace.unsettledError) decided.ending &&= { ...decided.ending, isTransient: true };
   if (decided.verdict === 'pass' && !trace.leftOut?.length) return decided;
   const hasEnded = ['fail', 'warn'].includes(decided.verdict) && (ending ?? trace.fault) !== undefined;
   const judgement: Judgement = { ...decided, ...(hasEnded && { endedEarly: true }) };

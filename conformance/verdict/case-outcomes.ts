@@ -1,5 +1,7 @@
 /** What a case has shown with all its parameters. The published results of a product keep this much of each case. */
+
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
+import { failedChecks, isFollowUp } from '../attempts.ts';
 import { type Claims, isEnforced } from '../claims.ts';
 import { countBy, grouped } from '../driver/grouped.ts';
 import type { CaseResult, RequirementState } from '../result.ts';
@@ -14,6 +16,8 @@ export interface CaseOutcome {
   readonly isPartial?: boolean;
   /** It is a first test, and shows that its feature does not work. */
   readonly breaksFeature?: boolean;
+  /** It has failed, but only on one error code in place of another, and has made all its other checks. */
+  readonly hasOnlyWrongCodes?: boolean;
 }
 
 export type CaseOutcomes = ReadonlyMap<string, CaseOutcome>;
@@ -29,15 +33,28 @@ export function checkedState(id: string, results: readonly CaseResult[], claims?
   if (claims && !mine.some(({ testedAs }) => isEnforced(requirement, { ...claims, ...testedAs })))
     return 'excluded';
   const has = (verdict: string, some = mine): boolean =>
-    some.some(({ checks }) => checks.some((check) => check.req === id && check.verdict === verdict));
+    some.some((result) =>
+      result.checks.some(
+        (check) => check.req === id && check.verdict === verdict && !isFollowUp(check, result),
+      ),
+    );
   if (has('fail')) return 'covered-fail';
   if (has('warn')) return 'covered-warn';
+  if (mine.some((result) => result.checks.some((check) => check.req === id && isFollowUp(check, result))))
+    return 'undecided';
   const ended = mine.filter(
     ({ verdict, endedEarly, isDrawn }) =>
       ['pass', 'warn', 'fail'].includes(verdict) && (!endedEarly || isDrawn),
   );
   if (has('pass', ended)) return 'covered-pass';
   return mine.every((result) => result.verdict === 'inapplicable') ? 'excluded' : 'untestable';
+}
+
+function failsOnlyOnCodes(result: CaseResult): boolean {
+  const { endedEarly, isDrawn, vacuity } = result;
+  if (endedEarly || isDrawn || failedChecks(result).some(({ consequence }) => consequence !== 'code'))
+    return false;
+  return Object.entries(vacuity.need).every(([name, need]) => (vacuity.got[name] ?? 0) >= need);
 }
 
 function outcomeOf(results: readonly CaseResult[], claims?: Claims): CaseOutcome {
@@ -48,6 +65,7 @@ function outcomeOf(results: readonly CaseResult[], claims?: Claims): CaseOutcome
     const isOpen = results.some(({ lacks, cannotMeet }) => lacks ?? cannotMeet?.includes(id));
     return state === 'covered-pass' && isOpen ? 'untestable' : state;
   };
+  const failed = results.filter(({ verdict }) => verdict === 'fail');
   const totals = results.flatMap(({ parameterSets }) => parameterSets ?? []);
   return {
     counts: countBy(results, ({ verdict }) => verdict),
@@ -59,6 +77,7 @@ function outcomeOf(results: readonly CaseResult[], claims?: Claims): CaseOutcome
           each.isShortened || each.claimedNotExercised || (each.endedEarly && each.verdict === 'warn'),
       ),
     breaksFeature: failsFirstTest(results),
+    hasOnlyWrongCodes: failed.length > 0 && failed.every(failsOnlyOnCodes),
   };
 }
 

@@ -1,5 +1,6 @@
 /**
- * The first test of a feature shows that the feature exists. If it fails, the other checks of that feature prove nothing.
+ * The first test of a feature shows that the feature exists. If it shows that the mechanism is absent or
+ * ignored, the other checks of that feature prove nothing.
  *
  * Shape   pure functions of finished results, so they also apply to stored reports. No verdict of a case changes.
  */
@@ -26,9 +27,16 @@ export const isSkipped = ({ verdict }: CaseResult): boolean =>
 export const firstResultsOf = ({ firstTest }: Feature, results: readonly CaseResult[]): CaseResult[] =>
   results.filter(({ caseId }) => caseId === firstTest?.case);
 
-/** Such as the metadata of a commit. Under a requirement without harm, every difference is a detail. */
-const isSideIssue = (check: CheckResult, clause = check.clause): boolean =>
-  (check.consequence === 'detail' && harmOf(check) !== 'other') || (check.clause ?? clause) !== clause;
+/** Whether a broker that has the mechanism can fail in this way. */
+function isSideIssue(check: CheckResult, clause = check.clause): boolean {
+  const { consequence, followUpOf = check.req, difference } = check;
+  // Under a requirement without harm, every difference is a detail.
+  const isDetail = consequence === 'code' || (consequence === 'detail' && harmOf(check) !== 'other');
+  const hasOtherCause = followUpOf !== check.req || (check.clause ?? clause) !== clause;
+  const { changed = 0, missing = 0, extra = 0 } = difference?.records ?? {};
+  const hasAllRecords = changed > 0 && missing + extra === 0;
+  return check.isSideIssue === true || isDetail || hasOtherCause || hasAllRecords;
+}
 
 /** Whether a first test violates its requirement with all its parameters. One wrong version is an ordinary bug. */
 export function failsFirstTest(results: readonly CaseResult[]): boolean {

@@ -68,7 +68,10 @@ export function needsRetry(attempts: readonly AttemptFacts[]): boolean {
   const last = telling.at(-1);
   if (last === undefined || hasFailed(resultOf(attempts))) return false;
   if (isTransient(last)) return telling.length < mostAttempts;
-  return telling.length === 1 && last.verdict === 'inconclusive' && !isOpenForGood(last);
+  const isDoubtfulWarning = last.verdict === 'warn' && last.checks.some((check) => check.isTransient);
+  const isUndecided =
+    (last.verdict === 'inconclusive' || last.ending?.isTransient === true) && !isOpenForGood(last);
+  return telling.length === 1 && (isDoubtfulWarning || isUndecided);
 }
 
 export const isVoid = (result: CaseResult): boolean =>
@@ -85,7 +88,7 @@ const isOpenForGood = ({ verdict, ending, exchange, whyUnread }: CaseResult): bo
   whyUnread !== undefined ||
   verdict === 'kit-fault' ||
   verdict === 'harness-fault' ||
-  ending?.cause === 'unusable-answers' ||
+  (ending?.cause === 'unusable-answers' && !ending.isTransient) ||
   ((ending?.cause === 'refused' || ending?.cause === 'not-reached') && mayMeanLoss(exchange?.error));
 
 /** All missing answers are one failure. */

@@ -95,8 +95,16 @@ export function withTransient(checks: readonly CheckResult[], observed: Observed
       mayFollow && (isLogChecked || !isAboutData(check.consequence)) && causes.every(isTransient);
     return follows || clears[answerOf(check)];
   };
+  // The case may have taken its expected value from an error response, or relied on a change that was refused.
+  const lacksResult = (check: CheckResult): boolean =>
+    check.unsettledError !== undefined &&
+    (check.verdict === 'fail' || check.verdict === 'warn') &&
+    !isCorrupt(check) &&
+    (isLogChecked || check.consequence !== 'lost');
   return checks.map((check) =>
-    failed.includes(check) && isTransient(check) ? { ...check, isTransient: true } : check,
+    lacksResult(check) || (failed.includes(check) && isTransient(check))
+      ? { ...check, isTransient: true }
+      : check,
   );
 }
 

@@ -31,7 +31,7 @@ export const featureTexts = {
     chapters: ['requests', 'purgatory', 'fetch-sessions'],
     areas: ['PIPE', 'PURG', 'FSN'],
     also: ['FET-007', 'FET-008', 'FET-021', 'FET-025', 'FET-026', 'FET-030', 'FET-031'],
-    firstTest: { case: 'fetch/long-poll', requirement: 'PURG-002' },
+    firstTest: { case: 'fetch/long-poll', requirement: 'PURG-002', clause: 1 },
   },
   indexing: {
     title: 'Indexing',
@@ -113,7 +113,7 @@ export const featureTexts = {
     needs: ['records'],
     chapters: ['retention'],
     areas: ['RET'],
-    firstTest: { case: 'retention/by-age', requirement: 'RET-001' },
+    firstTest: { case: 'retention/by-age', requirement: 'RET-001', clause: 1 },
   },
   compaction: {
     title: 'Compaction',
@@ -146,7 +146,7 @@ export const featureTexts = {
       'GUA-037',
       'GUA-060',
     ],
-    firstTest: { case: 'transactions/atomic', requirement: 'TXN-005' },
+    firstTest: { case: 'transactions/atomic', requirement: 'TXN-005', clause: 2 },
   },
   'consumer-protocol': {
     title: 'Consumer protocol',
@@ -194,7 +194,7 @@ export const featureTexts = {
     chapters: ['fencing', 'offsets'],
     areas: ['FEN', 'OLE'],
     also: ['FET-010', 'LOF-009', 'LOF-011', 'LOF-014', 'META-008', 'CTL-010', 'CTL-011'],
-    firstTest: { case: 'fetch/leader-epochs', requirement: 'FET-010' },
+    firstTest: { case: 'fetch/leader-epochs', requirement: 'FET-010', clause: 1 },
   },
   controllers: {
     title: 'Controllers',
@@ -247,7 +247,7 @@ export const featureTexts = {
     apis: { AlterClientQuotas: 0, DescribeClientQuotas: 0 },
     chapters: ['quotas'],
     areas: ['QTA'],
-    firstTest: { case: 'quotas/produce', requirement: 'QTA-001' },
+    firstTest: { case: 'quotas/produce', requirement: 'QTA-001', clause: 1 },
   },
   tiered: {
     title: 'Tiered storage',

@@ -1072,4 +1072,14 @@ export const clt = area('CLT', {
     trigger: 'fault',
     source: [offsets, 'franz-go #1530'],
   }),
+  'CLT-109': must({
+    ...ofClients,
+    title: 'Keys and headers count towards the size of a batch',
+    text: `A producer that divides records with large values into batches that the broker accepts MUST do the same for
+      records with large keys or headers.`,
+    why: 'The broker limits the whole batch, and refuses all its records although each would fit.',
+    harm: 'client',
+    trigger: 'fault',
+    source: [sender],
+  }),
 });

@@ -42,6 +42,8 @@ export interface RequirementText {
   readonly trigger: Trigger;
   /** More basic requirements whose violation makes the cases of this one fail too. */
   readonly followsFrom?: readonly string[];
+  /** The rule from which it exempts something. A broker without that rule passes, so both must be met. */
+  readonly exceptionTo?: string;
   /** The topic settings whose effect it describes. It counts even if the subject accepts one and ignores it. */
   readonly settings?: readonly string[];
   readonly applies: { readonly modes: readonly Mode[]; readonly since: string; readonly until?: string };

@@ -658,6 +658,7 @@ export const grp = area('GRP', {
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
+    exceptionTo: 'GRP-003',
     applies: always,
     seenBy: ['wire'],
     source: ['KIP-345'],

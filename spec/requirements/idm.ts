@@ -151,6 +151,7 @@ export const idm = area('IDM', {
     profile: 'protocol',
     harm: 'data',
     trigger: 'ordinary',
+    exceptionTo: 'IDM-001',
     applies: both,
     seenBy: ['wire'],
     source: [`${unifiedLog}#analyzeAndValidateProducerState`],

@@ -50,6 +50,7 @@ export const prd = area('PRD', {
     profile: 'protocol',
     harm: 'client',
     trigger: 'fault',
+    exceptionTo: 'ISR-021',
     settings: ['min.insync.replicas'],
     applies: { modes: ['zk', 'kraft'], since: '3.7' },
     seenBy: ['wire'],

@@ -141,6 +141,7 @@ const requirement = fields(
     observed: names,
     ambiguity: text,
     followsFrom: some(requirementId),
+    exceptionTo: requirementId,
     settings: names,
     splitFrom: some(requirementId),
     status: fields({ withdrawn: text }),

@@ -120,7 +120,9 @@ export class ClusterWatch {
       Object.assign(call, { lost, noEffect, skipped, wasKilled: kept.how === 'clean' && bySignal === true });
     }
     if ('error' in answer) call.error = answer.error.code;
-    if ('unsupported' in answer) this.#calls = this.#calls.filter((each) => each !== call);
+    // The run keeps this list to count its faults, so it must change in place.
+    if ('unsupported' in answer && this.#calls.includes(call))
+      this.#calls.splice(this.#calls.indexOf(call), 1);
     return answer;
   };
 }

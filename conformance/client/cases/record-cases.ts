@@ -1,12 +1,14 @@
 /** Cases on the parts of a record, from the log to the application and from the application to the log. */
+import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import type { ClientArgs, ClientFeature } from '../../driver/subject/client-adapter.ts';
 import { type ClientCase, type ClientContext, consumerCase, producerCase } from '../client-case.ts';
 import { Consumer } from '../consumer.ts';
-import { expectNone, violation } from '../expect-none.ts';
+import { expectNone, type Violation, violation } from '../expect-none.ts';
 import { Producer } from '../producer.ts';
+import { errorsIn } from '../proxy/answers.ts';
 import { described, type Field, shown } from '../record-texts.ts';
 import { answerTo, batchAt } from '../situations.ts';
 import { type RecordContent, Topic, type TopicRecord } from '../topic.ts';
@@ -161,6 +163,35 @@ async function openProducer(
   return { topic, producer: await Producer.open(context, topic, compression && { compression }) };
 }
 
+/** Sends 1.5 MB in records whose given part is large. Returns a violation if the producer gives up a refused batch. */
+async function sendLarge(
+  { proxy, subject }: ClientContext,
+  producer: Producer,
+  part: string,
+): Promise<Violation | undefined> {
+  const records = Array.from({ length: 30 }, (_, at) => {
+    // Random bytes stay large in a library that compresses by default.
+    const text = createHash('shake256', { outputLength: 37_500 }).update(`${at}`).digest('base64');
+    return {
+      partition: 0,
+      value: `${part}-${at}${part === 'values' ? text : ''}`,
+      ...(part === 'keys' && { key: text }),
+      ...(part === 'headers' && { headers: [{ key: 'large', value: text }] }),
+    };
+  });
+  await producer.sendRecords(records);
+  await producer.results();
+
+  const failure = records.map(({ value }) => producer.failureOf(value)).find(Boolean);
+  const refused = proxy.exchanges.findLast(({ outcome = {} }) =>
+    errorsIn(outcome).includes('MESSAGE_TOO_LARGE'),
+  );
+  if (!failure || !refused) return undefined;
+  const request = `a Produce of ${refused.requestBytes.length} bytes with large ${part}`;
+  const message = `the broker refused ${request} with MESSAGE_TOO_LARGE, and it gave up the records with "${failure}"`;
+  return { message, consequence: 'error', focus: { client: subject, exchanges: [refused] } };
+}
+
 export const recordCases: readonly ClientCase[] = [
   consumerCase({
     id: 'clients/keys-read',
@@ -265,6 +296,27 @@ export const recordCases: readonly ClientCase[] = [
       const opened = await openProducer(context);
       await writes(context, opened, 'CLT-079', withHeaders, ['headers']);
       await writes(context, opened, 'CLT-072', withUnusualHeaders, ['headers']);
+    },
+  }),
+
+  producerCase({
+    id: 'clients/batch-size',
+    why: 'The keys or headers of many records together exceed the largest batch that the broker accepts.',
+    checks: ['CLT-109'],
+    features: ['keys', 'headers'],
+    async run(context) {
+      const { producer } = await openProducer(context);
+      await sendLarge(context, producer, 'values');
+      if (!producer.isSettled || context.subject.named('failed').length > 0)
+        throw new CaseEnded({
+          kind: 'inapplicable',
+          reason: 'the client leaves the size of a batch to the application',
+        });
+
+      const refusal =
+        (await sendLarge(context, producer, 'headers')) ?? (await sendLarge(context, producer, 'keys'));
+      if (refusal) expectNone(context.expect, 'CLT-109', [refusal]);
+      else await producer.reportsTruly('CLT-109');
     },
   }),
 

@@ -14,6 +14,30 @@ const forLog = ({ key = null, value, headers = [], timestamp = Date.now() }: New
   timestamp: BigInt(timestamp), // CLT-080
 });
 
+const maxBatchBytes = 1_000_000;
+/** More than the lengths and deltas of a record take. */
+const recordOverheadBytes = 32;
+
+function sizeOf({ key, value, headers = [] }: NewRecord): number {
+  const texts = [key, value, ...headers.flatMap((header) => [header.key, header.value])]; // CLT-109
+  return recordOverheadBytes + Buffer.byteLength(texts.join(''));
+}
+
+/** Divides the records into parts that each fit into one batch. */
+function fitting(records: readonly NewRecord[]): NewRecord[][] {
+  const parts: NewRecord[][] = [];
+  let freeBytes = 0;
+  for (const record of records) {
+    if (sizeOf(record) > freeBytes) {
+      parts.push([]);
+      freeBytes = maxBatchBytes;
+    }
+    parts.at(-1)!.push(record);
+    freeBytes -= sizeOf(record);
+  }
+  return parts;
+}
+
 export class ExampleProducer {
   readonly #settings: ClientArgs<'producer.open'>;
   readonly #emit: (event: ClientEvent) => void;
@@ -28,7 +52,11 @@ export class ExampleProducer {
     this.#identity = new ProducerIdentity(this.#cluster, settings);
   }
 
-  send(sent: ClientArgs<'producer.send'>): void {
+  send({ topic, records }: ClientArgs<'producer.send'>): void {
+    for (const part of fitting(records)) this.#enqueue({ topic, records: part });
+  }
+
+  #enqueue(sent: ClientArgs<'producer.send'>): void {
     this.#work = this.#work.then(() => this.#deliver(sent)); // CLT-033
   }
 

@@ -88,6 +88,8 @@ export interface Meaning {
   readonly trigger?: Trigger;
   /** The situation of the requirement has not occurred. The check can fail, but proves nothing if it holds. */
   readonly isVacuous?: boolean;
+  /** In the first test of a feature: a failure does not show that the feature is absent or ignored. */
+  readonly isSideIssue?: boolean;
   /** A stable name of the check, by which a known bug refers to it. */
   readonly key?: string;
   /** What went wrong, as a clause, where the compared values would not say it. */
@@ -101,6 +103,8 @@ export interface Meaning {
   /** For a check that is made later: `recentExchanges()` from the time when the value was read. */
   readonly after?: RecentExchanges;
 }
+
+export const sideIssue: Meaning = { isSideIssue: true };
 
 /** Throws for an unknown word, because the cases of users may have no types. */
 export function meaningOf(stated: Meaning | Compared = {}): Meaning {

@@ -171,6 +171,11 @@ export class WireConnection implements Connection {
     return reply;
   }
 
+  /** The API of the oldest request whose response has not been read. */
+  get awaitedApi(): string | undefined {
+    return this.#waiting[0]?.api;
+  }
+
   async sendBytes(bytes: Uint8Array): Promise<void> {
     if (this.#isAbandoned) await this.#reopen();
     this.#note('sent', 'bytes', bytes);

@@ -75,6 +75,12 @@ export class Connections {
     this.#shared.clear();
   }
 
+  async pollRebalances(): Promise<void> {
+    for (const connection of this.#open)
+      if (connection.awaitedApi === 'JoinGroup' || connection.awaitedApi === 'SyncGroup')
+        await connection.receive(0);
+  }
+
   async closeAll(): Promise<void> {
     for (const connection of this.#open) await connection.close();
     this.#open.clear();

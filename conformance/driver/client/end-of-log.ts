@@ -23,6 +23,7 @@ export async function agreedEnd(client: Client, topic: string, partition: number
     const [ofList, ofFetch] = [listError, errorCode].map((code) => errorName(code) ?? `error ${code}`);
     unexpected('error-answer', `ListOffsets returned ${ofList}, and Fetch returned ${ofFetch}`, 'error');
   }
+  if (listError !== NONE) return highWatermark;
   if (errorCode !== NONE || highWatermark === listed || highWatermark < 0n) return listed;
   if (isOutside) return highWatermark;
   const [lower, higher] = listed < highWatermark ? [listed, highWatermark] : [highWatermark, listed];

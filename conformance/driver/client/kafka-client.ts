@@ -47,10 +47,15 @@ import {
   readListOffset,
   readProduce,
 } from './data-requests.ts';
-import type { KeyType } from './destinations.ts';
+import { hasError, type KeyType, rowsOf } from './destinations.ts';
 import { agreedEnd, readToEnd } from './end-of-log.ts';
 import { CaseListener } from './listener.ts';
-import { leaderErrors, startingCoordinatorErrors } from './retriable-errors.ts';
+import {
+  electionErrors,
+  leaderErrors,
+  type RetriableErrors,
+  startingCoordinatorErrors,
+} from './retriable-errors.ts';
 import { Router } from './router.ts';
 import type { RecentExchanges, Transcript } from './transcript.ts';
 import { highestVersion, typedCall } from './typed-calls.ts';
@@ -60,6 +65,8 @@ type ListOffsetOptions = NonNullable<Parameters<Client['listOffset']>[3]>;
 type OffsetAnswer = Awaited<ReturnType<Client['listOffset']>>;
 
 const shortWaitMs = 100;
+/** For all reads of one case together, so that an error that lasts costs it only five seconds. */
+const mostRepeatedReads = 50;
 
 export class KafkaClient implements Client {
   readonly #session: Session;
@@ -69,6 +76,7 @@ export class KafkaClient implements Client {
   readonly #listeners: Listener[] = [];
   readonly #ofAccounts: KafkaClient[] = [];
   readonly #topics: CaseTopics;
+  #repeatedReads = 0;
   /** Set for a case that looks for its partitions in the files of the first broker. */
   readsFiles = false;
   preconditions: Preconditions;
@@ -178,10 +186,18 @@ export class KafkaClient implements Client {
   }
 
   async request(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Tree> {
-    const reply = await this.#router.route(api, body, async (node, part) => {
-      return await (await this.#connections.shared(node)).exchange(api, version, part, options);
-    });
-    return (reply as Answered).body;
+    const send = async (): Promise<Tree> => {
+      const reply = await this.#router.route(api, body, async (node, part) => {
+        return await (await this.#connections.shared(node)).exchange(api, version, part, options);
+      });
+      return (reply as Answered).body;
+    };
+    if (api === 'FindCoordinator') return await this.#settled(send, startingCoordinatorErrors);
+
+    // A topic that Metadata itself creates has no leader at first, and cases check that.
+    const named = api === 'Metadata' ? rowsOf(body.topics) : [];
+    const describesOwnTopics = named.length > 0 && named.every(({ name }) => this.hasCreated(String(name)));
+    return await (describesOwnTopics ? this.#settled(send, electionErrors) : send());
   }
 
   /** Replaces the shared connection after a close or a timeout, because a late response would be taken for the next one. */
@@ -260,7 +276,8 @@ export class KafkaClient implements Client {
     const id = version >= 13 ? await this.topicId(topic) : '';
     const body = fetchBody(version, { topic, id, partition, offset, ...options });
     const timeoutMs = 15_000 + (options.maxWaitMs ?? 0);
-    const response = await (options.connection ?? this).call('Fetch', version, body, { timeoutMs });
+    const response = await (options.connection?.call('Fetch', version, body, { timeoutMs }) ??
+      this.#settled(() => this.call('Fetch', version, body, { timeoutMs }), electionErrors));
     // Some brokers read nothing without a time to wait. `fetch/ends-agree` reports that; other cases go on as a consumer would.
     if (options.maxWaitMs === 0 && !options.isOnce && !response.errorCode && response.responses.length === 0)
       return await this.fetch(topic, partition, offset, { ...options, maxWaitMs: shortWaitMs });
@@ -283,7 +300,8 @@ export class KafkaClient implements Client {
   ): Promise<OffsetAnswer> {
     const version = options.version ?? this.version('ListOffsets');
     const body = listOffsetsBody(version, { topic, partition, timestamp, ...options });
-    return readListOffset(await this.call('ListOffsets', version, body), version);
+    const response = await this.#settled(() => this.call('ListOffsets', version, body), electionErrors);
+    return readListOffset(response, version);
   }
 
   async initProducerId(): Promise<{ producerId: bigint; producerEpoch: number }> {
@@ -340,11 +358,31 @@ export class KafkaClient implements Client {
     for (const client of this.#ofAccounts) client.forgetConnections();
   }
 
+  /** Reads the responses that have arrived for requests which the case believes to wait in a rebalance. */
+  async pollRebalances(): Promise<void> {
+    await this.#connections.pollRebalances();
+  }
+
   /** Closes all connections of the case. */
   async dispose(): Promise<void> {
     for (const listener of this.#listeners.splice(0)) await listener.close();
     for (const client of this.#ofAccounts) await client.dispose();
     await this.#connections.closeAll();
+  }
+
+  /** Repeats a read while it gets one of these errors, unless the case may have caused them on purpose. */
+  async #settled<Response extends Tree>(
+    read: () => Promise<Response>,
+    errors: RetriableErrors,
+  ): Promise<Response> {
+    for (;;) {
+      const response = await read();
+      const mayRepeat = responsesOf(this.#transcript)?.isSteady && this.#repeatedReads < mostRepeatedReads;
+      if (!mayRepeat || !hasError(response, errors)) return response;
+
+      this.#repeatedReads++;
+      await this.sleep(shortWaitMs);
+    }
   }
 
   async #crossChecking<Result>(work: () => Promise<Result>): Promise<Result> {

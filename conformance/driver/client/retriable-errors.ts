@@ -4,13 +4,18 @@ import * as code from '../../../spec/protocol/generated/error-codes.ts';
 
 export type RetriableErrors = Pick<ReadonlySet<unknown>, 'has'>;
 
-/** The partition has no leader that serves it. Nothing was appended. */
-export const leaderErrors: ReadonlySet<unknown> = new Set([
-  code.UNKNOWN_TOPIC_OR_PARTITION,
+/** The partition exists, and its leader is changing. */
+export const electionErrors: ReadonlySet<unknown> = new Set([
   code.LEADER_NOT_AVAILABLE,
   code.NOT_LEADER_OR_FOLLOWER,
-  code.UNKNOWN_TOPIC_ID,
   code.OFFSET_NOT_AVAILABLE,
+]);
+
+/** The partition has no leader that serves it. Nothing was appended. */
+export const leaderErrors: ReadonlySet<unknown> = new Set([
+  ...electionErrors,
+  code.UNKNOWN_TOPIC_OR_PARTITION,
+  code.UNKNOWN_TOPIC_ID,
 ]);
 
 /** Also: the leader or the ISR is changing. The records may have been appended. */

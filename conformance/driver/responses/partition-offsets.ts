@@ -215,7 +215,8 @@ export class PartitionOffsets {
       }
     } else if (timestamp >= 0n && value < -1) wrong('LOF-004', 'offset', 'an offset or -1');
     else if (timestamp >= 0n && value >= 0 && (row.timestamp as bigint) < timestamp)
-      if (row.timestamp === -1n) wrong('LOF-008.1', 'timestamp', `at least ${timestamp}, or offset -1`);
+      if (row.timestamp === -1n && isSteady && value >= end.most) wrong('LOF-004', 'offset', '-1');
+      else if (row.timestamp === -1n) wrong('LOF-008.1', 'timestamp', `at least ${timestamp}, or offset -1`);
       else wrong('LOF-008.1', 'timestamp', `at least ${timestamp}`, { consequence: 'state' });
   }
 

@@ -10,14 +10,17 @@ import { errorName } from '../../../spec/protocol/errors.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { show } from '../checks/values.ts';
 import { Transcript, type TranscriptFrame } from '../client/transcript.ts';
+import { isAboutProbeTopic } from '../topics/probe-topic.ts';
 import { ClusterView } from './cluster-view.ts';
 import { CoordinatedState } from './coordinated-state.ts';
 import { checkEntries } from './entries.ts';
 import { fittingHeaderText, unreadText } from './framing.ts';
 import { checkMember } from './members.ts';
 import { isOfClient, PartitionOffsets } from './partition-offsets.ts';
+import { UnsettledErrors } from './unsettled-errors.ts';
 import {
   type Exchange,
+  endOfResponse,
   firstErrorOf,
   type Refusal,
   type SentRequest,
@@ -47,6 +50,8 @@ export class ResponseChecks {
   /** Responses whose offsets the test kit has compared with others, or has not used. */
   readonly #crossChecked = new WeakSet<TranscriptFrame>();
   readonly #refusals = new Map<string, Refusal | undefined>();
+  readonly #unsettled = new UnsettledErrors();
+  readonly #hasOneBroker: boolean;
   #crossChecks = 0;
   #hasOtherRequests = false;
 
@@ -56,7 +61,8 @@ export class ResponseChecks {
       brokers.map(({ id }) => id),
     );
     this.#coordinated = new CoordinatedState(this.#report, this.#view);
-    this.#offsets = new PartitionOffsets(this.#report, this.#view, brokers.length === 1);
+    this.#hasOneBroker = brokers.length === 1;
+    this.#offsets = new PartitionOffsets(this.#report, this.#view, this.#hasOneBroker);
     this.#hasFault = hasFault;
   }
 
@@ -74,6 +80,11 @@ export class ResponseChecks {
 
   get refusals(): Refusal[] {
     return [...this.#refusals.values()].flatMap((each) => each ?? []);
+  }
+
+  /** The first retriable error after which the case has gone on without the result of its request. */
+  get unsettled(): UnsettledErrors['first'] {
+    return this.#unsettled.first;
   }
 
   get lacksTopicIds(): boolean {
@@ -100,26 +111,31 @@ export class ResponseChecks {
   }
 
   sent(request: SentRequest): void {
+    if (isAboutProbeTopic(request)) return;
     const { api, body } = request;
     this.#hasOtherRequests ||= !readingApis.test(api) && !(apisOfClients.has(api) && isOfClient(body));
     this.#view.sent(request);
     this.#offsets.sent(request);
-    if (this.#isSteady) this.#coordinated.sent(request);
+    if (this.isSteady) this.#coordinated.sent(request);
   }
 
   received(request: SentRequest, received: TranscriptFrame, response: Tree, trailingBytes: number): void {
+    if (isAboutProbeTopic(request)) return;
     const exchange: Exchange = { ...request, response, received };
     if (this.#crossChecks > 0) this.#crossChecked.add(received);
     if (trailingBytes > 0 && request.api !== 'ApiVersions') this.#addTrailing(exchange, trailingBytes);
     this.#noteRefusal(exchange);
+    // A case that causes a failover expects these errors, and the wrong answer that it looks for is a race.
+    if (this.#hasOneBroker || !this.#hasFault()) this.#unsettled.note(exchange);
     checkEntries(exchange, this.#report);
     checkMember(exchange, this.#report);
-    this.#view.check(exchange, this.#isSteady);
-    this.#offsets.check(exchange, this.#isSteady);
-    if (this.#isSteady) this.#coordinated.check(exchange);
+    this.#view.check(exchange, this.isSteady);
+    this.#offsets.check(exchange, this.isSteady);
+    if (this.isSteady) this.#coordinated.check(exchange);
   }
 
-  get #isSteady(): boolean {
+  /** Whether nothing but ordinary requests of clients has changed the cluster. */
+  get isSteady(): boolean {
     return !this.#hasOtherRequests && !this.#hasFault();
   }
 
@@ -139,7 +155,7 @@ export class ResponseChecks {
     this.#add({
       exchange,
       rule: header ? 'WIRE-004.2' : 'WIRE-019.1',
-      field: 'the end',
+      field: endOfResponse,
       actual: unreadText(count),
       isText: true,
       expected: `none${header}`,

@@ -34,6 +34,9 @@ export const wrongLog = {
   trigger: 'ordinary',
 } as const;
 
+/** The `field` of a response that has unread bytes. */
+export const endOfResponse = 'the end';
+
 export interface WrongResponse {
   readonly exchange: Pick<Exchange, 'api' | 'sent' | 'received'>;
   readonly rule: WithClause<RequirementId>;

@@ -16,6 +16,7 @@ import { prefixOf } from '../subject/operations.ts';
 import { appliesTo } from '../subject/releases.ts';
 import type { Session } from '../subject/session.ts';
 import { deleteTopics } from './delete-topics.ts';
+import { probeTopicSuffix } from './probe-topic.ts';
 
 type Configs = Readonly<Record<string, string>>;
 
@@ -113,7 +114,7 @@ async function validate(
   version: number,
   said: Configs,
 ): Promise<Tree | undefined> {
-  const name = `${prefixOf(session.limits)}as-it-would-be`;
+  const name = `${prefixOf(session.limits)}${probeTopicSuffix}`;
   const configs = Object.entries(said).map(([key, value]) => ({ name: key, value }));
   const body = await connection.call('CreateTopics', version, {
     topics: [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs }],

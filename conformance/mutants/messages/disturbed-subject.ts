@@ -2,6 +2,7 @@
 
 import { apiName } from '../../../spec/protocol/api-keys.ts';
 import * as code from '../../../spec/protocol/generated/error-codes.ts';
+import { refusal } from '../../client/proxy/answers.ts';
 import type { Subject } from '../../driver/subject/operations.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { withRows } from './limitation.ts';
@@ -27,15 +28,15 @@ const inRows =
 const timedOut = { errorCode: code.REQUEST_TIMED_OUT };
 const notLeader = { errorCode: code.NOT_LEADER_OR_FOLLOWER };
 const loading = { errorCode: code.COORDINATOR_LOAD_IN_PROGRESS };
-const unavailable = { errorCode: code.COORDINATOR_NOT_AVAILABLE, nodeId: -1 };
+const unavailable = { errorCode: code.COORDINATOR_NOT_AVAILABLE, nodeId: -1, host: '', port: -1 };
 
 /** A request that changes something gets an error after which it may have taken effect. */
-const retriableErrors: Readonly<Record<string, (body: Tree) => Tree>> = {
+export const retriableErrors: Readonly<Record<string, (body: Tree) => Tree>> = {
   CreateTopics: inRows('topics', timedOut),
   Produce: inRows('responses.partitionResponses', { ...timedOut, baseOffset: -1n }),
   OffsetCommit: inRows('topics.partitions', timedOut),
   Fetch: inRows('responses.partitions', { ...notLeader, highWatermark: -1n, records: new Uint8Array(0) }),
-  ListOffsets: inRows('topics.partitions', notLeader),
+  ListOffsets: (body) => refusal({ api: 'ListOffsets', version: 0, request: body }, 'NOT_LEADER_OR_FOLLOWER'),
   Metadata: inRows('topics', { errorCode: code.LEADER_NOT_AVAILABLE, partitions: [] }),
   FindCoordinator: (body) =>
     body.coordinators ? inRows('coordinators', unavailable)(body) : { ...body, ...unavailable },

@@ -17,6 +17,7 @@ const states: readonly [RequirementState, string][] = [
   ['covered-fail', 'violated'],
   ['covered-warn', 'warning'],
   ['covered-pass', 'met'],
+  ['undecided', 'undecided'],
   ['untestable', 'skipped'],
   ['excluded', 'does not apply'],
   ['not-selected', 'not checked'],
@@ -48,10 +49,10 @@ export function requirementList(report: Report): VNode {
 /** One page for each requirement. */
 export function requirementPages(report: Report, cases: readonly CaseView[]): VNode[] {
   const casesOf = byRequirement(cases, ({ runs }) => runs.flatMap(({ reqs }) => reqs));
-  return report.summary.requirements.map(({ id, state }) =>
+  return report.summary.requirements.map(({ id, state, reason }) =>
     requirementPage(
       id as RequirementId,
-      state,
+      { state, reason },
       casesOf(id),
       (report.summary.challenges ?? []).filter(({ requirement }) => requirement === id),
     ),
@@ -60,7 +61,7 @@ export function requirementPages(report: Report, cases: readonly CaseView[]): VN
 
 function requirementPage(
   id: RequirementId,
-  state: RequirementState,
+  { state, reason }: { readonly state: RequirementState; readonly reason: string | undefined },
   mine: readonly CaseView[],
   challenges: readonly Challenge[],
 ): VNode {
@@ -69,6 +70,7 @@ function requirementPage(
   const until = applies.until ? ` until ${applies.until}` : '';
   return page(`/requirements/${id}`, `${id} ${title}`, [
     h('p', {}, [badge(state), ` ${level}, profile ${profile}, since ${applies.since}${until}`]),
+    ...(reason ? [h('p', {}, `It is undecided: ${reason}.`)] : []),
     h('blockquote', {}, text),
     h('p', {}, [h('b', {}, 'Why. '), why]),
     ...(observed ? [h('p', {}, [h('b', {}, 'Observed. '), observed.join(' · ')])] : []),

@@ -137,8 +137,12 @@ export class CaseRun {
     };
   }
 
-  get #moment(): Pick<Trace, 'after' | 'isAfterFault'> {
-    return { after: this.transcript.recent(), isAfterFault: this.caseSubject.hasDisturbed };
+  get #moment(): Pick<Trace, 'after' | 'isAfterFault' | 'unsettledError'> {
+    // A model allows for retriable errors itself.
+    const unsettledError = this.execution.definition.isDrawn
+      ? undefined
+      : this.transcript.responses.unsettled?.error;
+    return { after: this.transcript.recent(), isAfterFault: this.caseSubject.hasDisturbed, unsettledError };
   }
 
   #makeContext(): CaseContext {

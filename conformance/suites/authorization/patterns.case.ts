@@ -27,9 +27,18 @@ export default defineCase({
         async () => await describeError(security.as(ann), name(suffix)),
         expected,
       );
-      expect(requirement, errorCode, `error code of Metadata for …-${suffix} ${why}`, 'error').equals(
-        expected,
-      );
+      const meaning = {
+        compares: 'error',
+        ...(errorCode === 3 && { consequence: 'accepted' as const }),
+      } as const;
+      const outcome = expect(
+        requirement,
+        errorCode,
+        `error code of Metadata for …-${suffix} ${why}`,
+        meaning,
+      ).equals(expected);
+      // Patterns show no effect where everything is allowed, or nothing.
+      if (requirement === 'ACL-001' && [3, 29].includes(Number(errorCode))) outcome.orStop();
     };
     await expectVisible('ACL-001', 'ab', false, 'without ACLs');
     const bob = await security.user();

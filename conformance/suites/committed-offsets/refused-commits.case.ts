@@ -101,6 +101,7 @@ export default defineCase({
       const code = await a!.commit(topic, 99n, { ...name, generationIdOrMemberEpoch: generationId });
       expect('GOF-005', code, `OffsetCommit ${whose}`).isError(error);
       await kept('GOF-005', 2n);
+      if (code === 0) await a!.commit(topic, 2n);
     });
     const c = await group.member();
     await c.sendJoin();

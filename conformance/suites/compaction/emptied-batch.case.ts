@@ -31,6 +31,9 @@ export default defineCase({
       ({ stream }) => stream.batches,
     );
     const emptied = onDisk.find(({ baseOffset }) => baseOffset === base);
+    expect('CMP-007', emptied?.baseOffset, 'base offset of the last batch of the producer', 'other')
+      .equals(base)
+      .orStop();
     const epoch = found.at(-1)?.partitionLeaderEpoch;
     expect('CMP-008', emptied?.bytes.length, 'bytes of the emptied batch').equals(61);
     expect(

@@ -21,8 +21,7 @@ export default defineCase({
       await table.send([[`gone${round}`, null]]);
       await table.close();
       const end = BigInt(table.sent.length);
-      const batches = await table.cleaned('CMP-019', `remaining offsets after round ${round}`);
-      table.expectWhole(batches, `after round ${round}`);
+      await table.cleaned('CMP-019', `remaining offsets after round ${round}`, `after round ${round}`);
       const after = await client.fetch(table.topic, 0, end, { maxWaitMs: 0 });
       for (const field of ['highWatermark', 'lastStableOffset'] as const)
         expect('CMP-002', after[field], `${field} after round ${round}`).equals(end);

@@ -37,6 +37,6 @@ export default defineCase({
       await send(keys.filter((_, at) => at % 3 === 0).reverse(), '');
     }
     await table.close();
-    table.expectWhole(await table.cleaned('CMP-019'), 'after cleaning');
+    await table.cleaned('CMP-019', 'remaining offsets', 'after cleaning');
   },
 });

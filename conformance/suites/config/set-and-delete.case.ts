@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { sideIssue } from '../../driver/checks/meaning.ts';
 import {
   createWithSomeSetting,
   DELETE,
@@ -38,14 +39,20 @@ export default defineCase({
     await client.createTopic(fresh, { subjectDefaults: true });
     const byDefault = (await valuesOf(client, fresh, ['retention.ms']))['retention.ms'];
     const remove = [[TOPIC, topic, [['retention.ms', DELETE, null] as const]] as const];
-    expect('CFG-007.1', await errorsOf(client, remove, { version }), 'DELETE', 'error').equals([NONE]);
+    expect('CFG-007.1', await errorsOf(client, remove, { version }), 'DELETE', {
+      ...sideIssue,
+      compares: 'error',
+    }).equals([NONE]);
     const entry = await until(
       client,
       [TOPIC, topic, 'retention.ms'],
       (row) => row?.configSource !== 1 && row?.value === byDefault,
     );
-    expect('CFG-007.1', entry?.value, 'retention.ms after DELETE').equals(byDefault);
-    expect('CFG-017.2', entry?.configSource, 'source of retention.ms after DELETE').notEquals(1);
+    const deleted = expect('CFG-007.1', entry?.value, 'retention.ms after DELETE', sideIssue).equals(
+      byDefault,
+    );
+    if (deleted.passed)
+      expect('CFG-017.2', entry?.configSource, 'source of retention.ms after DELETE').notEquals(1);
 
     expect(
       'CFG-007.2',

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import {
+  beatUntil,
   type Consumer,
   consumerApis,
   consumersSince,
@@ -40,9 +41,22 @@ export default defineCase({
     ] as const) {
       const { errorCode } = await member.beat({ ...unchanged, ...changes });
       expect('CGP-038', errorCode, `error code of a heartbeat with ${what}`).isError('NONE').orStop();
+      const after = context.recentExchanges();
       const wanted = topics.map((topic) => `${topic}-0`).sort();
       const has = await client.eventually(look, (found) => found.join() === wanted.join());
-      expect('CGP-038.2', has, `partitions after a heartbeat with ${what}`).equals(wanted).orStop();
+      expect('CGP-038.2', has, `partitions after a heartbeat with ${what}`, { after })
+        .equals(wanted)
+        .orStop();
     }
+
+    // Clients join with an empty text where they have no expression.
+    const [joining] = await openConsumers(context, 1, {
+      named,
+      topics: [one],
+      expression: '',
+      group: 'second',
+    });
+    const owned = await beatUntil(context, joining!, [`${one}-0`]);
+    expect('CGP-038.2', owned, 'partitions after a join with an empty expression').equals([`${one}-0`]);
   },
 });

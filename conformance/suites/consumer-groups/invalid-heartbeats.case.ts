@@ -1,6 +1,13 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { consumerApis, consumersSince, openOnTopic } from '../../testkit/groups/consumer-member.ts';
+import {
+  type Consumer,
+  consumerApis,
+  consumersSince,
+  openConsumers,
+  openOnTopic,
+} from '../../testkit/groups/consumer-member.ts';
 
 export default defineCase({
   id: 'consumer-groups/invalid-heartbeats',
@@ -11,7 +18,21 @@ export default defineCase({
 
   async run(context) {
     const { client, expect } = context;
-    const [topic, a] = await openOnTopic(context, 1, 1);
+    const [topic, first] = await openOnTopic(context, 1, 1);
+    let member = first!;
+    let groups = 0;
+    const expectError = async (
+      what: string,
+      changes: Parameters<Consumer['beat']>[0],
+      error: string,
+    ): Promise<void> => {
+      const { errorCode } = await invalidRequest('CGP-009', 'ConsumerGroupHeartbeat', member.beat(changes));
+      expect('CGP-009', errorCode, `heartbeat with ${what}`).isError(error);
+      // Each input needs a member that has not joined, and an empty group.
+      if (errorCode === NONE)
+        member = (await openConsumers(context, 1, { topics: [topic], group: `group-${++groups}` }))[0]!;
+    };
+
     const topicId = await client.topicId(topic);
     const noExpression = client.version('ConsumerGroupHeartbeat') >= 1 ? { subscribedTopicRegex: null } : {};
     await context.eachExample(
@@ -26,21 +47,10 @@ export default defineCase({
         ['a join without subscription', { subscribedTopicNames: null, ...noExpression }],
         ['a join with partitions', { topicPartitions: [{ topicId, partitions: [0] }] }],
       ] as const,
-      async ([what, changes]) => {
-        expect(
-          'CGP-009',
-          (await invalidRequest('CGP-009', 'ConsumerGroupHeartbeat', a!.beat(changes))).errorCode,
-          `heartbeat with ${what}`,
-        ).isError('INVALID_REQUEST');
-      },
+      async ([what, changes]) => await expectError(what, changes, 'INVALID_REQUEST'),
     );
-    const other = await invalidRequest(
-      'CGP-009',
-      'ConsumerGroupHeartbeat',
-      a!.beat({ serverAssignor: 'ktck' }),
-    );
-    expect('CGP-009', other.errorCode, 'heartbeat with an unknown assignor').isError('UNSUPPORTED_ASSIGNOR');
-    expect('CGP-009.1', (await a!.beat()).errorCode, 'valid heartbeat').isError('NONE');
+    await expectError('an unknown assignor', { serverAssignor: 'ktck' }, 'UNSUPPORTED_ASSIGNOR');
+    expect('CGP-009.1', (await member.beat()).errorCode, 'valid heartbeat').isError('NONE');
     await client.expectAlive();
   },
 });

@@ -4,6 +4,8 @@ import { deleteByName, existing, waitForDeletion } from '../../testkit/admin/top
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 
 const unusedTopicId = 'AAAAAAAAAAAAAAAAAAAnEA';
+/** A topic that has left Metadata was deleted, whatever its partitions still answer. */
+const ofPartition = { compares: 'error', isSideIssue: true } as const;
 
 export default defineCase({
   id: 'controller/deleted-is-gone',
@@ -30,14 +32,14 @@ export default defineCase({
         intervalMs: 50,
       });
     const read = await untilError(async () => await client.fetch(name, 0, 0n, { maxWaitMs: 0 }));
-    expect('TOP-010.2', read.errorCode, 'error code of a Fetch', 'error').notEquals(NONE);
+    expect('TOP-010.2', read.errorCode, 'error code of a Fetch', ofPartition).notEquals(NONE);
     if (read.errorCode !== NONE)
       expect('WIRE-021', read.highWatermark, 'high watermark returned with the error').equals(-1n);
     const written = await client.produce(name, 0, await aBatch(client));
-    expect('TOP-010.2', written.errorCode, 'error code of a Produce', 'error').notEquals(NONE);
+    expect('TOP-010.2', written.errorCode, 'error code of a Produce', ofPartition).notEquals(NONE);
     // In ZooKeeper mode the replica answers ListOffsets until StopReplica arrives, which is after UpdateMetadata.
     const listed = await untilError(async () => await client.listOffset(name, 0, -1n));
-    expect('TOP-010.2', listed.errorCode, 'error code of ListOffsets', 'error').notEquals(NONE);
+    expect('TOP-010.2', listed.errorCode, 'error code of ListOffsets', ofPartition).notEquals(NONE);
     if (version >= 6 && canCheck({ Metadata: 10 })) {
       const body = { topics: [{ name: null, topicId: unusedTopicId }], timeoutMs: 15_000 };
       const [row] = (await client.call('DeleteTopics', version, body)).responses;

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { aTopic, create, existing } from '../../testkit/admin/topics.ts';
+import { requireSettled } from '../../testkit/cluster/expected-response.ts';
 
 export default defineCase({
   id: 'controller/validate-only',
@@ -24,6 +25,7 @@ export default defineCase({
     const codesOf = (rows: typeof results): readonly unknown[] =>
       [there, sound, unsound].map((name) => rows.get(name)?.errorCode);
     const real = await create(client, version, asked);
+    requireSettled('CreateTopics', [...real.values()]);
     expect('TOP-018', codesOf(results), 'error codes with validate_only', 'error').equals(codesOf(real));
     const sizesOf = (rows: typeof results): readonly unknown[] => {
       const { numPartitions, replicationFactor, configs } = rows.get(sound) ?? {};

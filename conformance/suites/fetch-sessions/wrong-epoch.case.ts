@@ -14,8 +14,12 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const version = Number(axis.version);
-    const session = await openSession(client, untestable, { version, read: [{ topic, offset: 0n }] });
-    await session.fetch();
+    const prepare = async (): ReturnType<typeof openSession> => {
+      const opened = await openSession(client, untestable, { version, read: [{ topic, offset: 0n }] });
+      await opened.fetch();
+      return opened;
+    };
+    let session = await prepare();
     await eachExample([1, 3, 99], async (epoch) => {
       const refused = await invalidRequest(
         'FSN-002',
@@ -28,6 +32,7 @@ export default defineCase({
       expect('FSN-002', [refused.sessionId, refused.partitions.size], 'session id and partitions').equals([
         0, 0,
       ]);
+      if (refused.errorCode === NONE) session = await prepare();
     });
     const next = await session.fetch();
     expect('FSN-003', [next.errorCode, next.sessionId], 'error code and session id for epoch 2', [

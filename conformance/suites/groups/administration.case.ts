@@ -116,8 +116,9 @@ export default defineCase({
     expect('GRP-021.2', await remove(group.id), 'DeleteGroups without members', 'error').equals({
       [group.id]: 0,
     });
-    const { groupState } = await state('Dead');
-    expect('GRP-021.2', groupState, 'state after DeleteGroups', 'cluster-state').equals('Dead');
+    const { groupState } = await group.describe();
+    expect('GRP-021.2', groupState, 'state after DeleteGroups', 'cluster-state').equals('Dead').orStop();
+    await state('Dead');
     expect('GRP-023.1', await list(), 'the deleted group in the list').isAbsent();
     const version = client.version('OffsetFetch', 7);
     const asked = { groupId: group.id, topics: [{ name: topic, partitionIndexes: [0] }] };

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { sideIssue } from '../../driver/checks/meaning.ts';
 import { timeToArriveMs } from '../../testkit/cluster/waiting-requests.ts';
 import { bytes, findGroup, groupApis, subscription, text } from '../../testkit/groups/classic-member.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -74,17 +75,21 @@ export default defineCase({
     await forgotten!.sendSync();
     // Otherwise the request of the leader could overtake those of the followers.
     const early = await follower!.poll(await timeToArriveMs(client, () => leader.heartbeat()));
-    const ofEarly = early && { after: context.recentExchanges() };
+    const ofEarly = { ...sideIssue, ...(early && { after: context.recentExchanges() }) };
     const own = await leader.sync({ [leader.id]: bytes('for the leader'), [follower!.id]: bytes('\0\xff') });
     expect('GRP-015', text(own.assignment), 'assignment of the leader').equals('for the leader');
     const other = early ?? (await follower!.receiveSync());
     expect('GRP-015', text(other.assignment), 'assignment of a follower', ofEarly).equals('\0\xff');
     const none = await forgotten!.receiveSync();
-    expect('GRP-015', text(none.assignment), 'assignment of a member that the leader left out').equals('');
+    expect(
+      'GRP-015',
+      text(none.assignment),
+      'assignment of a member that the leader left out',
+      sideIssue,
+    ).equals('');
     const later = [text((await follower!.sync()).assignment), text((await forgotten!.sync()).assignment)];
-    expect('GRP-015', later, 'assignments of both followers after the SyncGroup of the leader').equals([
-      '\0\xff',
-      '',
-    ]);
+    expect('GRP-015', later, 'assignments of both followers after the SyncGroup of the leader', {
+      isSideIssue: later[0] === '\0\xff',
+    }).equals(['\0\xff', '']);
   },
 });

@@ -15,8 +15,12 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const version = Number(axis.version);
-    const producer = await IdempotentProducer.openManual(client, topic);
-    await client.store(topic, 0, producer.bytes(0, { count: 2 }), { version });
+    const prepare = async (): Promise<IdempotentProducer> => {
+      const opened = await IdempotentProducer.openManual(client, topic);
+      await client.store(topic, 0, opened.bytes(0, { count: 2 }), { version });
+      return opened;
+    };
+    let producer = await prepare();
     await context.eachExample([3, 7, 2_147_483_647], async (sequence) => {
       const what = `sequence ${sequence} after 1`;
       const result = await expectRefused(context, 'IDM-002', topic, producer.bytes(sequence), {
@@ -26,6 +30,7 @@ export default defineCase({
       expect('IDM-002', result.errorCode, `error code for ${what}`, { api: 'Produce' }).isError(
         'OUT_OF_ORDER_SEQUENCE_NUMBER',
       );
+      if (result.errorCode === 0) producer = await prepare();
     });
     await expectAppended(context, 'IDM-002', topic, producer.bytes(2), {
       what: 'sequence 2 after 1',

@@ -13,11 +13,15 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
-    const producer = await IdempotentProducer.openManual(client, topic);
-    for (let i = 0; i < 7; i++) {
-      const { errorCode } = await producer.send(i * 3, { count: 3 });
-      expect.undeclared('PIPE-011', errorCode, `error code of batch ${i}`).isError('NONE').orStop();
-    }
+    const prepare = async (): Promise<IdempotentProducer> => {
+      const opened = await IdempotentProducer.openManual(client, topic);
+      for (let i = 0; i < 7; i++) {
+        const { errorCode } = await opened.send(i * 3, { count: 3 });
+        expect.undeclared('PIPE-011', errorCode, `error code of batch ${i}`).isError('NONE').orStop();
+      }
+      return opened;
+    };
+    let producer = await prepare();
     const past = {
       'the sixth batch from the end': { sequence: 3, count: 3 },
       'the first batch': { sequence: 0, count: 3 },
@@ -32,6 +36,7 @@ export default defineCase({
       expect('IDM-015', result.errorCode, `error code for ${what}`, { api: 'Produce' }).isError(
         'OUT_OF_ORDER_SEQUENCE_NUMBER',
       );
+      if (result.errorCode === 0) producer = await prepare();
     });
     await client.expectAlive();
   },

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { sideIssue } from '../../driver/checks/meaning.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { endOffset } from '../../testkit/records/appends.ts';
 
@@ -29,8 +30,10 @@ export default defineCase({
     const end = await endOffset(client, topic);
     await eachExample([2, 3, 4, 5, 6, 6, 2, 5, 3, 4], async (i) => {
       const retry = await send(i);
-      expect('IDM-001', retry.errorCode, `error code of batch ${i} sent again`).isError('NONE');
-      expect('IDM-001', retry.baseOffset, `base offset of batch ${i} sent again`).equals(offsets[i]);
+      expect('IDM-001', retry.errorCode, `error code of batch ${i} sent again`, sideIssue).isError('NONE');
+      expect('IDM-001', retry.baseOffset, `base offset of batch ${i} sent again`, sideIssue).equals(
+        offsets[i],
+      );
       expect('IDM-016', retry.logAppendTimeMs, `log append time of batch ${i} sent again`, 'time').equals(
         producer.newest,
       );
@@ -42,6 +45,8 @@ export default defineCase({
       end,
     );
     const next = await send(7);
-    expect('IDM-001', next.errorCode, 'error code of the next batch after the retries').isError('NONE');
+    expect('IDM-001', next.errorCode, 'error code of the next batch after the retries', sideIssue).isError(
+      'NONE',
+    );
   },
 });

@@ -35,9 +35,9 @@ export default defineCase({
     const stored = contents(await client.fetchAll(topic, 0)).map((one) => ({ ...one, headers: [] }));
     const { seen, batches } = await fetchOld(context, topic, version);
     const format = version < 2 ? 0 : 1;
-    expect('OLD-012', [...new Set(batches.map(({ magic }) => magic))], 'formats in the response').equals([
-      format,
-    ]);
+    expect('OLD-012', [...new Set(batches.map(({ magic }) => magic))], 'formats in the response')
+      .equals([format])
+      .orStop();
     expect(
       'OLD-012',
       batches.every(({ crcValid }) => crcValid),

@@ -37,9 +37,9 @@ async function expectStable(
     'records',
   ).equals(needed(range(stable)));
   const offsets = await offsetsRead(context, topic, 0n, { version, isolationLevel: 0 });
-  expect('MARK-004.2', offsets, `offsets read with read_uncommitted isolation, ${when}`, 'records').equals(
-    range(end),
-  );
+  expect('MARK-004.2', offsets, `offsets read with read_uncommitted isolation, ${when}`, 'records')
+    .equals(range(end))
+    .orStop();
   evidence('looks');
 }
 

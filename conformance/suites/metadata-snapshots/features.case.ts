@@ -42,6 +42,16 @@ export default defineCase({
         (await client.call('UpdateFeatures', client.version('UpdateFeatures', 2), body)).errorCode,
       );
     };
+    const expectRefused = async (
+      id: 'FEA-001' | 'FEA-002',
+      what: string,
+      ...request: Parameters<typeof update>
+    ): Promise<void> => {
+      const errorCode = await update(...request);
+      const outcome = expect(id, errorCode, `error code for ${what}`).isError('INVALID_UPDATE_VERSION');
+      // The later steps need the levels as they were.
+      if (errorCode === 0) outcome.orStop();
+    };
     const until = async (feature: string, level: number): Promise<Features> =>
       await client.eventually(
         async () => await featuresOf(context),
@@ -60,9 +70,7 @@ export default defineCase({
       ['FEA-002', 'a lower level as an upgrade', feature, level - 1, upgrade],
     ] as const;
     await context.eachExample(refused, async ([id, what, name, wanted, type]) => {
-      expect(id, await update(name, wanted, type), `error code for ${what}`).isError(
-        'INVALID_UPDATE_VERSION',
-      );
+      await expectRefused(id, what, name, wanted, type);
       evidence('refused');
     });
 
@@ -103,11 +111,7 @@ export default defineCase({
     evidence('changed');
 
     await context.eachExample([safeDowngrade, unsafeDowngrade], async (type) => {
-      expect(
-        'FEA-002',
-        await update(feature, level, type),
-        `error code for a higher level with upgrade type ${type}`,
-      ).isError('INVALID_UPDATE_VERSION');
+      await expectRefused('FEA-002', `a higher level with upgrade type ${type}`, feature, level, type);
     });
     evidence('refused');
     expect('FEA-003.2', await update(feature, level, upgrade, true), 'error code of a validation').isError(

@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
-import { isRetriable } from '../../driver/client/retriable-errors.ts';
+import { leaderErrors } from '../../driver/client/retriable-errors.ts';
 import { brokerSetting, requireAutoCreation } from '../../testkit/admin/broker-settings.ts';
 import { listsEveryNode } from '../../testkit/cluster/listed-replicas.ts';
 import { metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
@@ -51,7 +51,8 @@ export default defineCase({
     const bytes = await aBatch(client, 'first');
     const written = await client.eventually(
       async () => await client.produce(name, 0, bytes),
-      ({ errorCode }) => !isRetriable(errorCode),
+      // After other errors the record may have been appended.
+      ({ errorCode }) => !leaderErrors.has(errorCode),
     );
     expect('META-015.1', written.errorCode, 'error code of a Produce to the new topic')
       .isError('NONE')

@@ -34,16 +34,25 @@ export default defineCase({
       1n,
       ...all.flatMap((timestamp) => [timestamp - 1n, timestamp, timestamp + 1n]),
     ]);
+    // A broker that finds these batches by their times has the mechanism, even if it is not exact.
+    const offsetAt = async (time: bigint): Promise<bigint> =>
+      (await client.listOffset(topic, 0, time, { version })).offset;
+    const newest = all.reduce((most, each) => (each > most ? each : most));
+    const isSideIssue = (await offsetAt(1n)) === 0n && (await offsetAt(newest)) > 0n;
+
     await eachExample(targets, async (target) => {
       const expected = firstAtOrAfter(all, target);
       const found = await client.listOffset(topic, 0, target, { version });
       const what = target < now - 100_000n ? `time ${target}` : `${now - target} ms ago`;
       const id = expected.offset < 0n ? 'LOF-004' : 'LOF-003';
-      expect(id, [found.errorCode, found.offset], `error code and offset for ${what}`, ['error']).equals([
-        NONE,
-        expected.offset,
-      ]);
-      expect('LOF-008', found.timestamp, `timestamp returned for ${what}`, 'time').equals(expected.timestamp);
+      const lookup = expect(id, [found.errorCode, found.offset], `error code and offset for ${what}`, {
+        compares: ['error'],
+        isSideIssue,
+      }).equals([NONE, expected.offset]);
+      if (lookup.passed)
+        expect('LOF-008', found.timestamp, `timestamp returned for ${what}`, 'time').equals(
+          expected.timestamp,
+        );
       evidence('lookups');
     });
   },

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { sideIssue } from '../../driver/checks/meaning.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
 
@@ -24,12 +25,17 @@ export default defineCase({
       });
       expect.undeclared('PIPE-011', errorCode, `error code of write ${i}`).isError('NONE').orStop();
       const read = await client.fetch(topic, 0, baseOffset, { maxWaitMs: 0, connection: reader });
-      expect('PRD-009', read.highWatermark, `high watermark after write ${i}`).equals(baseOffset + 2n);
+      expect('PRD-009', read.highWatermark, `high watermark after write ${i}`, sideIssue).equals(
+        baseOffset + 2n,
+      );
       const values = contents(read.batches).map(({ value }) => value);
       const written = [`r${i}-0`, `r${i}-1`];
       // A base offset that is too low also returns earlier records.
       const consequence = written.every((value) => values.includes(value)) ? 'offset' : 'records';
-      expect('PRD-009', values, `values read at ${baseOffset}`, { consequence }).equals(written);
+      expect('PRD-009', values, `values read at ${baseOffset}`, {
+        consequence,
+        isSideIssue: consequence === 'offset',
+      }).equals(written);
       evidence('read');
     }
   },

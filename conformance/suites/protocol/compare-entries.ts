@@ -1,8 +1,10 @@
 /** Sends the entries of a list alone and in one request, and compares their results and effects. */
+
 import { errorName } from '../../../spec/protocol/errors.ts';
 import type { CaseContext } from '../../case.ts';
 import { rowsOf } from '../../driver/client/destinations.ts';
 import { CaseEnded } from '../../driver/endings.ts';
+import { requireSettled } from '../../testkit/cluster/expected-response.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import type { Entries, EntryList } from './entry-lists.ts';
 
@@ -61,7 +63,7 @@ export async function compareEntries(
       : responses;
 
   const alone: Tree[] = [];
-  for (const entry of first.entries) alone.push(await send(first, [entry]));
+  for (const entry of first.entries) alone.push(requireSettled(api, await send(first, [entry])));
   const together = await send(second, second.entries);
   const after = context.recentExchanges();
   const compare = (what: string, actual: string[], expected: string[]): void => {
@@ -76,5 +78,9 @@ export async function compareEntries(
   };
   compare('the result', shown(second, named([together])), shown(first, named(alone)));
   if (first.effect && second.effect)
-    compare('the effect', shown(second, [await second.effect()]), shown(first, [await first.effect()]));
+    compare(
+      'the effect',
+      shown(second, [await second.effect()]),
+      shown(first, [requireSettled(`the read after ${api}`, await first.effect())]),
+    );
 }

@@ -20,7 +20,7 @@ export default defineCase({
     await client.createTopic(name);
     const body = { topics: [{ name }], allowAutoTopicCreation: false };
     const nested = { ...body, topics: [{ name, unknownTags: tags }] };
-    const usual = said(await client.tryRequest('Metadata', version, body));
+    const usual = settled(await client.request('Metadata', version, body));
     await eachExample(
       [
         ['header', body, { header: tags }],

@@ -43,6 +43,16 @@ export default defineCase({
     const during = await eventualPartition(client, topic, ({ replicas }) => replicas.includes(third));
     if (during.isr.includes(third) && !during.replicas.includes(second))
       untestable('a new replica is in sync without a copy, so no reassignment stays in progress');
+    // The next rules are about a reassignment in progress.
+    if (!during.replicas.includes(second))
+      expect(
+        'RAS-003.2',
+        await inProgress(client, topic),
+        'reassigned replicas before the new one is in sync',
+        'cluster-state',
+      )
+        .notEquals([])
+        .orStop();
     const all = sorted([first, second, third]);
     expect('RAS-002', sorted(during.replicas), 'replicas during the reassignment').equals(all);
     expect('RAS-006', await inProgress(client, topic), 'replicas in ListPartitionReassignments').equals(all);

@@ -37,7 +37,7 @@ export default defineCase({
       expect('BAT-001.1', errorCode, `error code for ${what}`).isError('NONE').orStop();
       const batches = await client.fetchAll(topic, 0, baseOffset);
       const wanted = parseBatches(batch(sent, { baseOffset }));
-      expect('BAT-001.1', contents(batches), `records with ${what}`).equals(contents(wanted));
+      expect('BAT-001.1', contents(batches), `records with ${what}`).equals(contents(wanted)).orStop();
       const flaws = batches.filter(({ error, crcValid }) => error !== undefined || !crcValid);
       expect('BAT-001.1', flaws.length, `malformed batches with ${what}`).equals(0);
       const { stated, largest } = maxTimestamps(batches);

@@ -61,17 +61,22 @@ export default defineCase({
         ]).equals([0, 7n, 7n]);
         evidence('unchanged');
       });
+      // Records that were wrongly deleted are missing in all later steps.
+      let isStartMoved = false;
       await context.eachExample(target === 6n ? [13n, maxInt64, -2n, -maxInt64] : [], async (wrong) => {
+        if (isStartMoved) return;
         const refused = await invalidRequest(
           'DRC-004',
           'DeleteRecords',
           deleteRecords(client, topic, wrong, { version }),
         );
         const answer = [refused.errorCode, await earliest(context, topic)];
-        expect('DRC-004.1', answer, `error and start after a deletion up to ${wrong}`, {
+        const outcome = expect('DRC-004.1', answer, `error and start after a deletion up to ${wrong}`, {
           compares: ['error'],
           api: 'DeleteRecords',
         }).equals([1, 6n]);
+        isStartMoved = answer[1] !== 6n;
+        if (isStartMoved) outcome.orStop();
         if (refused.errorCode !== NONE)
           expect('WIRE-021', refused.lowWatermark, 'low watermark returned with an error').equals(-1n);
         evidence('refused');

@@ -37,10 +37,16 @@ export default defineCase({
     old.take(first);
     for (const producerEpoch of [1, 2]) {
       const { errorCode: _, ...next } = await init();
-      expect('TXN-002.2', next, `identity after InitProducerId number ${producerEpoch + 1}`).equals({
+      const raised = expect(
+        'TXN-002.2',
+        next,
+        `identity after InitProducerId number ${producerEpoch + 1}`,
+      ).equals({
         producerId: first.producerId,
         producerEpoch,
       });
+      // The later checks need an epoch that is older than the current one.
+      if (next.producerEpoch === first.producerEpoch) raised.orStop();
       current.take(next);
     }
 

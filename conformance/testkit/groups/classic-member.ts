@@ -28,6 +28,7 @@ import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { CaseEnded, unexpected, untestable } from '../../driver/endings.ts';
 import type { Api, Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
+import { requireSettled } from '../cluster/expected-response.ts';
 import { mustSucceed, untilDone } from '../cluster/retries.ts';
 import { timeToArriveMs } from '../cluster/waiting-requests.ts';
 import { bytes, ClassicRequests, type MemberOptions } from './classic-requests.ts';
@@ -104,6 +105,7 @@ export class Member extends ClassicRequests {
     const { preconditions } = this.#client;
     if (preconditions.learnt.admitsAtOnce) return;
     const { errorCode, memberId } = await this.#call(this.joinRequest(this.#joinVersion));
+    requireSettled('JoinGroup', { errorCode });
     if (errorCode === MEMBER_ID_REQUIRED) this.id = memberId;
     if (errorCode !== NONE) return;
     preconditions.learn({ admitsAtOnce: true });

@@ -52,6 +52,7 @@ export class Consumer {
   readonly #client: Client;
   readonly #names: Map<string, string>;
   #followsCoordinator = false;
+  #hasSentExpression = false;
 
   constructor(
     client: Client,
@@ -78,6 +79,9 @@ export class Consumer {
   async beat(changes: RequestOf<'ConsumerGroupHeartbeat'> = {}): Promise<Heartbeat> {
     const version = this.#client.version('ConsumerGroupHeartbeat');
     const { topics = [], expression, instanceId, assignor, rebalanceTimeoutMs = 60_000 } = this.options;
+    // An empty text ends an expression. Only the case of CGP-038 also sends it without a need, as clients do.
+    const noExpression = this.#hasSentExpression ? '' : null;
+    this.#hasSentExpression ||= Boolean(changes.subscribedTopicRegex ?? expression);
     const requester = this.#followsCoordinator ? this.#client : this.connection;
     const answer = await requester.call('ConsumerGroupHeartbeat', version, {
       groupId: this.groupId,
@@ -88,8 +92,7 @@ export class Consumer {
       rackId: null,
       serverAssignor: assignor ?? null,
       subscribedTopicNames: [...topics],
-      // Clients send an empty text where they have no expression.
-      ...(version >= 1 ? { subscribedTopicRegex: expression ?? '' } : {}),
+      ...(version >= 1 ? { subscribedTopicRegex: expression ?? noExpression } : {}),
       topicPartitions: this.owned,
       ...changes,
     });

@@ -179,7 +179,7 @@ export class Table {
   }
 
   /** Waits until all closed segments are cleaned, and expects exactly the remaining offsets. */
-  async cleaned(id: RequirementId, what = 'remaining offsets'): Promise<ParsedBatch[]> {
+  async cleaned(id: RequirementId, what = 'remaining offsets', wholeAt?: string): Promise<ParsedBatch[]> {
     const { survivors, survivingOffsets } = this;
     const batches = await this.readUntil(
       (found) => found.length + earlyTombstones(survivors, found).length <= survivors.length,
@@ -188,6 +188,8 @@ export class Table {
     const early = id === 'CMP-026' ? [] : this.#reportEarlyTombstones(survivors, dataOf(batches));
     const expected = survivingOffsets.filter((offset) => !early.includes(offset));
     const found = recordOffsets(batches);
+    // Lost or changed records come first, because they explain other offsets.
+    if (wholeAt !== undefined && found.length <= expected.length) this.expectWhole(batches, wholeAt);
     const outcome = this.#context
       .expect(id, found, what, { compares: 'cleaned-log', key: 'remaining' })
       .equals(expected);
