@@ -40,9 +40,9 @@ class Script {
     return [sent, received];
   }
 
-  leads(leaderId: number, name: string): void {
+  leads(leaderId: number, name: string): TranscriptFrame[] {
     const partitions = [{ leaderId, leaderEpoch: 0, isrNodes: [1, 2] }];
-    this.exchange(leaderId, 'Metadata', {}, { topics: [{ name, partitions }] });
+    return this.exchange(leaderId, 'Metadata', {}, { topics: [{ name, partitions }] });
   }
 
   acknowledges(node: number, name: string, offset: number, value: string, acks = -1): TranscriptFrame[] {
@@ -84,6 +84,15 @@ test('tells of the checked partition among twelve, after its frames were dropped
   ]);
   const difference = { kind: 'log', actual: 'undefined', expected: '{offset: 0, value: "old t4"}' } as const;
   expect(script.account({ difference, exchanges: [reads[11]!] })[0]).toContain('t4-0');
+});
+
+test('marks a second leader in one epoch only for the rule about leader epochs', () => {
+  const script = new Script();
+  script.leads(1, 't');
+  const exchanges = [script.leads(2, 't')];
+  const accountOf = (requirement: string): string => script.account({ requirement, exchanges }).join();
+  expect(accountOf('GUA-023')).toContain('is the second leader in epoch 0  <- first contradiction');
+  expect(accountOf('GUA-064')).not.toMatch(/second leader|contradict/);
 });
 
 test('names the fault between the two responses among forty, thousands of events later', async () => {

@@ -101,3 +101,10 @@ test.each(['produce/acks-zero-many', 'produce/known-clients'])(
     expect(checks.map(({ consequence }) => consequence)).not.toContain('lost');
   },
 );
+
+test('a partition that gets another leader ends the wait for a partition without one', limits, async () => {
+  const subject = onSharedStorage(await openSimulated(claims), { leaders: 'hash' });
+  const selected = cases.filter(({ id }) => id === 'transactions/lost-leader');
+  const { results } = await simRun(subject, selected, {}, { claims, seed: 1 }).finally(() => subject.stop());
+  expect(lineOf(results[0])).toContain('untestable: the partition still has a leader');
+});

@@ -133,5 +133,9 @@ describe('a broker that refuses to create or delete topics', () => {
     const noDeletion = (body) => ({ ...body, apiKeys: body.apiKeys.filter(({ apiKey }) => apiKey !== 20) });
     const { leftovers } = await simRun(await answering({ ApiVersions: noDeletion }), [creates]);
     expect(leftovers).toEqual([expect.stringMatching(/-topic$/)]);
+
+    const openAnother = async () => await answering({ ApiVersions: noDeletion });
+    const discarded = await simRun({ ...(await openAnother()), openAnother }, [creates]);
+    expect(discarded.leftovers).toEqual([]);
   });
 });

@@ -14,14 +14,19 @@ import { asciiSpellings, compareNames, type NamedValues } from './compare-names.
 
 /** The value of a topic is the number of its records. */
 async function open({ client, expect }: CaseContext): Promise<NamedValues> {
+  // Later versions name a topic by its id.
+  const version = client.version('Fetch', 12);
   const filled = new Set<string>();
+  let created = 0;
+
   return {
     async write(name, count) {
       const errorCode = (await create(client, client.version('CreateTopics', 7), [aTopic(name)])).get(
         name,
       )?.errorCode;
       if (controllerErrors.has(errorCode)) mustSucceed('CreateTopics', errorCode);
-      if (errorCode === TOPIC_ALREADY_EXISTS && filled.size > 0)
+      // The second topic has an unrelated name, and shows that a read does not create a topic.
+      if (errorCode === TOPIC_ALREADY_EXISTS && created >= 2)
         expect('WIRE-024', errorCode, 'error code for a new topic with a similar name')
           .isError('NONE')
           .orStop();
@@ -29,6 +34,7 @@ async function open({ client, expect }: CaseContext): Promise<NamedValues> {
 
       await client.store(name, 0, batch(records(count, await wallClock(client))));
       filled.add(name);
+      created++;
       return true;
     },
     async read(name) {
@@ -36,7 +42,7 @@ async function open({ client, expect }: CaseContext): Promise<NamedValues> {
         leaderErrors.has(code) && (filled.has(name) || code !== UNKNOWN_TOPIC_OR_PARTITION);
       const { errorCode, batches } = await client.within(
         thresholds.metadataMs,
-        async () => await client.fetch(name, 0, 0n),
+        async () => await client.fetch(name, 0, 0n, { version }),
         (result) => !isPending(result.errorCode),
       );
       if (filled.has(name) && errorCode !== UNKNOWN_TOPIC_OR_PARTITION) mustSucceed('Fetch', errorCode);
