@@ -62,7 +62,8 @@ export default defineCase({
         const last = batches.findLast(({ producerId }) => producerId === id);
         const isMarker = last?.control === true && last.records.length === 1;
         expect('CMP-006', isMarker, `the commit marker of ${name} is there ${when}`, {
-          key: 'marker',
+          // A batch that has lost its flag needs no marker, which is another bug.
+          key: last?.transactional === false ? 'flag' : 'marker',
         }).equals(true);
       }
       const found = (await committedIn(client, table.topic)).map(({ offset }) => offset);

@@ -41,16 +41,26 @@ export default defineCase({
     const end = (await other.end(true)).baseOffset + 1n;
     await cluster.start(away);
     await untilInSync(client, topic, replicas);
-    await moveLeader(context, topic, away);
-    await endsOnceStable(context, topic, end);
 
-    const listed: boolean[] = [];
-    for (const offset of aborted) {
-      const read = await readCommitted(context, topic, offset, { partitionMaxBytes: 1 });
-      expect('MARK-007', read.batches.length, `batches at offset ${offset}`, 'records').atLeast(1).orStop();
-      listed.push(read.hides(aborting.id, offset));
-    }
-    expect('MARK-007', listed, 'whether the new leader lists each of two aborted transactions', {
+    const listed = async (): Promise<boolean[]> => {
+      await endsOnceStable(context, topic, end);
+      const found: boolean[] = [];
+      for (const offset of aborted) {
+        const read = await readCommitted(context, topic, offset, { partitionMaxBytes: 1 });
+        expect('MARK-007', read.batches.length, `batches at offset ${offset}`, 'records').atLeast(1).orStop();
+        found.push(read.hides(aborting.id, offset));
+      }
+      return found;
+    };
+    expect(
+      'MARK-007',
+      await listed(),
+      'whether the first leader lists each of two aborted transactions',
+      'records',
+    ).equals([true, true]);
+
+    await moveLeader(context, topic, away);
+    expect('MARK-007', await listed(), 'whether the new leader lists each of two aborted transactions', {
       compares: 'records',
       key: 'listed',
     }).equals([true, true]);

@@ -26,6 +26,13 @@ export default defineCase({
         lastStableOffset,
         'last stable offset of a log that starts within the first batch of an open transaction',
       ).equals(second);
+
+      // This tells a bug within batches from a last stable offset that ignores every deletion.
+      const next = await txn.add(1);
+      await deleteRecords(client, topic, next);
+      const later = await client.fetch(topic, 0, next);
+      if (later.logStartOffset === next)
+        expect('MARK-003.2', later.lastStableOffset, 'last stable offset without that batch').equals(next);
     }
     await txn.end(false);
   },

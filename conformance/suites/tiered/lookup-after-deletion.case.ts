@@ -18,6 +18,8 @@ export default defineCase({
     // Record 1 has the time of record 7.
     await topic.write(23, { timestampOf: (index) => topic.timestampOf(index === 1 ? 7 : index) });
     await topic.untilRemote(20n);
+    expect('TIR-031', await topic.offset(topic.timestampOf(7)), 'offset before the deletion').equals(1n);
+
     await deleteRecords(client, topic.name, 3n);
     expect('TIR-031', await topic.offset(topic.timestampOf(7)), 'offset for the time of record 7', {
       key: 'offset',
