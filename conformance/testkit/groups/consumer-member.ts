@@ -14,6 +14,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, Connection } from '../../driver/client/client.ts';
 import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
+import { endAfterTimeout, promised } from '../../driver/waits.ts';
 import type { RequestOf, ResponseOf } from '../../wire/messages.ts';
 import { mustSucceed } from '../cluster/retries.ts';
 import { findGroup } from './classic-member.ts';
@@ -194,7 +195,7 @@ export async function settle(
   return calm >= calmBeats;
 }
 
-/** For cases about what happens then. A broker that does not assign the partitions has failed the cases about this. */
+/** Waits until the group has settled, for cases about what happens then. If it does not, CGP-003 fails. */
 export async function untilAssigned(
   context: Pick<CaseContext, 'client' | 'untestable'>,
   members: readonly Consumer[],
@@ -204,7 +205,17 @@ export async function untilAssigned(
   if (await settle(context, members, partitions, ({ errorCode }) => codes.push(errorCode))) return;
   // If the coordinator was unavailable, a retry of the case may succeed.
   mustSucceed('ConsumerGroupHeartbeat', codes.find((code) => coordinatorErrors.has(code)) ?? NONE);
-  context.untestable('the members do not get all partitions (CGP-001, CGP-003)');
+  if (codes.every((code) => code === NONE)) endUnassigned(members, partitions);
+  context.untestable('the broker refuses heartbeats of the members (CGP-001)');
+}
+
+function endUnassigned(members: readonly Consumer[], partitions: number): never {
+  const owned = members.flatMap((member) => member.has()).length;
+  const epochs = members.map(({ epoch }) => epoch).join(', ');
+  endAfterTimeout(
+    promised('CGP-003', 'a settled assignment of all partitions'),
+    `while the members have ${owned} of ${partitions} partitions and the epochs ${epochs}`,
+  );
 }
 
 /** One member sends heartbeats until it has these partitions. Returns those that it has in the end. */
@@ -223,13 +234,13 @@ export async function beatUntil(
 
 /** The same for partitions that the case needs. */
 export async function untilOwned(
-  context: Pick<CaseContext, 'client' | 'untestable'>,
+  context: Pick<CaseContext, 'client'>,
   member: Consumer,
   wanted: readonly string[],
 ): Promise<void> {
   if ((await beatUntil(context, member, wanted)).join() === [...wanted].sort().join()) return;
   mustSucceed('ConsumerGroupHeartbeat', (await member.beat()).errorCode);
-  context.untestable('a member does not get the partitions of its topics (CGP-001, CGP-003)');
+  endUnassigned([member], wanted.length);
 }
 
 /** The partitions that several members have at the same time. */
