@@ -119,6 +119,8 @@ export interface ResultEnding {
   readonly trigger?: Trigger;
   /** None of the cases that were running ended the subject when they ran again. */
   readonly isRace?: true;
+  /** The tests that were running, if none has been shown to end the subject by itself. */
+  readonly suspects?: readonly string[];
   /** The case lacked the result of a request that had got a retriable error, so a retry may decide it. */
   readonly isTransient?: true;
 }

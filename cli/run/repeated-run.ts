@@ -1,10 +1,10 @@
 /**
- * The runs of `ktck verify`: one for all entries, and further ones for the cases that must pass several times.
+ * The runs of `ktck verify`: one for all entries, and further ones for the entries that it has not decided.
  *
  * Shape   each run starts the subject anew. One report has them all, as attempts of their cases.
  */
 import { join } from 'node:path';
-import { caseOf, nameOf, type Verification, verificationOf } from '../../conformance/reports/verification.ts';
+import { nameOf, type Verification, verificationOf } from '../../conformance/reports/verification.ts';
 import type { CaseResult } from '../../conformance/result.ts';
 import { resultAcrossRuns } from '../../conformance/verdict/result-of.ts';
 import { outputFilesIn } from './node-outputs.ts';
@@ -22,20 +22,24 @@ export async function verifyingRun(
   const common = { ...request, isPart: true, outputFile: outputFilesIn(reportPath(request)) };
   const first = await runSubject(common);
   const further: SubjectRun[] = [];
+  let { select } = request.selection;
+  const unavailable = new Set<string>();
   for (;;) {
     const repetitions = further.flatMap(({ report }) => report?.cases ?? []);
     const verified = entries.map((entry) =>
       verificationOf(entry, first.report ?? { cases: [] }, repetitions),
     );
-    const due = entries.filter((_, at) => verified[at]!.needsRepetition).map(({ sample }) => caseOf(sample!));
+
     const last = further.at(-1) ?? first;
-    const hasStalled = !last.report?.footer.complete || due.some((name) => !hasCase(last, name));
-    if (due.length === 0 || hasStalled || performance.now() > untilMs)
+    for (const name of select) if (!hasCase(last, name)) unavailable.add(name);
+    select = [...new Set(verified.flatMap(({ next = [] }) => next))].filter((name) => !unavailable.has(name));
+    if (select.length === 0 || !last.report?.footer.complete || performance.now() > untilMs)
       return { ...joined(first, further), verified };
-    const select = [...new Set(due)];
-    request.progress.note(
-      `Run ${further.length + 2}, because a race can pass by chance: ${select.join(', ')}`,
-    );
+
+    const why = verified.some(({ needsRepetition }) => needsRepetition)
+      ? 'because a race can pass by chance'
+      : 'with further cases of the same failures';
+    request.progress.note(`Run ${further.length + 2}, ${why}: ${select.join(', ')}`);
     const selection = { ...request.selection, select };
     further.push(await runSubject({ ...common, selection, out: join(first.folder, '.ktck-repeat') }));
   }

@@ -5,9 +5,10 @@
  */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { type Finding, findingsOf } from '../../conformance/reports/findings.ts';
+import { findingsOf } from '../../conformance/reports/findings.ts';
 import { openIn } from '../../conformance/reports/open-entries.ts';
 import { someOf } from '../../conformance/reports/phrases.ts';
+import { otherSamplesOf, type Verifiable } from '../../conformance/reports/verification.ts';
 import type { CaseResult, Header, Report } from '../../conformance/result.ts';
 import { defaultFolder } from '../../conformance/runner/command-line.ts';
 import { parsePatterns, wantsAxis } from '../../conformance/runner/plan.ts';
@@ -17,7 +18,7 @@ import { readOpenFailures } from './open-failures.ts';
 import { reportFoldersOf, type SubjectName } from './subject-reports.ts';
 
 /** A finding with the header of its report. */
-export interface Entry extends Finding {
+export interface Entry extends Verifiable {
   readonly header: Header;
 }
 
@@ -97,6 +98,7 @@ function entriesCalled(name: string, reports: readonly Report[]): Entry[] {
 const entriesOf = (report: Pick<Report, 'header' | 'cases'>, hasNumbers = false): Entry[] =>
   findingsOf(report).map((finding) => ({
     ...finding,
+    others: otherSamplesOf(finding, report.cases),
     header: report.header,
     name: hasNumbers ? finding.name : (finding.requirement ?? finding.cases[0]?.id ?? 'clients'),
   }));

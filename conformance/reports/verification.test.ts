@@ -2,12 +2,13 @@
 import { expect, test } from 'vitest';
 import { verifyCommandOf } from '../runner/command-line.ts';
 import { checked, ended } from '../runner/testing/made-results.ts';
+import { afterSharedEnd } from '../verdict/crashes.ts';
 import { marked } from './baseline/baseline.ts';
 import { changed } from './baseline/changed-baseline.ts';
 import { comparisonText } from './baseline/comparison-text.ts';
 import { durabilityOf } from './durability.ts';
 import { findingsOf } from './findings.ts';
-import { defaultBudgetMs, entriesWithin, verificationOf } from './verification.ts';
+import { defaultBudgetMs, entriesWithin, otherSamplesOf, verificationOf } from './verification.ts';
 
 const result = (holds: Record<string, boolean>, more = {}, meaning = undefined) =>
   checked(
@@ -52,6 +53,53 @@ test.each([
 ])('%s, which a passing case does not declare, is %s', (id, state) => {
   const [entry] = findingsOf({ cases: [result({ [id]: false })] });
   expect(verificationOf(entry, { cases: [result({ 'FET-004': true })] }).state).toBe(state);
+});
+
+function verifiedAfter(earlier, ...cases) {
+  const [finding] = findingsOf({ cases: earlier });
+  return verificationOf({ ...finding, others: otherSamplesOf(finding, earlier) }, { cases });
+}
+
+test('if the case of an entry now ends before its check, the next one that showed it decides', () => {
+  const second = (holds) => result({ 'PRD-009': holds }, { id: 'a/c' });
+  const earlier = [result({ 'PRD-009': false }), second(false)];
+  const blocked = result(
+    { 'LOF-001': false },
+    { checks: ['PRD-009', 'LOF-001'], ending: { kind: 'stopped' } },
+  );
+  expect(verifiedAfter(earlier, blocked)).toMatchObject({ state: 'undecided', next: ['a/c'] });
+  expect(verifiedAfter(earlier, blocked, second(true)).state).toBe('fixed');
+  expect(verifiedAfter(earlier, blocked, second(false)).state).toBe('not fixed');
+
+  const worse = result({ 'PRD-009': false }, {}, 'lost-records');
+  expect(verifiedAfter([worse, second(false)], blocked, second(true)).state).toBe('undecided');
+});
+
+const crashIn = (id) => ended({ ...crash, exit: 'exited with code 2' }, { id });
+const passIn = (id) => result({ 'META-002': true }, { id });
+
+test('a crash is fixed only if each of its cases passes', () => {
+  const earlier = [crashIn('a/b'), crashIn('a/c')];
+  expect(verifiedAfter(earlier, passIn('a/b'))).toMatchObject({ state: 'undecided', next: ['a/c'] });
+  expect(verifiedAfter(earlier, passIn('a/b'), crashIn('a/c')).state).toBe('not fixed');
+  expect(verifiedAfter(earlier, passIn('a/b'), passIn('a/c')).state).toBe('fixed');
+});
+
+test('a crash whose cause is unknown is never fixed, and known only beside a case that is listed for it', () => {
+  const blamed = afterSharedEnd(crashIn('a/b'), {
+    cases: ['a/b', 'a/c'],
+    likeliest: 'a/b',
+    repetition: 'none',
+  });
+  expect(verifiedAfter([blamed], passIn('a/b'))).toMatchObject({ state: 'undecided', next: ['a/c'] });
+  expect(verifiedAfter([blamed], passIn('a/b'), crashIn('a/c')).state).toBe('not fixed');
+  expect(verifiedAfter([blamed], passIn('a/b'), passIn('a/c')).state).toBe('undecided');
+
+  expect(marked(baselineOf(blamed), passIn('a/b')).expectation).toBe('expected');
+  expect(['a/c', 'a/d'].map((id) => marked(baselineOf(crashIn(id)), blamed).expectation)).toEqual([
+    'expected',
+    'new',
+  ]);
 });
 
 test('takes the quickest case that does not depend on chance, and leaves out entries that do not fit', () => {

@@ -4,8 +4,10 @@
  * Shape   pure functions. verdict/comparison.ts says when an entry is fixed.
  */
 
+import { isGone } from '../attempts.ts';
 import { isViolation } from '../checks/checks.ts';
 import { failedChecksOf, isEarlyEnd, progressOf, progressText } from '../checks/named-checks.ts';
+import { grouped } from '../driver/grouped.ts';
 import type { CaseResult, ClientCell } from '../result.ts';
 import { caseName } from '../result.ts';
 import { replacedCases } from '../runner/replaced-cases.ts';
@@ -17,7 +19,8 @@ import {
   seenIn,
   whyUndecided,
 } from '../verdict/comparison.ts';
-import { type Failure, failuresOf, failuresOfCell } from './failures.ts';
+import { accountLines } from './account-text.ts';
+import { type Failure, failuresOf, failuresOfCell, isLoss } from './failures.ts';
 import type { Findable, Finding } from './findings.ts';
 import { verdictWords } from './verdict-words.ts';
 
@@ -27,6 +30,13 @@ export interface Verification {
   readonly account?: Failure['account'];
   /** Its case has passed every time, but not often enough. */
   readonly needsRepetition?: true;
+  /** The cases that can decide it in a further run. */
+  readonly next?: readonly string[];
+}
+
+export interface Verifiable extends Finding {
+  /** See `otherSamplesOf`. */
+  readonly others?: readonly Sample[];
 }
 
 export const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
@@ -61,14 +71,19 @@ export const isSameCell = (one: Pick<ClientCell, 'client' | 'feature'>, other: C
 
 /** `repetitions` are the results of further runs. */
 export function verificationOf(
-  { sample, cells }: Finding,
+  { sample, cells, others = [] }: Verifiable,
   { cases, summary }: Findable,
   repetitions: readonly CaseResult[] = [],
 ): Verification {
-  const parts = [
-    ...(sample ? [ofCase(sample, [...cases, ...repetitions])] : []),
+  const results = [...cases, ...repetitions];
+  const ofSamples = sample && isGone(sample.result) ? ofCrashes : ofFirstThatDecides;
+  return worstOf([
+    ...(sample ? [ofSamples([sample, ...others], results)] : []),
     ...cells.map((cell) => ofCell(cell, summary?.clients ?? [])),
-  ];
+  ]);
+}
+
+function worstOf(parts: readonly Verification[]): Verification {
   const first = (wanted: Verification['state']): Verification | undefined =>
     parts.find(({ state }) => state === wanted);
   return first('not fixed') ?? first('undecided') ?? parts[0]!;
@@ -80,10 +95,58 @@ type Sample = NonNullable<Finding['sample']>;
 export const caseOf = ({ result }: Sample): string =>
   replacedCases.get(result.caseId)?.cell ?? nameOf(result);
 
+/** One failure from each further case of the entry that has shown the same, and no less. The quickest comes first. */
+export function otherSamplesOf({ sample, cases }: Finding, results: readonly CaseResult[]): Sample[] {
+  if (sample === undefined) return [];
+  const isAlike = (other: Sample): boolean => {
+    if (isGone(sample.result)) return other.key === sample.key;
+    const isSameRule = other.requirement === sample.requirement && other.symptom === sample.symptom;
+    const isSameEnd =
+      other.endedBy === sample.endedBy && (!sample.endedBy || other.exchange?.api === sample.exchange?.api);
+    const isMilder = (isLoss(sample) && !isLoss(other)) || (sample.isAfterFault && !other.isAfterFault);
+    return isSameRule && isSameEnd && !isMilder;
+  };
+
+  const ids = new Set(cases.map(({ id }) => id).filter((id) => id !== sample.result.caseId));
+  const alike = results
+    .filter(({ caseId }) => ids.has(caseId))
+    .flatMap((result) => failuresOf(result).map((failure) => ({ ...failure, result })))
+    .filter(isAlike)
+    .sort((a, b) => a.result.durationMs - b.result.durationMs);
+  return [...grouped(alike, ({ result }) => result.caseId).values()].map(([quickest]) => quickest!);
+}
+
+/** Each further case costs a start of the subject. */
+const mostSamples = 5;
+
+/** If a case now ends before its check, the next one decides. */
+function ofFirstThatDecides(samples: readonly Sample[], results: readonly CaseResult[]): Verification {
+  const all = samples.slice(0, mostSamples).map((sample) => ofCase(sample, results));
+  const deciding = all.find(({ state, next }) => state !== 'undecided' || next) ?? all[0]!;
+  const hasRun = deciding.next === undefined || deciding.needsRepetition;
+  return hasRun ? deciding : { ...deciding, detail: all[0]!.detail };
+}
+
+/** Several requests can end a process in the same way, so each case of a crash must pass, and each suspect runs. */
+function ofCrashes(samples: readonly Sample[], results: readonly CaseResult[]): Verification {
+  const suspects = samples.flatMap(({ result }) => result.ending?.suspects ?? []);
+  const names = [...samples.map(caseOf), ...suspects];
+  const again = results.find((result) => isGone(result) && names.includes(nameOf(result)));
+  if (again)
+    return { state: 'not fixed', detail: `${nameOf(again)}: ${again.reason}`, account: accountLines(again) };
+
+  const all = samples.map((sample) => ofCase(sample, results));
+  const next = [
+    ...all.flatMap((each) => each.next ?? []),
+    ...suspects.filter((name) => !results.some((result) => nameOf(result) === name)),
+  ];
+  return { ...worstOf(all), ...(next.length > 0 && { next }) };
+}
+
 function ofCase(sample: Sample, cases: readonly CaseResult[]): Verification {
   const name = caseOf(sample);
   const runs = cases.filter((each) => nameOf(each) === name).map((result) => ofResult(sample, result));
-  if (runs.length === 0) return { state: 'undecided', detail: `${name} did not run` };
+  if (runs.length === 0) return { state: 'undecided', detail: `${name} did not run`, next: [name] };
   const failed = runs.filter(({ state }) => state === 'not fixed');
   const times = runs.length > 1 ? ` It failed in ${failed.length} of ${runs.length} runs.` : '';
   if (failed[0]) return { ...failed[0], detail: `${failed[0].detail}${times && `.${times}`}` };
@@ -93,7 +156,7 @@ function ofCase(sample: Sample, cases: readonly CaseResult[]): Verification {
   if (needsOtherCases(sample.result))
     return {
       state: 'undecided',
-      detail: `${detail} alone, as it did before. It went wrong beside other cases, so only ktck run can decide`,
+      detail: `${detail} now, but another case may have caused the failure, so only ktck run can decide`,
     };
   const needed = passesNeeded(sample.requirement ?? '', sample.result);
   const before = sample.frequency ? `; it had failed in ${sample.frequency}` : '';
@@ -102,6 +165,7 @@ function ofCase(sample: Sample, cases: readonly CaseResult[]): Verification {
       state: 'undecided',
       detail: `${detail} in ${runs.length} of the ${needed} runs that rule out a race${before}`,
       needsRepetition: true,
+      next: [name],
     };
   return {
     state: 'fixed',

@@ -49,13 +49,17 @@ function timesMade(result: CaseResult, name: string): number {
   return (result.held?.[name] ?? 0) + failed.length;
 }
 
+/** Whether the broker has crashed or hung after the loss of a node. */
+const endsAfterFault = ({ ending }: CaseResult): boolean => ending?.trigger === 'node-loss';
+
 export function conditionsOf(result: CaseResult): Conditions {
   const { leftOut, readBack, checks } = result;
   const violations = checks.filter(isViolation);
   const made = Object.keys(failedChecksOf(result, violations))
     .map((name) => [name, timesMade(result, name)] as const)
     .filter(([, times]) => times > 1);
-  const isAfterFault = violations.some((check) => triggerOfCheck(check) === 'node-loss');
+  const isAfterFault =
+    endsAfterFault(result) || violations.some((check) => triggerOfCheck(check) === 'node-loss');
   const hasEnded = checks.some(isEarlyEnd) || !['pass', 'warn', 'fail'].includes(result.verdict);
   return {
     ...(leftOut && { leftOut }),
@@ -103,6 +107,8 @@ export function whyNotRepeated(seen: SeenFailure, result: CaseResult): string | 
         : reason;
   if (needsFinalRead(seen)) return isChecked(seen, result) && faults.length === 0 ? undefined : why;
   if (parts.length === 0 && hasRunThrough(seen, result)) return undefined;
+  // The request that had ended the case may be in the part that it has skipped.
+  if (seen.isEnding && parts.length > 0) return why;
   return hasPassedIt(seen, result) && (parts.length === 0 || faults.length === 0) ? undefined : why;
 }
 
@@ -144,9 +150,11 @@ const acceptedChance = 0.05;
 export const isRandomScenario = ({ isDrawn, caseId }: CaseResult): boolean =>
   isDrawn === true && !caseId.startsWith('situations/');
 
-/** The case went wrong beside others, and not alone. So no repetition of it alone decides anything. */
+/** The case went wrong beside others, and was not seen to do so alone. So no pass of it alone decides anything. */
 export const needsOtherCases = (result: CaseResult): boolean =>
-  result.ending?.isRace === true || (isSeenOnce(result) && isIntermittent(result));
+  result.ending?.isRace === true ||
+  result.ending?.suspects !== undefined ||
+  (isSeenOnce(result) && isIntermittent(result));
 
 /** It has failed, but no repetition has confirmed that. */
 export const isSeenOnce = ({ ending }: CaseResult): boolean => ending?.cause === 'not-repeated';
@@ -162,7 +170,8 @@ export const losesRecords = (requirement: string, { checks }: CaseResult): boole
 /** How often the case must pass before its failure is fixed. A run does not repeat wrong data, so that may always be a race. */
 export function passesNeeded(requirement: string, failed: CaseResult): number {
   const hasWrongData = failed.checks.some((check) => check.req === requirement && showsWrongData(check));
-  if (!isIntermittent(failed)) return dependsOnChance(failed) || hasWrongData ? fewestPasses : 1;
+  const mayBeRace = dependsOnChance(failed) || hasWrongData || endsAfterFault(failed);
+  if (!isIntermittent(failed)) return mayBeRace ? fewestPasses : 1;
   const { failures, attempts } = attemptCounts(failed);
   const passes = Math.ceil(Math.log(acceptedChance) / Math.log(1 - failures / attempts));
   return Math.min(Math.max(passes, fewestPasses), mostPasses);

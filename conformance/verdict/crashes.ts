@@ -1,7 +1,8 @@
 /**
  * Gives the end of a subject to one of the cases that were running.
  *
- * Shape   pure functions. A crash counts once, also if no case causes it again.
+ * Shape   pure functions. A crash counts once, also if no case causes it again. Until one case has
+ *         caused it alone, its ending lists the `suspects`.
  */
 
 import { failedChecks } from '../attempts.ts';
@@ -20,19 +21,28 @@ export interface SharedEnd {
   /** The names of the cases that were running, and of the most likely cause among them. */
   readonly cases: readonly string[];
   readonly likeliest: string;
-  /** Whether one of them has ended the subject when they ran again, one at a time. */
-  readonly repetition: 'none' | 'survived' | 'ended';
+  /**
+   * Whether one of them has ended the subject when they ran again, one at a time. A repetition is `needless`
+   * if no other case can be the cause.
+   */
+  readonly repetition: 'none' | 'needless' | 'survived' | 'ended';
 }
 
 const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 
 export const isOutage = ({ ending }: CaseResult): boolean => ending?.cause === 'stopped-serving';
 
-/** The most likely cause if repeating the cases does not show it: a case with an unanswered request of a new kind, else the first case. */
+/** Rates a case as the cause: 2 for an unanswered invalid request, 1 for one of a new kind, and otherwise 0. */
+export function suspicionOf({ askedNewKind, result }: Suspected): number {
+  if (!askedNewKind) return 0;
+  return result.ending?.trigger === 'invalid' ? 2 : 1;
+}
+
+/** The most likely cause if repeating the cases does not show it. Of equal ones it is the first. */
 export function mostLikely<Case extends Suspected>(suspects: readonly Case[]): Case {
   const crashed = suspects.filter(({ result }) => result.verdict === 'crash');
   const candidates = crashed.length > 0 ? crashed : suspects;
-  return candidates.find(({ askedNewKind }) => askedNewKind) ?? candidates[0]!;
+  return candidates.toSorted((a, b) => suspicionOf(b) - suspicionOf(a))[0]!;
 }
 
 export const sharedEndOf = (
@@ -47,18 +57,28 @@ export const sharedEndOf = (
 /** Only the most likely case keeps its verdict, unless a repetition has shown the cause. */
 export function afterSharedEnd(result: CaseResult, { cases, likeliest, repetition }: SharedEnd): CaseResult {
   if (repetition === 'ended' || nameOf(result) !== likeliest) return besideCrash(result);
+  if (repetition === 'needless') return withLastRequest(result);
+
   const wereRepeated = repetition === 'survived';
-  if (cases.length === 1 && !wereRepeated) return result;
+  const ending = { ...result.ending!, suspects: cases, ...(wereRepeated && { isRace: true as const }) };
+  if (cases.length === 1 && !wereRepeated) return { ...result, ending };
+
   const circumstances =
     cases.length === 1 && !isOutage(result)
       ? 'this did not happen again on a retry'
       : `these cases were running and ${outcomeOf(result, wereRepeated)}: ${cases.join(', ')}`;
   const reason = `${result.reason}; ${circumstances}`;
-  return { ...result, reason, ending: { ...result.ending!, ...(wereRepeated && { isRace: true }) } };
+  return { ...result, reason, ending };
+}
+
+/** Adds the first check that got no response, because its label names the request. */
+function withLastRequest(result: CaseResult): CaseResult {
+  const unanswered = failedChecks(result).find(({ difference }) => difference?.kind === 'reply');
+  return unanswered ? { ...result, reason: `${result.reason}; ${unanswered.message}` } : result;
 }
 
 function outcomeOf(result: CaseResult, wereRepeated: boolean): string {
-  if (!wereRepeated) return 'cannot be retried';
+  if (!wereRepeated) return 'were not retried';
   return isOutage(result)
     ? 'did not stop a new cluster, so the cause may be an earlier request'
     : 'did not crash the broker when retried alone';

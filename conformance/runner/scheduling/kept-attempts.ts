@@ -45,11 +45,8 @@ export class KeptAttempts {
     const { record, options } = this.#parts;
     const host = this.#host;
     if (!record.mayGoOn()) return record.isCutOff ? undefined : await this.#deleteTopics();
-    for (const [data, attempt] of this.#waiting) {
-      if (this.#isPresent(attempt)) continue;
-      await data.giveUp('the cluster was replaced');
-      await this.#report(data, true);
-    }
+    for (const [data, attempt] of this.#waiting)
+      if (!this.#isPresent(attempt)) await this.#reportReplaced(data);
     const present = [...this.#waiting.keys()];
     if (present.length > 0 && host.subject.clock === 'real')
       options.listener.detail?.(
@@ -77,6 +74,19 @@ export class KeptAttempts {
     if (isFinal) this.#waiting.delete(data);
     await kept!.conclude();
     this.#parts.record.add(own, { data: kept!.facts(!isFinal) });
+  }
+
+  /** The data has gone with a cluster that another case has ended. Only that case gets a verdict for it. */
+  async #reportReplaced(data: CaseData): Promise<void> {
+    const { kept, own } = this.#waiting.get(data)!;
+    const { whyUnread } = data;
+    this.#waiting.delete(data);
+    await data.giveUp('the cluster was replaced');
+    await kept!.conclude();
+
+    const facts = kept!.facts(false);
+    const leftOut = [...facts.leftOut, 'the restart with its data, because the cluster was replaced'];
+    this.#parts.record.add(own, { data: { ...facts, whyUnread, leftOut } });
   }
 
   async #deleteTopics(): Promise<void> {

@@ -9,9 +9,10 @@
  */
 
 import { isGone } from '../../attempts.ts';
+import type { Session } from '../../driver/subject/session.ts';
 import type { CaseResult } from '../../result.ts';
 import { caseName } from '../../result.ts';
-import { mostLikely } from '../../verdict/crashes.ts';
+import { mostLikely, suspicionOf } from '../../verdict/crashes.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';
 import { isWorkload } from '../execution/restarts.ts';
 import {
@@ -55,6 +56,12 @@ interface Work extends Elsewhere {
 export class CaseRunner {
   readonly #parts: RunParts;
   readonly #attempts: CaseAttempts;
+  /** How many attempts have begun on each cluster. */
+  readonly #begun = new WeakMap<Session, number>();
+  /** The attempts before which no other had run on their cluster, and beside which none has. */
+  readonly #alone = new WeakSet<FinishedAttempt>();
+  /** The ids of the cases that have been shown to end the subject. */
+  readonly #causes = new Set<string>();
 
   constructor(parts: RunParts) {
     this.#parts = parts;
@@ -144,7 +151,11 @@ export class CaseRunner {
 
   async #attempt({ host, kept }: Work, planned: Planned, job: Job): Promise<FinishedAttempt> {
     const overdue = planned.needsFullWaits ? {} : this.#parts.record.overdue.limits;
+    const { session } = host;
+    this.#begun.set(session, (this.#begun.get(session) ?? 0) + 1);
+
     const found = await this.#attempts.run(host, planned, job, { overdue });
+    if (this.#begun.get(session) === 1) this.#alone.add(found);
     kept.add(found);
     return found;
   }
@@ -194,6 +205,12 @@ export class CaseRunner {
     return takeFrom(queue, (each) => siblings.includes(each));
   }
 
+  /** Whether the only case that was running has ended the subject. A process can also end some time after a request. */
+  #isCause({ subject }: ClusterHost, attempt: FinishedAttempt): boolean {
+    const { destructive = false, id } = attempt.definition;
+    return subject.clock === 'virtual' || destructive || this.#alone.has(attempt) || this.#causes.has(id);
+  }
+
   /** Replaces the cluster and records the suspects; returns the reason if no new cluster could be started. */
   async #afterCrash(
     work: Work,
@@ -202,14 +219,17 @@ export class CaseRunner {
   ): Promise<string | undefined> {
     const { host } = work;
     const { record } = this.#parts;
+    const isShown = suspects.length === 1 && this.#isCause(host, suspects[0]!);
+    if (isShown) this.#causes.add(suspects[0]!.definition.id);
     // The run may end before the repetitions.
-    record.addSharedEnd(suspects, 'none');
+    record.addSharedEnd(suspects, isShown ? 'needless' : 'none');
     const refused = await host.replace();
-    // An earlier case or a busy machine may have caused a timeout, so even a single suspect runs again.
-    const isUnclear =
-      suspects.length > 1 ||
-      (!isRepetition && suspects[0]!.result.verdict === 'timeout' && host.subject.clock === 'real');
+
+    // A busy machine may have caused a timeout.
+    const mayBeSlow = suspects[0]!.result.verdict === 'timeout' && host.subject.clock === 'real';
+    const isUnclear = !isShown || (mayBeSlow && !isRepetition);
     if (isUnclear && refused === undefined) return await this.#repeatAlone(work, suspects, isRepetition);
+
     const blamed = mostLikely(suspects);
     record.complete(blamed.definition.id, blamed.axis);
     if (refused === undefined) return undefined;
@@ -230,8 +250,8 @@ export class CaseRunner {
     isRepetition: boolean,
   ): Promise<string | undefined> {
     const { record, jobs } = this.#parts;
-    const rank = ({ hasWaited, askedNewKind, result }: FinishedAttempt): number =>
-      isRepetition ? -result.startedAt : 2 * Number(hasWaited) - Number(askedNewKind);
+    const rank = (each: FinishedAttempt): number =>
+      isRepetition ? -each.result.startedAt : 3 * Number(each.hasWaited) - 2 * suspicionOf(each);
     const open = suspects.toSorted((a, b) => rank(a) - rank(b));
     const repeated: FinishedAttempt[] = [];
     const hasNext = (): boolean => open.length > 0 && !repeated.some(({ result }) => isGone(result));
@@ -245,7 +265,8 @@ export class CaseRunner {
     await jobs.single().repeat(hasNext, mostAtOnce, runNext);
     work.queue.unshift(...open);
     const gone = repeated.filter(({ result }) => isGone(result));
-    record.addSharedEnd(suspects, gone.length > 0 ? 'ended' : 'survived');
+    if (gone.length > 0) record.addSharedEnd(suspects, 'ended');
+    else if (!record.isCutOff) record.addSharedEnd(suspects, 'survived');
     for (const each of repeated) if (!gone.includes(each)) this.#dispose(work, each);
     if (gone.length > 0) return await this.#afterCrash(work, gone, true);
     return repeated.some(spoilsCluster) ? await work.host.replace() : undefined;

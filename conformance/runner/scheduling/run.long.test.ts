@@ -110,6 +110,17 @@ test('a broker that is still ending is not taken for alive, so that the next cas
   expect(verdictsOf(outcome)).toEqual(['a-ends-it crash', 'b-after pass']);
 });
 
+test('a crash some time after its request is not taken to be caused by the next case', async () => {
+  const endsIt = make('metadata/a-ends-it', async (context) => {
+    await requestsMetadata(context);
+    const connection = await context.client.connect();
+    await connection.sendFrame(Uint8Array.of(127, 127, 0, 0, 0, 0, 0, 1, 255, 255));
+  });
+  const cases = [endsIt, make('metadata/b-after', requestsMetadata)];
+  const { results } = await outcomeOf({ lifecycle: true }, cases, { jobs: 1 });
+  expect(results.filter(({ verdict }) => verdict === 'crash')).toMatchObject([{ ending: { isRace: true } }]);
+});
+
 test('without a restart, reports how many cases did not run, and why', async () => {
   const outcome = await outcomeOf({ lifecycle: false });
   expect(verdictsOf(outcome)).toEqual([
