@@ -2,8 +2,8 @@
 
 import { resolve } from 'node:path';
 import { Command } from 'commander';
-import { forSeed } from '../../conformance/reports/baseline/baseline.ts';
 import { compared } from '../../conformance/reports/baseline/compared-result.ts';
+import { withoutKnownWaits } from '../../conformance/reports/baseline/known-waits.ts';
 import { faultIn, merged } from '../../conformance/reports/merge/merge.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
@@ -59,13 +59,11 @@ function merge(paths: string[], { out, format, baseline }: MergeFlags): void {
   const frames = new Map(parts.flatMap(({ path, report }) => [...readEvidence(path, report)]));
   prepareTargets(format);
   const strict = invocation.argv.includes('--strict');
-  const known =
-    baseline === undefined
-      ? undefined
-      : { path: baseline, baseline: forSeed(readBaseline(baseline), invocation.seed) };
+  const known = baseline === undefined ? undefined : { path: baseline, baseline: readBaseline(baseline) };
   const { header, results, ...rest } = merged(parts);
   const whole = {
     ...rest,
+    ...(rest.leftOut && { leftOut: withoutKnownWaits(rest.leftOut, known?.baseline) }),
     header: { ...header, ...baselineFacts(known) },
     results: results.map((result) =>
       compared(result, { ...(known && { known }), strict }, header.subject.claims),

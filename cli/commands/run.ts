@@ -2,7 +2,6 @@
 
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { digest } from '../../conformance/driver/chance.ts';
-import { forSeed } from '../../conformance/reports/baseline/baseline.ts';
 import { baselineChanges, comparisonText } from '../../conformance/reports/baseline/comparison-text.ts';
 import { EarlyFailures } from '../../conformance/reports/early-failures.ts';
 import { failedCases } from '../../conformance/reports/failed-cases.ts';
@@ -254,10 +253,7 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
       });
   const described = choice.described?.file;
   const claims = described?.claims;
-  const known =
-    baseline === undefined
-      ? undefined
-      : { path: baseline, baseline: forSeed(readBaseline(baseline), seedOf(flags)) };
+  const known = baseline === undefined ? undefined : { path: baseline, baseline: readBaseline(baseline) };
   const chosen = isClient || named?.startsWith('dir:') ? { address: named! } : await chosenAdapter(choice);
   prepareTargets(format);
   const earlier = rerunFailed === undefined ? undefined : readReport(rerunFailed);
@@ -350,10 +346,4 @@ export function positiveNumber(value: string): number {
   if (!(number > 0) || !Number.isFinite(number))
     throw new InvalidArgumentError('It must be a number above 0.');
   return number;
-}
-
-/** A run that continues or repeats another one has its seed. */
-function seedOf({ seed, continue: continued, rerunFailed }: RunFlags): number {
-  const earlier = continued ?? (seed === undefined ? rerunFailed : undefined);
-  return earlier === undefined ? (seed ?? 1) : readReportSoFar(earlier).header.invocation.seed;
 }

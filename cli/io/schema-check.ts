@@ -4,11 +4,14 @@
  * Errors  what `refuse` makes of one clause that says what was expected.
  */
 
-import { Ajv2020, type ErrorObject } from 'ajv/dist/2020.js';
+import { Ajv2020, type ErrorObject, type ValidateFunction } from 'ajv/dist/2020.js';
 import { allowedValues, didYouMean } from '../../spec/protocol/similar-name.ts';
 import { CommandError } from '../exit.ts';
 
 type Refuse = (why: string) => Error;
+
+/** Compiling a schema takes longer than checking a report, and `merge` reads many. */
+const compiled = new WeakMap<object, ValidateFunction>();
 
 /** The parsed content; a syntax error is refused. */
 export function contentOf(read: () => unknown, refuse: Refuse): unknown {
@@ -26,9 +29,12 @@ export function checked<Content>(
   refuse: Refuse,
   others: object[] = [],
 ): Content {
-  const ajv = new Ajv2020({ strict: true, strictRequired: false, verbose: true }).addSchema(others);
-  const validate = ajv.compile<Content>(schema);
-  if (validate(content)) return content;
+  const validate =
+    compiled.get(schema) ??
+    new Ajv2020({ strict: true, strictRequired: false, verbose: true }).addSchema(others).compile(schema);
+  compiled.set(schema, validate);
+
+  if (validate(content)) return content as Content;
   throw refuse(expectedBy(validate.errors![0]!, content));
 }
 

@@ -4,7 +4,7 @@
  * Shape   pure functions. A check that was not reached neither holds nor fails. The labels of a drawn case
  *         depend on its steps, so its checks are named by their requirements alone.
  */
-import { isAboutData, isHarmless } from '../driver/checks/consequences.ts';
+import { isHarmless } from '../driver/checks/consequences.ts';
 import { type Consequence, consequences } from '../driver/checks/meaning.ts';
 import type { CaseResult, CheckResult } from '../result.ts';
 import { checkName, requirementIn } from './check-names.ts';
@@ -33,7 +33,7 @@ export const failedChecksOf = (
 ): FailedChecks => worstOfEach(some.map((check) => [nameOfCheck(result, check), consequenceOfCheck(check)]));
 
 /** Reports of earlier releases have no consequences. */
-export const isRated = ({ checks }: CaseResult): boolean =>
+const isRated = ({ checks }: CaseResult): boolean =>
   checks.every(({ verdict, consequence }) => verdict !== 'fail' || consequence !== undefined);
 
 const worstOfEach = (named: [string, Consequence][]): FailedChecks =>
@@ -103,11 +103,13 @@ export function harmsRecordsAnew(before: readonly Consequence[], now: FailedChec
   );
 }
 
-/** Whether a check that had failed harms records or offsets more now. */
-export const hasWorsened = (before: FailedChecks, now: FailedChecks): boolean =>
-  Object.entries(now).some(
-    ([name, found]) => isAboutData(found) && rankOf(found) < rankOf(before[name] ?? found),
-  );
+/** Whether a check harms applications more than it did. One with a new name is compared with all earlier ones. */
+export function hasWorsened(before: FailedChecks, now: FailedChecks): boolean {
+  return Object.entries(now).some(([name, found]) => {
+    const earlier = name in before ? [before[name]!] : Object.values(before);
+    return !isHarmless(found) && earlier.length > 0 && earlier.every((each) => rankOf(found) < rankOf(each));
+  });
+}
 
 /** Whether another diagnosis is part of a fix: the checks had failed before, and others hold now or these harm no application. */
 export function isPartOfFix(before: FailedChecks, now: FailedChecks, { hold }: CheckProgress): boolean {

@@ -5,6 +5,7 @@
  */
 import { clausesOf } from '../../spec/requirements/clauses.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
+import { isOwnCase } from '../case.ts';
 import { isCutShort } from '../checks/checks.ts';
 import type { Cause } from '../driver/endings.ts';
 import type { CaseResult, CheckResult, Exchange } from '../result.ts';
@@ -117,5 +118,7 @@ const hintsOfEndings: Readonly<Record<string, string>> = {
 };
 
 /** What to do about a case that ended without a failed check. */
-export const remedy = ({ verdict, ending }: CaseResult): string | undefined =>
-  hintsOfEndings[verdict === 'inconclusive' ? (ending?.cause ?? '') : verdict];
+export function remedy({ caseId, verdict, ending }: CaseResult): string | undefined {
+  if (verdict === 'kit-fault' && isOwnCase(caseId)) return 'Correct your case: the error arose in its code.';
+  return hintsOfEndings[verdict === 'inconclusive' ? (ending?.cause ?? '') : verdict];
+}

@@ -58,7 +58,9 @@ test('a late wait, the failed attempt and the failure are each printed when they
   ]);
 });
 
-const listing = (name) => ({ failures: [{ requirement: 'META-001', cases: [name] }] });
+const listing = (name, diagnosis = 'timed-out value') => ({
+  failures: [{ requirement: 'META-001', diagnosis, cases: [name] }],
+});
 
 test.each([
   ['during a late wait', { budgetS: 20 }, 2],
@@ -68,6 +70,11 @@ test.each([
   ['after a late state has come', { budgetS: 30, dueS: 20 }, 0],
   ['during the wait for a SHOULD', { budgetS: 20, id: 'FET-020' }, 0],
   ['during a wait that is known to fail', { budgetS: 20, baseline: listing('metadata/b') }, 0],
+  [
+    'during a wait whose row is about a value',
+    { budgetS: 20, baseline: listing('metadata/b', 'wrong value') },
+    2,
+  ],
   ['during a wait that is known to fail elsewhere', { budgetS: 20, baseline: listing('metadata/c') }, 2],
 ])('the time ends %s', async (_, run, exitCode) => expect((await waiting(run)).exitCode).toBe(exitCode));
 

@@ -10,7 +10,7 @@ import { checked, ended } from '../../runner/testing/made-results.ts';
 import { assess } from '../../verdict/assessment.ts';
 import { undecided } from '../../verdict/changed-verdict.ts';
 import { resultOf } from '../../verdict/result-of.ts';
-import { type Baseline, forSeed, marked } from './baseline.ts';
+import { type Baseline, marked } from './baseline.ts';
 import { changed, linesOf } from './changed-baseline.ts';
 import { comparisonText } from './comparison-text.ts';
 import { upgradedBaseline } from './earlier-baselines.ts';
@@ -166,7 +166,8 @@ describe('is stable', () => {
     changed(baseline, { results, exists, reason: 'a race', intermittent: true });
 
   test.each([
-    ['a known requirement fails in a history', offset(), code(3, drawn), 0],
+    ['a known requirement fails in a history', code(6), code(3, drawn), 0],
+    ['it has a worse consequence there', offset(), code(3, drawn), 1],
     ['a history does not meet the fault', offset(drawn), passes(drawn), 0],
     ['a history violates another requirement', offset(drawn), offset(drawn, 'GOF-004'), 1],
     ['a history loses records for the first time', offset(drawn), loss(drawn), 1],
@@ -198,21 +199,6 @@ describe('is stable', () => {
     const baselines = [record(offset()), record(loss())];
     expect(baselines.map(({ failures }) => failures[0].diagnosis)).toEqual(['wrong value', 'records lost']);
     expect(baselines.map((each) => exitCode(upgradedBaseline(each), loss()))).toEqual([1, 0]);
-  });
-
-  test('with another seed, a model that fails anyway counts only for wrong records and offsets', () => {
-    const baseline = { ...record(offset(drawn, 'GOF-004')), seeds: [1] };
-    const results = [
-      code(3, drawn),
-      offset(drawn),
-      loss(drawn),
-      code(3, { ...drawn, id: 'properties/y' }),
-      code(3),
-    ];
-    const exitCodes = (seed) => results.map((each) => exitCode(forSeed(baseline, seed), each));
-    expect(exitCodes(1)).toEqual([1, 1, 1, 1, 1]);
-    expect(exitCodes(2)).toEqual([0, 1, 1, 1, 1]);
-    expect(comparisonText(forSeed(baseline, 2), results, 'b')).toContain('also    properties/x: PRD-009');
   });
 
   test('versions that fail the same requirement may swap their errors', () => {

@@ -3,6 +3,7 @@
  *
  * Shape   pure functions. A row has a requirement, a diagnosis, a reason, and the exact names of the cases that
  *         fail in this way. Only where chance decides which case meets a fault does it cover other cases.
+ *         It never covers another requirement or a worse consequence.
  */
 
 import { type RequirementId, requirementIds, requirements } from '../../../spec/requirements/index.ts';
@@ -27,6 +28,7 @@ import {
   whyNotRepeated,
 } from '../../verdict/comparison.ts';
 import { isOfChecker } from '../../verdict/data.ts';
+import { isSkipped } from '../../verdict/first-tests.ts';
 import { ownCheckFor } from '../same-cause.ts';
 import {
   causeOfVerdict,
@@ -37,7 +39,9 @@ import {
   inWords,
   isCause,
   isOfPreparation,
+  isOfUnreadable,
   isOfVerdict,
+  isOfWait,
   isWorseThan,
   keyOf,
 } from './diagnoses.ts';
@@ -70,27 +74,13 @@ export interface Baseline {
   readonly applicable?: readonly string[];
   /** What the subject advertised. */
   readonly apiVersions?: ApiVersions;
-  /** Not in the file; see `forSeed`. */
-  readonly isOfOtherSeeds?: true;
 }
-
-/**
- * The baseline for a run with this seed. Which faults of a broken mechanism a history meets depends on the seed.
- * So with a new one, a model that is known to fail counts only if it finds wrong records or offsets, or a crash.
- */
-export const forSeed = (baseline: Baseline, seed: number): Baseline =>
-  baseline.seeds?.includes(seed) === false ? { ...baseline, isOfOtherSeeds: true } : baseline;
 
 /** What a result is, compared with the baseline. */
 export type Comparison =
-  /** `failures` are those that no row has, in a model that fails anyway. */
-  | {
-      readonly kind: 'known';
-      readonly rows: readonly BaselineRow[];
-      readonly failures?: readonly FoundFailure[];
-    }
+  | { readonly kind: 'known'; readonly rows: readonly BaselineRow[] }
   | { readonly kind: 'gone'; readonly rows: readonly BaselineRow[] }
-  /** The case has not repeated the checks of these rows, or its preparation has failed. */
+  /** The case has not repeated the checks of these rows, its preparation has failed, or its data is unread. */
   | { readonly kind: 'undecided'; readonly rows: readonly BaselineRow[]; readonly why: string }
   /** `rows` are the failures that were expected in place of these. */
   | {
@@ -113,14 +103,14 @@ export function compare(baseline: Baseline, result: CaseResult): Comparison | un
     if (gone.length > 0) return { kind: 'gone', rows: gone };
     return open[0] && { kind: 'undecided', rows: open, why: whyOpen(baseline, open[0], result)! };
   }
+
   const covering = failures.map((failure) => coveringRow(baseline, failure, result));
   const unknown = failures.filter((_, at) => covering[at] === undefined);
   if (unknown.length === 0) return { kind: 'known', rows: covering.filter((row) => row !== undefined) };
   if (!hasFailed(result)) return { kind: 'undecided', rows, why: causeOfVerdict(result) };
-  const ofModel =
-    result.isDrawn && baseline.isOfOtherSeeds ? baseline.failures.filter((row) => isOfCase(row, result)) : [];
-  if (ofModel.length > 0 && unknown.every((failure) => isMinor(failure, result)))
-    return { kind: 'known', rows: ofModel, failures: unknown };
+  if (unknown.every(isOfPreparation))
+    return { kind: 'undecided', rows: covering.filter((row) => row !== undefined), why: unknown[0]!.cause! };
+
   const isNew = result.isDrawn || unknown.some((failure) => isRegression(baseline, failure, result));
   const replaced = isNew ? [] : rows.filter((row) => !covering.includes(row));
   return { kind: replaced.length > 0 ? 'changed' : 'new', rows: replaced, failures: unknown };
@@ -150,6 +140,8 @@ export function coveringRow(
   const whole = coveringWholeRow(baseline.wholeRows, failure);
   if (whole) return { ...whole, ...inWords(failure), cases: [name] };
   const own = baseline.failures.filter(({ cases }) => cases.includes(name));
+  if (isOfUnreadable(failure)) return own.find((row) => covers(row, failure));
+
   const recorded = recordedFor(baseline, result);
   const ofRule = own.find((row) => isSameRule(row, failure));
   const isNew = isRegression(baseline, failure, result);
@@ -162,13 +154,34 @@ export function coveringRow(
     isMinor(failure, result);
   const coversOthers = (row: BaselineRow): boolean =>
     coversByChance(row, failure, result) && !isMilder(baseline, row, failure);
+
   return (
     own.find((row) => !isNew && covers(row, failure)) ??
+    own.find((row) => !isNew && coversAsFormerEnding(row, recorded, failure, result)) ??
     own.find((row) => result.surface === 'library' && coversAsFormerCheck(row, recorded, failure)) ??
     rowOfOwnCheck(baseline, failure, result) ??
     baseline.failures.find((row) => coversAsSibling(row) || coversOthers(row)) ??
     (!isNew && isPartOfFix(recorded, failure.checks, progressSince(baseline, result)) ? ofRule : undefined)
   );
+}
+
+/**
+ * Whether the row has the same early end in the form of an earlier release. That counted it against another
+ * requirement of the case, and gave the wrong answers before a crash no rows of their own.
+ */
+function coversAsFormerEnding(
+  row: Failure,
+  recorded: FailedChecks,
+  failure: FoundFailure,
+  result: CaseResult,
+): boolean {
+  if (failure.cause === undefined)
+    return row.diagnosis === result.verdict && Object.keys(failure.checks).every((name) => name in recorded);
+
+  // A history records a promised state that did not come under the bare name of its requirement.
+  if (result.isDrawn && isOfWait(row)) return false;
+  const isOfEarlyEnd = Object.keys(recorded).length === 0 || row.requirement in recorded;
+  return isOfEarlyEnd && hasDiagnosis(row, failure);
 }
 
 /** A loss that both the case and the checker of acknowledged data report needs only the row of the case. */
@@ -179,7 +192,10 @@ function rowOfOwnCheck(
 ): BaselineRow | undefined {
   const own = result.checks
     .filter(({ req, verdict }) => req === requirement && verdict === 'fail')
-    .map((finding) => ownCheckFor(finding, result)?.req);
+    .map((finding) => {
+      const check = ownCheckFor(finding, result);
+      return check?.consequence === finding.consequence ? check?.req : undefined;
+    });
   if (own.length === 0 || own.includes(undefined)) return undefined;
   const failure = failuresOf(result).find((each) => each.requirement === own[0]);
   return failure && coveringRow(baseline, failure, result);
@@ -200,19 +216,22 @@ function isRegression(baseline: Baseline, failure: FoundFailure, result: CaseRes
   const names = Object.keys(own);
   // Its requirement may have been split from a recorded one.
   if (harmsRecordsAnew(Object.values(names.length > 0 ? own : recorded), failure.checks)) return true;
-  if (result.isDrawn || failure.isEnding || names.length === 0) return false;
-  // If a recorded name is absent, a release of ktck may have renamed the check.
+  if (hasWorsened(own, failure.checks)) return true;
+  if (result.isDrawn || failure.cause !== undefined || names.length === 0) return false;
+
+  // If the case has run to its end without a recorded name, a release of ktck may have renamed the check.
   const made = { ...result.held, ...failedChecksOf(result) };
-  const hasFurther =
-    names.every((name) => name in made) && Object.keys(failure.checks).some((name) => !(name in own));
-  return hasFurther || hasWorsened(own, failure.checks);
+  const mayBeRenamed = !result.endedEarly && !names.every((name) => name in made);
+  return !mayBeRenamed && Object.keys(failure.checks).some((name) => !(name in own));
 }
 
-/** Whether the failure loses or changes records, and no case of the row did. */
-function isMilder({ checks }: Baseline, { cases, requirement }: BaselineRow, failure: FoundFailure): boolean {
-  const recorded = cases.flatMap((name) => Object.values(ofRequirement(checks?.[name] ?? {}, requirement)));
-  return recorded.length > 0 && harmsRecordsAnew(recorded, failure.checks);
-}
+/** Whether the failure has a worse consequence than the row had in any of its cases. */
+const isMilder = (
+  { checks }: Baseline,
+  { cases, requirement }: BaselineRow,
+  failure: FoundFailure,
+): boolean =>
+  cases.every((name) => hasWorsened(ofRequirement(checks?.[name] ?? {}, requirement), failure.checks));
 
 /**
  * Whether the rule of a row no longer counts in this result because the specification has moved it: to a SHOULD, to a profile that is not
@@ -231,9 +250,9 @@ function hasMoved(row: Failure, { checks, reqs }: CaseResult): boolean {
 const wasPartOf = (part: string, whole: string): boolean =>
   requirements[part as RequirementId]?.splitFrom?.includes(whole) ?? false;
 
-/** An early end of a case is counted against one of its requirements, which changes when requirements move. */
+/** A verdict such as `crash` is about the whole case, whichever of its requirements the row names. */
 const covers = (row: Failure, failure: FoundFailure): boolean =>
-  hasDiagnosis(row, failure) && (failure.isEnding || isSameRule(row, failure));
+  hasDiagnosis(row, failure) && (isOfVerdict(failure) || isSameRule(row, failure));
 
 const isSameRule = (row: Failure, { requirement }: Failure): boolean =>
   row.requirement === requirement || wasPartOf(requirement, row.requirement);
@@ -251,10 +270,7 @@ const isMinor = (failure: Failure, { checks }: CaseResult): boolean =>
 function coversByChance(row: BaselineRow, failure: FoundFailure, result: CaseResult): boolean {
   const { isDrawn, ending, checks } = result;
   const isOwnCase = isOfCase(row, result);
-  // A race in the creation of topics, or one that ends the broker, hits any case.
-  const hitsAnyCase = isOfVerdict(failure) && (ending?.cause === 'no-topic' || ending?.isRace === true);
-  if (row.intermittent && (isOwnCase || hitsAnyCase) && covers(row, failure)) return true;
-  if (!isDrawn) return false;
+
   // Another case or situation may have another bug with the same effect on acknowledged data.
   const harmsData = checks.some(
     (check) =>
@@ -266,17 +282,19 @@ function coversByChance(row: BaselineRow, failure: FoundFailure, result: CaseRes
     ? isOwnCase
     : row.cases.includes(caseName(result.caseId, result.axes));
   if (harmsData && !isListed) return false;
-  if (failure.isEnding) return hasDiagnosis(row, failure) && (isOwnCase || !isOfVerdict(failure));
+
+  // A race in the creation of topics, or one that ends the broker, hits any case.
+  const hitsAnyCase = isOfVerdict(failure) && (ending?.cause === 'no-topic' || ending?.isRace === true);
+  if (row.intermittent && (isOwnCase || hitsAnyCase) && covers(row, failure)) return true;
+
+  // The run has not repeated the suspects of a crash, and one of them is known to cause it.
+  const hasSuspect = !ending?.isRace && ending?.suspects?.some((name) => row.cases.includes(name));
+  if (hasSuspect && isOfVerdict(failure) && covers(row, failure)) return true;
+
+  if (!isDrawn) return false;
+  if (failure.isEnding) return covers(row, failure) && (isOwnCase || !isOfVerdict(failure));
   // Each history meets a violated requirement in another way.
-  const basic = [
-    ...(requirements[failure.requirement as RequirementId]?.followsFrom ?? []),
-    ...checks.filter(({ req }) => req === failure.requirement).map(({ followsFrom }) => followsFrom),
-  ];
-  return (
-    !isOfVerdict(row) &&
-    !isWorseThan(row, failure) &&
-    (isSameRule(row, failure) || basic.includes(row.requirement))
-  );
+  return !isOfVerdict(row) && !isWorseThan(row, failure) && isSameRule(row, failure);
 }
 
 /** Whether the row is marked as intermittent, or an attempt that does not count has shown its failure. */
@@ -286,32 +304,51 @@ export const mayRecur = (row: BaselineRow, result: CaseResult): boolean =>
     .flatMap((each) => failuresOf({ ...result, ...each }))
     .some((each) => covers(row, each));
 
-const expectations = { known: 'expected', gone: 'stale', new: 'new', changed: 'unexpected' } as const;
+const expectations = {
+  known: 'expected',
+  undecided: 'expected',
+  gone: 'stale',
+  new: 'new',
+  changed: 'unexpected',
+} as const;
 
 /** The result as reports show it, with its expectation. */
 export function marked(baseline: Baseline, stored: CaseResult): CaseResult {
   const result = unmarked(stored);
   const comparison = compare(baseline, result);
-  if (comparison === undefined || comparison.kind === 'undecided') return result;
+  if (comparison === undefined || (comparison.kind === 'undecided' && !hasFailed(result))) return result;
+
   const [row] = comparison.rows;
   const explanations = failuresOf(result).flatMap((failure): Explanation[] => {
     const covering = coveringRow(baseline, failure, result);
     if (covering === undefined) return [];
-    const { cases: _cases, diagnosis: _diagnosis, intermittent: _intermittent, ...explanation } = covering;
-    return [{ ...explanation, requirement: failure.requirement }];
+    const { api, reason, issue, onPurpose } = covering;
+    const optional = { ...(api && { api }), ...(issue && { issue }), ...(onPurpose && { onPurpose }) };
+    return [{ requirement: failure.requirement, reason, ...optional }];
   });
   return {
     ...result,
     ...(explanations.length > 0 && { explanations }),
     expectation: expectations[comparison.kind],
+    ...(comparison.kind === 'undecided' && { claimedNotExercised: true }),
     ...(row ? { baselineRow: `${keyOf(row)}: ${row.reason}` } : {}),
   };
 }
 
+/** Whether a baseline has marked the result as one of a case that can no longer run. */
+export const isNoLongerTested = (result: CaseResult): boolean =>
+  isSkipped(result) && result.expectation === 'new' && result.ending?.cause !== 'too-little-evidence';
+
 /** The result of a continued run may have been compared with another baseline. */
 function unmarked({ baselineRow, explanations: _explanations, ...result }: CaseResult): CaseResult {
+  const { claimedNotExercised: _mark, ...rest } = result;
+  if (isNoLongerTested(result))
+    return { ...rest, expectation: result.verdict === 'inapplicable' ? 'expected' : 'unexpected' };
   if (baselineRow === undefined) return result;
-  return { ...result, expectation: result.verdict === 'pass' ? 'expected' : 'unexpected' };
+  return {
+    ...(hasFailed(result) ? rest : result),
+    expectation: result.verdict === 'pass' ? 'expected' : 'unexpected',
+  };
 }
 
 /** A case that could not run, or that ktck or an adapter broke, says nothing about the failure. A known bug needs no row. */

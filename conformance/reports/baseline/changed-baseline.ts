@@ -8,7 +8,7 @@ import {
   ofRequirement,
 } from '../../checks/named-checks.ts';
 import { type CaseResult, caseName } from '../../result.ts';
-import { type Conditions, conditionsOf } from '../../verdict/comparison.ts';
+import { type Conditions, conditionsOf, needsOtherCases } from '../../verdict/comparison.ts';
 import {
   type Baseline,
   type BaselineRow,
@@ -30,6 +30,7 @@ import {
   isOfVerdict,
   keyOf,
 } from './diagnoses.ts';
+import { declinedAmong } from './tested-cases.ts';
 import { coveringWholeRow } from './whole-rows.ts';
 
 /** How a baseline is changed. */
@@ -96,7 +97,7 @@ function recordOf(
 function changedRows(
   baseline: Baseline,
   decided: ReadonlyMap<string, CaseResult>,
-  { exists, reason, intermittent }: Change,
+  { results, exists, reason, intermittent }: Change,
 ): BaselineRow[] {
   const violated = new Set([...decided.values()].flatMap(failuresOf).map(({ requirement }) => requirement));
   const stays = (row: BaselineRow, result: CaseResult): boolean =>
@@ -122,7 +123,9 @@ function changedRows(
     }
   for (const [name, result] of decided) {
     const own = baseline.failures.filter(({ cases }) => cases.includes(name));
-    const mark = (intermittent || isIntermittent(result)) && { intermittent: true };
+    const mark = (intermittent || isIntermittent(result) || needsOtherCases(result)) && {
+      intermittent: true,
+    };
     const unlisted = failuresOf(result).filter(
       (each) => !isWhole(each) && !own.some((row) => isRowOf(row, each)),
     );
@@ -137,6 +140,13 @@ function changedRows(
       if (known) add({ ...known, requirement, diagnosis, ...mark }, name);
     }
   }
+  if (intermittent && reason !== undefined)
+    for (const { caseId, axes, reqs, verdict } of declinedAmong(results, baseline))
+      add(
+        { requirement: reqs[0]!, diagnosis: verdict, reason, intermittent, cases: [] },
+        caseName(caseId, axes),
+      );
+
   return [...rows.values()]
     .map((row) => ({ ...row, cases: [...new Set(row.cases)].sort() }))
     .sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));

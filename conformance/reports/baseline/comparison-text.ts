@@ -8,9 +8,16 @@ import { isRandomScenario } from '../../verdict/comparison.ts';
 import { harmless } from '../../wire/harmless.ts';
 import { fixedAndNewLines, fixesOf } from '../fixed-and-new.ts';
 import { someOf } from '../phrases.ts';
-import { type Baseline, type Comparison, compare, idOf, progressSince, seenBy } from './baseline.ts';
+import {
+  type Baseline,
+  type Comparison,
+  compare,
+  idOf,
+  isNoLongerTested,
+  progressSince,
+  seenBy,
+} from './baseline.ts';
 import { inWords, keyOf } from './diagnoses.ts';
-import { isNoLongerTested } from './tested-cases.ts';
 
 const shownLines = 20;
 
@@ -92,15 +99,11 @@ function differenceLines(
   result: CaseResult,
   comparison: Comparison | undefined,
 ): string[] {
-  if (comparison === undefined) return [];
+  if (comparison === undefined || comparison.kind === 'known') return [];
   if (comparison.kind === 'undecided') return [lineOf('open', result, comparison.why)];
   const was = comparison.rows.map(keyOf).join(', ');
   if (comparison.kind === 'gone') return [lineOf('gone', result, was)];
-  const now = comparison.failures?.map(inWords).map(keyOf).join(', ');
-  if (comparison.kind === 'known')
-    return now
-      ? [lineOf('also', result, `${now}; not counted, because this model also fails with other seeds`)]
-      : [];
+  const now = comparison.failures.map(inWords).map(keyOf).join(', ');
   if (comparison.kind === 'changed') return [lineOf('changed', result, `now ${now}, before ${was}`)];
   const recorded = result.isDrawn ? undefined : baseline.checks?.[caseName(result.caseId, result.axes)];
   const further = comparison.failures

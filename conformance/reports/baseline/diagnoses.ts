@@ -13,6 +13,7 @@ import { isAboutData } from '../../driver/checks/consequences.ts';
 import { endingCauses } from '../../driver/endings.ts';
 import { grouped } from '../../driver/grouped.ts';
 import type { CaseResult, CheckResult, Exchange, Verdict } from '../../result.ts';
+import { answerOf } from '../../verdict/rule.ts';
 import { causeTitle } from '../causes.ts';
 
 export interface Failure {
@@ -36,6 +37,7 @@ export interface FoundFailure extends Failure {
 /** One text for a failure. */
 export const keyOf = ({ requirement, diagnosis }: Failure): string => `${requirement} ${diagnosis}`;
 
+const unreadableKey = 'unreadable';
 const endings: readonly string[] = ['crash', 'timeout', 'inconclusive'] satisfies Verdict[];
 
 /** The failures of a result that a baseline may hold: everything that makes the exit code 1 or 2, except faults of ktck, of adapters and of the machine. */
@@ -44,9 +46,7 @@ export function failuresOf(result: CaseResult): FoundFailure[] {
   if (ending?.cause === 'machine') return [];
   const isOfChecks = verdict === 'fail' || ending?.cause === 'not-repeated';
   const failed = checks.filter((check) =>
-    isOfChecks
-      ? check.verdict === verdict
-      : endings.includes(verdict) && check.verdict === 'fail' && isAboutData(check.consequence),
+    isOfChecks ? check.verdict === verdict : endings.includes(verdict) && isWrongAnswer(check),
   );
   const found = [...grouped(failed, (check) => keyOf(failureOf(check))).values()].map((alike) => ({
     ...failureOf(alike.at(-1)!),
@@ -56,14 +56,25 @@ export function failuresOf(result: CaseResult): FoundFailure[] {
       cause: causeText(alike[0]!.diag, alike[0]!.exchange, alike[0]!.message),
     }),
   }));
-  if (
-    (isOfChecks && found.length > 0) ||
-    !(endings.includes(verdict) || ending?.cause === 'too-little-evidence')
-  )
-    return found;
+
+  const hasEnded = endings.includes(verdict) || ending?.cause === 'too-little-evidence';
+  if ((isOfChecks && found.length > 0) || !hasEnded) return [...found, ...unreadDataOf(result)];
+
   const diagnosis = verdict === 'inconclusive' && ending ? `${verdict} ${ending.cause}` : verdict;
   const whole = { requirement: reqs[0]!, diagnosis, isEnding: true, checks: {} };
   return [{ ...whole, apis: [result.exchange?.api], cause: causeOfVerdict(result) }, ...found];
+}
+
+/** The end of a broker explains missing responses, but no wrong ones. */
+const isWrongAnswer = (check: CheckResult): boolean =>
+  check.verdict === 'fail' &&
+  (isAboutData(check.consequence) || (check.difference !== undefined && answerOf(check) === 'wrong'));
+
+/** Data that was not read back needs a row of its own, also in a case that fails anyway. */
+function unreadDataOf({ verdict, whyUnread, reqs }: CaseResult): FoundFailure[] {
+  if (verdict !== 'fail' || whyUnread === undefined) return [];
+  const failure = { requirement: reqs[0]!, diagnosis: 'inconclusive not-read' };
+  return [{ ...failure, isEnding: true, checks: {}, apis: [undefined], cause: whyUnread }];
 }
 
 export const causeText = (code: string | undefined, exchange: Exchange | undefined, otherwise = ''): string =>
@@ -88,6 +99,7 @@ const grades: readonly string[] = ['lost', 'records', 'value'];
 
 function whatDiffered(check: CheckResult): string {
   const { diag, consequence, difference, exchange } = check;
+  if (check.key === unreadableKey) return unreadableKey;
   if (difference?.kind === 'error' && isErrorName(difference.actual))
     return `${errorCodes[difference.actual]} ${difference.actual}`;
   if (consequence === 'lost' || consequence === 'records') return consequence;
@@ -104,7 +116,7 @@ export function inWords(failure: FoundFailure): Failure {
   const { requirement, diagnosis, isEnding } = failure;
   const { what } = partsOf(failure);
   if (isEnding || isCause(failure) || what === '') return { requirement, diagnosis };
-  if (what === 'lost') return { requirement, diagnosis: 'records lost' };
+  if (what === 'lost' || what === unreadableKey) return { requirement, diagnosis: `records ${what}` };
   return { requirement, diagnosis: `${grades.includes(what) ? 'wrong' : 'got'} ${what}` };
 }
 
@@ -124,6 +136,12 @@ export function isWorseThan(row: Failure, failure: Failure): boolean {
   const [known, found] = [partsOf(row).what, partsOf(failure).what];
   return !row.pattern && known !== 'lost' && known !== found && (found === 'lost' || found === 'records');
 }
+
+/** Whether the failure is about acknowledged records that stay unreadable. */
+export const isOfUnreadable = (failure: Failure): boolean => partsOf(failure).what === unreadableKey;
+
+/** Whether the row is about a wait that has timed out. */
+export const isOfWait = (row: Failure): boolean => partsOf(row).how === 'timed-out';
 
 /** Whether the row is about a verdict other than `fail`. Its requirement is just the first one of the case. */
 export const isOfVerdict = (row: Failure): boolean => [...endings, 'untestable'].includes(partsOf(row).how);

@@ -1,13 +1,15 @@
 /** A late wait whose timeout is a known failure would not fail the run, so it does not leave the run undecided either. */
 import type { LeftOut, OpenWait } from '../../result.ts';
 import type { Baseline } from './baseline.ts';
+import { isOfWait } from './diagnoses.ts';
 import { wholeRowOf } from './whole-rows.ts';
 
 export function withoutKnownWaits(leftOut: LeftOut, baseline: Baseline | undefined): LeftOut {
   if (baseline === undefined || leftOut.openWaits === undefined) return leftOut;
   const { failures, wholeRows = [] } = baseline;
+  const hasRow = (id: string, test: string): boolean =>
+    failures.some((row) => row.requirement === id && row.cases.includes(test) && isOfWait(row));
   const isKnown = ({ test, requirements }: OpenWait): boolean =>
-    requirements.every((id) => wholeRowOf(wholeRows, id)) ||
-    failures.some(({ requirement, cases }) => cases.includes(test) && requirements.includes(requirement));
+    requirements.every((id) => wholeRowOf(wholeRows, id) || hasRow(id, test));
   return { ...leftOut, openWaits: leftOut.openWaits.filter((wait) => !isKnown(wait)) };
 }

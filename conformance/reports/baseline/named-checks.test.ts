@@ -1,6 +1,10 @@
 /** Tests that a baseline, `diff` and `verify` agree on partial fixes, and on failures that a known one could hide. */
+import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect, test } from 'vitest';
+import challengeSchema from '../../../spec/schemas/challenge.schema.json' with { type: 'json' };
+import resultSchema from '../../../spec/schemas/result.schema.json' with { type: 'json' };
 import { promised } from '../../driver/waits.ts';
+import { verdicts } from '../../result.ts';
 import { checked, ended } from '../../runner/testing/made-results.ts';
 import { assess } from '../../verdict/assessment.ts';
 import { differencesOf, exitCodeOfDifferences } from '../diff/differences.ts';
@@ -14,6 +18,9 @@ import { upgradedBaseline } from './earlier-baselines.ts';
 import { markedIfUntested, testedAfter } from './tested-cases.ts';
 
 const claims = { release: '4.3.1', profiles: ['protocol'] };
+const isResult = new Ajv2020({ strict: true, strictRequired: false })
+  .addSchema([resultSchema, challengeSchema])
+  .getSchema(`${resultSchema.$id}#/$defs/case`);
 const exists = () => true;
 const record = (...results) => changed({ schemaVersion: 1, failures: [] }, { results, exists, reason: 'r' });
 const exitCode = (baseline, now) => assess({ cases: [marked(baseline, now)] }).exitCode;
@@ -35,7 +42,7 @@ const many = (fixed) =>
 
 test.each([
   ['one of two holds', codes({ a: 0, b: 0 }), codes({ a: 90, b: 0 }), '1 of 2 now holds'],
-  ['the other has another code', codes({ a: 35, b: 35 }), codes({ a: 90, b: 0 }), '1 of 2 now holds'],
+  ['the other has another code', codes({ a: 0, b: 0 }), codes({ a: 90, b: 35 }), '1 of 2 now holds'],
   ['labels have other numbers', codes({ 'at 1': 0, b: 0 }), codes({ 'at 2': 90, b: 0 }), '1 of 2 now holds'],
   ['more than twenty failed', many(0), many(6), '6 of 30 now hold'],
 ])('a partial fix is progress: %s', (_, before, now, text) => {
@@ -54,6 +61,7 @@ test.each([
   ['the same error now means a loss', codes({ a: 3 }), codes({ a: 3 }, 'lost')],
   ['the same in a history', codes({ a: 3 }, undefined, drawn), codes({ b: 3 }, 'lost', drawn)],
   ['a wrong detail becomes a wrong offset', codes({ a: 3 }, 'detail'), codes({ a: 3 }, 'offset')],
+  ['one is fixed and the other is accepted now', codes({ a: 35, b: 35 }), codes({ a: 90, b: 0 })],
   ['a fix uncovers a loss', codes({ a: 3 }), codes({ a: 90, b: 3 }, 'lost')],
 ])('a known failure hides no other: %s', (_, before, now) => {
   expect(marked(record(before), now).expectation).toBe('new');
@@ -69,6 +77,63 @@ test.each([
   const differences = differencesOf(report(before), report(now));
   expect([exitCode(record(before), now), exitCodeOfDifferences(differences)]).toEqual([0, 0]);
   expect(differences.progress.hold).toEqual([]);
+});
+
+const timedOut = (requirement, more) =>
+  ended({ kind: 'unexpected', diagnosis: 'timed-out', message: 'x', requirement, awaited: 'a state' }, more);
+const lost = (key) =>
+  checked((check) => check('ACK-002', 1, 'x', { consequence: 'lost', key }).equals(0), drawn);
+const refused = (code) => checked((check) => check('GOF-012', code).isError('NONE'));
+const stops = { ending: { kind: 'stopped' } };
+const crashes = { ending: { kind: 'gone', how: 'crash', message: 'x' } };
+
+test.each([
+  ['the wait for another requirement', 1, timedOut('GUA-010'), timedOut('GUA-003')],
+  ['the same in a history', 1, timedOut('GUA-010', drawn), timedOut('GUA-003', drawn)],
+  ['unreadable records in place of a missing one', 1, lost('missing'), lost('unreadable')],
+  ['data that was not read back', 2, codes({ a: 0 }), { ...codes({ a: 0 }), whyUnread: 'no leader' }],
+  ['another refusal of a valid request', 1, refused(69), refused(68)],
+  ['an earlier check that stops the case', 1, codes({ a: 90, b: 0 }), codes({ a: 0 }, undefined, stops)],
+  [
+    'a wrong answer before a known crash',
+    1,
+    codes({ a: 90 }, undefined, crashes),
+    codes({ a: 0 }, undefined, crashes),
+  ],
+])('neither a baseline nor diff accepts %s', (_, wanted, before, now) => {
+  expect(exitCode(record(before), now)).toBe(wanted);
+  expect(exitCodeOfDifferences(differencesOf(report(before), report(now)))).not.toBe(0);
+
+  expect(exitCode(changed(record(before), { results: [now], exists, reason: 'r' }), now)).toBe(0);
+  expect(differencesOf(report(now), report(now)).failures).toEqual([]);
+});
+
+test('a fix in another case does not change what diff says about a refusal', () => {
+  const run = (code, other) => ({
+    ...report(),
+    cases: [refused(code), codes({ a: other }, undefined, { id: 'a/c' })],
+  });
+  expect(differencesOf(run(69, 0), run(68, 90)).failures).toMatchObject([
+    { kind: 'changed' },
+    { kind: 'gone' },
+  ]);
+});
+
+test.each(verdicts)('a result with the verdict %s stays valid when a baseline marks it', (verdict) => {
+  const result = { ...codes({ a: 0 }), verdict };
+  const stored = JSON.parse(JSON.stringify(marked(upgradedBaseline(record(result)), result)));
+  expect(isResult(stored), JSON.stringify(isResult.errors)).toBe(true);
+  for (const explanation of stored.explanations ?? [])
+    expect(Object.keys(explanation)).toEqual(['requirement', 'reason']);
+});
+
+test('a case that had passed and whose condition no longer occurs is accepted only as intermittent', () => {
+  const declined = ended({ kind: 'untestable', cause: 'declined', reason: 'x' });
+  const tested = testedAfter([], [codes({ a: 90 })]);
+  const exitCodeWith = (baseline) =>
+    assess({ cases: [markedIfUntested({ ...baseline, tested }, declined, claims)] }).exitCode;
+  const change = { results: [declined], exists, reason: 'r', intermittent: true };
+  expect([record(), changed({ ...record(), tested }, change)].map(exitCodeWith)).toEqual([2, 0]);
 });
 
 test('diff tells a failure that a fix has uncovered from one that it has caused', () => {

@@ -8,7 +8,7 @@ import { type Claims, isEnforced } from '../../claims.ts';
 import { grouped } from '../../driver/grouped.ts';
 import type { CaseResult } from '../../result.ts';
 import { caseName } from '../../result.ts';
-import { type Baseline, idOf } from './baseline.ts';
+import { type Baseline, type BaselineRow, idOf } from './baseline.ts';
 
 const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 
@@ -26,7 +26,9 @@ export function testedAfter(before: readonly string[], results: readonly CaseRes
   for (const [id, own] of grouped(telling, ({ caseId }) => caseId)) {
     const skipped = own.filter(isSkipped);
     const kept = (listed.get(id) ?? []).filter((name) => !skipped.some((each) => standsFor(name, each)));
-    const isWhole = skipped.length === 0 && kept.every((name) => name === id);
+    // A budget or a selection may have left out values that the subject cannot run.
+    const hasAllValues = own.every(({ parameterSets = 1 }) => own.length >= parameterSets);
+    const isWhole = skipped.length === 0 && (hasAllValues || kept.includes(id));
     listed.set(id, isWhole ? [id] : [...kept, ...own.filter((each) => !isSkipped(each)).map(nameOf)]);
   }
   return [...new Set([...listed.values()].flat())].sort();
@@ -34,20 +36,22 @@ export function testedAfter(before: readonly string[], results: readonly CaseRes
 
 /** Marks the result of a listed case that the subject no longer lets run, which makes the run undecided. */
 export function markedIfUntested(
-  { tested = [], applicable = tested }: Baseline,
+  { tested = [], applicable = tested, failures }: Baseline,
   result: CaseResult,
   claims: Claims,
 ): CaseResult {
-  const { verdict, reqs, ending, claimedNotExercised } = result;
+  const { verdict, reqs, claimedNotExercised } = result;
   if (!isSkipped(result) || claimedNotExercised) return result;
   const listed = verdict === 'inapplicable' ? applicable : tested;
   const isClaimed = reqs.some((id) => isEnforced(requirements[id as RequirementId], claims));
   if (!isClaimed || !listed.some((name) => idOf(name) === result.caseId && standsFor(name, result)))
     return result;
-  // A flag of the run decides the first, and often chance the second, such as the choice of a leader.
-  const counts = ending?.cause !== 'permission' && ending?.cause !== 'declined';
-  return { ...result, expectation: 'new', ...(counts && { claimedNotExercised: true }) };
+
+  const isByChance = (row: BaselineRow): boolean =>
+    row.diagnosis === verdict && row.intermittent === true && row.cases.includes(nameOf(result));
+  return failures.some(isByChance) ? result : { ...result, expectation: 'new', claimedNotExercised: true };
 }
 
-export const isNoLongerTested = (result: CaseResult): boolean =>
-  isSkipped(result) && result.expectation === 'new' && result.ending?.cause !== 'too-little-evidence';
+/** The results of listed cases whose condition did not occur. On an unchanged broker chance has decided that. */
+export const declinedAmong = (results: readonly CaseResult[], { tested = [] }: Baseline): CaseResult[] =>
+  results.filter((each) => each.ending?.cause === 'declined' && tested.some((name) => standsFor(name, each)));

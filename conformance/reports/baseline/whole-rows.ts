@@ -1,8 +1,10 @@
 /**
  * The rows of a baseline that stand for a whole requirement or API. Users write them, and ktck never changes them.
  *
- * Shape   pure functions. No such row covers a crash, and the row of an API covers no lost records.
+ * Shape   pure functions. No such row covers a crash, and the row of an API covers no lost records
+ *         and no other harm to acknowledged data.
  */
+import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import type { Explanation } from '../../result.ts';
 import { type FoundFailure, isOfVerdict } from './diagnoses.ts';
@@ -20,7 +22,9 @@ export function coveringWholeRow(
   failure: FoundFailure,
 ): Explanation | undefined {
   const { requirement, apis, checks } = failure;
-  const mayCover = (rows ?? []).filter(({ api }) => !api || !Object.values(checks).includes('lost'));
+  const harmsData =
+    Object.values(checks).includes('lost') || ofAcknowledgedData.some((id) => id === requirement);
+  const mayCover = (rows ?? []).filter(({ api }) => !api || !harmsData);
   const ofResponses = mayCover.find(({ api }) => api && apis.every((each) => each === api));
   if (!isOfVerdict(failure)) return wholeRowOf(mayCover, requirement) ?? ofResponses;
   return failure.diagnosis.startsWith('inconclusive') ? ofResponses : undefined;

@@ -2,6 +2,7 @@
  * The differences between two reports: failures that are new, that have another cause, or that went away, and cases without a result now.
  *
  * Shape   pure functions. A case is compared by its name with axis values, and each requirement that it violates on its own.
+ *         The earlier report acts as a baseline: a failure that its rows do not cover never gives exit code 0.
  */
 
 import { isGone } from '../../attempts.ts';
@@ -10,10 +11,7 @@ import {
   type FailedChecks,
   failedChecksOf,
   harmsRecordsAnew,
-  hasWorsened,
   holding,
-  isPartOfFix,
-  isRated,
   ofRequirement,
   progressOf,
   totalProgress,
@@ -22,7 +20,6 @@ import type { CaseResult, Report } from '../../result.ts';
 import { caseName } from '../../result.ts';
 import {
   dependsOnChance,
-  failsCheckOf,
   isRandomScenario,
   isSeenOnce,
   losesRecords,
@@ -32,7 +29,15 @@ import {
   whyUndecided,
 } from '../../verdict/comparison.ts';
 import { frequencyText } from '../attempts-text.ts';
-import { causeOfVerdict, type FoundFailure, failuresOf, hasDiagnosis } from '../baseline/diagnoses.ts';
+import { type Baseline, compare, coveringRow } from '../baseline/baseline.ts';
+import { changed } from '../baseline/changed-baseline.ts';
+import {
+  causeOfVerdict,
+  type FoundFailure,
+  failuresOf,
+  hasDiagnosis,
+  isOfPreparation,
+} from '../baseline/diagnoses.ts';
 import { withPattern } from '../baseline/earlier-baselines.ts';
 import { type Fixes, fixesOf, type Violation } from '../fixed-and-new.ts';
 
@@ -113,7 +118,7 @@ export function differencesOf(before: Report, now: Report): Differences {
     ),
   );
   const fixes = fixesOf(violationsIn(before.cases), now.cases);
-  const ofRun = { progress, fixes, former: before.cases.flatMap(foundIn) };
+  const ofRun = { baseline: baselineOf([...old.values()]), fixes, former: before.cases.flatMap(foundIn) };
   const failures = names.flatMap((name) => compared(name, ofRun, old.get(name), recent.get(name)));
   const causesOf = (all: readonly Pick<Difference, 'cause'>[]): Set<string> =>
     new Set(all.flatMap(({ cause }) => cause ?? []));
@@ -130,6 +135,12 @@ export function differencesOf(before: Report, now: Report): Differences {
   };
 }
 
+/** The baseline that `ktck baseline update` would write for these results. */
+function baselineOf(results: readonly CaseResult[]): Baseline {
+  const baseline = changed({ schemaVersion: 1, failures: [] }, { results, exists: () => true, reason: '' });
+  return { ...baseline, failures: baseline.failures.map(withPattern) };
+}
+
 /** The failed checks of these results, for each case and requirement. */
 export const violationsIn = (results: readonly CaseResult[]): Violation[] =>
   results.flatMap((result) =>
@@ -144,7 +155,8 @@ export const violationsIn = (results: readonly CaseResult[]): Violation[] =>
 /** 0: nothing became worse. 1: a new failure or another cause. 2: a failure is undecided, or results of the old report are missing. */
 export function exitCodeOfDifferences({ failures, onlyOld }: Differences): 0 | 1 | 2 {
   if (failures.some(({ kind }) => kind === 'new' || kind === 'changed')) return 1;
-  return onlyOld.length > 0 || failures.some(({ kind }) => kind === 'undecided') ? 2 : 0;
+  const isCheckedOnce = failures.some(({ kind }) => kind === 'undecided' || kind === 'uncovered');
+  return onlyOld.length > 0 || isCheckedOnce ? 2 : 0;
 }
 
 /** A failed preparation, or a fault of ktck or of an adapter, is none. */
@@ -152,18 +164,19 @@ const hasResult = (result: CaseResult | undefined): boolean =>
   result !== undefined &&
   (['pass', 'warn', 'fail'].includes(result.verdict) || isGone(result) || isSeenOnce(result));
 
+/** A known bug of Apache Kafka is compared like any other failure. */
 const byName = ({ cases }: Report): ReadonlyMap<string, CaseResult> =>
-  new Map(cases.map((result) => [caseName(result.caseId, result.axes), result]));
+  new Map(cases.map(({ knownFault: _, ...result }) => [caseName(result.caseId, result.axes), result]));
 
 const foundIn = (result: CaseResult | undefined): FoundFailure[] =>
-  result && hasResult(result) ? failuresOf(result) : [];
+  result && hasResult(result) ? failuresOf(result).filter((each) => !isOfPreparation(each)) : [];
 
 const ofChecks = (failures: readonly FoundFailure[]): FoundFailure[] =>
   failures.filter(({ cause }) => cause === undefined);
 
 /** What is known about both runs as a whole. */
 interface OfRun {
-  readonly progress: CheckProgress;
+  readonly baseline: Baseline;
   readonly fixes: Fixes;
   readonly former: readonly FoundFailure[];
 }
@@ -171,12 +184,12 @@ interface OfRun {
 type Change = Pick<Difference, 'kind' | 'progress' | 'broken' | 'note'>;
 
 function compared(name: string, ofRun: OfRun, before?: CaseResult, now?: CaseResult): Difference[] {
-  return pairsOf(before, now).flatMap(([some, others]): Difference[] => {
+  const differences = pairsOf(before, now).flatMap(([some, others]): Difference[] => {
     const { requirement, cause } = ofChecks([...some, ...others])[0] ?? others[0] ?? some[0]!;
     const [was, is] = [codesOf(some), codesOf(others)];
     const change =
       was === ''
-        ? appearance(others[0]!, now!, before, ofRun)
+        ? appearance(others, now!, before, ofRun)
         : is === ''
           ? disappearance(some[0]!, before!, now, ofRun)
           : changeOf(
@@ -190,6 +203,17 @@ function compared(name: string, ofRun: OfRun, before?: CaseResult, now?: CaseRes
     const facts = { ...(was && { before: was }), ...(is && { now: is }), ...(cause && { cause }) };
     return [{ ...change, requirement, case: name, ...facts, ...(isLoss && { isLoss }) }];
   });
+
+  // `onlyOld` has such a case.
+  const hasLostResult = hasResult(before) && !hasResult(now);
+  return [...differences, ...(now && !hasLostResult ? newlyUndecided(name, now, ofRun) : [])];
+}
+
+/** A preparation that has failed, or data that has stayed unread, only in the later run. */
+function newlyUndecided(name: string, now: CaseResult, { baseline }: OfRun): Difference[] {
+  return failuresOf(now)
+    .filter((failure) => isOfPreparation(failure) && !coveringRow(baseline, failure, now))
+    .map(({ requirement, cause = '' }) => ({ kind: 'undecided', requirement, case: name, note: cause }));
 }
 
 type Pair = readonly [before: readonly FoundFailure[], now: readonly FoundFailure[]];
@@ -222,11 +246,14 @@ const byChance = (...results: readonly CaseResult[]): Change => {
 
 /** A failure that only the later run has. */
 function appearance(
-  failure: FoundFailure,
+  failures: readonly FoundFailure[],
   now: CaseResult,
   before: CaseResult | undefined,
   ofRun: OfRun,
 ): Change {
+  const failure = failures.find((each) => !coveringRow(ofRun.baseline, each, now));
+  if (failure === undefined) return dependsOnChance(now) ? byChance(now) : { kind: 'alike' };
+
   const { requirement, cause } = failure;
   const undecided = (why: string): Change => ({
     kind: 'undecided',
@@ -234,19 +261,17 @@ function appearance(
   });
   if (before === undefined) return undecided('the case did not run');
   const isSerious = isGone(now) || harmsRecordsAnew([], failure.checks);
-  const isKnown = (each: FoundFailure): boolean =>
-    cause === undefined ? each.requirement === requirement : each.diagnosis === failure.diagnosis;
-  const mayBeOld = isRandomScenario(now) && (before.verdict !== 'pass' || ofRun.former.some(isKnown));
-  if (!isSerious && (isSeenOnce(now) || mayBeOld)) return byChance(now);
-  if (!isSerious && before.otherAttempts?.some((each) => failsCheckOf(requirement, each)))
-    return { kind: 'intermittent', note: 'failed in one attempt of the earlier run' };
+  if (!isSerious && isSeenOnce(now)) return { kind: 'undecided', note: causeOfVerdict(now) };
   // A fault that ends cases at random says nothing about this one.
-  if (!isSerious && cause !== undefined && ofRun.former.some(isKnown))
-    return { kind: 'undecided', note: cause };
+  const endsOtherCases =
+    cause !== undefined && ofRun.former.some((each) => each.diagnosis === failure.diagnosis);
+  if (!isSerious && endsOtherCases) return { kind: 'undecided', note: cause };
+
   const why = whyUndecided(seenIn(now, requirement, cause !== undefined), before);
   const frequency = frequencyText(now);
   if (why === undefined) return { kind: 'new', ...(frequency && { note: `intermittent, in ${frequency}` }) };
-  return hasFix(before, now) ? { kind: isSerious ? 'new' : 'uncovered' } : undecided(why);
+  if (isSerious && hasResult(before)) return { kind: 'new' };
+  return hasFix(before, now) ? { kind: 'uncovered' } : undecided(why);
 }
 
 /** Whether the case now gets past something at which it had failed. */
@@ -280,36 +305,36 @@ interface Side {
 }
 
 /** What has become of a failure that both runs have; `undefined` if nothing has changed. */
-function changeOf(requirement: string, before: Side, now: Side, ofRun: OfRun): Change | undefined {
+function changeOf(requirement: string, before: Side, now: Side, { baseline }: OfRun): Change | undefined {
   const checksOf = ({ result }: Side): FailedChecks => ofRequirement(failedChecksOf(result), requirement);
-  const [was, is] = [checksOf(before), checksOf(now)];
-  const isAlike = areAlike(before.failures, now.failures);
-  const [ending] = isGone(now.result) ? [] : now.failures.flatMap(({ cause }) => cause ?? []);
-  if (ending !== undefined) return isAlike ? undefined : { kind: 'undecided', note: ending };
-  if (String(before.result.leftOut) !== String(now.result.leftOut) && !isGone(now.result)) {
-    const isSame = isAlike && String(Object.keys(was).sort()) === String(Object.keys(is).sort());
-    return isSame ? undefined : { kind: 'undecided', note: 'the runs skipped different parts of the case' };
+  const progress = progressOf(checksOf(before), now.result);
+  const skipsOtherParts = String(before.result.leftOut) !== String(now.result.leftOut);
+  const isByChance = [before.result, now.result].some(dependsOnChance);
+  const fixed = progress.hold.length > 0 && !skipsOtherParts && !isByChance && { progress };
+
+  if (now.failures.every((failure) => coveringRow(baseline, failure, now.result))) {
+    if (fixed && now.result.verdict === 'fail') return { kind: 'better', ...fixed };
+    if (areAlike(before.failures, now.failures)) return undefined;
+    return isByChance ? byChance(before.result, now.result) : { kind: 'alike' };
   }
-  const progress = progressOf(was, now.result);
-  const fixed = progress.hold.length > 0 && { progress };
-  if (isRated(before.result) && (harmsRecordsAnew(Object.values(was), is) || hasWorsened(was, is)))
-    return { kind: 'new', ...fixed };
-  if ([before.result, now.result].some(dependsOnChance) && !isGone(now.result))
-    return isAlike ? undefined : byChance(before.result, now.result);
-  const broken = holding(Object.keys(is), before.result);
-  if (broken.length > 0) return { kind: 'new', ...fixed, broken };
-  // After a fix the case may reach further checks.
-  if (fixed && now.result.verdict === 'fail') return { kind: 'better', ...fixed };
-  if (isAlike) return undefined;
-  const isNoWorse = (failure: FoundFailure): boolean =>
-    before.failures.some((each) => hasDiagnosis(each, failure)) ||
-    (!now.result.isDrawn && isPartOfFix(was, failure.checks, ofRun.progress));
-  if (isRated(before.result) && now.failures.every(isNoWorse)) return { kind: 'alike', ...fixed };
-  const getsFurther =
-    [before, now].every(({ result }) => result.verdict === 'fail') &&
-    before.failures.every(({ isEnding }) => isEnding) &&
-    !now.failures.some(({ isEnding }) => isEnding);
-  return { kind: getsFurther ? 'uncovered' : 'changed', ...fixed };
+
+  const kind = compare(baseline, now.result)?.kind === 'changed' ? 'changed' : 'new';
+  const isSerious = isGone(now.result) || harmsRecordsAnew(Object.values(checksOf(before)), checksOf(now));
+  if (isSerious) return { kind, ...fixed };
+
+  const [ending] = now.failures.flatMap(({ cause }) => cause ?? []);
+  if (ending !== undefined) return { kind: 'undecided', note: ending };
+  if (isSeenOnce(now.result)) return { kind: 'undecided', note: causeOfVerdict(now.result) };
+
+  const further = Object.keys(checksOf(now)).filter((name) => !(name in checksOf(before)));
+  if (further.length === 0 || isGone(before.result)) return { kind, ...fixed };
+  if (skipsOtherParts) return { kind: 'undecided', note: 'the runs skipped different parts of the case' };
+
+  const broken = holding(further, before.result);
+  if (broken.length > 0) return { kind, ...fixed, broken };
+  return hasFix(before.result, now.result)
+    ? { kind: 'uncovered', ...fixed }
+    : { kind: 'undecided', note: 'the earlier run did not make the check' };
 }
 
 /** Also if the first report is of an earlier release, with shorter diagnoses. */
@@ -342,11 +367,11 @@ function notesOf(
     old.suite.casesDigest !== suite.casesDigest ||
     old.suite.requirementSetDigest !== suite.requirementSetDigest;
   if (isOtherSuite) {
-    const changed = [...now].filter(([name, { caseDigest }]) => {
+    const edited = [...now].filter(([name, { caseDigest }]) => {
       const earlier = before.get(name);
       return earlier !== undefined && earlier.caseDigest !== caseDigest;
     });
-    const ids = new Set(changed.map(([, { caseId }]) => caseId));
+    const ids = new Set(edited.map(([, { caseId }]) => caseId));
     const changes = `${ids.size} of the cases in both reports ${ids.size === 1 ? 'has' : 'have'} changed`;
     notes.push(`The suites differ: ${ids.size === 0 ? 'one has more cases or other requirements' : changes}`);
   }

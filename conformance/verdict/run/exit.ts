@@ -35,6 +35,7 @@ export function exitOf(run: RunFacts, features: readonly FeatureResult[], demand
   const unmet = features.find(({ isUnmetClaim }) => isUnmetClaim);
   const unproven = header && leftOut?.cases.find((id) => provesClaim(id, header.subject.claims));
   const [wait] = leftOut?.openWaits ?? [];
+  const unread = cases.find((each) => hasFailed(each) && each.claimedNotExercised && each.whyUnread);
   const wantsRealClients = header?.invocation?.argv?.includes('--real-clients');
   const rows: [code: number, reason: string | false | undefined][] = [
     [130, stoppedEarly === 'interrupted' && 'the run was interrupted'],
@@ -44,6 +45,11 @@ export function exitOf(run: RunFacts, features: readonly FeatureResult[], demand
     [1, unmet && `the feature ${unmet.feature?.id} is claimed, but ${unmet.reason}`],
     [2, tests('ended with an error of the adapter', ({ verdict }) => verdict === 'harness-fault')],
     [2, tests('remained inconclusive', ({ verdict }) => verdict === 'inconclusive')],
+    [
+      2,
+      unread &&
+        `${caseName(unread.caseId, unread.axes)} has a known failure, but also unread data: ${unread.whyUnread}`,
+    ],
     [2, tests('could not test what the subject claims', (each) => each.claimedNotExercised)],
     [
       2,
