@@ -1,0 +1,99 @@
+/** Bugs of all kinds that can be combined in one simulated broker, each with the cases that may show it. */
+import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import type { CaseDefinition } from '../../conformance/case.ts';
+import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
+import { smallFaults } from '../../conformance/mutants/messages/faults.ts';
+import type { Limitation } from '../../conformance/mutants/messages/limitation.ts';
+import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
+import { lostCommit, skippedFirstBatch } from '../../conformance/mutants/messages/wrong-data.ts';
+import { recordedDurations } from '../../conformance/runner/durations.ts';
+import { loadSuite } from '../../conformance/runner/suite.ts';
+import { allProfiles, isCheap } from '../support/sim-run.ts';
+
+export interface SwitchableBug {
+  readonly name: string;
+  readonly cases: readonly string[];
+  readonly limitations?: readonly Limitation[];
+  /** A request of this API ends or freezes the broker. */
+  readonly ends?: { readonly api: string; readonly how: 'crash' | 'hang' };
+}
+
+const suite = await loadSuite();
+const quick = suite.filter((each) => isCheap(each) && recordedDurations.of(each.id) < 3_000);
+const idsOf = (cases: readonly CaseDefinition[]): string[] => cases.map(({ id }) => id);
+const checking = (id: string): string[] =>
+  idsOf(quick.filter(({ checks }) => checks.some((each) => each === id)));
+const sending = (api: string): string[] => idsOf(quick.filter(({ apis = {} }) => api in apis));
+
+const apis = ['DeleteRecords', 'DescribeGroups', 'EndTxn', 'OffsetCommit', 'InitProducerId', 'SyncGroup'];
+const always = (): boolean => true;
+
+const wrongAnswers = Object.entries(smallFaults)
+  .filter(([, { unserved }]) => unserved === undefined)
+  .map(([name, fault]) => ({ name, limitations: [fault], cases: checking(fault.violates) }));
+
+const wrongData: SwitchableBug[] = [
+  { name: 'skips-first-batch', limitations: skippedFirstBatch(always), cases: checking('PRD-009') },
+  { name: 'loses-commits', limitations: lostCommit(always), cases: checking('GOF-004') },
+  { name: 'loses-disk', limitations: [{ apis: [], losesDisk: true }], cases: checking('PRD-009') },
+  {
+    name: 'base-offset-zero',
+    limitations: [limitationNamed('fault:base-offset-zero')!],
+    cases: checking('PRD-007'),
+  },
+];
+
+const failedRequests = apis.flatMap((api) =>
+  [`hides:${api}`, `drops:${api}:0`, `closes:${api}:0`, `rejects:${api}:UNKNOWN_SERVER_ERROR`].map(
+    (name) => ({
+      name,
+      limitations: [limitationNamed(name)!],
+      cases: sending(api),
+    }),
+  ),
+);
+
+const crashesAndHangs = apis.flatMap((api) =>
+  (['crash', 'hang'] as const).map((how) => ({
+    name: `${how}:${api}`,
+    ends: { api, how },
+    cases: sending(api),
+  })),
+);
+
+/** The bugs by their kind. */
+export const switchableBugs: readonly (readonly SwitchableBug[])[] = [
+  wrongAnswers,
+  wrongData,
+  failedRequests,
+  crashesAndHangs,
+].map((bugs: readonly SwitchableBug[]) => bugs.filter(({ cases }) => cases.length > 0));
+
+/** Opens the simulated reference with these bugs. */
+export async function brokerWith(bugs: readonly SwitchableBug[]): Promise<Subject> {
+  const inner = await openSimulated(allProfiles);
+  const due: ('crash' | 'hang')[] = [];
+  const triggers = bugs
+    .flatMap(({ ends }) => ends ?? [])
+    .map(
+      ({ api, how }): Limitation => ({
+        apis: [api],
+        request: (sent) => {
+          due.push(how);
+          return sent;
+        },
+      }),
+    );
+
+  const call: Subject['call'] = async (name, args) => {
+    const [how] = due.splice(0);
+    if (how === 'crash') await inner.call('node.stop', { node: 1, how: 'kill' });
+    if (how === 'hang') await inner.call('node.pause', { node: 1 });
+    return await inner.call(name, args);
+  };
+  return withLimitations({ ...inner, call }, [
+    ...bugs.flatMap(({ limitations = [] }) => limitations),
+    ...triggers,
+  ]);
+}

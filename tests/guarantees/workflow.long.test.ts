@@ -1,0 +1,214 @@
+/**
+ * Goal    the workflow of docs/guides/run-in-ci.md holds on a broker with several bugs: every command reads
+ *         what ktck has written, an unchanged broker has nothing new and nothing fixed, and a new bug that a
+ *         run has observed never gives exit code 0.
+ * Method  `KTCK_SEED` draws the bugs of a simulated broker, its cases, a change, a budget and shards.
+ *         `KTCK_CELLS` is the number of draws.
+ */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { readBaseline } from '../../cli/io/baseline-file.ts';
+import { readReport } from '../../cli/io/read-report.ts';
+import { main } from '../../cli/ktck.ts';
+import { verifyingRun } from '../../cli/run/repeated-run.ts';
+import { runSubject } from '../../cli/run/run-subject.ts';
+import { entriesNamed, sourcesIn } from '../../cli/run/verified-entries.ts';
+import { failedChecks, hasFailed, isGone } from '../../conformance/attempts.ts';
+import { chanceOf } from '../../conformance/driver/chance.ts';
+import { comparisonText } from '../../conformance/reports/baseline/comparison-text.ts';
+import { Progress } from '../../conformance/reports/terminal.ts';
+import { caseOf, nameOf } from '../../conformance/reports/verification.ts';
+import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
+import { isThorough, repeating, seed } from '../support/sim-run.ts';
+import { brokerWith, switchableBugs } from './switchable-bugs.ts';
+
+const screen = { columns: 200, isTTY: false, colour: false, write() {} };
+const changes = ['nothing', 'added', 'removed'];
+
+function drawn(number) {
+  const draw = chanceOf(seed, `workflow ${number}`);
+  const oneOf = (list) => list[draw(list.length)];
+  const bugs = new Set();
+  while (bugs.size < 4) bugs.add(oneOf(oneOf(switchableBugs)));
+
+  const change = changes[number % changes.length];
+  const all = [...bugs];
+  return {
+    number,
+    change,
+    before: change === 'added' ? all.slice(1) : all,
+    after: change === 'removed' ? all.slice(1) : all,
+    select: [...new Set([all[0], ...all].map(({ cases }) => oneOf(cases)))],
+    briefly: draw(5) > 0,
+    shards: oneOf([1, 1, 2]),
+    // The budget ends after so many requests, so that the speed of the machine does not matter.
+    requests: draw(3) === 0 ? 30 + draw(200) : undefined,
+  };
+}
+
+/** Runs a command in this process. It must be able to read its files. */
+async function ktck(...words) {
+  let text = '';
+  const keep = (chunk) => {
+    text += chunk;
+    return true;
+  };
+  const spies = [process.stdout, process.stderr].map((each) =>
+    vi.spyOn(each, 'write').mockImplementation(keep),
+  );
+  await main(['node', 'ktck', ...words]);
+  for (const spy of spies) spy.mockRestore();
+
+  const { exitCode = 0 } = process;
+  process.exitCode = undefined;
+  expect(exitCode, `ktck ${words.join(' ')}: ${text}`).toBeLessThanOrEqual(3);
+  return { exitCode, text };
+}
+
+function requestFor(bugs, out, { select, briefly, requests }) {
+  const limit = new AbortController();
+  const open = async () => {
+    const broker = await brokerWith(bugs);
+    let sent = 0;
+    const call = (name, args) => {
+      if (name === 'wire.send' && ++sent === requests) limit.abort(timeIsUp);
+      return broker.call(name, args);
+    };
+    return { ...broker, call };
+  };
+  return {
+    address: 'builtin:limited/changed',
+    adapter: { open },
+    // The probe of versions would keep the other cases away from most of these bugs.
+    selection: { select, skip: ['metadata/usable-versions'], reqs: [], levels: [] },
+    ...(requests && { budget: 36_000_000, signal: limit.signal }),
+    briefly,
+    out,
+    isPart: true,
+    progress: new Progress(screen),
+    argv: ['run'],
+  };
+}
+
+/** Runs the changed broker with the baseline, and merges its shards. */
+async function gate(draw, out, path) {
+  const known = { path, baseline: readBaseline(path) };
+  const run = (folder, more) => runSubject({ ...requestFor(draw.after, folder, draw), known, ...more });
+  const parts = Array.from({ length: draw.shards }, (_, at) => `${out}-${at + 1}`);
+  if (parts.length === 1) await run(out);
+  else {
+    for (const [at, part] of parts.entries())
+      await run(part, { shard: { index: at + 1, count: parts.length } });
+    await ktck('merge', ...parts, '--out', out);
+  }
+
+  const { cases, summary } = readReport(out);
+  const text = `${comparisonText(known.baseline, cases, path)}${summary.exitReason}`;
+  return { cases, exitCode: summary.exitCode, text };
+}
+
+/** The entries of a report, each with what `verify` says about it on this broker. */
+async function verified(report, bugs) {
+  const entries = entriesNamed([], sourcesIn(report)).filter(({ sample }) => sample);
+  if (entries.length === 0) return [];
+  const select = [...new Set(entries.map(({ sample }) => caseOf(sample)))];
+  const run = await verifyingRun(requestFor(bugs, `${report}-verify`, { select }), entries, Infinity);
+  readReport(run.folder);
+  return entries.map((entry, at) => ({ ...entry, ...run.verified[at] }));
+}
+
+/** What the tests have shown, without the code that compares runs. */
+const symptomsIn = (results) =>
+  results.flatMap((result) => {
+    const { verdict } = result;
+    const own = verdict === 'fail' ? failedChecks(result).map(({ req }) => req) : [verdict];
+    return verdict === 'pass' || verdict === 'warn' ? [] : own.map((each) => `${nameOf(result)} ${each}`);
+  });
+
+async function checkUnchanged(draw, { run, diff, folder, baseline }) {
+  for (const { exitCode, text } of [run, diff]) {
+    expect(draw.requests ? [0, 2] : [0], text).toContain(exitCode);
+    expect(text).not.toMatch(/^(New|Fixed|No longer tested|Failed checks):/m);
+  }
+
+  const written = readFileSync(baseline, 'utf8');
+  await ktck('baseline', 'prune', join(folder, 'after'), '--baseline', baseline);
+  expect(readFileSync(baseline, 'utf8')).toBe(written);
+
+  const entries = await verified(join(folder, 'before'), draw.after);
+  expect(entries.filter(({ state }) => state === 'fixed').map(({ detail }) => detail)).toEqual([]);
+}
+
+async function checkChanged(draw, { first, run, diff, folder, baseline }) {
+  const known = symptomsIn(first.cases);
+  const passed = new Set(first.cases.filter(({ verdict }) => verdict === 'pass').map(nameOf));
+  const telling = run.cases.filter((each) => hasFailed(each) || passed.has(nameOf(each)));
+  const added = symptomsIn(telling).filter((each) => !known.includes(each));
+  if (added.length > 0) expect([1, 2], `${added}\n${run.text}`).toContain(run.exitCode);
+
+  const both = `${run.text}\n${diff.text}`;
+  if (added.length > 0 || run.exitCode === 1) expect(diff.exitCode, both).not.toBe(0);
+  if (diff.exitCode === 1) expect(run.exitCode, both).toBe(1);
+
+  if (draw.change === 'removed') {
+    const crashing = run.cases.filter(isGone).map(nameOf);
+    for (const { sample, state, detail } of await verified(join(folder, 'before'), draw.after))
+      if (isGone(sample.result) && crashing.includes(caseOf(sample))) expect(state, detail).toBe('not fixed');
+  }
+
+  // After an update, the baseline accepts this run.
+  await ktck('baseline', 'update', join(folder, 'after'), '--baseline', baseline);
+  const again = await ktck(
+    'merge',
+    join(folder, 'after'),
+    '--baseline',
+    baseline,
+    '--out',
+    join(folder, 'again'),
+  );
+  expect(draw.requests ? [0, 2] : [0], again.text).toContain(again.exitCode);
+}
+
+test('a group whose epoch rises with each heartbeat fails CGP-003', async () => {
+  const out = mkdtempSync(join(tmpdir(), 'ktck-workflow-'));
+  onTestFinished(() => rmSync(out, { recursive: true, force: true }));
+  let beats = 0;
+  const changesSubscription = {
+    apis: ['ConsumerGroupHeartbeat'],
+    request: (sent) => ({ ...sent, body: { ...sent.body, subscribedTopicNames: [`absent-${beats++}`] } }),
+  };
+
+  const select = ['consumer-groups/shared-expression'];
+  const { report } = await runSubject(requestFor([{ limitations: [changesSubscription] }], out, { select }));
+  expect(symptomsIn(report.cases)).toEqual([`${select} CGP-003`]);
+});
+
+const length = Number(process.env.KTCK_CELLS ?? (isThorough ? 200 : 6));
+
+describe(`KTCK_CELLS=${length} ${repeating('tests/guarantees/workflow.long.test.ts')}`, () => {
+  for (const draw of Array.from({ length }, (_, number) => drawn(number))) {
+    const names = (bugs) => bugs.map(({ name }) => name).join(', ');
+
+    test(`draw ${draw.number}: ${names(draw.before)}; then ${names(draw.after)}`, async ({ annotate }) => {
+      const folder = mkdtempSync(join(tmpdir(), 'ktck-workflow-'));
+      onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+      const baseline = join(folder, 'baseline.yaml');
+      const before = join(folder, 'before');
+      const after = join(folder, 'after');
+
+      const { report: first } = await runSubject(
+        requestFor(draw.before, before, { ...draw, requests: undefined }),
+      );
+      await ktck('baseline', 'update', before, '--baseline', baseline);
+      await ktck('baseline', 'show', '--baseline', baseline);
+      const run = await gate(draw, after, baseline);
+      const diff = await ktck('diff', before, after);
+      await annotate(`${draw.change}: run exits with ${run.exitCode}, diff with ${diff.exitCode}`);
+
+      const check = draw.change === 'nothing' ? checkUnchanged : checkChanged;
+      await check(draw, { first, run, diff, folder, baseline });
+    });
+  }
+});
