@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { createLedTogether } from '../../testkit/cluster/one-leader.ts';
 import { type ClientSession, openSession } from '../../testkit/records/fetch-session.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 
@@ -8,9 +9,9 @@ export default defineCase({
   checks: ['FSN-001', 'FSN-005', 'FSN-007'],
   apis: { Fetch: 7 },
 
-  async run({ client, expect, topicName, untestable }) {
-    const [topic, idle] = [topicName(), topicName('idle')];
-    for (const name of [topic, idle]) await client.createTopic(name);
+  async run(context) {
+    const { client, expect, untestable } = context;
+    const [topic, idle] = await createLedTogether(context, ['read', 'idle']);
     await fill(client, topic, { batches: 2, recordsEach: 1 });
     const open = async (offset: bigint): Promise<ClientSession> => {
       const read = [

@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { createLedTogether } from '../../testkit/cluster/one-leader.ts';
 import { openSession, readResponse, sessionBody } from '../../testkit/records/fetch-session.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
@@ -11,9 +12,9 @@ export default defineCase({
   checks: ['FET-021', 'FSN-005'],
   apis: { Fetch: 7 },
 
-  async run({ client, expect, topicName, untestable }) {
-    const [first, added] = [topicName('first'), topicName('added')];
-    for (const topic of [first, added]) await client.createTopic(topic);
+  async run(context) {
+    const { client, expect, untestable } = context;
+    const [first, added] = await createLedTogether(context, ['first', 'added']);
     const session = await openSession(client, untestable, { read: [{ topic: first, offset: 0n }] });
     await session.fetch({ read: [{ topic: added, offset: 0n }] });
     const connection = await client.connect();
