@@ -4,6 +4,7 @@ import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { Command } from 'commander';
 import { patternOfCell } from '../../conformance/reports/client-cells.ts';
+import { isRepeatable } from '../../conformance/reports/findings.ts';
 import { listed, someOf } from '../../conformance/reports/phrases.ts';
 import {
   Progress,
@@ -158,8 +159,12 @@ function canWrite(folder: string): boolean {
 }
 
 /** Those that one run can repeat in the time. A random history needs the seed of its report. */
-function entriesToRun(wanted: readonly Entry[], budgetMs: number, screen: Screen): Entry[] {
-  const { seed } = wanted[0]!.header.invocation;
+function entriesToRun(named: readonly Entry[], budgetMs: number, screen: Screen): Entry[] {
+  const wanted = named.filter(isRepeatable);
+  for (const { title, hint } of named.filter((entry) => !isRepeatable(entry)))
+    screen.write(`Skipped because ${title}. ${hint}\n`);
+
+  const { seed } = named[0]!.header.invocation;
   const ofSeed = wanted.filter(
     ({ sample, header }) => !sample?.result.isDrawn || header.invocation.seed === seed,
   );

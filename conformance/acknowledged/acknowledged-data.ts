@@ -18,7 +18,7 @@ import type { CoordinatedScope } from './state/coordinated-scope.ts';
 import type { Sign } from './state/disturbances.ts';
 import type { Contradiction } from './state/events.ts';
 import type { Journal } from './state/journal.ts';
-import type { PartitionScope } from './state/partition-scope.ts';
+import { PartitionScope } from './state/partition-scope.ts';
 import type { Scope } from './state/scope.ts';
 import type { TopicState } from './state/topic-state.ts';
 
@@ -107,6 +107,8 @@ function findingsIn(scope: Scope, { calls }: Treatment, moves: readonly Sign[]):
       moves.some((move) => move.scope === scope && event.atMs > move.sinceMs(event.node));
     const isOfState =
       violates === 'topic' || (isAfterFault && (violates === 'commit' || violates === 'disputed'));
-    return { ...violation, scope, isAfterFault, isLoss: isLoss || isOfState };
+    const isOverwritten =
+      violates === 'replaced' && scope instanceof PartitionScope && scope.log.hasOverwritten;
+    return { ...violation, scope, isAfterFault, isLoss: isLoss || isOfState || isOverwritten };
   });
 }

@@ -6,14 +6,16 @@
 
 import { absence, type Session } from '../driver/subject/session.ts';
 import { thresholds } from '../driver/thresholds.ts';
+import type { WaitWatcher } from '../driver/waits.ts';
 import { type AcknowledgedData, acknowledgedData, type Demands } from './acknowledged-data.ts';
-import { endFaults } from './end-faults.ts';
+import { endFaults, hasEnded } from './end-faults.ts';
 import { FinalRead } from './final-read.ts';
 import { Reader, withoutResult } from './reader.ts';
 import type { Sign } from './state/disturbances.ts';
 import { failedFault, faultKinds, kindOf } from './state/faults.ts';
 import type { Journal } from './state/journal.ts';
 import { PartitionScope } from './state/partition-scope.ts';
+import { type FailedFetch, mayBeElection } from './unreadable.ts';
 
 /** The acknowledged records of a case, as the final read after its faults has found them. */
 export interface ReadBack {
@@ -37,6 +39,10 @@ export class CaseData {
   readBack: ReadBack | undefined;
   /** Why the last read has left data undecided. */
   whyUnread: string | undefined;
+  /** The Fetch that a leader has kept refusing in that read, although all nodes ran. */
+  unreadable: FailedFetch | undefined;
+  /** Is told about a read that is late, so that the end of the run does not hide it. */
+  watcher: WaitWatcher | undefined;
   /** That read got an answer for all data. */
   isAvailable = true;
   /** The first read after the case has found all its records. */
@@ -78,7 +84,7 @@ export class CaseData {
   /** With a value, it afterwards writes this to each partition. */
   async read(deadlineMs = this.#deadlineMs, value?: string): Promise<void> {
     await this.#withRead(async (read) => {
-      await read.until(deadlineMs).catch(withoutResult);
+      await this.#awaitRecovery(read, deadlineMs);
       this.#count(read);
       if (value !== undefined && read.isDone) await read.writeEverywhere(value);
     });
@@ -90,7 +96,7 @@ export class CaseData {
       const { hasMoved } = this;
       if (!hasMoved) await read.until(0).catch(withoutResult);
       if (!hasMoved && !read.lacksServedData) return;
-      await read.until(read.beganMs + this.#recoveryMs).catch(withoutResult);
+      await this.#awaitRecovery(read, read.beganMs + this.#recoveryMs);
       this.isAvailable = read.isDone;
       if (!read.isDone) this.whyUnread = unavailableText(read);
     });
@@ -185,6 +191,46 @@ export class CaseData {
     return Math.max(waitMs, deadlines.scaled(waitMs));
   }
 
+  /** Reads until the deadline, or until a node has ended. With the deadline 0 no recovery is expected. */
+  async #awaitRecovery(read: FinalRead, deadlineMs: number): Promise<void> {
+    let mayRecover = deadlineMs > 0;
+    let endLateWait: (() => void) | undefined;
+    read.afterPass = async () => {
+      endLateWait?.();
+      endLateWait = this.#noteIfLate(read);
+      const hasSettled = this.journal.nowMs() - read.beganMs >= thresholds.settleMs;
+      if (hasSettled) mayRecover &&= !(await this.#hasNodeEnded());
+      return mayRecover;
+    };
+
+    await read.until(deadlineMs).catch(withoutResult);
+    if (mayRecover && !failedFault(this.journal.calls)) {
+      const unreadable = await read.findUnreadable(this.#recoveryMs).catch(withoutResult);
+      if (unreadable && (await absence(this.#session)) === undefined) this.unreadable = unreadable;
+    }
+    endLateWait?.();
+  }
+
+  /** Whether the adapter knows that a process has ended. A node that only does not listen may still return. */
+  async #hasNodeEnded(): Promise<boolean> {
+    const { subject, nodes } = this.#session;
+    return (await Promise.all(nodes.map(({ id }) => hasEnded(subject, id)))).includes(true);
+  }
+
+  /** A read is late after the time of a failover, and at once if a leader repeats an error of another cause. */
+  #noteIfLate(read: FinalRead): (() => void) | undefined {
+    const { watcher } = this;
+    const waitedMs = this.journal.nowMs() - read.beganMs;
+    if (!watcher || (waitedMs <= watcher.lateMs && read.refusals.every(mayBeElection))) return undefined;
+
+    const { partitions, topics } = read.open;
+    const ofOtherData = topics.size > 0 ? 'ACK-001' : 'ACK-004';
+    return watcher.noteLate({
+      requirement: partitions.size > 0 ? 'ACK-002' : ofOtherData,
+      text: `has waited ${Math.ceil(waitedMs / 1000)} s to read back ${read.openText}`,
+    });
+  }
+
   async #withRead(work: (read: FinalRead) => Promise<void>): Promise<void> {
     const reader = new Reader(this.#session);
     this.#controlNames.push(this.#controlName(this.#controlNames.length));
@@ -219,12 +265,5 @@ export class CaseData {
   }
 }
 
-function unavailableText({ open: { topics, partitions, groups } }: FinalRead): string {
-  const [first, ...others] = [
-    ...[...partitions].map(({ name }) => name),
-    ...[...topics].map(({ name }) => `topic ${name}`),
-    ...[...groups].map(({ group }) => group.name),
-  ];
-  const which = others.length === 0 ? first : `${first} and ${others.length} more`;
-  return `${which} stayed unavailable and could not be read back`;
-}
+const unavailableText = ({ openText }: FinalRead): string =>
+  `${openText} stayed unavailable and could not be read back`;

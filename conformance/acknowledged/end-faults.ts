@@ -29,7 +29,7 @@ export const endFaults = async (
     return (await startAll(session.subject, others)) ?? (await startAll(session.subject, brokers));
   });
 
-const hasEnded = async (subject: Subject, node: number): Promise<boolean> =>
+export const hasEnded = async (subject: Subject, node: number): Promise<boolean> =>
   (await perform(subject, 'node.alive', { node }).catch(withoutResult))?.alive === false;
 
 function repair(

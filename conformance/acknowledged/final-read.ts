@@ -3,7 +3,8 @@
  *
  * Shape   what is absent may only be late, or the broker may never return such data. So it counts as lost only after a
  *         control: a new record, commit or topic that the same node does return. A committed offset that is still wrong at the
- *         deadline is lost too. Whatever else remains could not be read.
+ *         deadline is lost too. Records whose leader keeps refusing Fetch are unreadable, and whatever else
+ *         remains is undecided.
  * Units   milliseconds of the journal.
  */
 import { thresholds } from '../driver/thresholds.ts';
@@ -14,6 +15,7 @@ import type { Journal } from './state/journal.ts';
 import type { RequiredRecord } from './state/partition-log.ts';
 import type { PartitionScope } from './state/partition-scope.ts';
 import type { PartitionCount, TopicState } from './state/topic-state.ts';
+import { failedFetchText, isRefusal, mayBeElection, type RepeatedFetch } from './unreadable.ts';
 
 /** A record that the leader has acknowledged during the read. */
 interface Control {
@@ -30,6 +32,8 @@ export class FinalRead {
   readonly open: { topics: Set<TopicState>; partitions: Set<PartitionScope>; groups: Set<Group> };
   readonly beganMs: number;
   wallMs = 0;
+  /** Called after each pass of `until` that leaves data undecided. It returns whether a recovery can come. */
+  afterPass = async (): Promise<boolean> => true;
   readonly #reader: Reader;
   readonly #journal: Journal;
   readonly #data: AcknowledgedData;
@@ -38,6 +42,7 @@ export class FinalRead {
   readonly #controls = new Map<PartitionScope, Control>();
   readonly #suspectSinceMs = new Map<object, number>();
   readonly #leaders = new Map<string, number>();
+  readonly #failedFetches = new Map<PartitionScope, RepeatedFetch>();
   #passes = 0;
   #passBeganMs = 0;
 
@@ -86,19 +91,63 @@ export class FinalRead {
     );
   }
 
+  /** The errors with which the leaders of undecided partitions have answered Fetch more than once. */
+  get refusals(): RepeatedFetch[] {
+    return [...this.#failedFetches.values()].filter(
+      (each) => this.open.partitions.has(each.scope) && isRefusal(each) && each.lastMs > each.firstMs,
+    );
+  }
+
+  /** Names the undecided data, with the reason for the first partition. */
+  get openText(): string {
+    const { topics, partitions, groups } = this.open;
+    const withReason = (scope: PartitionScope): string => {
+      const failed = this.#failedFetches.get(scope);
+      if (failed) return `${scope.name} (${failedFetchText(failed)})`;
+      return this.#leaderOf(scope) === undefined ? `${scope.name} (no node names a leader)` : scope.name;
+    };
+
+    const [first, ...others] = [
+      ...[...partitions].map(withReason),
+      ...[...topics].map(({ name }) => `topic ${name}`),
+      ...[...groups].map(({ group }) => group.name),
+    ];
+    return others.length === 0 ? first! : `${first} and ${others.length} more`;
+  }
+
+  /**
+   * After the deadline, returns a refusal that has lasted, from a cluster on which Fetch works otherwise. An
+   * election may have begun only just before this read, so its errors get the time of another recovery.
+   */
+  async findUnreadable(recoveryMs: number): Promise<RepeatedFetch | undefined> {
+    const elections = this.refusals.filter(mayBeElection);
+    if (elections.length > 0)
+      await this.until(Math.min(...elections.map(({ firstMs }) => firstMs)) + recoveryMs);
+
+    const lasting = this.refusals.find(
+      (each) => each.lastMs - each.firstMs >= (mayBeElection(each) ? recoveryMs : this.#settleMs),
+    );
+    return lasting && (await this.#servesFetch(lasting.node)) ? lasting : undefined;
+  }
+
   /** Reads until all is decided. After the deadline there is still time for a control. */
   async until(deadlineMs: number): Promise<void> {
-    await this.#repeat(Math.max(deadlineMs, this.beganMs + 2 * this.#settleMs), async (isLast) => {
+    let mayRecover = true;
+    const endMs = (): number => Math.max(mayRecover ? deadlineMs : 0, this.beganMs + 2 * this.#settleMs);
+
+    await this.#repeat(endMs, async (isLast) => {
       const { topics, partitions, groups } = this.open;
       for (const topic of topics) if (await this.#decideTopic(topic, isLast)) topics.delete(topic);
       for (const scope of partitions) if (await this.#decideRecords(scope, isLast)) partitions.delete(scope);
       for (const group of groups) if (await this.#decideCommits(group, isLast)) groups.delete(group);
+      if (!this.isDone) mayRecover = await this.afterPass();
     });
   }
 
   /** Before a fault: finds out what the cluster returns, and takes nothing for lost. */
   async untilServed(): Promise<void> {
-    await this.#repeat(this.beganMs + this.#settleMs, async () => {
+    const endMs = (): number => this.beganMs + this.#settleMs;
+    await this.#repeat(endMs, async () => {
       const { topics, partitions, groups } = this.open;
       for (const topic of topics) if (this.#isKnown(topic)) topics.delete(topic);
       for (const scope of partitions) if (await this.#isServed(scope)) partitions.delete(scope);
@@ -134,10 +183,10 @@ export class FinalRead {
     return Math.max(thresholds.settleMs, this.#reader.session.deadlines.scaled(thresholds.settleMs));
   }
 
-  async #repeat(endMs: number, pass: (isLast: boolean) => Promise<void>): Promise<void> {
+  async #repeat(endMs: () => number, pass: (isLast: boolean) => Promise<void>): Promise<void> {
     for (let pauseMs = firstPauseMs; !this.isDone; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
       this.#passBeganMs = this.#journal.nowMs();
-      const isLast = this.#passBeganMs >= endMs;
+      const isLast = this.#passBeganMs >= endMs();
       await this.#describeTopics();
       await pass(isLast);
       if (isLast || this.isDone) return;
@@ -240,6 +289,19 @@ export class FinalRead {
     return false;
   }
 
+  /** Whether the cluster has served a Fetch of the case, or serves one for the control topic. */
+  async #servesFetch(node: number): Promise<boolean> {
+    if (this.#data.partitions.some(({ lastRead }) => lastRead)) return true;
+
+    const servesControl = async (): Promise<boolean> => {
+      await this.#knowsNewerTopic(node, this.#journal.nowMs());
+      const control = this.#journal.scopes().topics.partition(this.#controlName, 0);
+      for (const each of this.#reader.running) if (await this.#reader.scan(each, control, 0)) return true;
+      return false;
+    };
+    return await this.#reader.client.within(this.#settleMs, servesControl, Boolean, { intervalMs: 1_000 });
+  }
+
   async #isServed(scope: PartitionScope): Promise<boolean> {
     const leader = this.#leaderOf(scope);
     if (leader !== undefined) await this.#scan(leader, scope);
@@ -300,9 +362,24 @@ export class FinalRead {
   async #scan(leader: number, scope: PartitionScope): Promise<boolean> {
     const records = scope.log.acknowledgedRecords;
     const from = scope.log.isWhole ? 0 : (records[0]?.offset ?? 0);
-    if (!(await this.#reader.scan(leader, scope, from))) return false;
     const hasTransactions = records.some(({ transaction }) => transaction !== undefined);
-    return !hasTransactions || (await this.#reader.scan(leader, scope, from, 1));
+    const isServed =
+      (await this.#reader.scan(leader, scope, from)) &&
+      (!hasTransactions || (await this.#reader.scan(leader, scope, from, 1)));
+
+    this.#noteScan(scope);
+    return isServed;
+  }
+
+  #noteScan(scope: PartitionScope): void {
+    const { failedFetch } = this.#reader;
+    const before = this.#failedFetches.get(scope);
+    this.#failedFetches.delete(scope);
+    if (failedFetch === undefined) return;
+
+    const lastMs = this.#journal.nowMs();
+    const isRepeated = before !== undefined && before.errorCode === failedFetch.errorCode;
+    this.#failedFetches.set(scope, { ...failedFetch, firstMs: isRepeated ? before.firstMs : lastMs, lastMs });
   }
 
   /** Without `wrong` there was no answer that could be compared. */

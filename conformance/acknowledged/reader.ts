@@ -27,6 +27,7 @@ import type { CommittedOffset } from './state/committed-offset.ts';
 import type { CoordinatedScope } from './state/coordinated-scope.ts';
 import type { PartitionScope } from './state/partition-scope.ts';
 import { batchesOf } from './state/records.ts';
+import type { FailedFetch } from './unreadable.ts';
 
 /** The `timeout_ms` of its requests. */
 const timeoutMs = thresholds.probeMs / 2;
@@ -41,15 +42,20 @@ export function withoutResult(error: unknown): undefined {
 export class Reader extends FailoverClient {
   declare readonly client: KafkaClient;
   readonly session: Session;
+  /** The Fetch at which the last scan has ended, if that has failed. */
+  failedFetch: FailedFetch | undefined;
+  readonly #transcript: Transcript;
   readonly #topicIds = new Map<string | null, string>();
 
   constructor(session: Session) {
-    super(new KafkaClient(session, new Transcript()), {
+    const transcript = new Transcript();
+    super(new KafkaClient(session, transcript), {
       responseTimeoutMs: thresholds.probeMs,
       recoveryTimeoutMs: 0,
       intervalMs: 0,
     });
     this.session = session;
+    this.#transcript = transcript;
   }
 
   get running(): number[] {
@@ -88,13 +94,19 @@ export class Reader extends FailoverClient {
 
   /** Fetches from this offset to the end. Returns whether the node has answered as the leader. */
   async scan(node: number, scope: PartitionScope, from: number, isolationLevel = 0): Promise<boolean> {
+    this.failedFetch = undefined;
     for (let offset = from; ; ) {
       const asked = { ...this.#placeOf(scope), offset: BigInt(offset), isolationLevel, maxWaitMs: 100 };
       const response = await this.#send(node, 'Fetch', Math.max(11, this.#lowest('Fetch')), (version) =>
         fetchBody(version, asked),
       );
       const row = response?.responses[0]?.partitions[0];
-      if (row?.errorCode !== NONE && row?.errorCode !== OFFSET_OUT_OF_RANGE) return false;
+      if (row?.errorCode !== NONE && row?.errorCode !== OFFSET_OUT_OF_RANGE) {
+        const errorCode = response?.errorCode || row?.errorCode;
+        this.failedFetch = { scope, node, offset, errorCode, after: this.#transcript.recent().slice(0, 1) };
+        return false;
+      }
+
       const end = Number(isolationLevel === 1 ? row.lastStableOffset : row.highWatermark);
       const served = row.errorCode === NONE ? offsetAfter(row.records) : -1;
       // A broker that returns no error below its log start offset has not lost the later records.

@@ -9,6 +9,7 @@ import type { CaseData } from './case-data.ts';
 import { entryOf } from './state/entries.ts';
 import type { Violation } from './state/events.ts';
 import { PartitionScope } from './state/partition-scope.ts';
+import { type FailedFetch, failedFetchText, unreadableKey } from './unreadable.ts';
 
 export interface DataVerdict {
   readonly outcome: 'kept' | 'violated' | 'unread';
@@ -62,11 +63,19 @@ const recordCounts = {
   repeated: { missing: 0, extra: 1, changed: 0, repeated: 1 },
 } as const;
 
-export function dataVerdict({ acknowledged, readBack, whyUnread }: CaseData): DataVerdict {
+export function dataVerdict({
+  acknowledged,
+  readBack,
+  whyUnread,
+  unreadable,
+  journal,
+}: CaseData): DataVerdict {
   const byKind = new Map<string, Observation>();
   for (const finding of acknowledged.findings)
     entryOf(byKind, `${finding.violates} ${finding.isLoss}`, () => observationOf(finding));
   const failed = [...byKind.values()];
+  if (unreadable) failed.push(observationOfUnreadable(unreadable, journal.calls.length > 0));
+
   const hasSurvived = whyUnread === undefined && Boolean(readBack?.faults.length);
   const held = (hasSurvived ? rulesThatApplyTo(acknowledged) : [])
     .filter(({ requirement }) => !failed.some((each) => each.requirement === requirement))
@@ -87,6 +96,25 @@ function rulesThatApplyTo({ topics, partitions, groups }: AcknowledgedData): (ty
       : []),
     ...(records.some(({ transaction }) => transaction?.end) ? [dataRules.outcome] : []),
   ];
+}
+
+/** For an application, records that it cannot read are lost. */
+function observationOfUnreadable(fetch: FailedFetch, isAfterFault: boolean): Observation {
+  const { scope, after } = fetch;
+  const rule = dataRules.missing;
+  return {
+    ...rule,
+    passed: false,
+    diagnosis: 'equals',
+    key: unreadableKey,
+    actual: `unreadable (${scope.name}: ${failedFetchText(fetch)})`,
+    difference: { kind: 'log', actual: 'unreadable', expected: rule.expected },
+    consequence: 'lost',
+    trigger: isAfterFault ? 'node-loss' : 'ordinary',
+    isAfterFault,
+    after,
+    partition: `${scope.topic.name}-${scope.index}`,
+  };
 }
 
 function observationOf({ violates, scope, event, text, isLoss, isAfterFault }: Finding): Observation {

@@ -5,8 +5,9 @@ import { totalReadBack } from '../attempts.ts';
 import type { ReadBack } from '../result.ts';
 import { checkedState } from '../verdict/case-outcomes.ts';
 import { isKnownFailure } from '../verdict/exit-code.ts';
-import { type Failure, failuresOf, failuresOfCell, isLoss } from './failures.ts';
+import { type Failure, failuresOf, failuresOfCell, harmsAcknowledged, isLoss } from './failures.ts';
 import type { Findable } from './findings.ts';
+import { awaitsData } from './open-waits.ts';
 import { counted, listed, someOf } from './phrases.ts';
 
 /** The requirements that records survive a restart, or the loss of a node or a disk. */
@@ -33,6 +34,8 @@ export const isAboutDurability = (id: string): boolean => durability.includes(id
 export interface Durability {
   readonly state: 'lost' | 'unclear' | 'survived' | 'not tested';
   readonly text: string;
+  /** Its first sentence, if data was lost, wrong or unavailable. Headlines and statements begin with it. */
+  readonly alarm?: string;
 }
 
 const ofKilledLibrary: Durability = {
@@ -42,18 +45,27 @@ const ofKilledLibrary: Durability = {
 
 /** `undefined` if nothing was lost and no selected case is about durability. */
 export function durabilityOf({ cases, summary }: Findable): Durability | undefined {
-  const losses = [...cases.flatMap(failuresOf), ...(summary?.clients ?? []).flatMap(failuresOfCell)].filter(
-    isLoss,
-  );
+  const failures = [...cases.flatMap(failuresOf), ...(summary?.clients ?? []).flatMap(failuresOfCell)];
   const readBack = totalReadBack(cases);
   const counts = readBack ? ` ${countsText(readBack)}` : '';
-  if (losses.length > 0) return { state: 'lost', text: `${lossText(losses)}${counts}` };
-  const wrong = ofAcknowledgedData.filter((id) => checkedState(id, cases) === 'covered-fail');
-  if (wrong.length > 0)
-    return {
-      state: 'unclear',
-      text: `Acknowledged data was served incorrectly: ${wrong.join(', ')}.${counts}`,
-    };
+  const alarming = (state: Durability['state'], alarm: string): Durability => ({
+    state,
+    alarm,
+    text: `${alarm}${counts}`,
+  });
+
+  const losses = failures.filter(isLoss);
+  if (losses.length > 0) return alarming('lost', lossText(losses));
+
+  const ofChecker = ofAcknowledgedData.filter((id) => checkedState(id, cases) === 'covered-fail');
+  const wrong = ofChecker.join(', ') || namesOf(failures.filter(harmsAcknowledged));
+  if (wrong) return alarming('unclear', `Acknowledged data was served incorrectly: ${wrong}.`);
+
+  const { found = 0, lost = 0, unread = 0 } = readBack ?? {};
+  const unknown = 'It is unknown whether all acknowledged data was kept: some of it was unavailable.';
+  const hasFailedRead = cases.some(({ ending, whyUnread }) => whyUnread || ending?.cause === 'not-read');
+  if (hasFailedRead || summary?.leftOut?.openWaits?.some(awaitsData)) return alarming('unclear', unknown);
+
   const selected = cases.filter(
     ({ reqs, verdict }) => verdict !== 'inapplicable' && reqs.some(isAboutDurability),
   );
@@ -65,12 +77,7 @@ export function durabilityOf({ cases, summary }: Findable): Durability | undefin
     };
   if (cases.some(({ surface }) => surface === 'library'))
     return checkedState('RCV-001', cases) === 'covered-pass' ? ofKilledLibrary : undefined;
-  const { found = 0, lost = 0, unread = 0 } = readBack ?? {};
-  if (lost + unread > 0 || cases.some(({ ending }) => ending?.cause === 'not-read'))
-    return {
-      state: 'unclear',
-      text: `It is unknown whether all acknowledged data was kept: some of it was unavailable.${counts}`,
-    };
+  if (lost + unread > 0) return { state: 'unclear', text: `${unknown}${counts}` };
   // A case that has met a loss waits longest, so it is the likeliest to be unfinished.
   const isUndecided = cases.some(({ verdict }) =>
     ['inconclusive', 'harness-fault', 'kit-fault'].includes(verdict),
@@ -80,7 +87,8 @@ export function durabilityOf({ cases, summary }: Findable): Durability | undefin
   if (found > 0) return { state: 'survived', text: `Acknowledged records survived.${counts}` };
   if (selected.length === 0) return undefined;
   const blocking = selected.flatMap(failuresOf);
-  const cause = blocking.length > 0 ? `their cases ended at ${namesOf(blocking)}` : 'see ktck doctor';
+  const otherwise = summary?.leftOut ? 'the time ended before a final read' : 'see ktck doctor';
+  const cause = blocking.length > 0 ? `their cases ended at ${namesOf(blocking)}` : otherwise;
   const hasHeld = durability.some((id) => checkedState(id, selected) === 'covered-pass');
   return {
     state: 'not tested',
@@ -107,7 +115,8 @@ function lossText(losses: readonly Failure[]): string {
   const ofClient = new Set(losses.flatMap(({ symptom, heading }) => (symptom && heading) || []));
   if (ofClient.size > 0) return `${[...ofClient].join('. ')}: ${namesOf(losses)}${remark}.`;
   const what = losses.every(({ requirement }) => requirement === 'ACK-004') ? 'commits' : 'records';
-  return `Acknowledged ${what} were LOST: ${namesOf(losses)}${remark}.`;
+  const fate = losses.every(({ isUnreadable }) => isUnreadable) ? 'stayed UNREADABLE' : 'were LOST';
+  return `Acknowledged ${what} ${fate}: ${namesOf(losses)}${remark}.`;
 }
 
 function countsText({ found, lost, unread, faults, withoutEffect = [] }: ReadBack): string {

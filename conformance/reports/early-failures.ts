@@ -1,13 +1,16 @@
 /**
- * Prints a failure as soon as it is known: the first five in detail, and later ones in a line each. A failed first attempt and a late
- * wait get a line too, because their verdicts can be minutes away.
+ * Prints a failure as soon as it is known: the first five and all harm to acknowledged data in detail, and
+ * later ones in a line each. A failed first attempt and a late wait get a line too, because
+ * their verdicts can be minutes away.
  *
  * Shape   details are results; single lines are progress. Each kind of line appears once for a requirement.
  */
 import { failedChecks } from '../attempts.ts';
+import { showsWrongData } from '../checks/checks.ts';
 import { type CaseResult, caseName, type Header, type OpenWait } from '../result.ts';
 import { verifyCommandOf } from '../runner/command-line.ts';
 import { reasonOf } from './attempts-text.ts';
+import { failuresOf, harmsAcknowledged } from './failures.ts';
 import { type Finding, findingsOf } from './findings.ts';
 import { someOf } from './phrases.ts';
 import type { Progress, Screen } from './terminal.ts';
@@ -37,7 +40,7 @@ export class EarlyFailures {
   /** Takes any result, also more than once. */
   failed(result: CaseResult, header?: Header): void {
     if (outcomeOf(result) !== 'failed' || !this.#isFirst('failed', causesOf(result))) return;
-    if (this.shown.size >= detailed) {
+    if (this.shown.size >= detailed && !failuresOf(result).some(harmsAcknowledged)) {
       this.#line(`Failed: ${nameOf(result)}: ${reasonOf(result)}`);
       return;
     }
@@ -58,7 +61,8 @@ export class EarlyFailures {
 
   #show(finding: Finding, header?: Header): void {
     const name = nameOfFinding(finding);
-    if (this.shown.size >= detailed || this.shown.has(name)) return;
+    const hasRoom = this.shown.size < detailed || finding.harmsAcknowledged;
+    if (!hasRoom || this.shown.has(name)) return;
     this.shown.add(name);
     // The number of an entry is known only at the end.
     const command = verifyCommandOf(
@@ -82,5 +86,9 @@ export class EarlyFailures {
   }
 }
 
-const causesOf = (result: CaseResult): string[] =>
-  result.verdict === 'fail' ? failedChecks(result).map(({ req }) => req) : [result.verdict];
+/** A loss is new also under a requirement that has failed in a milder way. */
+function causesOf(result: CaseResult): string[] {
+  const checks = failedChecks(result).filter((check) => result.verdict === 'fail' || showsWrongData(check));
+  const causes = checks.map(({ req, consequence }) => (consequence === 'lost' ? `${req} lost` : req));
+  return result.verdict === 'fail' ? causes : [result.verdict, ...causes];
+}

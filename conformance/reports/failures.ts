@@ -8,6 +8,7 @@
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import type { Trigger } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
+import { unreadableKey } from '../acknowledged/unreadable.ts';
 import { isGone } from '../attempts.ts';
 import { consequenceOfCheck, isCutShort, isViolation, triggerOfCheck } from '../checks/checks.ts';
 import { wrongResponse } from '../checks/first-cause.ts';
@@ -19,6 +20,7 @@ import type { CaseResult, CheckResult, ClientCell, Exchange, Verdict } from '../
 import type { Account } from '../timeline/account.ts';
 import { printedCause } from '../timeline/node-output.ts';
 import { isOutage } from '../verdict/crashes.ts';
+import { isOfChecker } from '../verdict/data.ts';
 import { accountLines, accountOf } from './account-text.ts';
 import { frequencyText } from './attempts-text.ts';
 import { adviceFor, causeTitle, hintFor, remedy, ruleOf } from './causes.ts';
@@ -46,6 +48,8 @@ export interface Failure {
   readonly isWrongResponse?: boolean;
   /** They have found that the log contradicts an acknowledgement. */
   readonly isWrongLog?: boolean;
+  /** The leader has kept refusing to serve acknowledged records. */
+  readonly isUnreadable?: boolean;
   /** The key is the error with which a valid request was answered. */
   readonly isRefusal?: boolean;
   /** The baseline of the run has it. */
@@ -227,6 +231,7 @@ function failureOf(result: CaseResult, checks: readonly CheckResult[]): Failure 
     heading: check.heading ?? keyOf(check, consequence) ?? asideHeading(check, consequence),
     verdict: check.verdict,
     isWrongResponse: diag === wrongResponse,
+    isUnreadable: isOfChecker(check) && check.key === unreadableKey,
     isWrongLog: check.key === wrongLog.key,
     isRefusal: exchange?.error !== undefined && keyOf(check, consequence) === causeTitle('refused', exchange),
     difference: check.difference,
@@ -321,6 +326,18 @@ export const isWrongData = (failure: Rated & Pick<Failure, 'requirement'>): bool
   (failure.consequence === 'lost' ||
     failure.consequence === 'records' ||
     (isAboutData(failure.consequence) && ofAcknowledgedData.some((id) => id === failure.requirement)));
+
+/** Whether acknowledged data is lost, unreadable or replaced, or is served wrongly after the loss of a node. */
+export function harmsAcknowledged(failure: Failure): boolean {
+  const { requirement, alsoViolates = [], verdict, trigger, consequence, followUpOf, isAfterFault } = failure;
+  if (isLoss(failure)) return true;
+  if (verdict !== 'fail' || trigger === 'invalid' || followUpOf || !isAboutData(consequence)) return false;
+
+  const isOfData = ofAcknowledgedData.some((id) => id === requirement || alsoViolates.includes(id));
+  return (
+    isOfData || (isAfterFault === true && requirements[requirement as RequirementId]?.trigger === 'node-loss')
+  );
+}
 
 /** Lower is worse: lost records, then by trigger and consequence, and last what harms no application. */
 export function severityOf(rated: Rated): number {

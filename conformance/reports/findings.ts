@@ -11,9 +11,18 @@ import { verifyCommandOf } from '../runner/command-line.ts';
 import { isKnownFailure } from '../verdict/exit-code.ts';
 import { brokenFeatures } from '../verdict/first-tests.ts';
 import { lacksText } from './causes.ts';
-import { type Failure, failuresOf, failuresOfCell, isLoss, isWrongData, severityOf } from './failures.ts';
+import {
+  type Failure,
+  failuresOf,
+  failuresOfCell,
+  harmsAcknowledged,
+  isLoss,
+  isWrongData,
+  severityOf,
+} from './failures.ts';
 import { groupedByCause, underFirstTests } from './follow-ups.ts';
 import { withListed } from './listed-failures.ts';
+import { unreadKey, withOpenWaits } from './open-waits.ts';
 
 /** Failures with one cause, and the simplest of them as the example. */
 export interface Finding
@@ -50,6 +59,8 @@ export interface Finding
   readonly unchecked: readonly string[];
   /** Whether a correct application can miss records or get wrong ones. */
   readonly showsWrongData: boolean;
+  /** Whether acknowledged data is lost or wrong, or was still unread when the time ended. */
+  readonly harmsAcknowledged: boolean;
   /** Whether the baseline has all its failures. */
   readonly isListed: boolean;
   /** Its requirement, or else its number in the list. */
@@ -73,6 +84,10 @@ export interface Findable {
   readonly summary?: Pick<Summary, 'clients' | 'leftOut' | 'notRun'>;
 }
 
+/** An open wait has no result that `ktck verify` could repeat. */
+export const isRepeatable = ({ cases, cells }: Pick<Finding, 'cases' | 'cells'>): boolean =>
+  cases.length + cells.length > 0;
+
 /** The findings, worst first. */
 export function findingsOf({ cases, header, summary }: Findable): Finding[] {
   const cells = summary?.clients ?? [];
@@ -80,7 +95,7 @@ export function findingsOf({ cases, header, summary }: Findable): Finding[] {
   const failures = underOwnRules([
     // The other cells have failed cases.
     ...cells.filter((cell) => cell.lacks || !cell.case).flatMap(failuresOfCell),
-    ...ofCases,
+    ...withOpenWaits(ofCases, summary?.leftOut?.openWaits),
   ]);
   const decided = new Set(cases.flatMap(({ checks }) => checks.map(({ req }) => req)));
   const broken = brokenFeatures(cases);
@@ -94,13 +109,16 @@ export function findingsOf({ cases, header, summary }: Findable): Finding[] {
     return {
       ...finding,
       name,
-      command: verifyCommandOf(name, header?.subject.address, header?.invocation),
+      command: isRepeatable(finding)
+        ? verifyCommandOf(name, header?.subject.address, header?.invocation)
+        : undefined,
     };
   });
 }
 
 /**
- * Lost records come first, then missing features, wrong data, crashes, what breaks the most clients, and the rest by severity; warnings
+ * Lost records come first, then other harm to acknowledged data,
+ * missing features, wrong data, crashes, what breaks the most clients, and the rest by severity; warnings
  * and known failures come last. A bug in ktck puts everything else in doubt, and so precedes it.
  */
 function worstFirst(broken: readonly Feature[]): (a: Unranked, b: Unranked) => number {
@@ -111,6 +129,7 @@ function worstFirst(broken: readonly Feature[]): (a: Unranked, b: Unranked) => n
     ({ isListed }) => isListed,
     ({ verdict }) => verdict === 'warn',
     (finding) => !isLoss(finding),
+    (finding) => !finding.harmsAcknowledged,
     firstTestOf,
     ({ showsWrongData }) => !showsWrongData,
     ({ verdict }) => verdict !== 'crash',
@@ -174,6 +193,7 @@ function findingOf(key: string, group: readonly Failure[], decided: ReadonlySet<
     ),
     isListed,
     showsWrongData: own.some(isWrongData),
+    harmsAcknowledged: key === unreadKey || open.some(harmsAcknowledged),
     sample: sampleOf(shown),
   };
 }

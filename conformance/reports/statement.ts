@@ -18,6 +18,7 @@ import { type Assessment, assess, type FeatureResult, ownTitle } from '../verdic
 import { losesRecords } from '../verdict/comparison.ts';
 import { isKnownFailure } from '../verdict/exit-code.ts';
 import { wholeRowOf } from './baseline/whole-rows.ts';
+import { durabilityOf } from './durability.ts';
 import { faultTitle } from './known-faults.ts';
 import { unfinishedText } from './not-run.ts';
 import { listed } from './phrases.ts';
@@ -192,17 +193,30 @@ function groupsOf(items: readonly Item[], standing: Standing, rows: readonly Exp
 export const countsOf = (items: readonly Item[]): number[] =>
   standings.map((standing) => items.filter((item) => item.standing === standing).length);
 
+/** Leaves out the untested requirements of the features that the subject does not offer. */
+function offeredItems(items: readonly Item[], features: readonly FeatureResult[]): Item[] {
+  const lacking = features.filter(({ state }) => state === 'not offered').map(({ title }) => title);
+  return items.filter(({ feature, standing }) => standing !== 'not tested' || !lacking.includes(feature));
+}
+
 function summaryOf(
-  { header, summary }: Report,
-  { cuts }: Assessment,
+  report: Report,
+  { cuts, features }: Assessment,
   items: readonly Item[],
   crashes: number,
 ): string {
+  const { header, summary } = report;
   const { release, profiles } = header.subject.claims;
-  const [conforming, onPurpose, known, others, untested] = countsOf(items);
+  const offered = offeredItems(items, features);
+  const [conforming, onPurpose, known, others, untested] = countsOf(offered);
+  const notOffered = items.length - offered.length;
+  const alarm = durabilityOf(report)?.alarm;
+
   return [
+    ...(alarm ? [alarm] : []),
     `Of the ${items.length} requirements of Kafka ${release} (${profiles.join(', ')}), the subject meets ${conforming}.`,
     `Different on purpose: ${onPurpose}. Known bugs: ${known}. Other violations: ${others}. Not tested: ${untested}.`,
+    ...(notOffered > 0 ? [`Not offered: ${notOffered}.`] : []),
     ...(crashes > 0
       ? [`It crashes or stops answering in ${crashes} ${crashes === 1 ? 'case' : 'cases'}.`]
       : []),
@@ -238,7 +252,8 @@ export function statementOf(report: Report): Statement {
     command: wholeRunCommand(invocation),
     features: results
       .map((result) => ({ ...result, items: items.filter(({ feature }) => feature === result.title) }))
-      .filter(({ items: own, state }) => own.length > 0 || state === 'failing' || state === 'not claimed'),
+      .filter(({ items: own, state }) => own.length > 0 || state === 'failing' || state === 'not claimed')
+      .map((result) => ({ ...result, items: offeredItems(result.items, results) })),
     clients,
     sections: sections.filter(({ groups }) => groups.length > 0),
   };

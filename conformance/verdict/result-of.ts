@@ -11,6 +11,7 @@ import type { Cause } from '../driver/endings.ts';
 import type { Attempt, CaseResult } from '../result.ts';
 import { undecided } from './changed-verdict.ts';
 import { afterSharedEnd, type SharedEnd } from './crashes.ts';
+import { type CutOffFacts, resultAtCutOff } from './cut-off-attempt.ts';
 import { asUnread, type DataFacts, withData } from './data.ts';
 import { resultDuring, type Trouble } from './machine-trouble.ts';
 import { answerOf, mayMeanLoss, withTransient } from './rule.ts';
@@ -25,6 +26,8 @@ export interface AttemptFacts {
   /** It has waited for a fault that it shared with other cases. */
   readonly hasSharedFault?: boolean;
   readonly trouble?: Trouble | undefined;
+  /** The run ended during this attempt. */
+  readonly cutOff?: CutOffFacts | undefined;
   /** The subject ended during this attempt. */
   readonly sharedEnd?: SharedEnd | undefined;
   /** A retry may go another way: the clock is real, and no full wait has failed these requirements before. */
@@ -37,7 +40,8 @@ const mostAttempts = 3;
 const ofTheRunner: readonly (Cause | undefined)[] = ['dismissed', 'neighbour', 'not-started', 'subject-gone'];
 
 export function resultOfAttempt(facts: AttemptFacts): CaseResult {
-  const { own, data, disturbance, hasSharedFault = false, trouble, sharedEnd } = facts;
+  const own = facts.cutOff ? resultAtCutOff(facts.own, facts.cutOff) : facts.own;
+  const { data, disturbance, hasSharedFault = false, trouble, sharedEnd } = facts;
   const checks = withTransient(own.checks, {
     isDisturbed: disturbance !== undefined,
     isHeldUp: hasSharedFault || trouble !== undefined,
@@ -50,6 +54,8 @@ export function resultOfAttempt(facts: AttemptFacts): CaseResult {
 /** The attempts are in the order in which they ran. */
 export function resultOf(attempts: readonly AttemptFacts[]): CaseResult {
   const results = attempts.map(resultOfAttempt);
+  // A part of a retry clears nothing.
+  if (results.length > 1 && attempts.at(-1)!.cutOff && !hasFailed(results.at(-1)!)) results.pop();
   return decide(results, (each) => attempts[results.indexOf(each)]!.mayDiffer === true);
 }
 

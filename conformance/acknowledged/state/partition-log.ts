@@ -3,7 +3,8 @@
  *
  * Shape   a record is settled once it was acknowledged with acks=-1 or served to a consumer, and required if it was
  *         acknowledged. Another record in its place is a violation at once. Its absence is one only in a final read,
- *         because a replica may lag. Either is a loss only if a read of the whole log finds the record at no other offset.
+ *         because a replica may lag. Either is a loss only if a read of the whole log finds the record at no other offset,
+ *         or, until such a read, if the record is overwritten.
  */
 import type { Contradiction, TimelineEvent } from './events.ts';
 import { type ServedRecord, type ShortRecord, valueText } from './records.ts';
@@ -214,6 +215,21 @@ export class PartitionLog {
       this[copies > 0 ? 'moved' : 'lost']++;
       if (copies <= 0 && !contradiction.isLoss) this.#report(Object.assign(contradiction, { isLoss: true }));
     }
+  }
+
+  /**
+   * Whether a record that no read has looked for yet is overwritten: Fetch has served another one in its
+   * place and this one nowhere else, in a log whose acknowledgements have named right offsets before.
+   */
+  get hasOverwritten(): boolean {
+    const isOverwritten = ({ record }: Displaced): boolean => {
+      const copies = this.#copies.get(record.value) ?? [];
+      const isElsewhere = copies.some(({ served }) => served?.record.value === record.value);
+      return (
+        !isElsewhere && this.#slots.get(record.offset)?.served !== undefined && !this.#mayBeCompacted(record)
+      );
+    };
+    return this.wasReadBack && this.displaced.some(isOverwritten);
   }
 
   /** From now on the partition must keep the records that it has served, and no others. Those since this time need no acknowledgement. */

@@ -95,6 +95,7 @@ function venueOf(context: CaseContext, model: Model, isWhole = true): Venue {
     context,
     model,
     hasRealClock: context.client.clock === 'real',
+    reportsAtOnce: model.isOpenEnded === true,
     async play(how) {
       const beforeStep = async (index: number): Promise<void> => {
         if (isWhole) context.renewTimeLimit();
@@ -159,7 +160,7 @@ async function playRounds(context: CaseContext, model: Model): Promise<void> {
     const played = timesMs.push((await client.now()).monotonicMs) - 1;
     const findings = openEnded?.findings() ?? 0;
     earlierFindings ??= findings;
-    if (findings > earlierFindings) return true;
+    if (findings > earlierFindings || openEnded?.mustEnd()) return true;
     if (played === 0 || client.clock === 'virtual' || axis.length === 'whole') return false;
     const spentMs = timesMs.at(-1)! - timesMs[0]!;
     // The next round, the last repair and the final read must fit into a budget.

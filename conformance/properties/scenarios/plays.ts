@@ -17,6 +17,8 @@ export interface Venue {
     Partial<Pick<CaseContext, 'atTimeLimit'>>;
   readonly model: AnyModel;
   readonly hasRealClock?: boolean;
+  /** No failure is shrunk, so each becomes a check when it is seen. */
+  readonly reportsAtOnce?: boolean;
   /** Each attempt has new topics, or a new directory. */
   play(how: Omit<Play, 'model'>): Promise<Played>;
   /** Called before the failure is reported, which may be long after it was seen. */
@@ -29,6 +31,8 @@ interface Plays extends Venue {
   readonly held: RequirementId[];
   /** The shortest of each cause. */
   readonly failures: Map<string | undefined, Failure>;
+  /** Those that have become checks. */
+  readonly reported: Set<Failure>;
   /** Notes a failure, unless one with its cause is known. */
   add(failure: Failure): void;
 }
@@ -51,9 +55,12 @@ export const playOnce = async (
 /** Makes the checks of all failures that the work has seen, however it ends. */
 export async function judged(venue: Venue, work: (plays: Plays) => Promise<void>): Promise<void> {
   const failures: Plays['failures'] = new Map();
-  const add = (failure: Failure): void =>
-    void (failures.has(causeOf(failure)) || failures.set(causeOf(failure), failure));
-  const plays: Plays = { ...venue, count: 0, held: [], failures, add };
+  const add = (failure: Failure): void => {
+    if (failures.has(causeOf(failure))) return;
+    failures.set(causeOf(failure), failure);
+    if (venue.reportsAtOnce) report(plays, failure);
+  };
+  const plays: Plays = { ...venue, count: 0, held: [], failures, reported: new Set(), add };
   let isJudged = false;
   const conclude = (): void => {
     if (isJudged) return;
@@ -117,6 +124,17 @@ export async function shrink(
   await shrinkSteps(plays.model, first.steps, stillFails, budget).catch(() => undefined);
 }
 
+/** Makes the check of a violation, once. */
+function report(plays: Plays, failure: Failure): void {
+  const { error, shown, after } = failure;
+  if (!(error instanceof Violation) || plays.reported.has(failure)) return;
+
+  plays.reported.add(failure);
+  plays.beforeCheck?.(failure);
+  const label = `${error.message} after ${stepsText(shown)}`;
+  plays.context.expect(error.named, error.actual, label, { ...error.meaning, after }).equals(error.expected);
+}
+
 function judge(plays: Plays): void {
   const { expect, keepScenario } = plays.context;
   const failures = [...plays.failures.values()];
@@ -125,12 +143,8 @@ function judge(plays: Plays): void {
   for (const requirement of ended ? [] : plays.held)
     expect(requirement, 'as the model', 'the response').equals('as the model');
   for (const failure of failures) {
-    const { error, steps, shown, after } = failure;
-    if (counts(plays, failure)) keepScenario(scenarioOf(plays.model, steps));
-    if (!(error instanceof Violation)) continue;
-    plays.beforeCheck?.(failure);
-    const label = `${error.message} after ${stepsText(shown)}`;
-    expect(error.named, error.actual, label, { ...error.meaning, after }).equals(error.expected);
+    if (counts(plays, failure)) keepScenario(scenarioOf(plays.model, failure.steps));
+    report(plays, failure);
   }
   if (!(ended?.error instanceof CaseEnded)) return;
   plays.beforeCheck?.(ended);

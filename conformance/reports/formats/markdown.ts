@@ -9,6 +9,7 @@ import type { Report } from '../../result.ts';
 import { isKnownFailure } from '../../verdict/exit-code.ts';
 import { repeatedPasses, repeatedTitle } from '../attempts-text.ts';
 import { clientTable, clientTableTitle } from '../client-table.ts';
+import { durabilityOf } from '../durability.ts';
 import { linesOf, testsText } from '../finding-text.ts';
 import { type Finding, findingsOf } from '../findings.ts';
 import { evidenceLines, faultsIn, faultTitle, violatedBy } from '../known-faults.ts';
@@ -31,7 +32,7 @@ export function renderMarkdown(report: Report): string {
   return [
     `## kafka-tck: ${subject}`,
     '',
-    ...[selectionText(report), leftOutText(summary)].flatMap((text) =>
+    ...[durabilityOf(report)?.alarm, selectionText(report), leftOutText(summary)].flatMap((text) =>
       text === undefined ? [] : [text, ''],
     ),
     `Tested as Kafka ${header.subject.claims.release} (${header.subject.claims.profiles.join(', ')}): ${verdictOf(report)}.`,

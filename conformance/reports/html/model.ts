@@ -1,6 +1,7 @@
 /** The report arranged for reading: cases with their runs and the worst verdict of each, and the headline. */
 
 import type { CaseResult, Report, Verdict } from '../../result.ts';
+import { durabilityOf } from '../durability.ts';
 import { faultsIn, isViolatedByKnownFaults } from '../known-faults.ts';
 import { counted, someOf } from '../phrases.ts';
 
@@ -42,14 +43,28 @@ export function caseViews(report: Report): CaseView[] {
     .sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-/** The headline: one sentence that can be quoted. */
-export function headline(report: Report): {
+interface Headline {
   readonly tone: 'good' | 'bad' | 'unsure';
   readonly text: string;
-} {
+}
+
+/** The result in words that can be quoted: harm to acknowledged data, other failures, and an early stop. */
+export function headline(report: Report): Headline {
+  const { complete, stoppedEarly } = report.footer;
+  const alarm = durabilityOf(report)?.alarm;
+  const { tone, text } = resultLine(report);
+  const sentences = [
+    alarm,
+    (complete || tone === 'bad') && text,
+    !complete && `The run was stopped early: ${stoppedEarly}.`,
+  ];
+
+  const isInDoubt = tone === 'good' && (alarm !== undefined || !complete);
+  return { tone: isInDoubt ? 'unsure' : tone, text: sentences.filter(Boolean).join(' ') };
+}
+
+function resultLine(report: Report): Headline {
   const { counts, requirements, exitCode } = report.summary;
-  if (!report.footer.complete)
-    return { tone: 'unsure', text: `The run was stopped early: ${report.footer.stoppedEarly}.` };
   if (counts['kit-fault'] > 0)
     return {
       tone: 'unsure',

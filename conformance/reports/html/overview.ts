@@ -72,7 +72,9 @@ function baseline({ header }: Report): VNode[] {
 
 function durability(report: Report): VNode[] {
   const found = durabilityOf(report);
-  return found ? [h('p', {}, h('b', {}, found.text))] : [];
+  // The headline has the alarm.
+  const text = found?.text.slice(found.alarm?.length).trim();
+  return text ? [h('p', {}, h('b', {}, text))] : [];
 }
 
 const tones = { works: 'good', breaks: 'bad', 'not offered': 'calm', 'not tested': 'warn' } as const;

@@ -42,6 +42,8 @@ export interface Execution {
   readonly loss?: () => Ending | undefined;
   readonly cutOff?: CutOff;
   readonly waitWatcher?: WaitWatcher;
+  /** Called after each failed check of a MUST, with all that the case has seen. */
+  readonly onViolation?: ((trace: Trace) => void) | undefined;
   readonly debugging?: Debugging | undefined;
   /** Called when the case has ended, before the topics in `names` are deleted. It may change that set. */
   readonly afterCase?: (trace: Trace, names: Set<string>, unmet: readonly UnmetSetting[]) => Promise<void>;
@@ -187,7 +189,11 @@ export class CaseRun {
       keepScenario: (scenario) => void this.scenarios.push(scenario),
       recentExchanges,
       atTimeLimit: (action) => {
-        this.conclude = action;
+        const outer = this.conclude;
+        this.conclude = () => {
+          action();
+          outer();
+        };
       },
       renewTimeLimit: () => this.renewTimeLimit(),
       untestable: (reason) => untestable('declined', isOwn ? withErrorNames(reason) : reason),
@@ -222,6 +228,7 @@ export class CaseRun {
     if (!execution.definition.isDrawn) client.waits.noteCheck(requirement, passed);
     this.#observations.push(passed ? observation : { ...this.#moment, ...observation });
     this.positions.push(this.transcript.position);
+    if (isViolation) execution.onViolation?.(this.trace);
   }
 
   failedRequestBehind(failure: Parameters<typeof failedRequest>[1]): Unexpected | undefined {

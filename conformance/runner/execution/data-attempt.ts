@@ -6,22 +6,27 @@ import { CaseData } from '../../acknowledged/case-data.ts';
 import { faultWithoutEffect, incompleteFaults, kindOf } from '../../acknowledged/state/faults.ts';
 import { Journal } from '../../acknowledged/state/journal.ts';
 import { type DataVerdict, dataVerdict } from '../../acknowledged/verdict.ts';
-import { heldNames, isViolation } from '../../checks/checks.ts';
+import { hasFailed } from '../../attempts.ts';
+import { heldNames, isViolation, showsWrongData } from '../../checks/checks.ts';
 import { isEnforced } from '../../claims.ts';
 import { consequenceOfObservation, isAboutData } from '../../driver/checks/consequences.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
 import type { Subject } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
+import type { WaitWatcher } from '../../driver/waits.ts';
 import { untilEnded } from '../../timeline/node-output.ts';
 import { judge, type Trace } from '../../verdict/attempt.ts';
-import { asDataChecks, type DataFacts } from '../../verdict/data.ts';
-import { silences } from '../../verdict/rule.ts';
-import { checkWithoutSecrets } from '../case-result.ts';
+import { asDataChecks, type DataFacts, withData } from '../../verdict/data.ts';
+import { answerOf, silences } from '../../verdict/rule.ts';
+import { caseResult, checkWithoutSecrets } from '../case-result.ts';
 import { type Execution, topicStemOf } from './case-run.ts';
 import type { ClusterHost } from './cluster-host.ts';
 import type { CutOff } from './cut-off.ts';
 import { isWorthKeeping } from './restarts.ts';
 import type { JudgedRun, RunOptions } from './run-options.ts';
+
+/** In real time. A quicker read is awaited, because it tells whether records are lost or have only moved. */
+const slowReadMs = 1_000;
 
 type Attempted = Pick<Execution, 'definition' | 'axis'> & { readonly isWorkload?: boolean };
 
@@ -33,6 +38,7 @@ interface Surroundings {
   /** Waits for the cases with which it shares its faults. */
   readonly awaitOthers: (() => Promise<void>) | undefined;
   readonly cutOff: CutOff;
+  readonly waitWatcher: WaitWatcher;
 }
 
 export class DataAttempt {
@@ -43,6 +49,10 @@ export class DataAttempt {
   /** An election or a stall that the case had not caused. The runner looks for one only after a failure. */
   disturbance: string | undefined;
   refusal: DataFacts['refusal'];
+  /** The run has ended before the case or its final read. */
+  isCutOff = true;
+  /** The listener has been told that the attempt fails. */
+  isAnnounced = false;
   readonly #attempted: Attempted;
   readonly #surroundings: Surroundings;
   #whyOff: string | undefined;
@@ -70,6 +80,7 @@ export class DataAttempt {
       demands,
       (number) => `${prefix}control-${number}-${stem}`,
     );
+    if (subject.clock === 'real') this.data.watcher = surroundings.waitWatcher;
     this.#attempted = attempted;
     this.#surroundings = surroundings;
   }
@@ -89,11 +100,15 @@ export class DataAttempt {
     const hadFault = isAfterFault && data.journal.calls.length > 0;
     const isRead = hadFault || this.#mayHideLoss(trace, failed);
     if (isRead) {
+      const timer = setTimeout(() => this.announce(trace), slowReadMs);
       // The other cases of a round may still need the fault.
       if (awaitOthers) await Promise.race([awaitOthers(), cutOff.due]);
       if (!cutOff.isDue) await Promise.race([this.#read(crashed), cutOff.due]);
+      clearTimeout(timer);
       for (const name of data.controlTopics) names.add(name);
     }
+    this.isCutOff = cutOff.isDue;
+
     const mayKeep = this.#attempted.isWorkload && !hadFault && ending?.kind !== 'gone' && data.isAvailable;
     if (mayKeep && isWorthKeeping(data.acknowledged)) {
       this.isKept = true;
@@ -101,6 +116,30 @@ export class DataAttempt {
       names.clear();
     }
     if (isRead || this.isKept || data.journal.hasWritten) await this.conclude();
+  };
+
+  /** Tells the listener about wrong data that no retry can clear, before the attempt has its result. */
+  readonly announce = (trace: Trace): void => {
+    const { definition, axis } = this.#attempted;
+    const { options, subject } = this.#surroundings;
+    if (subject.clock !== 'real') return;
+
+    this.#verdict = dataVerdict(this.data);
+    // Only the end of the attempt shows what has stopped the case, and which checks it has left out.
+    const { ending: _ending, fault: _fault, ...seen } = trace;
+    const judgement = judge(definition, { ...seen, unchecked: definition.checks }, options.claims);
+    const isCertain = judgement.checks.some((check) => showsWrongData(check) && answerOf(check) === 'wrong');
+    if (!isCertain && !this.hasFindings) return;
+
+    const executed = { trace: seen, frames: [] };
+    const evidence = options.listener.keepEvidence({ executed, judgement, observed: this.observed });
+    const timing = { startedAt: 0, durationMs: 0, attempt: 1 };
+    const own = caseResult({ definition, axis, judgement, evidence, timing, counters: {}, run: options });
+    const result = withData(own, this.facts(false));
+    if (!hasFailed(result) || result.knownFault) return;
+
+    this.isAnnounced = true;
+    options.listener.failing?.(result);
   };
 
   async #read(crashed: number | undefined): Promise<void> {
@@ -112,12 +151,12 @@ export class DataAttempt {
   async #findDisturbance(trace: Trace, failed: readonly Observation[]): Promise<void> {
     const { data } = this;
     // A wrong response below the case becomes a failure if the case ends without a verdict.
-    const hasFailed =
+    const wentWrong =
       trace.ending?.kind === 'unexpected' ||
       (trace.ending?.kind === 'inconclusive' && Boolean(trace.wrongResponses?.length)) ||
       failed.some(({ excusedBy }) => !excusedBy);
     // In a simulation no node stalls unless a case wants it.
-    if (!hasFailed || trace.ending?.kind === 'gone' || this.observed.session.subject.clock !== 'real') return;
+    if (!wentWrong || trace.ending?.kind === 'gone' || this.observed.session.subject.clock !== 'real') return;
     await Promise.race([data.askForRoles(), this.#surroundings.cutOff.due]);
     const signs = data.disturbances;
     this.disturbance = (signs.find(({ kind }) => kind === 'move') ?? signs[0])?.text;
@@ -184,7 +223,7 @@ export class DataAttempt {
       held: heldNames(observations, []),
       evidence,
       readBack,
-      whyUnread,
+      whyUnread: this.data.unreadable && isWrong ? undefined : whyUnread,
       leftOut: [...off, ...leftOut, ...incompleteFaults(journal.calls)],
       noEffect: idle && `the ${kindOf(idle)} removed nothing: ${idle.noEffect}`,
       refusal: this.refusal,

@@ -27,6 +27,8 @@ export interface Executed {
   readonly transcript: Transcript;
   readonly leftovers: readonly string[];
   readonly waits?: readonly EndedWait[];
+  /** What the case was waiting for when it was ended. */
+  readonly awaited?: string | undefined;
   /** A wait was shortened, and the case must run again. */
   readonly needsFullWaits?: boolean;
   /** For each failure the steps that lead to it. */
@@ -60,6 +62,7 @@ async function executeOnce(execution: Execution, preconditions: Preconditions): 
   const run = new CaseRun(execution, preconditions);
   const { caseSubject, client, transcript, session } = run;
   const seen = await observe(run);
+  const awaited = client.waits.describeOpen?.();
   const endPosition = transcript.position;
   const { cutOff = new CutOff() } = execution;
   const unmet = await cutOff.limit(unmetPreconditionsOf(run, seen), [
@@ -82,6 +85,7 @@ async function executeOnce(execution: Execution, preconditions: Preconditions): 
     leftovers: await cutOff.limit(cleanUp(run, deletesTopics), created),
     scenarios: run.scenarios,
     waits: client.waits.ended,
+    awaited,
     needsFullWaits: unmet.some((each) => each.needsFullWaits),
   };
 }

@@ -7,6 +7,7 @@ import { answeredKinds } from '../../driver/subject/stalls.ts';
 import type { CaseResult } from '../../result.ts';
 import { caseName } from '../../result.ts';
 import { isOutage, type Suspected } from '../../verdict/crashes.ts';
+import { type CutOffFacts, hasSeenAnything } from '../../verdict/cut-off-attempt.ts';
 import { resultOfAttempt } from '../../verdict/result-of.ts';
 import { timeLimitOf } from '../background-work.ts';
 import { caseResult } from '../case-result.ts';
@@ -108,7 +109,7 @@ export class CaseAttempts {
     this.#noteEffects(host, definition, executed);
     listener.ended?.(definition, axis);
     // At the end of a run there is no time to collect evidence for attempts that have seen nothing.
-    if (!data.hasFindings && executed.trace.observations.every(({ passed }) => passed))
+    if (!data.hasFindings && data.data.isAvailable && !hasSeenAnything(executed.trace))
       underWay.throwIfEnded();
     const existingTopic = given.existingTopic ? undefined : this.#topicInPlaceOf(name, ending);
     if (existingTopic) return await this.run(host, { definition, axis }, place, { existingTopic });
@@ -146,6 +147,7 @@ export class CaseAttempts {
     if (!cutOff.isDue || record.isTimeUp || result.checks.some(showsWrongData))
       record.add(own, {
         ...facts,
+        cutOff: cutOff.isDue && data.isCutOff ? this.#cutOffFacts(name, executed) : undefined,
         trouble: options.troubleBetween?.(beganMs, performance.now()),
         mayDiffer: host.subject.clock === 'real' && !isOverdue(result, given.overdue ?? {}),
       });
@@ -161,6 +163,13 @@ export class CaseAttempts {
       leavesFault: ending !== undefined && isAfterFault === true,
       needsFullWaits: executed.needsFullWaits ?? false,
       kept: data.isKept ? data : undefined,
+    };
+  }
+
+  #cutOffFacts(name: string, { trace, awaited }: Executed): CutOffFacts {
+    return {
+      awaited: trace.ending ? awaited : 'the final read',
+      isLate: this.#parts.record.lateWaits.open.some(({ test }) => test === name),
     };
   }
 
@@ -180,7 +189,9 @@ export class CaseAttempts {
       { ...host.session, subject, answered: [...host.answered], ...given },
       naming,
     );
+    const waitWatcher = this.#parts.record.lateWaits.watcherFor(definition, caseName(definition.id, axis));
     const data = new DataAttempt(host, planned, {
+      waitWatcher,
       options,
       prefix,
       cutOff,
@@ -192,6 +203,8 @@ export class CaseAttempts {
     const openEnded: OpenEnded = {
       leftMs: endMs === undefined ? undefined : () => endMs - performance.now(),
       findings: () => data.data.acknowledged.findings.length,
+      mustEnd: () => options.failFast && data.isAnnounced,
+      noteLate: waitWatcher.noteLate,
     };
     const run: CaseDefinition['run'] = (context) => definition.run({ ...context, openEnded });
     const executed = await execute({
@@ -203,7 +216,8 @@ export class CaseAttempts {
       ...naming,
       loss: () => host.loss,
       cutOff,
-      waitWatcher: this.#parts.record.lateWaits.watcherFor(definition, caseName(definition.id, axis)),
+      waitWatcher,
+      onViolation: definition.isOpenEnded ? data.announce : undefined,
       debugging: options.debugging?.(host.subject),
       afterCase: data.afterCase,
       limitMs: timeLimitOf(definition, host.subject, options.timeoutScale),

@@ -19,7 +19,12 @@ export function endedInTime(
   if (stoppedEarly !== timeIsUp || (notRun !== undefined && notRun.reason !== timeIsUp)) return outcome;
   const leftOut = leftOutOf(outcome, selected, limitMs);
   const isEmpty = outcome.results.every(({ verdict }) => without.includes(verdict));
-  if (isEmpty) return { ...outcome, notRun: { cases: leftOut.cases.length, reason: timeIsUp } };
+  if (isEmpty)
+    return {
+      ...outcome,
+      notRun: { cases: leftOut.cases.length, reason: timeIsUp },
+      ...(leftOut.openWaits && { leftOut }),
+    };
   return { ...rest, leftOut };
 }
 

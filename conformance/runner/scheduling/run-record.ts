@@ -244,7 +244,8 @@ export class RunRecord {
     const result = resultOf(attempts);
     // Only the report of a run with a time limit lists unfinished cases. From any other, `--continue` would take them as complete.
     const isUnlisted = this.#options.signal?.aborted && !this.isTimeUp;
-    const isOpen = unremarkable.includes(result.verdict) && (isUnlisted || this.#running.has(nameOf(result)));
+    const runsAgain = this.#running.has(nameOf(result)) && !attempts[0]!.cutOff;
+    const isOpen = unremarkable.includes(result.verdict) && (isUnlisted || runsAgain);
     if (!isVoid(result) && !isOpen) this.#keep(result);
   }
 

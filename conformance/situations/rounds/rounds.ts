@@ -27,12 +27,21 @@ interface Roles {
   readonly isController: boolean;
 }
 
+interface Requiring {
+  /** Describes what the cluster does instead. */
+  readonly seen?: () => string | undefined;
+  /** After this time the wait ends without a failure. */
+  readonly giveUpMs?: number;
+}
+
 /** The repair must come before the start of a node times out. */
 const [leastPatienceMs, mostPatienceMs] = [4_000, 20_000];
 
 export class Rounds {
   /** Gets each round as it is played on this subject. */
   onRound: ((how: string, roles: Roles) => void) | undefined;
+  /** Gets the description of a stall that the rounds end by a restart. */
+  onStall: ((text: string) => void) | undefined;
   /** No time is left to wait out a stall and to confirm it. Further faults may still turn it into wrong data. */
   isShortOfTime = (): boolean => false;
   readonly #judge: Judge;
@@ -134,12 +143,12 @@ export class Rounds {
 
   /** The faults stay. */
   async close(): Promise<void> {
-    this.#report();
+    this.report();
     await this.#shared.close();
   }
 
-  /** The other requirements are about a cluster that can fail over. */
-  #report(): void {
+  /** Reports the pending checks. All but GUA-097 are about a cluster that can fail over. */
+  report(): void {
     for (const check of this.#shared.pending.splice(0))
       if (!this.hasWrongData && (this.#hasFailover || check[0] === 'GUA-097')) this.#judge.advise(...check);
   }
@@ -310,7 +319,7 @@ export class Rounds {
     this.#isBurstDue ||= hasBurst;
     if (until !== 'clients') return;
     await clients.work(this.#leader, nodes);
-    this.#report();
+    this.report();
     if (this.#isBurstDue) await clients.records.burst(this.#leader);
     this.#isBurstDue = false;
     this.#leader = nodes.find((node) => node === clients.views.get(this.#leader)?.leader) ?? this.#leader;
@@ -321,17 +330,26 @@ export class Rounds {
     await this.#bringBackExcept([]);
     await this.#shared.within(Infinity, () => this.#faults.haveStarted);
     if (this.isShortOfTime() && this.#stall === undefined) await this.#restartIfStalled();
-    const awaited = promised('GUA-003', 'an acknowledged record after all faults have ended');
-    await this.#require(awaited, () => this.#clients.writer !== undefined);
+    await this.#requireWrite();
     this.#leader = this.#clients.writer ?? this.#leader;
+  }
+
+  async #requireWrite(giveUpMs = Infinity): Promise<void> {
+    const awaited = promised('GUA-003', 'an acknowledged record after all faults have ended');
+    const seen = (): string | undefined => this.#shared.refusedWrites;
+    await this.#require(awaited, () => this.#clients.writer !== undefined, { seen, giveUpMs });
   }
 
   /** Nodes whose logs contradict each other may only stall. After a restart they serve one of the logs, and a loss shows. */
   async #restartIfStalled(): Promise<void> {
     const waitMs = Math.min(4 * this.#patienceMs, 2 * this.#shared.partition.brokers.failoverMs);
-    if (await this.#shared.within(waitMs, () => this.#clients.writer !== undefined)) return;
-    await this.#faults.expectRunning();
-    this.#stall = `no node acknowledged a record for ${Math.round(waitMs / 1000)} s after all faults had ended, so all were restarted; run the case without --budget to decide GUA-003`;
+    await this.#requireWrite(waitMs);
+    if (this.#clients.writer !== undefined || this.hasWrongData) return;
+
+    const seen = this.#shared.refusedWrites ?? 'no node answered Produce';
+    const text = `has waited ${Math.round(waitMs / 1000)} s for an acknowledged record after all faults had ended (${seen}), and has then restarted all nodes`;
+    this.#stall = `the case ${text}; run it without --budget to decide GUA-003`;
+    this.onStall?.(text);
     await this.#faults.stop(this.#nodes);
     await this.#repair();
   }
@@ -363,16 +381,21 @@ export class Rounds {
     return () => tasks.every((isDone) => isDone());
   }
 
-  /** A crash or wrong data ends the wait. */
-  async #require(awaited: Awaited, holds: () => boolean): Promise<void> {
+  /** Waits for a promised state. A crash or wrong data ends the wait. */
+  async #require(
+    awaited: Awaited,
+    holds: () => boolean,
+    { seen, giveUpMs = Infinity }: Requiring = {},
+  ): Promise<void> {
     const timeoutMs = Math.max(thresholds.recoveryMs, 2 * this.#shared.partition.brokers.failoverMs);
     let spentMs = 0;
-    const read = async (): Promise<true | undefined> => {
+    const read = async (): Promise<true | string | undefined> => {
       spentMs += 1_000;
       if ((await this.#shared.within(1_000, holds)) || this.hasWrongData) return true;
-      return void (await this.#faults.expectRunning());
+      await this.#faults.expectRunning();
+      return spentMs >= giveUpMs || seen?.();
     };
-    await this.#judge.client.waitFor(awaited, read, Boolean, {
+    await this.#judge.client.waitFor(awaited, read, (value) => value === true, {
       timeoutMs,
       intervalMs: 1,
       spentMs: () => spentMs,

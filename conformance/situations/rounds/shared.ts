@@ -26,6 +26,8 @@ export class Shared extends ConcurrentClient {
   phase = 0;
   /** The comparisons of this round. They wait, because lost records would explain them. */
   readonly pending: Parameters<Judge['advise']>[] = [];
+  /** By node, the error of its last response to Produce. */
+  readonly #writeErrors = new Map<number, unknown>();
   readonly #reported = new Set<string>();
   /** The errors of each API before the first fault. Other cases report them. */
   readonly #usualErrors = new Set<string>();
@@ -64,6 +66,14 @@ export class Shared extends ConcurrentClient {
     });
   }
 
+  /** Says how the nodes have answered their last writes, if any has refused one. */
+  get refusedWrites(): string | undefined {
+    const errors = [...this.#writeErrors]
+      .filter(([, code]) => code)
+      .map(([node, code]) => `${errorName(Number(code)) ?? code} at node ${node}`);
+    return errors.length > 0 ? `Produce to ${this.partition.topic}-0: ${errors.join(', ')}` : undefined;
+  }
+
   /** The last exchange of this kind. Other tasks may have had later ones. */
   exchangeOf(node: number, api: Api): NonNullable<Meaning['after']> {
     const recent = this.judge.recentExchanges();
@@ -82,6 +92,7 @@ export class Shared extends ConcurrentClient {
   #checkError(node: number, api: Api, response: Tree): void {
     const listed: readonly unknown[] | undefined = faultErrors[api as keyof typeof faultErrors];
     const code = listed && firstErrorOf(response);
+    if (api === 'Produce') this.#writeErrors.set(node, code);
     if (this.phase === 0) this.#usualErrors.add(`${api} ${code}`);
     if (!code || this.#usualErrors.has(`${api} ${code}`)) return;
     const actual = errorName(Number(code)) ?? code;

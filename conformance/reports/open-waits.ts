@@ -1,0 +1,32 @@
+/** Gives an entry to each late wait that was still open when the time of a run ended. */
+import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
+import { caseName, type OpenWait } from '../result.ts';
+import type { Failure } from './failures.ts';
+import { someOf } from './phrases.ts';
+
+/** Whether it is a final read that has not got all acknowledged data. */
+export const awaitsData = ({ requirements }: OpenWait): boolean =>
+  requirements.every((id) => ofAcknowledgedData.some((each) => each === id));
+
+/** The key of the entry for such waits. */
+export const unreadKey = 'late final read';
+
+/** The entry of a wait replaces that of its case, if that only says that the time has ended. */
+export function withOpenWaits(failures: readonly Failure[], waits: readonly OpenWait[] = []): Failure[] {
+  const isEndOf = ({ test }: OpenWait, { result, endedBy }: Failure): boolean =>
+    endedBy === 'time-limit' && result !== undefined && caseName(result.caseId, result.axes) === test;
+
+  const entries = waits.map((wait): Failure => {
+    const awaited = awaitsData(wait) ? 'acknowledged data could be read back' : 'a required state had come';
+    return {
+      ...failures.find((failure) => isEndOf(wait, failure)),
+      key: awaitsData(wait) ? unreadKey : `late wait ${wait.requirements}`,
+      title: `the time ended before ${awaited} (${someOf(wait.requirements)})`,
+      verdict: 'inconclusive',
+      trigger: 'fault',
+      found: `${wait.test} ${wait.text}`,
+      hint: `Decide it with --select '${wait.test}' and without --budget.`,
+    };
+  });
+  return [...failures.filter((failure) => !waits.some((wait) => isEndOf(wait, failure))), ...entries];
+}

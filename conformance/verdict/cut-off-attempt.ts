@@ -1,0 +1,54 @@
+/**
+ * Decides what remains of an attempt that the end of the run has cut off.
+ *
+ * Shape   pure functions. The attempt keeps its violations and the rounds of faults that it has played. It
+ *         meets no requirement, and has no result if it has neither of these.
+ */
+import type { CaseResult } from '../result.ts';
+import type { Trace } from './attempt.ts';
+import { withVerdict } from './changed-verdict.ts';
+
+export interface CutOffFacts {
+  /** What the case or its final read was waiting for, as a noun phrase. */
+  readonly awaited: string | undefined;
+  /** One of its waits had lasted longer than a failover. */
+  readonly isLate: boolean;
+}
+
+/** Whether an attempt that was cut off has seen anything that can give it a result. */
+export function hasSeenAnything(trace: Trace): boolean {
+  const { ending, observations, earlierEndings = [], wrongResponses = [], counters } = trace;
+  const hasEndedBadly =
+    ending?.kind === 'inconclusive'
+      ? ending.cause !== 'dismissed'
+      : ending?.kind === 'unexpected' || ending?.kind === 'gone';
+
+  return (
+    hasEndedBadly ||
+    earlierEndings.length + wrongResponses.length > 0 ||
+    observations.some(({ passed }) => !passed) ||
+    Boolean(counters.rounds)
+  );
+}
+
+export function resultAtCutOff(result: CaseResult, { awaited, isLate }: CutOffFacts): CaseResult {
+  const { verdict, checks, reqs, vacuity, leftOut = [] } = result;
+  const { ending, reason: _reason, exchange: _exchange, ...unended } = result;
+  const isUnremarkable = ['pass', 'warn', 'inapplicable', 'untestable'].includes(verdict);
+  if (!isUnremarkable && ending?.cause !== 'dismissed') return result;
+
+  const { rounds } = vacuity.got;
+  const when = rounds ? `after round ${rounds}` : 'during the case';
+  const reason = `the run ended ${when}${awaited ? `, while it was waiting for ${awaited}` : ''}`;
+  const hasWarning = checks.some((check) => check.verdict === 'warn');
+
+  if (!rounds && !hasWarning)
+    return withVerdict(result, 'inconclusive', { ending: { cause: 'dismissed' }, reason });
+  if (rounds && isLate)
+    return withVerdict(result, 'inconclusive', { ending: { cause: 'time-limit' }, reason });
+  return withVerdict(unended, hasWarning ? 'warn' : 'pass', {
+    endedEarly: true,
+    cannotMeet: reqs,
+    leftOut: [...leftOut, `the rest of the case, because ${reason}`],
+  });
+}
