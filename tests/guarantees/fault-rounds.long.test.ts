@@ -1,5 +1,6 @@
 /** Tests the rounds of faults on simulated brokers, with and without wrong responses. */
 import { expect, test } from 'vitest';
+import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
@@ -86,6 +87,16 @@ test.each([
     response: (body) => (hasStopped() ? { ...body, topics: body.topics.map(change) } : body),
   }));
   expect(failed).toContain(requirement);
+});
+
+test.each([
+  ['any broker', {}, 'fail'],
+  ['a release that is known for it', { knownAs: 'apache-kafka@4.3.1' }, 'pass'],
+])('with the bug of FAULT-9, the rounds on %s (%j) %s', async (_, facts, verdict) => {
+  const mutant = (await loadMutants()).find(({ id }) => id === 'MARK-007-c');
+  const subject = await openMutant(mutant, `builtin:mutant/${mutant.id}`, 1);
+  const running = simRun({ ...subject, ...facts }, [roundsCase(faultRounds.at(-1))], {}, { seed: 1 });
+  expect((await running.finally(() => subject.stop())).results[0].verdict).toBe(verdict);
 });
 
 test('a saved scenario of majorities is played as rounds', async () => {

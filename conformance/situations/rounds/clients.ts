@@ -57,6 +57,7 @@ export class Clients {
     this.#hasProducers =
       shared.offers({ InitProducerId: 4 }) && (await works(() => this.records.addProducer(leader)));
     if (!this.#hasProducers) judge.leaveOut('idempotent producers, which got no id before the first fault');
+    await this.records.sendBatches(leader, [0]);
     const transactions = new Transactions(shared, this.records);
     const hasTransactionApis =
       shared.offers({ FindCoordinator: 3, AddPartitionsToTxn: 3, EndTxn: 3, Produce: 9 }) &&
@@ -65,7 +66,6 @@ export class Clients {
       this.#hasProducers && hasTransactionApis && (await works(() => transactions.advance(leader)));
     if (mayTransact && (await transactions.advance(leader))) this.#transactions = transactions;
     else judge.leaveOut('transactions, which the subject did not complete before the first fault');
-    await this.records.sendBatches(leader, [0]);
     await this.work(leader, judge.cluster.nodes);
     for (const node of judge.cluster.nodes) await works(async () => !(await this.topics.differenceAt(node)));
   }
@@ -108,8 +108,8 @@ export class Clients {
     for (let count = 0; count < writes; count++)
       shared.spawn(() => this.records.write(node, { timeoutMs: 15_000 }));
     if (writes < 2) return;
-    shared.spawn(() => this.records.sendBatches(node, [-1]));
     shared.spawn(async () => this.groups?.busy.commit(node));
+    shared.spawn(() => this.records.sendBatches(node, [-1]));
     if (isController) shared.spawn(() => this.topics.create([node], Math.min(writes, manyPartitions)));
   }
 
@@ -125,10 +125,8 @@ export class Clients {
       });
     keep(() => this.records.write(leader));
     for (const node of judge.cluster.nodes) keep(async () => group?.commit(node));
+    shared.spawn(async () => this.#transactions?.advanceIntoFault(leader));
     shared.spawn(() => this.topics.create([leader]));
-    // Apache Kafka can lose the marker in a kill (FAULT-14), which would hide a committed record.
-    if (judge.cluster.nodes.length === 1 && !this.#transactions?.commitsNext)
-      shared.spawn(async () => this.#transactions?.advance(leader));
     await shared.within(500, () => count >= responses);
   }
 
@@ -143,10 +141,7 @@ export class Clients {
         await records.listLatest(leader);
         if (this.#hasProducers) await records.addProducer(nodes[shared.phase % nodes.length]!);
       },
-      async () => {
-        if (this.#transactions) await records.read(leader, 1);
-        await this.#transactions?.advance(leader);
-      },
+      async () => await this.#transactions?.work(leader),
     ].map((task) => shared.spawn(task));
     const hasChanged = shared.spawn(async () => (await topics.create(nodes)) && topics.deleteOne(leader));
     await shared.within(thresholds.probeMs, () => tasks.every((isDone) => isDone()));

@@ -1,48 +1,109 @@
 /**
- * One transaction after the other, each open during some faults. The checker of acknowledged data compares the outcomes.
+ * The transactions of the rounds. One producer keeps each open during some faults, and another one makes
+ * short ones in between. The checker of acknowledged data compares the outcomes.
  *
- * Shape   each has a new epoch, so that a late request cannot end the next one. A single producer avoids FAULT-9 of Apache Kafka, and
- *         the wait for each marker FAULT-14.
+ * Shape   each has a new epoch, so that a late request cannot end the next one. On releases of Apache Kafka
+ *         with FAULT-9 there is no second producer, and with FAULT-14 the rounds wait for each marker.
  */
 import { producedRow } from '../../testkit/cluster/partition-requests.ts';
 import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import type { Records } from './records.ts';
 import type { Shared } from './shared.ts';
 
+/** Two transactions take four steps, and a coordinator refuses a step while it writes a marker. */
+const shortSteps = 4;
+const shortAttempts = 6;
+/** So many of the last short transactions are fetched one by one. */
+const singleReads = 4;
+
 export class Transactions {
   readonly #shared: Shared;
   readonly #records: Records;
-  readonly #producer: TransactionalProducer;
-  /** Of the record of the open transaction. */
-  #offset: number | undefined;
-  #lastOffset = -1;
-  #count = 0;
-  #isBusy = false;
+  readonly #long: Transactor;
+  readonly #short: Transactor | undefined;
 
   constructor(shared: Shared, records: Records) {
     this.#shared = shared;
     this.#records = records;
-    this.#producer = new TransactionalProducer(shared.judge.client, shared.partition.topic, {
+    this.#long = new Transactor(shared, records, 'long', 2);
+    // Behind the open transaction of another producer, the last stable offset does not show a marker.
+    const mustBeAlone = shared.judge.cluster.hasKnownBug('FAULT-9') || this.#long.mayLoseMarker;
+    this.#short = mustBeAlone ? undefined : new Transactor(shared, records, 'short', 5);
+  }
+
+  /** Ends the long transaction, or begins one. Returns whether that has succeeded. */
+  async advance(leader: number): Promise<boolean> {
+    return await this.#long.advance(leader);
+  }
+
+  /** Takes that step just before a fault. A marker that FAULT-14 loses would hide a committed record. */
+  async advanceIntoFault(leader: number): Promise<void> {
+    const isSafe = this.#shared.judge.cluster.nodes.length === 1 && !this.#long.commitsNext;
+    if (isSafe || !this.#long.mayLoseMarker) await this.advance(leader);
+  }
+
+  /** Reads the earlier outcomes, and advances both producers. */
+  async work(leader: number): Promise<void> {
+    await this.#records.read(leader, 1);
+    if (this.#short) await this.#workBriefly(this.#short, leader);
+    await this.advance(leader);
+  }
+
+  async #workBriefly(short: Transactor, leader: number): Promise<void> {
+    const shared = this.#shared;
+
+    // A Fetch of one batch needs a precise search among the aborted transactions.
+    const oneBatch = { isolationLevel: 1, partitionMaxBytes: 1 };
+    for (const offset of short.offsets.slice(-singleReads))
+      await shared.ask(leader, shared.partition.fetchRequest(BigInt(offset), oneBatch));
+
+    let steps = short.isOpen ? 1 : 0;
+    for (let attempt = 0; attempt < shortAttempts && steps < shortSteps; attempt++) {
+      if (await short.advance(leader)) steps++;
+      else await shared.sleep(shared.intervalMs);
+    }
+  }
+}
+
+/** One transactional producer, whose transactions have one record each. */
+class Transactor {
+  /** The offsets of its records. */
+  readonly offsets: number[] = [];
+  readonly mayLoseMarker: boolean;
+  isOpen = false;
+  readonly #shared: Shared;
+  readonly #records: Records;
+  readonly #producer: TransactionalProducer;
+  readonly #name: string;
+  readonly #commitsEvery: number;
+  #count = 0;
+  #isBusy = false;
+
+  constructor(shared: Shared, records: Records, name: string, commitsEvery: number) {
+    this.#shared = shared;
+    this.#records = records;
+    this.#name = name;
+    this.#commitsEvery = commitsEvery;
+    this.mayLoseMarker = shared.judge.cluster.hasKnownBug('FAULT-14');
+    this.#producer = new TransactionalProducer(shared.judge.client, `${shared.partition.topic}-${name}`, {
       versions: { InitProducerId: 4, Produce: 9, EndTxn: 3 },
     });
   }
 
-  get isOpen(): boolean {
-    return this.#offset !== undefined;
-  }
-
   get commitsNext(): boolean {
-    return this.isOpen && this.#count % 2 === 0;
+    return this.isOpen && this.#count % this.#commitsEvery === 0;
   }
 
   /** Ends the open transaction, or begins one. Returns whether that has succeeded. */
   async advance(leader: number): Promise<boolean> {
     if (this.#isBusy) return false;
     this.#isBusy = true;
+
     const version = this.#shared.judge.client.version('FindCoordinator', 3);
     const body = { key: this.#producer.transactionalId, keyType: 1 };
     const found = await this.#shared.succeed(leader, ['FindCoordinator', version, body]);
     const node = this.#shared.judge.cluster.nodes.find((id) => id === found?.nodeId);
+
     const isDone =
       node !== undefined && (await (this.isOpen ? this.#end(node, leader) : this.#begin(node, leader)));
     this.#isBusy = false;
@@ -50,30 +111,38 @@ export class Transactions {
   }
 
   async #begin(coordinator: number, leader: number): Promise<boolean> {
-    const [shared, producer] = [this.#shared, this.#producer];
+    const shared = this.#shared;
+    const producer = this.#producer;
     const { topic } = shared.partition;
     const identity = await shared.succeed(coordinator, producer.initRequest());
     if (!identity) return false;
     producer.take(identity);
+
     // Without its marker, the last transaction would get the outcome of this one.
-    await this.#records.read(leader, 1);
-    if (this.#records.lastStableOffset <= this.#lastOffset) return false;
+    if (this.mayLoseMarker && !(await this.#hasMarker(leader))) return false;
+
     if (!(await shared.succeed(coordinator, producer.addRequest([[topic, 0]])))) return false;
-    const record = await shared.partition.recordOf(`transaction ${++this.#count}`);
+    const record = await shared.partition.recordOf(`${this.#name} txn ${++this.#count}`);
     const row = producedRow(await shared.succeed(leader, producer.produceRequest(topic, [record])));
-    this.#offset = row && Number(row.baseOffset);
+    if (row) this.offsets.push(Number(row.baseOffset));
+    this.isOpen = row !== undefined;
     return this.isOpen;
   }
 
   async #end(coordinator: number, leader: number): Promise<boolean> {
-    const offset = this.#offset!;
     const request = this.#producer.endRequest(this.commitsNext);
-    [this.#offset, this.#lastOffset] = [undefined, offset];
+    this.isOpen = false;
     if (!(await this.#shared.succeed(coordinator, request))) return false;
-    const hasMarker = this.#shared.repeat(async () => {
-      await this.#records.read(leader, 1);
-      return this.#records.lastStableOffset > offset;
-    });
+
+    // The very first marker shows that the subject completes transactions.
+    const isFirst = this.#shared.phase === 0 && this.#count === 1;
+    if (!this.mayLoseMarker && !isFirst) return true;
+    const hasMarker = this.#shared.repeat(() => this.#hasMarker(leader));
     return await this.#shared.within(10_000, hasMarker);
+  }
+
+  async #hasMarker(leader: number): Promise<boolean> {
+    await this.#records.read(leader, 1);
+    return this.#records.lastStableOffset > (this.offsets.at(-1) ?? -1);
   }
 }
