@@ -15,6 +15,7 @@ import { responsesOf } from '../responses/response-checks.ts';
 import type { Sent } from '../security/refusals.ts';
 import type { Restrictions } from '../security/restrictions.ts';
 import { keepSecret } from '../security/secrets.ts';
+import { hasKnownBug } from '../subject/known-bugs.ts';
 import type { Operations, Subject } from '../subject/operations.ts';
 import { fromBase64, perform, toBase64 } from '../subject/perform.ts';
 import { apiNameOf } from '../subject/ranges.ts';
@@ -22,6 +23,7 @@ import { framed, goneEnding, probe, runningNodes, type Session } from '../subjec
 import type { Answered, Connection, Reply, RequestOptions } from './client.ts';
 import { rowsOf } from './destinations.ts';
 import { clientIdFor } from './ids.ts';
+import { StuckCoordinator } from './stuck-coordinator.ts';
 import { repetitionOf } from './throttling.ts';
 import type { Transcript, TranscriptFrame } from './transcript.ts';
 import { highestVersion, typedCall } from './typed-calls.ts';
@@ -74,6 +76,7 @@ export class WireConnection implements Connection {
   beforeEachSend: ((request: Sent) => void) | undefined;
   restrictions: Restrictions | undefined;
   readonly #opening: Opening;
+  readonly #stuck: StuckCoordinator | undefined;
   /** How long the broker wants no request after its last response. */
   #throttleMs = 0;
   #waiting: Waiting[] = [];
@@ -92,6 +95,7 @@ export class WireConnection implements Connection {
     opening: Opening,
   ) {
     this.#opening = opening;
+    this.#stuck = hasKnownBug(session.subject, 'FAULT-30') ? new StuckCoordinator() : undefined;
     this.#session = session;
     this.#transcript = transcript;
     this.#node = node;
@@ -114,7 +118,7 @@ export class WireConnection implements Connection {
 
   /** Like `request`, with the whole response. */
   async exchange(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Answered> {
-    const reply = await this.#unthrottled(api, body, async (request) => {
+    const reply = await this.#ask(api, body, async (request) => {
       await this.send(api, version, request, options);
       return await this.#receivePatiently(api, version, options?.timeoutMs);
     });
@@ -128,7 +132,7 @@ export class WireConnection implements Connection {
   }
 
   async tryRequest(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Reply> {
-    return await this.#unthrottled(api, body, async (request) => {
+    return await this.#ask(api, body, async (request) => {
       await this.send(api, version, request, options);
       return await this.receive(options?.timeoutMs);
     });
@@ -208,6 +212,17 @@ export class WireConnection implements Connection {
 
   abandon(): void {
     this.#isAbandoned = true;
+  }
+
+  /** Gets the reply to one request, after the write that a coordinator with FAULT-30 may need. */
+  async #ask(api: string, body: Tree, ask: (request: Tree) => Promise<Reply>): Promise<Reply> {
+    const write = this.#stuck?.writeBefore(api, body);
+    const written = write && (await this.tryRequest(write[0], write[1], write[2] as Tree));
+    if (written && written.kind !== 'answer') return written;
+
+    const reply = await this.#unthrottled(api, body, ask);
+    if (reply.kind === 'answer') this.#stuck?.note(api, body, reply.body);
+    return reply;
   }
 
   async #reopen(): Promise<void> {
