@@ -15,17 +15,9 @@ import { followerFetchMs } from '../../testkit/cluster/held-followers.ts';
 import { type DelayOf, LastingFaults } from '../../testkit/cluster/lasting-faults.ts';
 import type { Judge } from '../workload/judge.ts';
 import { Clients } from './clients.ts';
+import { type Aftermath, faultTable, offeredRound, type Roles } from './faults.ts';
 import type { Round } from './round.ts';
 import { Shared } from './shared.ts';
-
-/** The nodes of a round. */
-interface Roles {
-  readonly out: readonly number[];
-  readonly others: readonly number[];
-  readonly restarted: readonly number[];
-  /** The first node of `out` is the controller. */
-  readonly isController: boolean;
-}
 
 interface Requiring {
   /** Describes what the cluster does instead. */
@@ -74,7 +66,7 @@ export class Rounds {
     this.#faults = new LastingFaults(judge, this.#shared);
   }
 
-  /** Nothing more is required then. */
+  /** Whether acknowledged data has gone wrong since the first fault. The rounds end then. */
   get hasWrongData(): boolean {
     return this.#findings() > this.#findingsBeforeFaults;
   }
@@ -105,22 +97,26 @@ export class Rounds {
     await this.#goOn({ until: 'clients', hasBurst }, this.#nodes);
   }
 
+  /** Plays one round, or the nearest one that the subject offers. */
   async play(drawn: Round): Promise<void> {
-    const round = this.#offered(drawn);
-    const { how } = round;
+    const { canCut, hasLinks } = this.#faults;
+    const { offers } = this.#judge;
+    const round = offeredRound(drawn, { offers, canCut, hasLinks, showsReplicas: this.#showsReplicas });
+    const { needsAllInSync, laterCut, afterwards } = faultTable[round.how];
+
     await this.#faults.expectRunning();
-    const needsAll = how === 'stop' || how === 'power' || (how === 'wipe' && this.#isDegraded);
-    if (needsAll && !(await this.#recover(this.isShortOfTime())))
+    if (needsAllInSync?.(this.#isDegraded) && !(await this.#recover(this.isShortOfTime())))
       return await this.play({ ...drawn, how: 'kill' });
+
     const roles = await this.#rolesOf(round);
-    this.onRound?.(how, roles);
+    this.onRound?.(round.how, roles);
     if (round.busy > 0) await this.#clients.keepBusy(this.#leader, round.busy);
     if (round.aloneMs > 0) await this.#leaveAlone(round, roles);
     await this.#inject(round, roles);
-    if (how === 'cut-partly') await this.#cutPartly(round, roles);
+    if (laterCut) await this.#cutLater(laterCut(roles, round), round, roles);
+
     const hasProgress = await this.#awaitProgress(round, roles);
-    if (how === 'wipe' || how === 'power') await this.#loseData(how, roles, hasProgress);
-    else if (!hasProgress && how !== 'restart' && how !== 'cut-partly') await this.#expectController(roles);
+    await afterwards?.(this.#aftermath(roles, hasProgress));
     if (!hasProgress) await this.#repair();
     await this.#goOn(round, roles.others);
   }
@@ -141,7 +137,7 @@ export class Rounds {
       throw new CaseEnded({ kind: 'inconclusive', cause: 'stalled', reason: this.#stall });
   }
 
-  /** The faults stay. */
+  /** Reports the pending checks and stops the clients. It repairs no fault. */
   async close(): Promise<void> {
     this.report();
     await this.#shared.close();
@@ -151,22 +147,6 @@ export class Rounds {
   report(): void {
     for (const check of this.#shared.pending.splice(0))
       if (!this.hasWrongData && (this.#hasFailover || check[0] === 'GUA-097')) this.#judge.advise(...check);
-  }
-
-  /** The nearest round that the subject offers, and that every correct cluster survives. */
-  #offered(round: Round): Round {
-    const { offers } = this.#judge;
-    const { how, writes, aloneMs } = round;
-    const single = { ...round, restart: 'none', isPair: false, aloneMs: 0, until: 'clients' } as const;
-    if (how === 'stop') return single;
-    if (how === 'wipe' || how === 'power')
-      return this.#showsReplicas && offers(how === 'wipe' ? how : 'powerLoss')
-        ? single
-        : { ...round, how: 'kill' };
-    if (how === 'cut-partly')
-      return this.#faults.hasLinks ? { ...single, until: 'write' } : this.#offered({ ...round, how: 'cut' });
-    if (how !== 'cut' || this.#faults.canCut) return round;
-    return { ...round, how: 'pause', aloneMs: aloneMs || (writes > 1 ? 300 : 0) };
   }
 
   /** Of five nodes, those with a replica come first. A node that is only a controller restarts instead of staying out. */
@@ -192,7 +172,7 @@ export class Rounds {
     };
   }
 
-  /** In KRaft mode Metadata names any broker. */
+  /** Finds the active controller. It prefers DescribeQuorum, because KRaft's Metadata names any broker. */
   async #controller(): Promise<number | undefined> {
     const shared = this.#shared;
     const { client, cluster } = this.#judge;
@@ -204,7 +184,7 @@ export class Rounds {
     return response?.topics[0]?.partitions[0]?.leaderId;
   }
 
-  /** A Fetch that a follower has left waiting would still take the writes. */
+  /** Gives the node writes while no other one runs, after the waiting Fetch of each follower has ended. */
   async #leaveAlone(
     { writes, aloneMs }: Round,
     { out, others, restarted, isController }: Roles,
@@ -217,18 +197,18 @@ export class Rounds {
     await this.#shared.sleep(aloneMs);
   }
 
-  async #inject(round: Round, { out, others, restarted, isController }: Roles): Promise<void> {
-    const { how, delayMs } = round;
-    const faults = this.#faults;
+  /** Replaces the fault of the round before by this one, and sends the writes that meet it. */
+  async #inject(round: Round, roles: Roles): Promise<void> {
+    const { out, others, isController } = roles;
+    const { inject, isCutOff, returnsAtOnce, laterCut } = faultTable[round.how];
+    const delayOf: DelayOf = (from, to) => (others.includes(from) && others.includes(to) ? round.delayMs : 0);
+
     this.#shared.phase++;
-    if (how === 'pause') await faults.pause(out);
-    else if (how === 'stop') await faults.stop(out, 'clean');
-    else if (how === 'power') await faults.stop(out, 'kill', round.writes > 5 ? 'cut' : 'zeros');
-    await faults.stop(['kill', 'wipe', 'restart'].includes(how) ? [...out, ...restarted] : restarted);
-    const delayOf: DelayOf = (from, to) => (others.includes(from) && others.includes(to) ? delayMs : 0);
-    await faults.cutOff(how === 'cut' ? out : [], delayOf);
-    await this.#bringBackExcept(how === 'restart' || how === 'cut-partly' ? [] : out);
-    if (round.aloneMs === 0 && how !== 'cut-partly') this.#clients.send(out[0]!, round.writes, isController);
+    await inject(this.#faults, roles, round);
+    await this.#faults.cutOff(isCutOff ? out : [], delayOf);
+    await this.#bringBackExcept(returnsAtOnce ? [] : out);
+
+    if (round.aloneMs === 0 && !laterCut) this.#clients.send(out[0]!, round.writes, isController);
     for (const node of others) this.#clients.send(node, round.otherWrites);
   }
 
@@ -243,13 +223,10 @@ export class Rounds {
     );
   }
 
-  /** A node may need all its links to start. The cut lasts long enough for an election. */
-  async #cutPartly({ links, writes }: Round, { out: [node], others: [peer] }: Roles): Promise<void> {
+  /** Cuts links for as long as an election takes. It waits for all starts, which may need these links. */
+  async #cutLater(delayOf: DelayOf, { writes }: Round, { out: [node] }: Roles): Promise<void> {
     await this.#shared.within(Infinity, () => this.#faults.haveStarted);
-    await this.#faults.cutOff([], (from, to) => {
-      const one = [from, to].every((end) => end === node || end === peer);
-      return { one, incoming: to === node, outgoing: from === node }[links] ? Infinity : 0;
-    });
+    await this.#faults.cutOff([], delayOf);
     this.#clients.send(node!, writes);
     await this.#shared.sleep(Math.ceil(this.#patienceMs / 2));
     this.#clients.watch(this.#nodes, this.#nodes);
@@ -260,24 +237,31 @@ export class Rounds {
     return Math.max(leastPatienceMs, 1.5 * Math.min(this.#failoverMs, failoverMs) || failoverMs);
   }
 
+  /** Returns whether a node acknowledges a write, or claims to lead, in about the time of a failover. */
   async #awaitProgress({ how, until, restart }: Round, { out, others }: Roles): Promise<boolean> {
-    const [clients, faults, shared] = [this.#clients, this.#faults, this.#shared];
+    const { isCutOff, laterCut, measuresFailover } = faultTable[how];
+    const clients = this.#clients;
+    const faults = this.#faults;
+    const shared = this.#shared;
     const nowMs = async (): Promise<number> => (await this.#judge.client.now()).monotonicMs;
     const claims = (node: number): boolean =>
       clients.views.get(node)?.leader === node &&
       clients.views.get(node)!.leaderEpoch === clients.highestEpoch;
     const elected = (): number | undefined => (until === 'election' ? others.find(claims) : undefined);
+
     if (!(await shared.within(mostPatienceMs, () => faults.haveStarted))) return false;
     const beganMs = await nowMs();
-    const patienceMs = how === 'cut-partly' ? leastPatienceMs / 2 : this.#patienceMs;
+    const patienceMs = laterCut ? leastPatienceMs / 2 : this.#patienceMs;
     const hasProgress = await shared.within(patienceMs, () => (clients.writer ?? elected()) !== undefined);
+
     // A plain failover that has not come gets more time in the next round.
     const isMeasured = hasProgress || (restart === 'none' && !this.#isDegraded);
-    if (isMeasured && out.includes(this.#leader) && !['stop', 'restart', 'cut-partly'].includes(how))
+    if (isMeasured && out.includes(this.#leader) && measuresFailover)
       this.#failoverMs = Math.max(this.#failoverMs, (await nowMs()) - beganMs);
     if (!hasProgress) return false;
+
     this.#leader = clients.writer ?? elected()!;
-    if (until !== 'election' && how !== 'cut-partly') await faults.cutOff(how === 'cut' ? out : []);
+    if (until !== 'election' && !laterCut) await faults.cutOff(isCutOff ? out : []);
     return true;
   }
 
@@ -290,27 +274,34 @@ export class Rounds {
     await this.#require(promised('GUA-061', `a new topic while only node ${out[0]} is lost`), isCreated);
   }
 
-  /** A disk is wiped once no ISR has its node. Commits stay required only if the other nodes have served them. */
-  async #loseData(
-    how: 'wipe' | 'power',
-    { out: [node], others }: Roles,
-    hasProgress: boolean,
-  ): Promise<void> {
+  #aftermath(roles: Roles, hasProgress: boolean): Aftermath {
     const clients = this.#clients;
-    const hasLeft = this.#allShow(
-      others,
-      ({ leader, isr }) => others.includes(leader) && !isr.includes(node!),
-    );
-    const isReplaced = (): boolean => hasLeft() && (!clients.groups || clients.served.size === 2);
-    const isSafe = hasProgress && (await this.#shared.within(this.#patienceMs, isReplaced));
-    this.#isDegraded = isSafe || how === 'power';
-    if (how === 'wipe' && isSafe) await this.#judge.cluster.wipe(node!);
-    if (how === 'wipe' || isSafe) return;
-    if (clients.served.size < 2) clients.groups = undefined;
-    await this.#recover();
+    const { others } = roles;
+    const node = roles.out[0]!;
+    const lacksNode = ({ leader, isr }: PartitionView): boolean =>
+      others.includes(leader) && !isr.includes(node);
+
+    return {
+      expectController: async () => {
+        if (!hasProgress) await this.#expectController(roles);
+      },
+      isReplaced: async () => {
+        const hasLeft = this.#allShow(others, lacksNode);
+        const isReplaced = (): boolean => hasLeft() && clients.areGroupsServed;
+        return hasProgress && (await this.#shared.within(this.#patienceMs, isReplaced));
+      },
+      setDegraded: (isDegraded) => {
+        this.#isDegraded = isDegraded;
+      },
+      wipe: () => this.#judge.cluster.wipe(node),
+      recover: () => {
+        if (!clients.areGroupsServed) clients.groups = undefined;
+        return this.#recover();
+      },
+    };
   }
 
-  /** Where every node takes writes, Metadata tells the leader. */
+  /** Lets the clients work, and notes the leader. Where every node takes writes, Metadata tells it. */
   async #goOn(
     { until, hasBurst }: Pick<Round, 'until' | 'hasBurst'>,
     nodes: readonly number[],

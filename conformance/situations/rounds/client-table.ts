@@ -1,0 +1,180 @@
+/** The table of the clients of the rounds. A new kind of state is one entry here. */
+import { thresholds } from '../../driver/thresholds.ts';
+import { type PartitionView, partitionView } from '../../testkit/cluster/durable-topics.ts';
+import { topicNamed } from '../../testkit/cluster/metadata.ts';
+import { Group } from './commits.ts';
+import type { Records } from './records.ts';
+import type { Shared } from './shared.ts';
+import type { Topics } from './topics.ts';
+import { Transactions } from './transactions.ts';
+
+/** What the clients know together. Each phase has a new `writer`, `views` and `served`. */
+export interface ClientState {
+  readonly records: Records;
+  readonly topics: Topics;
+  groups: { readonly busy: Group; readonly idle: Group } | undefined;
+  hasProducers: boolean;
+  /** The node that has acknowledged a write. */
+  writer: number | undefined;
+  /** The partition as each node has described it. */
+  views: Map<number, PartitionView>;
+  highestEpoch: number;
+  /** The groups that a node which is not left out has served. */
+  served: Set<Group>;
+}
+
+/** What one kind of client does at each moment of a round. */
+export interface RoundClient {
+  /** Before the first fault: makes the state that grows old, if its feature works. */
+  begin?(leader: number): Promise<void>;
+  /** Just before a fault. `keep` repeats a request for as long as it succeeds. */
+  keepBusy?(leader: number, keep: (send: () => Promise<unknown>) => void): void;
+  /** During a fault: sends writes without waiting for their responses. */
+  send?(node: number, writes: number, isController: boolean): void;
+  /** During a recovery: asks a running node until the phase ends. */
+  watch?(node: number, mayServe: () => boolean): void;
+  /** After a recovery: asks for the old state, and makes new state. */
+  work?(leader: number, nodes: readonly number[]): Promise<unknown>;
+  /** Its work may need a node that is away, so the round waits only briefly for it. */
+  readonly mayLag?: true;
+}
+
+type ClientKind = (shared: Shared, state: ClientState) => RoundClient;
+
+/** More records in the metadata log than an election and the next changes add. */
+const manyPartitions = 40;
+
+/** Whether the attempt succeeds within a few seconds. */
+export const works = async ({ partition }: Shared, attempt: () => Promise<boolean>): Promise<boolean> =>
+  (await partition.brokers.within(thresholds.settleMs, async () => (await attempt()) || undefined)) === true;
+
+const consumers: ClientKind = (shared, { records }) => ({
+  watch(node) {
+    shared.repeat(() => records.read(node));
+    shared.repeat(() => records.listLatest(node));
+  },
+});
+
+const metadata: ClientKind = (shared, state) => ({
+  watch(node) {
+    const { topics, views } = state;
+    shared.repeat(async () => {
+      const response = await topics.describe(node);
+      const row = response && topicNamed(response, shared.partition.topic)?.partitions[0];
+      if (row) views.set(node, partitionView(row));
+      state.highestEpoch = Math.max(state.highestEpoch, row?.leaderEpoch ?? -1);
+    });
+  },
+});
+
+const plainProducers: ClientKind = (shared, state) => ({
+  keepBusy: (leader, keep) => keep(() => state.records.write(leader)),
+
+  send(node, writes) {
+    for (let count = 0; count < writes; count++)
+      shared.spawn(() => state.records.write(node, { timeoutMs: 15_000 }));
+  },
+
+  watch(node, mayServe) {
+    shared.repeat(async () => {
+      if (!mayServe() || state.writer !== undefined) return true;
+      if ((await state.records.write(node)) && mayServe()) state.writer ??= node;
+      return false;
+    });
+  },
+});
+
+const commits: ClientKind = (shared, state) => ({
+  async begin() {
+    const groups = { busy: new Group(shared, 'busy'), idle: new Group(shared, 'idle') };
+    const hasApis = shared.offers({ FindCoordinator: 3, OffsetCommit: 8, OffsetFetch: 7 });
+    if (hasApis && (await groups.idle.works()) && (await groups.busy.works())) state.groups = groups;
+    else shared.judge.leaveOut('commits, which the subject did not serve before the first fault');
+  },
+
+  keepBusy(_, keep) {
+    // No later commit covers those of this group.
+    const group = state.groups && new Group(shared, `${shared.phase}`);
+    for (const node of shared.judge.cluster.nodes) keep(async () => group?.commit(node));
+  },
+
+  send(node, writes) {
+    if (writes > 1) shared.spawn(async () => state.groups?.busy.commit(node));
+  },
+
+  watch(node, mayServe) {
+    const { groups, served } = state;
+    const { phase } = shared;
+    if (!groups) return;
+
+    shared.repeat(async () => {
+      const { busy, idle } = groups;
+      const isDue = (await busy.fetch(node)) !== undefined && mayServe() && !served.has(busy);
+      if (isDue && (await busy.commit(node))) served.add(busy);
+      if (shared.phase === phase && (await idle.expectUnchanged(node)) && mayServe()) served.add(idle);
+    });
+  },
+});
+
+const idempotentProducers: ClientKind = (shared, state) => ({
+  async begin(leader) {
+    state.hasProducers =
+      shared.offers({ InitProducerId: 4 }) && (await works(shared, () => state.records.addProducer(leader)));
+    if (state.hasProducers) await state.records.sendBatches(leader, [0]);
+    else shared.judge.leaveOut('idempotent producers, which got no id before the first fault');
+  },
+
+  send(node, writes) {
+    if (writes > 1) shared.spawn(() => state.records.sendBatches(node, [-1]));
+  },
+
+  async work(leader, nodes) {
+    const { records } = state;
+    await records.sendBatches(leader, [0, 1, -3, -2, -1]);
+    await records.read(leader);
+    await records.listLatest(leader);
+    if (state.hasProducers) await records.addProducer(nodes[shared.phase % nodes.length]!);
+  },
+});
+
+const transactions: ClientKind = (shared, state) => {
+  let working: Transactions | undefined;
+  return {
+    async begin(leader) {
+      const tried = new Transactions(shared, state.records);
+      const hasApis =
+        shared.offers({ FindCoordinator: 3, AddPartitionsToTxn: 3, EndTxn: 3, Produce: 9 }) &&
+        shared.judge.client.version('FindCoordinator') > 0;
+
+      const hasBegun = state.hasProducers && hasApis && (await works(shared, () => tried.advance(leader)));
+      if (hasBegun && (await tried.advance(leader))) working = tried;
+      else shared.judge.leaveOut('transactions, which the subject did not complete before the first fault');
+    },
+
+    keepBusy: (leader) => void shared.spawn(async () => working?.advanceIntoFault(leader)),
+    work: async (leader) => await working?.work(leader),
+  };
+};
+
+const topicChanges: ClientKind = (shared, { topics }) => ({
+  keepBusy: (leader) => void shared.spawn(() => topics.create([leader])),
+
+  send(node, writes, isController) {
+    if (writes > 1 && isController)
+      shared.spawn(() => topics.create([node], Math.min(writes, manyPartitions)));
+  },
+
+  work: async (leader, nodes) => (await topics.create(nodes)) && topics.deleteOne(leader),
+  mayLag: true,
+});
+
+/** At each moment the clients act in this order. */
+export const clientTable: readonly ClientKind[] = [
+  consumers,
+  metadata,
+  plainProducers,
+  commits,
+  idempotentProducers,
+  transactions,
+  topicChanges,
+];
