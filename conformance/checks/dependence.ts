@@ -28,17 +28,20 @@ const derived: Readonly<Record<string, readonly string[]>> = {
   ConsumerGroupHeartbeat: ['ConsumerGroupDescribe'],
 };
 
+/** Cases compare the result of a lookup by time, and prepare nothing with it. */
+const ofLookupsByTime: readonly WrongResponse['rule'][] = ['LOF-004', 'LOF-008.1'];
+
 /** These responses decide where any later request goes, and how it names its topic. */
 const routing: readonly string[] = ['Metadata', 'FindCoordinator', 'CreateTopics'];
 
 /** `later` is a request and its response. */
 export function dependsOn(
-  { exchange: { api, received }, field, actual }: WrongResponse,
+  { exchange: { api, received }, rule, field, actual }: WrongResponse,
   later: readonly TranscriptFrame[],
 ): boolean {
   const laterApi = later.at(-1)?.api;
   if (laterApi === undefined || laterApi === api || routing.includes(api)) return true;
-  if (derived[api]?.includes(laterApi)) return true;
+  if (derived[api]?.includes(laterApi) && !ofLookupsByTime.includes(rule)) return true;
 
   // After a wrong header, any field may have been read at the wrong position.
   if (field === endOfResponse)

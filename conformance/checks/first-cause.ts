@@ -220,6 +220,8 @@ function usesResult(earlier: Observation, later: Observation): boolean {
   const [first, second] = [checkedFrames(earlier).at(-1), checkedFrames(later).at(-1)];
   if (first === second || earlier.requirement === later.requirement) return true;
   if (consequenceOfObservation(earlier) === 'error' && !changesNothing(first?.api)) return true;
+  // Two requests that were both accepted have no value in common.
+  if (isAcceptance(earlier) && isAcceptance(later)) return false;
   const { actual, kind } = earlier.difference ?? {};
   return actual === later.difference?.actual || (kind !== 'error' && actual === later.difference?.expected);
 }

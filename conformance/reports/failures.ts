@@ -182,7 +182,9 @@ function endingOf(result: CaseResult): Failure[] {
         { ...ended, ...crash, key: `${verdict} ${cause}`, title: 'a broker runs, but no longer serves' },
       ];
     const title = printed ?? (ending?.exit ? `the broker ${ending.exit}` : caseId);
-    return [{ ...ended, ...crash, key: `${verdict} ${exit}`, title }];
+    // One panic is one cause, whichever addresses and indexes it prints.
+    const how = printed?.replace(/\w*\d\w*/g, '#') ?? exit;
+    return [{ ...ended, ...crash, key: `${verdict} ${how}`, title }];
   }
   if (!undecided.includes(verdict)) return [];
   const isRefused = ['refused', 'no-topic', 'inconclusive'].includes(cause);

@@ -64,7 +64,7 @@ export function exitEvents(
   });
 }
 
-/** The panic or fatal error that an account quotes, for display. */
+/** The panic or fatal error that an account quotes. Reports show it, and group crashes by it. */
 export const printedCause = (lines: readonly { readonly text: string }[]): string | undefined =>
   lines
     .filter(({ text }) => text.startsWith(quoteLead))

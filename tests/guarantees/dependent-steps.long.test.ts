@@ -97,7 +97,7 @@ test.each([
       [id, 'ACK-002'],
     ]);
     expect(run.of('LOG-012').state).toBe('undecided');
-    expect(durabilityOf(run).state).not.toBe('lost');
+    expect(durabilityOf(run).text).not.toMatch(id === 'BAT-001' ? /LOST/ : /LOG-012|RCV-001|BAT-008/);
   },
 );
 
@@ -106,6 +106,15 @@ test('a wrong response about the topic of the runner breaks no client', async ()
   const silent = { apis: ['InitProducerId'], unserved: { from: 0, how: 'drops' } };
   expect((await runWith([noEntry], 'idempotence/known-clients')).violated).toEqual([]);
   expect((await runWith([noEntry, silent], 'idempotence/known-clients')).violated).toEqual(['IDM-022']);
+});
+
+test('a malformed topic of another case does not take the blame for a failure', async () => {
+  const response = (body, sent) =>
+    sent.body.topics === null
+      ? { ...body, topics: [...body.topics, { name: 'other', partitions: [] }] }
+      : body;
+  const bugs = [{ apis: ['Metadata'], response }, changing('CreateTopics', () => ({ validateOnly: false }))];
+  expect((await runWith(bugs, 'controller/validate-only[version=7]')).violated).toEqual(['TOP-018']);
 });
 
 test('an empty expression that matches all topics fails one case, which shows that field', async () => {

@@ -180,7 +180,7 @@ describe('a valid request that fails leaves the requirement of its case undecide
     expect(
       [requirements.find(({ id }) => id === 'CGP-003').state, exitCode],
       cases.map(lineOf).join('\n'),
-    ).toEqual(['untestable', 1]);
+    ).toEqual(['undecided', 1]);
   });
 
   test('but a refused API that the case does without hides no wrong answer', async () => {

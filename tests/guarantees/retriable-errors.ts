@@ -2,7 +2,7 @@
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import type { Claims } from '../../conformance/claims.ts';
-import { type ErrorName, refusal } from '../../conformance/client/proxy/answers.ts';
+import { type ErrorName, errorsIn, refusal } from '../../conformance/client/proxy/answers.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { withChangedMessages } from '../../conformance/mutants/messages/changed-messages.ts';
 import { retriableErrors } from '../../conformance/mutants/messages/disturbed-subject.ts';
@@ -18,7 +18,7 @@ const refusals: Partial<Record<ErrorName, readonly string[]>> = {
   COORDINATOR_LOAD_IN_PROGRESS: [
     ...['JoinGroup', 'SyncGroup', 'Heartbeat', 'LeaveGroup', 'ConsumerGroupHeartbeat', 'ListGroups'],
     ...['InitProducerId', 'AddPartitionsToTxn', 'AddOffsetsToTxn', 'TxnOffsetCommit', 'EndTxn'],
-    ...['OffsetCommit', 'OffsetDelete', 'ListTransactions'],
+    ...['OffsetCommit', 'OffsetFetch', 'OffsetDelete', 'ListTransactions'],
   ],
 };
 const sameForm: Readonly<Record<string, string>> = {
@@ -35,13 +35,16 @@ function limitationsWith(isDue: (api: string) => boolean): Limitation[] {
         isDue(api) ? refusal({ api: sameForm[api] ?? api, version, request }, error as ErrorName) : undefined,
     }),
   );
-  const withEffect = Object.entries(retriableErrors).map(
-    ([api, refuse]): Limitation => ({
-      apis: [api],
-      // A fetch session would remember that it has returned the records.
-      response: (body) => (!body.sessionId && isDue(api) ? refuse(body) : body),
-    }),
-  );
+  const withEffect = Object.entries(retriableErrors)
+    .filter(([api]) => api !== 'OffsetFetch')
+    .map(
+      ([api, refuse]): Limitation => ({
+        apis: [api],
+        // A fetch session would remember that it has returned the records.
+        response: (body) =>
+          !body.sessionId && errorsIn(body).length === 0 && isDue(api) ? refuse(body) : body,
+      }),
+    );
   return [...withoutEffect, ...withEffect];
 }
 

@@ -102,7 +102,9 @@ export class ClusterView {
     for (const broker of brokers) this.#checkAddress(exchange, broker, 'META-017');
     for (const topic of rowsOf(response.topics).filter(({ errorCode }) => errorCode === 0)) {
       this.#noteId(exchange, topic);
-      if (isSteady) this.#checkTopic(exchange, topic, ids);
+      // A list of all topics also has those of other cases, which may have been created by invalid requests.
+      const isOwn = rowsOf(exchange.body.topics).length > 0 || this.#created.has(topic.name);
+      if (isSteady && isOwn) this.#checkTopic(exchange, topic, ids);
     }
     if (response.clusterId === '') wrong('META-014', 'clusterId', 'an id', { ...detail, needsFailure: true });
     const { controllerId = -1 } = response;

@@ -61,7 +61,7 @@ export async function execute(execution: Execution): Promise<Executed> {
 async function executeOnce(execution: Execution, preconditions: Preconditions): Promise<Executed> {
   const run = new CaseRun(execution, preconditions);
   const { caseSubject, client, transcript, session } = run;
-  const seen = await observe(run);
+  const seen = await withUnreadError(run, await observe(run));
   const awaited = client.waits.describeOpen?.();
   const endPosition = transcript.position;
   const { cutOff = new CutOff() } = execution;
@@ -112,6 +112,27 @@ async function observe(run: CaseRun): Promise<Trace> {
   // If the broker has ended, perhaps because of a case that ran at the same time, a failed check is reported as a crash.
   const crash = definition.destructive ? undefined : await crashEnding(run);
   return crash ? { ...seen, ending: crash } : seen;
+}
+
+/** Marks the failures of a case that has taken a request for waiting, which had got a retriable error. */
+async function withUnreadError(
+  { client, transcript, execution, positions }: CaseRun,
+  seen: Trace,
+): Promise<Trace> {
+  const hasGoneWrong = seen.ending !== undefined || seen.observations.some(({ passed }) => !passed);
+  // An inconclusive case may still be running, and runs again anyway.
+  const isExempt =
+    execution.definition.isDrawn || seen.ending?.kind === 'inconclusive' || seen.ending?.kind === 'gone';
+  if (!hasGoneWrong || isExempt) return seen;
+
+  await client.pollRebalances().catch(() => undefined);
+  if (!transcript.responses.unsettled) return seen;
+
+  const { error: unsettledError, sent } = transcript.responses.unsettled;
+  const observations = seen.observations.map((each, at) =>
+    each.passed || positions[at]! <= sent.ordinal ? each : { ...each, unsettledError },
+  );
+  return { ...seen, observations, unsettledError };
 }
 
 /** A case that has exceeded its time limit is still running, and must not disturb the cluster meanwhile. */

@@ -30,7 +30,10 @@ export default defineCase({
       [BROKER, String(node), [['log.cleaner.backoff.ms', SET, '12345']]],
       [BROKER, '', [['log.retention.ms', SET, '7654321']]],
     ]);
-    expect('CFG-015', codes, 'error codes of the changes', 'error').equals([NONE, NONE, NONE]).orStop();
+    expect
+      .undeclared('PIPE-011', codes, 'error codes of the changes', 'error')
+      .equals([NONE, NONE, NONE])
+      .orStop();
     const applied = (await untilValue(client, [TOPIC, topic, 'retention.ms'], '7654321')) === '7654321';
     await cluster.restart(node, axis.how === 'kill' ? 'kill' : 'clean');
     await untilServed(client, topic);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { type Growth, grow, grown, partitionsOf } from '../../testkit/admin/create-partitions.ts';
+import { grow, grown, partitionsOf } from '../../testkit/admin/create-partitions.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -13,7 +13,7 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, evidence, axis, topicName } = context;
     const version = Number(axis.version);
-    const topic = topicName();
+    let topic = topicName();
     const node = cluster.nodes[0]!;
     const unknown = node + 1_000;
     await client.createTopic(topic, { partitions: 2 });
@@ -21,19 +21,27 @@ export default defineCase({
       (((await grown(client, topic, count))?.partitions ?? []) as readonly Tree[])
         .toSorted((a, b) => Number(a.partitionIndex) - Number(b.partitionIndex))
         .map((row) => row.replicaNodes);
-    const before = await replicasOf(2);
-    const refused: Readonly<Record<string, Growth>> = {
-      'too few assignments': [topic, 4, [[node]]],
-      'too many assignments': [topic, 3, [[node], [node]]],
-      'no assignment': [topic, 3, []],
-      'an empty assignment': [topic, 3, [[]]],
-      'a broker twice': [topic, 3, [[node, node]]],
-      'a broker that does not exist': [topic, 3, [[unknown]]],
+    let before = await replicasOf(2);
+    const refused: Readonly<Record<string, readonly [count: number, assignments: number[][]]>> = {
+      'too few assignments': [4, [[node]]],
+      'too many assignments': [3, [[node], [node]]],
+      'no assignment': [3, []],
+      'an empty assignment': [3, [[]]],
+      'a broker twice': [3, [[node, node]]],
+      'a broker that does not exist': [3, [[unknown]]],
     };
-    await context.eachExample(Object.entries(refused), async ([what, growth]) => {
-      const codes = await invalidRequest('TOP-031', 'CreatePartitions', grow(client, [growth], { version }));
+    await context.eachExample(Object.entries(refused), async ([what, [count, assignments]]) => {
+      const codes = await invalidRequest(
+        'TOP-031',
+        'CreatePartitions',
+        grow(client, [[topic, count, assignments]], { version }),
+      );
       expect('TOP-031', codes.get(topic), what).isError('INVALID_REPLICA_ASSIGNMENT');
       evidence('refused');
+      if (codes.get(topic) !== 0) return;
+      topic = topicName(what.replaceAll(' ', '-'));
+      await client.createTopic(topic, { partitions: 2 });
+      before = await replicasOf(2);
     });
     const both = await invalidRequest(
       'TOP-032',

@@ -1,4 +1,4 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { FETCH_SESSION_ID_NOT_FOUND, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { fetchWith, openSession } from '../../testkit/records/fetch-session.ts';
@@ -26,6 +26,8 @@ export default defineCase({
         'Fetch',
         fetchWith(client, { id: session.id, epoch }, { version }),
       );
+      // An earlier refusal has ended the session, which the check of FSN-003 reports.
+      if (epoch > 1 && refused.errorCode === FETCH_SESSION_ID_NOT_FOUND) return;
       expect('FSN-002', refused.errorCode, `error code for epoch ${epoch} instead of 2`).isError(
         'INVALID_FETCH_SESSION_EPOCH',
       );

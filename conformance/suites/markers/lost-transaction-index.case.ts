@@ -55,7 +55,10 @@ export default defineCase({
     const before = await endsOf(context, topic);
     const seen = await views(context, topic, before.lastStableOffset);
     evidence('aborted', abortedIn(seen));
-    expect('MARK-019.1', before.lastStableOffset, 'last stable offset before the stop').equals(first);
+    expect
+      .undeclared('MARK-003', before.lastStableOffset, 'last stable offset before the stop')
+      .equals(first)
+      .orStop();
 
     await cluster.restart(cluster.nodes[0]!, 'kill', (disk) => damage(context, disk, topic));
     await untilServed(client, topic);

@@ -76,7 +76,7 @@ export default defineCase({
 
     expect('RAS-005', await reassign(null), 'error code of the cancellation').isError('NONE');
     const restored = await eventualPartition(client, topic, ({ replicas }) => !replicas.includes(third));
-    expect('RAS-005', restored.replicas, 'replicas after the cancellation').equals([first, second]);
+    expect('RAS-005', restored.replicas, 'replicas after the cancellation').equals([first, second]).orStop();
     // With ZooKeeper the brokers may learn of the replicas before the leader epoch.
     const raised = await eventualPartition(
       client,

@@ -20,7 +20,8 @@ export default defineCase({
     await client.createTopic(topic);
     await client.store(topic, 0, batch(records(6, await wallClock(client))));
     await deleteRecords(client, topic, 2n); // This offset is inside the only batch.
-    expect('DRC-002', await earliest(context, topic), 'log start offset before the restart')
+    expect
+      .undeclared('DRC-001.1', await earliest(context, topic), 'log start offset before the restart')
       .equals(2n)
       .orStop();
 

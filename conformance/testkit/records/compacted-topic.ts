@@ -178,7 +178,10 @@ export class Table {
     );
   }
 
-  /** Waits until all closed segments are cleaned, and expects exactly the remaining offsets. */
+  /**
+   * Waits until all closed segments are cleaned, and expects exactly the remaining offsets.
+   * With `wholeAt`, a moment such as `after cleaning`, it also makes the checks of `expectWhole`.
+   */
   async cleaned(id: RequirementId, what = 'remaining offsets', wholeAt?: string): Promise<ParsedBatch[]> {
     const { survivors, survivingOffsets } = this;
     const batches = await this.readUntil(
@@ -233,7 +236,9 @@ export class Table {
   #reportEarlyTombstones(wanted: readonly Content[], found: readonly Content[]): bigint[] {
     const early = earlyTombstones(wanted, found);
     if (early.length > 0)
-      this.#context.expect.undeclared('CMP-004', early, removedEarly, { consequence: 'records' }).equals([]);
+      this.#context.expect
+        .undeclared('CMP-004', early, removedEarly, { consequence: 'records', api: 'Fetch' })
+        .equals([]);
     return early;
   }
 }

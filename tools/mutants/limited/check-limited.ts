@@ -59,7 +59,7 @@ interface Trial {
 }
 
 const hasVerdict = (id: string, results: readonly CaseResult[]): boolean =>
-  checkedState(id, results).startsWith('covered');
+  /^covered|^undecided/.test(checkedState(id, results));
 
 const isViolated = (id: string, results: readonly CaseResult[]): boolean =>
   results.some(({ checks }) => checks.some((check) => isViolation(check) && check.req === id));

@@ -1,0 +1,100 @@
+/**
+ * Goal    no case fails a correct broker because one of its requests has got a retriable error.
+ * Method  the simulated reference, with one error for each request of a case in turn.
+ */
+import { expect, test } from 'vitest';
+import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { refusal } from '../../conformance/client/proxy/answers.ts';
+import { asReal } from '../../conformance/mutants/messages/disturbed-subject.ts';
+import { withNumbers } from '../../conformance/mutants/messages/limitation.ts';
+import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
+import { loadCases } from '../../conformance/runner/suite.ts';
+import { needsRetry } from '../../conformance/verdict/result-of.ts';
+import { requirements } from '../../spec/requirements/index.ts';
+import { runCase } from '../support/one-case.ts';
+import {
+  allProfiles,
+  briefSuite,
+  isCheap,
+  isThorough,
+  limits,
+  lineOf,
+  lotOf,
+  repeating,
+  simRun,
+} from '../support/sim-run.ts';
+import { withEachError } from './retriable-errors.ts';
+
+const again = repeating('tests/guarantees/retriable-errors.long.test.ts');
+const suite = (await briefSuite())
+  .filter((each) => isCheap(each) && !each.isDrawn && (each.needs ?? []).every((need) => need === 'time'))
+  .filter(({ checks }) => checks.some((id) => requirements[id].profile === 'protocol'));
+
+const refusing = (api, error, isDue) => ({
+  apis: [api],
+  answer: ({ version, body }) => (isDue(body) ? refusal({ api, version, request: body }, error) : undefined),
+});
+
+test('an attempt with one retriable error passes, or is repeated', limits, async () => {
+  const results = [];
+  for (const definition of suite.filter((each) => isThorough || lotOf(each, 'retriable', 30) === 0))
+    results.push(...(await withEachError(definition, 20)));
+
+  const final = results.filter((own) => own.verdict !== 'pass' && !needsRetry([{ own, mayDiffer: true }]));
+  expect(results.length).toBeGreaterThan(0);
+  expect(
+    final.map((result) => `${result.axes.error} ${lineOf(result)}`),
+    again,
+  ).toEqual([]);
+});
+
+test('the end of a log does not come from a ListOffsets that has failed', async () => {
+  const results = await withEachError(
+    suite.find(({ id }) => id === 'produce/size-limit'),
+    Infinity,
+  );
+  const ofReads = results.filter(({ axes }) => /ListOffsets|Fetch/.test(axes.error));
+  expect([...new Set(ofReads.map(({ verdict }) => verdict))]).toEqual(['pass']);
+});
+
+test('the first FindCoordinator for each key may get COORDINATOR_NOT_AVAILABLE', async () => {
+  const known = new Set();
+  const hasNewKey = ({ key, coordinatorKeys = [key] }) =>
+    coordinatorKeys.filter((each) => !known.has(each) && known.add(each)).length > 0;
+  const starting = refusing('FindCoordinator', 'COORDINATOR_NOT_AVAILABLE', hasNewKey);
+  const subject = asReal(withLimitations(await openSimulated(allProfiles), [starting]));
+  const select = ['protocol/independent-entries[api=FindCoordinator]'];
+  const { results } = await simRun(
+    subject,
+    await loadCases(['protocol/independent-entries']),
+    {},
+    { select },
+  );
+  expect(results.map(({ verdict, attempt }) => [verdict, attempt])).toEqual([['pass', 1]]);
+});
+
+test('the retry after a retriable error passes a correct broker, and fails a faulty one', async () => {
+  const accepts = {
+    apis: ['Produce'],
+    response: (body) => withNumbers(body, /^errorCode$/, (code) => (code === 45 ? 0 : code)),
+  };
+  const verdicts = [];
+  for (const bugs of [[], [accepts]]) {
+    let requests = 0;
+    const once = refusing('Produce', 'NOT_LEADER_OR_FOLLOWER', () => requests === 2);
+    const count = (name, number) => {
+      if (name === 'Produce') requests = number;
+    };
+    const { verdict, otherAttempts } = await runCase(
+      'idempotence/gap',
+      await openSimulated(allProfiles),
+      [once, ...bugs],
+      count,
+    );
+    verdicts.push([verdict, otherAttempts?.length]);
+  }
+  expect(verdicts).toEqual([
+    ['pass', 1],
+    ['fail', 1],
+  ]);
+});
