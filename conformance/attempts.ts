@@ -8,12 +8,16 @@ export const hasFailed = (attempt: Attempt): boolean => attempt.verdict === 'fai
 export const failedChecks = ({ checks }: Pick<Attempt, 'checks'>): CheckResult[] =>
   checks.filter(({ verdict }) => verdict === 'fail');
 
-/** Whether the check has failed only because of an earlier violation, which is at least as severe. */
+/**
+ * Whether the check has failed only because of an earlier violation, which is at least as severe. A known bug
+ * lists the requirements that it violates, so all its checks count.
+ */
 export const isFollowUp = (
   { followUpOf, verdict }: CheckResult,
-  { checks }: Pick<Attempt, 'checks'>,
+  { checks, knownFault }: CaseResult,
 ): boolean =>
   followUpOf !== undefined &&
+  knownFault === undefined &&
   checks.some(
     (cause) => cause.req === followUpOf && !cause.followUpOf && ['fail', verdict].includes(cause.verdict),
   );

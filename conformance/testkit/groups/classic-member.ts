@@ -24,11 +24,10 @@ import type { Client, Connection } from '../../driver/client/client.ts';
 import { nonAsciiId } from '../../driver/client/ids.ts';
 import type { Reply } from '../../driver/client/replies.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
-import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
+import { coordinatorErrors, startingCoordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { CaseEnded, unexpected, untestable } from '../../driver/endings.ts';
 import type { Api, Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { requireSettled } from '../cluster/expected-response.ts';
 import { mustSucceed, untilDone } from '../cluster/retries.ts';
 import { timeToArriveMs } from '../cluster/waiting-requests.ts';
 import { bytes, ClassicRequests, type MemberOptions } from './classic-requests.ts';
@@ -104,8 +103,11 @@ export class Member extends ClassicRequests {
   async takeId(): Promise<void> {
     const { preconditions } = this.#client;
     if (preconditions.learnt.admitsAtOnce) return;
-    const { errorCode, memberId } = await this.#call(this.joinRequest(this.#joinVersion));
-    requireSettled('JoinGroup', { errorCode });
+    const { errorCode, memberId } = await this.#client.within(
+      5_000,
+      async () => await this.#call(this.joinRequest(this.#joinVersion)),
+      (response) => !startingCoordinatorErrors.has(response.errorCode),
+    );
     if (errorCode === MEMBER_ID_REQUIRED) this.id = memberId;
     if (errorCode !== NONE) return;
     preconditions.learn({ admitsAtOnce: true });
