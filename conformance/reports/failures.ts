@@ -161,7 +161,8 @@ const undecided: readonly Verdict[] = ['kit-fault', 'harness-fault', 'inconclusi
 
 function endingOf(result: CaseResult): Failure[] {
   const { caseId, verdict, reason = 'no reason was given', exchange, ending } = result;
-  const { cause = verdict, exit = caseId, trigger = 'fault', isRace } = ending ?? {};
+  const origin = ending?.suspects ? 'the request that causes it is unknown' : caseId;
+  const { cause = verdict, exit = origin, trigger = 'fault', isRace } = ending ?? {};
   const ended = {
     verdict,
     found: reason,
@@ -181,7 +182,7 @@ function endingOf(result: CaseResult): Failure[] {
       return [
         { ...ended, ...crash, key: `${verdict} ${cause}`, title: 'a broker runs, but no longer serves' },
       ];
-    const title = printed ?? (ending?.exit ? `the broker ${ending.exit}` : caseId);
+    const title = printed ?? (ending?.exit ? `the broker ${ending.exit}` : origin);
     // One panic is one cause, whichever addresses and indexes it prints.
     const how = printed?.replace(/\w*\d\w*/g, '#') ?? exit;
     return [{ ...ended, ...crash, key: `${verdict} ${how}`, title }];

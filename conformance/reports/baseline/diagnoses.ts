@@ -6,6 +6,7 @@
  *         other values, because these may differ in every run.
  */
 import { errorCodes, isErrorName } from '../../../spec/protocol/errors.ts';
+import { unreadableKey } from '../../acknowledged/unreadable.ts';
 import { topicPrefix } from '../../checks/check-names.ts';
 import { isCutShort } from '../../checks/checks.ts';
 import { type FailedChecks, failedChecksOf, isEarlyEnd } from '../../checks/named-checks.ts';
@@ -37,7 +38,6 @@ export interface FoundFailure extends Failure {
 /** One text for a failure. */
 export const keyOf = ({ requirement, diagnosis }: Failure): string => `${requirement} ${diagnosis}`;
 
-const unreadableKey = 'unreadable';
 const endings: readonly string[] = ['crash', 'timeout', 'inconclusive'] satisfies Verdict[];
 
 /** The failures of a result that a baseline may hold: everything that makes the exit code 1 or 2, except faults of ktck, of adapters and of the machine. */
