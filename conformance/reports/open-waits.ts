@@ -28,5 +28,9 @@ export function withOpenWaits(failures: readonly Failure[], waits: readonly Open
       hint: `Decide it with --select '${wait.test}' and without --budget.`,
     };
   });
-  return [...failures.filter((failure) => !waits.some((wait) => isEndOf(wait, failure))), ...entries];
+
+  // A wait with a result can be repeated, so it stands for the others of its entry.
+  const keysWithResult = entries.filter(({ result }) => result).map(({ key }) => key);
+  const shown = entries.filter(({ key, result }) => result || !keysWithResult.includes(key));
+  return [...failures.filter((failure) => !waits.some((wait) => isEndOf(wait, failure))), ...shown];
 }

@@ -52,6 +52,7 @@ async function run({
   topics = /^(?!.*control)/,
   rest,
   listener = {},
+  troubleBetween,
 }) {
   const inner = await openSimulated(allProfiles);
   const budget = new AbortController();
@@ -72,7 +73,7 @@ async function run({
 
   const selected = [quick, restarting(rest && ((context) => rest(context, inner)))];
   const plan = () => selected.map((each) => ({ cases: [each], isBrief: false }));
-  const options = { signal: budget.signal, plan, skipsRestarts: true, failFast: true };
+  const options = { signal: budget.signal, plan, skipsRestarts: true, failFast: true, troubleBetween };
   const outcome = await simRun(asReal({ ...inner, call }), selected, listener, options);
   const { results: cases, leftOut, stoppedEarly } = endedInTime(outcome, selected, 1_000);
 
@@ -118,6 +119,7 @@ describe.each(['KAFKA_STORAGE_ERROR', 'UNKNOWN_SERVER_ERROR', 'NOT_LEADER_OR_FOL
 test.each([
   ['the time ends during an election', { error: 'NOT_LEADER_OR_FOLLOWER', budgetS: 8 }, 0],
   ['the time ends soon after another error', { error: 'KAFKA_STORAGE_ERROR', budgetS: 8 }, 2],
+  ['the disk is full', { error: 'KAFKA_STORAGE_ERROR', troubleBetween: () => ({ kind: 'disk' }) }, 2],
   ['the account may not read', { error: 'TOPIC_AUTHORIZATION_FAILED' }, 2],
   ['Fetch has never worked', { error: 'UNKNOWN_SERVER_ERROR', topics: /./ }, 2],
   [

@@ -187,6 +187,10 @@ export class DataAttempt {
 
   /** Takes the verdict so far, while the cluster is as the read has found it. */
   async conclude(): Promise<void> {
+    // A correct broker takes a log offline when the disk of the machine is full.
+    const trouble = this.data.unreadable && this.#surroundings.options.troubleBetween?.(0, performance.now());
+    if (trouble?.kind === 'disk') this.data.unreadable = undefined;
+
     this.#verdict = dataVerdict(this.data);
     this.#whyOff = this.data.acknowledged.whyOff;
     const debugging = this.#surroundings.options.debugging?.(this.observed.session.subject);
