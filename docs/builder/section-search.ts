@@ -22,14 +22,14 @@ const SYNONYM_WEIGHT = 0.85;
 const NEAR_BONUS = 0.12;
 const NEAR_WORDS = 3;
 /** For a heading that has exactly the keywords of the query. */
-const HEADING_BONUS = 0.5;
+const HEADING_BONUS = 1;
 /** If both the query and the heading begin with "why". */
 const REASON_BONUS = 0.25;
 /** The headings of so many sections are loaded, each with a request. */
 const CANDIDATES = 30;
 
 /** A word counts most in a heading. The summary only repeats a part of the text. */
-const ranking = { pageLength: 0.5, metaWeights: { title: 1.2, page: 0.8, summary: 0 } };
+const ranking = { pageLength: 0.5, metaWeights: { title: 3, page: 0.8, summary: 0 } };
 
 interface Fragment {
   readonly raw_url: string;

@@ -38,6 +38,9 @@ const expected: Readonly<Record<string, string>> = {
   'how does a client find the leader': '~chapters/05-metadata',
   'what happens when a zombie controller wakes up':
     'chapters/30-controller-election#fencing-a-zombie-controller',
+  'when are old messages thrown away': 'chapters/15-retention#when-old-records-are-deleted',
+  'what happens when a disk breaks': 'chapters/18-directories#what-happens-when-a-disk-fails',
+  'how does a new server join': '~chapters/20-membership#how-a-broker-joins-the-cluster',
   'What is the purgatory?': 'chapters/03-purgatory',
 };
 
