@@ -59,7 +59,9 @@ function featureTable(title: string, features: Statement['features']): VNode {
         { class: `number ${each.isUnmetClaim ? 'bad' : (resultTones[each.state] ?? 'calm')}` },
         resultText(each),
       ),
-      ...countsOf(each.items).map((count, at) => h('span', { class: `number ${tones[at]}` }, count || '')),
+      ...countsOf(each.items).map((count, at) =>
+        h('span', { class: `number ${tones[at]}`, 'data-head': featureHeads[at + 2] }, count || ''),
+      ),
     ]),
   );
   return table(title, featureHeads, rows, 'counts');

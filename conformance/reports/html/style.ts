@@ -54,6 +54,9 @@ code.good { color:var(--good); } code.bad { color:var(--bad); }
 .command { display:flex; gap:.8rem; align-items:center; background:var(--calm-back); border-radius:8px; padding:.5rem .5rem .5rem .9rem; } .command code { flex:1; }
 .facts { display:grid; grid-template-columns:max-content minmax(0, 1fr); gap:.35rem 1.5rem; } .facts dt { color:var(--soft); } .facts dd { margin:0; overflow-wrap:anywhere; }
 footer { color:var(--soft); border-top:1px solid var(--line); padding:1rem 0 2rem; font-size:.9rem; }
-@media (max-width:40rem) { .findings .facts { grid-template-columns:minmax(0, 1fr); margin-left:-1.6rem; } }
+@media (max-width:40rem) { .findings .facts { grid-template-columns:minmax(0, 1fr); margin-left:-1.6rem; }
+  nav ul { row-gap:0; } .seen { -webkit-line-clamp:8; } .counts thead, .counts td:has(> :empty) { display:none; }
+  .counts tr { display:flex; flex-wrap:wrap; column-gap:1rem; padding:.5rem .8rem; } .counts tr + tr { border-top:1px solid var(--line); }
+  .counts tr > * { padding:0; border:0; } .counts tr > :nth-child(-n+2) { width:100%; } .counts [data-head]::before { content:attr(data-head) ": "; } }
 @media print { nav, .filters, .copy { display:none; } .page[hidden] { display:block !important; } }
 `;

@@ -16,9 +16,11 @@ import {
 /** The view after each step. */
 type Run = readonly ClusterView[];
 
-/** A phone shows the text of a picture of this width about as large as that of the page. */
+/** A phone shows the text of a picture of this width at 13 px. */
 const WIDTH = 320;
 const FULL_WIDTH = WIDTH - 2 * MARGIN;
+/** It leaves room for a font that is wider than Arial. */
+const TEXT_WIDTH = FULL_WIDTH - 40;
 const BROKER_HEIGHT = 3 * LINE_HEIGHT + 6;
 
 /** Draws one part of the picture from the height `top` down. */
@@ -53,7 +55,10 @@ export function pictureOfRuns(
     width: WIDTH,
     drawing: { elements, height },
     legend: { green: 'in the ISR', yellow: 'eligible', absent: 'neither', red: 'leads without the record' },
-    caption: `A box shows a broker, its log and its high watermark (HW). The topic has min.insync.replicas=${setup.topicSettings?.['min.insync.replicas']}. The run without the rule uses the mutant ${rule.mutant}.`,
+    caption: wrapped(
+      `A box shows a broker, its log and its high watermark (HW). The topic has min.insync.replicas=${setup.topicSettings?.['min.insync.replicas']}. The run without the rule uses the mutant ${rule.mutant}.`,
+      TEXT_WIDTH,
+    ).join('\n'),
   };
 }
 
@@ -70,7 +75,7 @@ function comparison(withRule: ClusterView, withoutRule: ClusterView): Row[] {
 }
 
 function band(words: string): Row {
-  const lines = wrapped(words, FULL_WIDTH - 12);
+  const lines = wrapped(words, TEXT_WIDTH);
   const height = lines.length * LINE_HEIGHT + 6;
   return (top) => {
     const background = box({ x: MARGIN, y: top }, FULL_WIDTH, height, 'band');
@@ -79,7 +84,7 @@ function band(words: string): Row {
 }
 
 function paragraph(words: string, style = ''): Row {
-  const lines = wrapped(words, FULL_WIDTH - 12);
+  const lines = wrapped(words, TEXT_WIDTH);
   return (top) => ({
     elements: text({ x: MARGIN + 6, y: top }, lines, `start ${style}`.trim()),
     height: lines.length * LINE_HEIGHT,
