@@ -79,7 +79,7 @@ function modelText(): string {
   const seconds = cpuSecondsOf(() => {
     states = search();
   });
-  return `\`ktck model\` searches all ${count(states)} states of the rules since KIP-320 in ${seconds.toFixed(2)} CPU-seconds. TLC needed 20.5 CPU-seconds for the same
+  return `\`ktck model kip-320\` searches all ${count(states)} states of the rules since KIP-320 in ${seconds.toFixed(2)} CPU-seconds. TLC needed 20.5 CPU-seconds for the same
 states of the [TLA+ model](https://github.com/hachikuji/kafka-specification), with one worker.
 `;
 }

@@ -62,6 +62,8 @@ describe('exit codes', () => {
     [0, ['list', '--select', 'protocol/*'], ''],
     [0, ['--help'], ''],
     [1, ['model', 'no-truncation'], ''],
+    [1, ['model', 'early-read'], ''],
+    [64, ['model', 'reference', '--epochs', '2'], 'takes --records and --changes'],
     [64, ['model', 'kip-1'], 'only kip-320, before-kip-101'],
   ])('%i: ktck %j', (status, args, sentence) => {
     const ran = ktck(args);

@@ -1,5 +1,9 @@
 /** `ktck model`: searches all states that the replication rules can reach, and tells the shortest way to a lost record. */
 import { Command, InvalidArgumentError } from 'commander';
+import { checkDurability, defaultBounds } from '../../conformance/model/durability/model.ts';
+import { boundsText, logLines, stepText } from '../../conformance/model/durability/sentences.ts';
+import { type DurabilityVariant, durabilityVariants } from '../../conformance/model/durability/variants.ts';
+import type { Exploration, Step } from '../../conformance/model/explore.ts';
 import { checkReplication, smallBounds } from '../../conformance/model/replication/model.ts';
 import { sentenceOf, stateLines } from '../../conformance/model/replication/sentences.ts';
 import { type Variant, variants } from '../../conformance/model/replication/variants.ts';
@@ -8,30 +12,49 @@ import { helpText } from '../help.ts';
 import { positiveInteger } from './run.ts';
 
 interface ModelFlags {
-  readonly replicas: number;
-  readonly logSize: number;
-  readonly records: number;
-  readonly epochs: number;
+  readonly replicas?: number;
+  readonly records?: number;
+  readonly changes?: number;
+  readonly crashes?: number;
+  readonly logSize?: number;
+  readonly epochs?: number;
 }
 
 /** About two gigabytes. */
 const mostStates = 30_000_000;
-const known: Readonly<Record<string, Variant>> = variants;
-const widest = Math.max(...Object.keys(known).map(({ length }) => length));
+const historical: Readonly<Record<string, Variant>> = variants;
+const names = [...Object.keys(historical), ...Object.keys(durabilityVariants)];
+const widest = Math.max(...names.map(({ length }) => length));
+
+const listOf = (some: Readonly<Record<string, { readonly title: string }>>): string =>
+  Object.entries(some)
+    .map(([name, { title }]) => `  ${name.padEnd(widest)}  ${title}`)
+    .join('\n');
 
 const examples = `
-A state is the logs, leaders, ISRs and high watermarks of one partition. The search begins with empty logs and applies each rule to each
-state: elections, failures, late LeaderAndIsr requests, appends, fetches, truncations and changes of the ISR. Checked in each state:
+A state is the logs, leaders, ISRs and high watermarks of one partition. The search begins with empty logs, and applies each event to each state.
+
+The model of KRaft mode has eligible replicas, changes of min.insync.replicas, crashes, late proposals and late metadata. It checks:
+  CompleteCandidates  every replica that can be elected has every committed record
+  CompleteLeader      the leader has them
+Without flags it searches within these bounds. With flags, the first line supplies the missing ones:
+${defaultBounds.map((bounds) => `  ${boundsText(bounds)}`).join('\n')}
+
+Its variants:
+${listOf(durabilityVariants)}
+
+The model of earlier releases has late LeaderAndIsr requests, and the history of the rules for truncation. It checks:
   WeakIsr    records that a leader has committed are on all members of the ISR that it knows
   StrongIsr  they are on all replicas that the controller may elect
+Its defaults are --replicas ${smallBounds.replicas} --records ${smallBounds.records} --log-size ${smallBounds.logSize} --epochs ${smallBounds.maxEpoch + 1}. These flags alone select kip-320.
 
-Variants:
-${Object.entries(known)
-  .map(([name, { title }]) => `  ${name.padEnd(widest)}  ${title}`)
-  .join('\n')}
+Its variants:
+${listOf(historical)}
 
 Examples:
   ktck model
+  ktck model apache-kafka
+  ktck model reference --changes 5
   ktck model before-kip-101
   ktck model kip-320 --epochs 4
 
@@ -46,11 +69,13 @@ Exit codes:
 export function modelCommand(): Command {
   return new Command('model')
     .description('search all states of the replication rules for lost records')
-    .argument('[variant]', 'rules of an earlier release, or the current rules with a bug', 'kip-320')
-    .option('--replicas <n>', 'number of replicas, 1 to 4', upTo(4), smallBounds.replicas)
-    .option('--log-size <n>', 'maximum records in a log, 1 to 4', upTo(4), smallBounds.logSize)
-    .option('--records <n>', 'maximum records written, 1 to 4', upTo(4), smallBounds.records)
-    .option('--epochs <n>', 'maximum leader epochs, 1 to 6', upTo(6), smallBounds.maxEpoch + 1)
+    .argument('[variant]', 'the rules to search; by default those of the reference')
+    .option('--replicas <n>', 'number of replicas, 1 to 4', upTo(4))
+    .option('--records <n>', 'maximum records written, 1 to 4', upTo(4))
+    .option('--changes <n>', 'KRaft mode: maximum decisions of the controller, 1 to 7', upTo(7))
+    .option('--crashes <n>', 'KRaft mode: maximum crashes, 1 to 3', upTo(3))
+    .option('--log-size <n>', 'earlier releases: maximum records in a log, 1 to 4', upTo(4))
+    .option('--epochs <n>', 'earlier releases: maximum leader epochs, 1 to 6', upTo(6))
     .addHelpText('after', helpText(examples))
     .action(modelAction);
 }
@@ -63,29 +88,71 @@ const upTo =
     return count;
   };
 
-function modelAction(name: string, { epochs, ...sizes }: ModelFlags): void {
-  const variant = known[name];
-  if (variant === undefined)
+const print = (...lines: readonly string[]): void => void process.stdout.write(`${lines.join('\n')}\n`);
+
+function modelAction(wanted: string | undefined, flags: ModelFlags): void {
+  const hasKraftFlags = flags.changes !== undefined || flags.crashes !== undefined;
+  const name = wanted ?? (hasKraftFlags || Object.keys(flags).length === 0 ? 'reference' : 'kip-320');
+  if (!names.includes(name))
+    throw new CommandError(exitCodes.usage, `There is no variant "${name}", only ${names.join(', ')}.`);
+
+  const ofKraft = durabilityVariants[name];
+  if (ofKraft && (flags.logSize !== undefined || flags.epochs !== undefined))
     throw new CommandError(
       exitCodes.usage,
-      `There is no variant "${name}", only ${Object.keys(known).join(', ')}.`,
+      `${name} takes --records and --changes, not --log-size or --epochs.`,
     );
-  const bounds = { ...sizes, maxEpoch: epochs - 1 };
-  const { states, levels, broken, isComplete } = checkReplication({ ...variant, bounds, mostStates });
-  const counterexamples = Object.entries(broken);
-  const shortest = counterexamples.toSorted(([, one], [, other]) => one.length - other.length)[0];
-  const lines = [`${name}: ${variant.title}`, ''];
-  if (shortest) {
-    const [, steps] = shortest;
-    lines.push(...steps.map((step, at) => `${String(at + 1).padStart(3)}  ${sentenceOf(step)}`), '');
-    lines.push(...stateLines(steps.at(-1)!.state).map((line) => `     ${line}`), '');
+  if (!ofKraft && hasKraftFlags)
+    throw new CommandError(exitCodes.usage, `${name} takes --epochs, not --changes or --crashes.`);
+
+  print(`${name}: ${(ofKraft ?? historical[name]!).title}`, '');
+  process.exitCode = ofKraft ? searchKraft(ofKraft, flags) : searchHistorical(historical[name]!, flags);
+}
+
+/** Searches within each set of bounds until a check fails, and returns the exit code. */
+function searchKraft({ changedRules }: DurabilityVariant, flags: ModelFlags): number {
+  const all = Object.keys(flags).length === 0 ? defaultBounds : [{ ...defaultBounds[0]!, ...flags }];
+  for (const bounds of all) {
+    print(`Searching with ${boundsText(bounds)}`);
+    const result = checkDurability(changedRules, bounds);
+    const steps = result.broken.CompleteLeader ?? result.broken.CompleteCandidates;
+    if (steps) printSteps(steps, stepText, logLines);
+
+    const exitCode = conclude(result, 'CompleteCandidates and CompleteLeader');
+    if (exitCode !== 0) return exitCode;
   }
+  return 0;
+}
+
+function searchHistorical(
+  variant: Variant,
+  { epochs = smallBounds.maxEpoch + 1, ...sizes }: ModelFlags,
+): number {
+  const bounds = { ...smallBounds, ...sizes, maxEpoch: epochs - 1 };
+  const result = checkReplication({ ...variant, bounds, mostStates });
+  const [shortest] = Object.values(result.broken).toSorted((one, other) => one.length - other.length);
+  if (shortest) printSteps(shortest, sentenceOf, stateLines);
+  return conclude(result, 'WeakIsr and StrongIsr');
+}
+
+function printSteps<State>(
+  steps: readonly Step<State>[],
+  textOf: (step: Step<State>) => string,
+  linesOf: (state: State) => string[],
+): void {
+  print(...steps.map((step, at) => `${String(at + 1).padStart(3)}  ${textOf(step)}`), '');
+  print(...linesOf(steps.at(-1)!.state).map((line) => `     ${line}`), '');
+}
+
+/** Prints the result of one search, and returns its exit code. */
+function conclude({ states, levels, broken, isComplete }: Exploration<unknown>, checks: string): number {
+  const counterexamples = Object.entries(broken);
   for (const [invariant, { length }] of counterexamples)
-    lines.push(`${invariant} is broken after ${length} steps.`);
+    print(`${invariant} is broken after ${length} steps.`);
+
   const count = `${states.toLocaleString('en-US')} states`;
-  if (!isComplete) lines.push(`Undecided: the search ended after ${count}.`);
-  else if (!shortest)
-    lines.push(`WeakIsr and StrongIsr hold in all ${count}, up to ${levels - 1} steps deep.`);
-  process.stdout.write(`${lines.join('\n')}\n`);
-  process.exitCode = shortest ? 1 : isComplete ? 0 : 2;
+  if (!isComplete) print(`Undecided: the search ended after ${count}.`);
+  else if (counterexamples.length === 0)
+    print(`${checks} hold in all ${count}, up to ${levels - 1} steps deep.`);
+  return counterexamples.length > 0 ? 1 : isComplete ? 0 : 2;
 }

@@ -28,8 +28,9 @@ export class Packer {
 
   put(value: number, size: number): void {
     if (!(value >= 0 && value < size)) throw new RangeError(`${value} is not below ${size}`);
-    this.#reserve(bitsOf(size));
-    this.words[this.#word]! |= value << (this.#bits - bitsOf(size));
+    const bits = bitsOf(size);
+    this.#reserve(bits);
+    this.words[this.#word]! |= value << (this.#bits - bits);
   }
 
   take(size: number): number {

@@ -126,7 +126,7 @@ const firstDraft: Readonly<Record<string, Rule>> = {
 };
 
 export const variants = {
-  'kip-320': { title: 'the current rules', rules: currentRules, steps: {} },
+  'kip-320': { title: 'the rules since KIP-320', rules: currentRules, steps: {} },
   'before-kip-101': {
     title: 'before KIP-101: a follower truncates to its high watermark',
     rules: withoutFencing(truncateToHighWatermark),
