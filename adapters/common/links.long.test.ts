@@ -66,6 +66,22 @@ test('holds the bytes of one direction while it is cut, and their connection too
   await vi.waitFor(() => expect(atNode()).toMatch(/more\|end$/), 30_000);
 });
 
+test('a cut with an API key holds only the responses of that API', async () => {
+  const { links, sender, atSender, atNode } = await linked();
+  links.set(2, 1, { isCut: true, apiKey: 1 });
+  sender.write(request('1'));
+  await vi.waitFor(() => expect(atSender()).toBe('answer'), 30_000);
+
+  links.set(2, 1, { isCut: true, apiKey: 0 });
+  for (const clientId of ['second', 'third']) {
+    sender.write(request(clientId));
+    await vi.waitFor(() => expect(atNode()).toContain(clientId), 30_000);
+  }
+  expect(atSender()).toBe('answer');
+  links.open();
+  await vi.waitFor(() => expect(atSender()).toBe('answer'.repeat(3)), 30_000);
+});
+
 test.each([
   ['acme-broker-1-fetcher-0', 12, { replicaId: -1 }],
   ['acme', 12, { replicaId: 1 }],

@@ -55,9 +55,12 @@ interface Piece {
 class Link {
   isCut = false;
   delayMs = 0;
+  /** If it is set, a cut holds back only the responses of this API. */
+  apiKey: number | undefined;
   readonly streams = new Set<Stream>();
 
-  set(isCut: boolean, delayMs: number): void {
+  set(isCut: boolean, delayMs: number, apiKey?: number): void {
+    this.apiKey = apiKey;
     this.isCut = isCut;
     this.delayMs = delayMs;
     for (const stream of this.streams) stream.deliver();
@@ -66,6 +69,8 @@ class Link {
 
 /** One direction of one connection. */
 class Stream {
+  /** In a stream of responses: the API key of the last request. */
+  apiKey: number | undefined;
   #link: Link;
   readonly #source: Socket;
   readonly #target: Socket;
@@ -88,6 +93,11 @@ class Stream {
     });
   }
 
+  get #isHeld(): boolean {
+    const { isCut, apiKey = this.apiKey } = this.#link;
+    return isCut && apiKey === this.apiKey;
+  }
+
   /** Connects the target as soon as the link is not cut. */
   connectTo(port: number): void {
     this.#connect = () => this.#target.connect({ host, port }).setNoDelay();
@@ -108,11 +118,11 @@ class Stream {
   /** Forwards what is due, in order. */
   deliver(): void {
     clearTimeout(this.#timer);
-    if (!this.#link.isCut && !this.#target.destroyed) {
+    if (!this.#isHeld && !this.#target.destroyed) {
       this.#connect?.();
       this.#connect = undefined;
     }
-    while (this.#pieces.length > 0 && !this.#link.isCut && !this.#target.writableNeedDrain) {
+    while (this.#pieces.length > 0 && !this.#isHeld && !this.#target.writableNeedDrain) {
       const { content, atMs } = this.#pieces[0]!;
       const leftMs = atMs + this.#link.delayMs - performance.now();
       if (leftMs > 0) {
@@ -190,8 +200,12 @@ export class Links {
   }
 
   /** Sets one direction. */
-  set(from: number, to: number, { isCut = false, delayMs = 0 }: { isCut?: boolean; delayMs?: number }): void {
-    this.#link(from, to).set(isCut, delayMs);
+  set(
+    from: number,
+    to: number,
+    { isCut = false, delayMs = 0, apiKey }: { isCut?: boolean; delayMs?: number; apiKey?: number },
+  ): void {
+    this.#link(from, to).set(isCut, delayMs, apiKey);
   }
 
   /** Ends all cuts and delays. */
@@ -269,6 +283,7 @@ export class Links {
         if (!this.#isKafka) return;
         for (const frame of frames.take(bytes)) {
           if (isRequest && sender === undefined) attribute(frame);
+          if (isRequest && frame.byteLength >= 2) responses.apiKey = frame.readInt16BE(0);
           const [from, to] = ends();
           this.#record({ from, to, connection, isRequest }, frame);
         }

@@ -180,9 +180,13 @@ export function simHandlers(
       disk.syncDirectory('');
       return {};
     },
-    'link.set': async ({ from, to, isCut = false, delayMs = 0 }) => {
+    'link.set': async ({ from, to, isCut = false, delayMs = 0, apiKey }) => {
       cutLinks[isCut ? 'add' : 'delete'](`${from} ${to}`);
-      here().setLink(from, to, { isCut, delayMs });
+      const holds =
+        isCut && apiKey !== undefined
+          ? [{ api: apiKey, isSingle: false, connections: new Set<number>() }]
+          : [];
+      here().setLink(from, to, { isCut: isCut && holds.length === 0, delayMs, holds });
       return {};
     },
     ...accountHandlers(),

@@ -65,6 +65,7 @@ a seed always gives the same run. Producers, consumers and administrators, which
   cut        links between nodes are cut, in one or both directions
   slow       links between nodes are slow
   late       requests and responses of one API take up to four seconds, so that others overtake them: a broker learns of a new leader late
+  hold       the connections of one API, or one of them, deliver nothing for up to ten seconds: a broker's metadata is late while its heartbeats pass
   disk       a disk returns I/O errors
   directory  in KRaft mode: one of a broker's log directories fails, and the broker runs on
   remote     with --tiered: the remote tier is slow, fails, or completes a write after it has reported a failure
@@ -75,7 +76,7 @@ every acknowledged record. Committed offsets, the partitions of consumers and th
 
 When a rule is violated, the run is shrunk to the time, faults and clients that the violation needs, and saved in a file with a diagram of the
 messages between the nodes. The file gives the same run on every machine. --over tcp repeats its faults at the same times on brokers as
-processes, with the clients of ktck soak. Errors of disks, late APIs, the loss of unflushed bytes and faults at the clients exist only in
+processes, with the clients of ktck soak. Errors of disks, late APIs, held connections, the loss of unflushed bytes and faults at the clients exist only in
 the simulation.
 
 With --tiered the topics keep their closed segments in a remote tier, and one of them has unclean elections. No record may be deleted locally before

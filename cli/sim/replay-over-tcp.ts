@@ -65,6 +65,7 @@ export function notOverTcp({ brokers, controllers = 1 }: RunPlan, faults: readon
   const whys: [string, (fault: PlannedFault) => boolean][] = [
     ['disk errors', ({ kind }) => kind === 'disk' || kind === 'directory'],
     ['late messages of one API', ({ kind }) => kind === 'late'],
+    ['held connections', ({ kind }) => kind === 'hold'],
     [
       'loss of unflushed bytes: they survive a kill of the process',
       (fault) => fault.kind === 'crash' && fault.how === 'crash',

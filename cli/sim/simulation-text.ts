@@ -60,6 +60,7 @@ const effects: Readonly<Record<FaultKind, readonly CountName[]>> = {
   cut: ['elections', 'isrShrinks', 'isrExpands', 'truncations'],
   slow: [],
   late: [],
+  hold: [],
   disk: ['isrShrinks', 'isrExpands'],
   directory: ['isrShrinks', 'isrExpands'],
   remote: [],

@@ -18,6 +18,7 @@ export const countNames = {
   cuts: 'cuts',
   slowLinks: 'slow links',
   lateApis: 'late APIs',
+  holds: 'holds of connections',
   diskErrors: 'disk errors',
   failedDirectories: 'failed log directories',
   remoteFaults: 'faults of the remote tier',

@@ -42,7 +42,7 @@ interface Active {
 }
 
 type Of<Kind extends FaultKind> = Extract<PlannedFault, { readonly kind: Kind }>;
-type LinkFault = Of<'cut'> | Of<'slow'> | Of<'late'>;
+type LinkFault = Of<'cut'> | Of<'slow'> | Of<'late'> | Of<'hold'>;
 
 /** A process that has failed to start is started again so soon. */
 const SOON_MS = 200;
@@ -53,6 +53,7 @@ export const countOfFault: Readonly<Record<FaultKind, CountName>> = {
   cut: 'cuts',
   slow: 'slowLinks',
   late: 'lateApis',
+  hold: 'holds',
   disk: 'diskErrors',
   directory: 'failedDirectories',
   remote: 'remoteFaults',
@@ -71,6 +72,8 @@ export class Faults {
   #waiting: readonly PlannedFault[];
   #active: Active[] = [];
   #links: LinkFault[] = [];
+  /** The connections that each hold has caught. */
+  readonly #held = new WeakMap<LinkFault, Set<number>>();
   #hasRemoteFault = false;
 
   constructor(context: FaultContext) {
@@ -287,6 +290,7 @@ export class Faults {
   #beginLinks(fault: LinkFault): boolean {
     const { links, untilMs } = fault;
     this.#links.push(fault);
+    this.#held.set(fault, new Set());
     this.#setLinks(links);
     this.#note(`${effectOf(fault)}: ${links.join(' ')}`);
     const end = (): void => {
@@ -312,7 +316,14 @@ export class Faults {
       }
       const [from, to] = link.split('→').map(Number) as [number, number];
       const isCut = faults.some(({ kind }) => kind === 'cut');
-      this.#cluster.setLink(from, to, { isCut, delayMs, lateApis });
+      const holds = faults
+        .filter((fault) => fault.kind === 'hold')
+        .map((fault) => ({
+          api: apiKeys[fault.api],
+          isSingle: fault.isSingle,
+          connections: this.#held.get(fault)!,
+        }));
+      this.#cluster.setLink(from, to, { isCut, delayMs, lateApis, holds });
     }
   }
 
@@ -337,6 +348,8 @@ export class Faults {
 
 function effectOf(fault: LinkFault): string {
   if (fault.kind === 'cut') return 'cut';
+  if (fault.kind === 'hold')
+    return `${fault.api} held on ${fault.isSingle ? 'one connection' : 'all connections'}`;
   return fault.kind === 'slow'
     ? `slower by ${fault.delayMs} ms`
     : `${fault.api} late by up to ${fault.delayMs} ms`;

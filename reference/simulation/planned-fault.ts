@@ -12,7 +12,7 @@ import { FAILING_DIRECTORIES } from './config-of-run.ts';
 import { type DerivedFiles, derivedFiles, type Harm } from './derived-files.ts';
 import { type Layout, layoutOf, type Mode, type Size } from './layout.ts';
 
-export const faultKinds = ['crash', 'pause', 'cut', 'slow', 'late', 'disk', 'directory'] as const;
+export const faultKinds = ['crash', 'pause', 'cut', 'slow', 'late', 'hold', 'disk', 'directory'] as const;
 /** Of a simulation with tiered storage. */
 export const tieredFaultKinds = [...faultKinds, 'remote', 'files', 'start'] as const;
 export type FaultKind = (typeof tieredFaultKinds)[number];
@@ -34,6 +34,13 @@ export type PlannedFault = Span &
         readonly links: readonly LinkName[];
         readonly api: ApiName;
         readonly delayMs: number;
+      }
+    /** The connections of one API deliver nothing until the end: all of them, or only the first. */
+    | {
+        readonly kind: 'hold';
+        readonly links: readonly LinkName[];
+        readonly api: ApiName;
+        readonly isSingle: boolean;
       }
     /** The disk answers `code` to some calls, after `after` calls that succeed. */
     | {
@@ -75,6 +82,7 @@ const PAUSE_MS: Readonly<Record<RepeatedKind, number>> = {
   cut: 4_000,
   slow: 8_000,
   late: 4_000,
+  hold: 5_000,
   disk: 8_000,
   directory: 8_000,
   remote: 4_000,
@@ -89,6 +97,7 @@ const MOST_MS: Readonly<Record<FaultKind, number>> = {
   cut: 5_000,
   slow: 8_000,
   late: 8_000,
+  hold: 10_000,
   disk: 2_000,
   directory: 6_000,
   remote: 4_000,
@@ -138,11 +147,11 @@ export function planFaults(options: FaultOptions, random: Random): PlannedFault[
     .sort((one, other) => one.fromMs - other.fromMs);
 }
 
-/** The late APIs are those of brokers. A migration begins with all of its brokers. Directories fail in KRaft mode. */
+/** The late and held APIs are those of brokers. A migration begins with all of its brokers. Directories fail in KRaft mode. */
 export const kindsIn = (mode: Mode, kinds: readonly FaultKind[]): readonly FaultKind[] =>
   kinds.filter(
     (kind) =>
-      !(mode === 'quorum' && kind === 'late') &&
+      !(mode === 'quorum' && (kind === 'late' || kind === 'hold')) &&
       !(mode === 'migration' && kind === 'start') &&
       !(mode !== 'kraft' && kind === 'directory'),
   );
@@ -156,6 +165,7 @@ function planOne(kind: Exclude<RepeatedKind, 'files'>, options: FaultOptions, dr
   if (kind === 'slow')
     return { kind, links: planLinks(layout.nodes, draw), delayMs: 1 + draw('delay', MOST_DELAY_MS) };
   if (kind === 'late') return planLate(layout, draw);
+  if (kind === 'hold') return planHold(layout, draw);
   if (kind === 'remote') return { kind, ...planRemote(draw) };
   if (kind === 'directory') return planDirectory(options, draw);
   const node = 1 + draw('node', layout.servers.length);
@@ -188,6 +198,27 @@ function planLate({ brokers, controllers, zookeeper, nodes }: Layout, draw: Draw
     all.filter((to) => to !== sender && to !== inTime).map((to): LinkName => `${sender}→${to}`),
   );
   return { kind: 'late', links, api, delayMs: LEAST_LATE_MS + draw('delay', MOST_LATE_MS - LEAST_LATE_MS) };
+}
+
+/** Holds one kind of connection of one broker. Its metadata can be late while its other requests pass. */
+function planHold({ brokers, controllers }: Layout, draw: Draw): object {
+  const broker = 1 + draw('broker', brokers.length);
+  const others = brokers.filter((node) => node !== broker);
+  const deciders = controllers.length > 0 ? controllers : others;
+  const from = (nodes: readonly number[]): LinkName[] => nodes.map((node): LinkName => `${node}→${broker}`);
+  const to = (nodes: readonly number[]): LinkName[] => nodes.map((node): LinkName => `${broker}→${node}`);
+
+  const metadata = { api: controllers.length > 0 ? 'Fetch' : 'LeaderAndIsr', links: from(deciders) };
+  const kinds = [
+    metadata,
+    metadata,
+    { api: 'Fetch', links: from(others) },
+    { api: 'Fetch', links: to(others) },
+    { api: 'AlterPartition', links: from(deciders) },
+    { api: 'AlterPartition', links: to(deciders) },
+    { api: controllers.length > 0 ? 'BrokerHeartbeat' : 'UpdateMetadata', links: to(deciders) },
+  ];
+  return { kind: 'hold', ...kinds[draw('api', kinds.length)], isSingle: draw('is single', 2) === 0 };
 }
 
 function planDirectory({ brokers }: Size, draw: Draw): object {

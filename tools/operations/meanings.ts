@@ -219,6 +219,7 @@ export const brokerMeanings: Readonly<Record<string, string>> = {
   alive: 'Whether the process runs.',
   exit: 'How the process ended.',
   noEffect: 'Why nothing was removed.',
+  apiKey: 'Limits a cut to the responses of this API.',
   isCut: 'Whether bytes are held back.',
   from: 'The node that sends.',
   to: 'The node that receives.',

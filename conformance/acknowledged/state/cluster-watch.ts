@@ -23,6 +23,7 @@ export interface ControlCall {
     readonly from?: number;
     readonly to?: number;
     readonly isCut?: boolean;
+    readonly apiKey?: number;
     readonly isDown?: boolean;
     readonly delayMs?: number;
     readonly path?: string;

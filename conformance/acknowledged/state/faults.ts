@@ -130,6 +130,7 @@ function continues(row: readonly ControlCall[], call: ControlCall): boolean {
     call.atMs - (last.doneMs ?? last.atMs) < rowGapMs &&
     last.args.isCut === call.args.isCut &&
     last.args.delayMs === call.args.delayMs &&
+    last.args.apiKey === call.args.apiKey &&
     commonNode([...row, call]) !== undefined
   );
 }
@@ -142,11 +143,13 @@ const commonNode = (row: readonly ControlCall[]): number | undefined =>
 type Words = readonly [text: string, caption: string];
 
 function linkWords(row: readonly ControlCall[], node: number | string): Words {
-  const { isCut, delayMs } = row[0]!.args;
+  const { isCut, delayMs, apiKey } = row[0]!.args;
   const others = [...new Set(row.flatMap(endsOf))].filter((each) => each !== node);
   const peers = `${others.length === 1 ? 'node' : 'nodes'} ${others.join(', ')}`;
   if (delayMs && !isCut) return [`has a delay of ${delayMs} ms on its links with ${peers}`, 'slow link'];
   if (!isCut) return [`is connected with ${peers} again`, 'connected'];
+  if (apiKey !== undefined)
+    return [`has the responses of API ${apiKey} held back on its links with ${peers}`, 'held'];
   if (row.every(({ args }) => args.from === node)) return [`is cut off from sending to ${peers}`, 'link cut'];
   if (row.every(({ args }) => args.to === node))
     return [`is cut off from receiving from ${peers}`, 'link cut'];

@@ -42,6 +42,8 @@ export interface Cluster {
   rejoin(node: number): Promise<void>;
   /** Holds back all bytes that `from` sends to `to`. */
   cut(from: number, to: number): Promise<void>;
+  /** Holds back the responses of one API that `from` sends to `to`. An adapter may cut the whole link instead. */
+  holdResponses(from: number, to: number, apiKey: number): Promise<void>;
   /** Delays all bytes that `from` sends to `to`. */
   slow(from: number, to: number, delayMs: number): Promise<void>;
   /** Ends a cut or delay; held bytes arrive now. */

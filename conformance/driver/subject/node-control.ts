@@ -71,6 +71,8 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
     isolate: async (node) => await isolate(session, node, true),
     rejoin: async (node) => await isolate(session, node, false),
     cut: async (from, to) => void (await perform(subject, 'link.set', { from, to, isCut: true })),
+    holdResponses: async (from, to, apiKey) =>
+      void (await perform(subject, 'link.set', { from, to, isCut: true, apiKey })),
     slow: async (from, to, delayMs) => void (await perform(subject, 'link.set', { from, to, delayMs })),
     mend: async (from, to) => void (await perform(subject, 'link.set', { from, to })),
     isAlive: async (node) => (await perform(subject, 'node.alive', { node })).alive,

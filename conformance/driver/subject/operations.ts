@@ -169,9 +169,10 @@ export interface Operations {
   /**
    * Sets the link from one node to another: the bytes that `from` sends to `to`, on all connections between them. A cut link holds them
    * back and delivers them when it is open again; `delayMs` delays them. Without these fields the link is normal.
+   * `apiKey` limits a cut to the connections that `to` has opened and whose last request has this API key. An adapter may ignore it.
    */
   'link.set': {
-    args: { from: number; to: number; isCut?: boolean; delayMs?: number };
+    args: { from: number; to: number; isCut?: boolean; delayMs?: number; apiKey?: number };
     ok: Record<never, never>;
   };
   /**

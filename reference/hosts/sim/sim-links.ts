@@ -11,12 +11,22 @@ import type { Fault, LinkFault, LinkName } from './faults.ts';
 /** Bytes take from 0 to so many milliseconds. */
 const MOST_LATENCY_MS = 3;
 
+/** Holds back the connections of one API on a link, while the other connections of the link work. */
+export interface Hold {
+  readonly api: number;
+  /** Only the first connection that uses the API is held, so that a retry on a new one overtakes it. */
+  readonly isSingle: boolean;
+  /** The connections that it has caught so far. */
+  readonly connections: Set<number>;
+}
+
 /** What a link does from now on, until it is set again. */
 export interface LinkState {
   readonly isCut: boolean;
   readonly delayMs: number;
   /** API key → each request and response of it takes up to so much longer than those of other APIs. */
   readonly lateApis?: ReadonlyMap<number, number>;
+  readonly holds?: readonly Hold[];
 }
 
 /** One direction between two nodes. */
@@ -45,6 +55,18 @@ export class SimLinks {
 
   set(from: number, to: number, state: LinkState): void {
     this.#between(from, to).state = state;
+  }
+
+  /** Lets the holds of the link catch a connection that carries a message of this API. */
+  noteMessage(from: number, to: number, connection: number, api: number): void {
+    for (const hold of this.#between(from, to).state.holds ?? []) {
+      const hasRoom = !hold.isSingle || hold.connections.size === 0;
+      if (hold.api === api && hasRoom) hold.connections.add(connection);
+    }
+  }
+
+  isHeld(from: number, to: number, connection: number): boolean {
+    return this.#between(from, to).state.holds?.some((hold) => hold.connections.has(connection)) === true;
   }
 
   /** When bytes that leave `from` now arrive at `to`. `api` is the key of the request that they belong to. */

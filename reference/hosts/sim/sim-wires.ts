@@ -98,10 +98,12 @@ export class SimWires {
     };
   }
 
-  /** The link is open again: what it held back arrives now. */
+  /** The link is open again: what it held back arrives now, except on connections that are still held. */
   release(from: number, to: number): void {
+    const { links, nowMs } = this.#context;
     for (const line of this.#standing)
-      if (line.node === to && line.peer?.node === from) line.release(this.#context.nowMs());
+      if (line.node === to && line.peer?.node === from && !links.isHeld(from, to, line.id))
+        line.release(nowMs());
   }
 
   /** The node has gone: its connections are cut. */
@@ -168,7 +170,10 @@ export class SimWires {
     const opener = isRequest ? line : peer;
     if (isStart && isRequest && bytes.length >= API_KEY_AT + 2)
       opener.api = (bytes[API_KEY_AT]! << 8) | bytes[API_KEY_AT + 1]!;
-    const arrivesMs = links.arrival(line.node, peer.node, sentMs, opener.api);
+    links.noteMessage(line.node, peer.node, peer.id, opener.api);
+    const arrivesMs = links.isHeld(line.node, peer.node, peer.id)
+      ? Number.POSITIVE_INFINITY
+      : links.arrival(line.node, peer.node, sentMs, opener.api);
     const copy = allocate(bytes.length);
     copy.set(bytes);
     peer.send(copy, arrivesMs);

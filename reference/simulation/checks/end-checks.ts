@@ -4,7 +4,6 @@
  * Errors  `notInSync` says what is still to come; `checkLogs` throws a `Violation`.
  */
 import type { MetadataImage, PartitionImage, TopicImage } from '../../cluster/metadata/image.ts';
-import { TOPIC_RESOURCE } from '../../cluster/metadata/records.ts';
 import { isInternalTopic } from '../../cluster/metadata/topic-name.ts';
 import { offset } from '../../core/base/ids.ts';
 import type { SimCluster } from '../../hosts/sim/sim-cluster.ts';
@@ -69,19 +68,9 @@ export function checkLogs(
   }
 }
 
-/**
- * Without those that need an unclean election, as in Apache Kafka: `min.insync.replicas` was lowered while they had no in-sync replica,
- * which has cleared their eligible leaders.
- */
 function* partitionsOf(image: MetadataImage): Iterable<readonly [TopicImage, PartitionImage]> {
-  for (const topic of image.topics.values()) {
-    const isLowered = Number(image.configOf(TOPIC_RESOURCE, topic.name).get('min.insync.replicas')) === 1;
-    for (const state of topic.partitions.values()) {
-      const { isr, eligibleLeaders = [], lastKnownLeaders = [] } = state;
-      const hasCandidate = isr.length + eligibleLeaders.length + lastKnownLeaders.length > 0;
-      if (hasCandidate || !isLowered) yield [topic, state];
-    }
-  }
+  for (const topic of image.topics.values())
+    for (const state of topic.partitions.values()) yield [topic, state];
 }
 
 function replicasOf(
