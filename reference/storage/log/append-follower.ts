@@ -43,7 +43,7 @@ function appendBatch(state: LogState, bytes: Uint8Array, now: Now): LogError | u
     lastOffset: offset(lastOffset(bytes, 0)),
     maxTimestampMs: maxTimestamp(bytes, 0),
   };
-  const refused = prepare(state, batch, leaderEpoch(partitionLeaderEpoch(bytes, 0)), now);
+  const refused = prepare(state, batch, leaderEpoch(partitionLeaderEpoch(bytes, 0)), now, 'follower');
   if (refused === undefined) write(state, batch, now); // GUA-020, GUA-021, REP-019
   return refused;
 }
@@ -55,7 +55,7 @@ function appendOld(state: LogState, bytes: Uint8Array, now: Now): LogError | und
   // LOG-006: a segment that begins with this message must be able to hold its last offset.
   const firstOffset = offset(Math.max(state.logEndOffset, last - LARGEST_RELATIVE_OFFSET));
   const message = { bytes, firstOffset, lastOffset: last, maxTimestampMs: legacyTimestamp(bytes, 0) };
-  const refused = prepare(state, message, NO_LEADER_EPOCH, now);
+  const refused = prepare(state, message, NO_LEADER_EPOCH, now, 'follower');
   if (refused !== undefined) return refused;
   activeSegment(state).append(message);
   advanceLogEnd(state, last, now);

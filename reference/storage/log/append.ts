@@ -60,16 +60,20 @@ export function prepare(
   batch: AssignedBatch,
   epoch: LeaderEpoch,
   now: Now,
+  role: 'leader' | 'follower' = 'leader',
 ): LogError | undefined {
   const { bytes } = batch;
   const { config, epochs } = state;
-  if (bytes.length > config.segmentBytes) {
+  // OURS: a follower takes a batch of any size. One of Apache Kafka never catches up again (FAULT-28).
+  if (role === 'leader' && bytes.length > config.segmentBytes) {
     const reason = `a batch of ${bytes.length} bytes exceeds segment.bytes, ${config.segmentBytes}`;
     return logError(errorCodes.RECORD_LIST_TOO_LARGE, reason); // PRD-018
   }
   writeMetadata(state); // LOG-003: before the first batch.
   if (epoch >= 0 && epoch !== epochs.cache.latest?.epoch) epochs.begin(epoch, batch.firstOffset);
-  if (activeSegment(state).shouldRoll(config, batch, now.wallMs)) roll(state, batch.firstOffset, now);
+  const beginsSegment = activeSegment(state).baseOffset === batch.firstOffset;
+  if (!beginsSegment && activeSegment(state).shouldRoll(config, batch, now.wallMs))
+    roll(state, batch.firstOffset, now);
   return undefined;
 }
 
