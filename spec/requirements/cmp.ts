@@ -172,7 +172,7 @@ export const cmp = area('CMP', {
   }),
   'CMP-012': must({
     title: 'max.compaction.lag.ms forces a cleaning',
-    text: `When a closed segment in the dirty part of a log holds a record older than max.compaction.lag.ms, the
+    text: `When the first batch of a closed segment in the dirty part of a log is older than max.compaction.lag.ms, the
       log MUST be cleaned whatever its dirty ratio. At the next append, an active segment that is older than
       that lag MUST be rolled.`,
     why: 'Some data has to be deleted within a fixed time, even in a log that changes little.',
@@ -452,7 +452,8 @@ export const cmp = area('CMP', {
     text: `A cleaning that finds no batch of a transaction MUST give its marker a delete horizon, and a
       cleaning after the horizon MUST remove the marker. If the marker has the last epoch of a producer that
       has no other batch in this epoch, its header MUST stay. Of the batches without records, only the last
-      one of each producer and the one at the end of the last cleaning MUST stay.`,
+      one of each producer and the one that ends at the high watermark MUST stay. Before release 4.4, the one at the
+      end of the last cleaning stays wherever the high watermark is.`,
     why: "The log would otherwise fill with markers. The batch header of a producer's last marker is kept because it fences older epochs.",
     profile: 'disk',
     harm: 'other',

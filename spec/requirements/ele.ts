@@ -33,7 +33,8 @@ export const ele = area('ELE', {
   'ELE-002': must({
     title: 'A partition without an in-sync replica has no leader',
     text: `If no replica can be elected cleanly, Metadata MUST show the leader −1 and LEADER_NOT_AVAILABLE (5), unless
-      unclean.leader.election.enable is true for the topic or an administrator requests an unclean election.`,
+      unclean.leader.election.enable is true for the topic, an administrator requests an unclean election, or the last leader
+      is elected because no replica is known to have all acknowledged records (ELE-016).`,
     why: 'A leader that was not in sync would delete acknowledged records from the replicas that still have them.',
     profile: 'isr',
     harm: 'data',
@@ -366,8 +367,8 @@ export const ele = area('ELE', {
     title: 'A replica that leaves an ISR below the minimum stays eligible',
     text: `A replica that leaves the ISR and stays in the assignment
       MUST become an eligible leader replica if the ISR then has fewer replicas than
-      both min.insync.replicas and the partition's replica count. While its broker keeps its registration it MUST
-      stay eligible until it rejoins the ISR or the ISR reaches the minimum size again. While the partition has no
+      the effective minimum (ISR-005). While its broker keeps its registration it MUST
+      stay eligible until it rejoins the ISR, the ISR reaches that minimum again, or the minimum changes (ELE-030). While the partition has no
       leader, its last leader MUST be its last known leader. DescribeTopicPartitions MUST show both the eligible
       leader replicas and the last known leader.`,
     why: 'No record is committed while the ISR is below the minimum, so a replica that left it at that point has all committed records.',
@@ -383,7 +384,7 @@ export const ele = area('ELE', {
     title: 'A change of min.insync.replicas ends the eligibility of replicas',
     text: `When min.insync.replicas of a topic changes, the controller MUST clear the eligible leader replicas
       of this topic and of no other. It MUST accept a change of the cluster-wide default, and then clear those
-      of all topics.`,
+      of all topics. This does not apply to a partition without an in-sync replica (ELE-036).`,
     why: 'With a lower minimum, records are committed that the eligible leader replicas do not have.',
     profile: 'apache',
     harm: 'data',
@@ -406,6 +407,40 @@ export const ele = area('ELE', {
     applies: eligible,
     seenBy: ['wire'],
     source: ['KIP-966'],
+  }),
+  'ELE-035': must({
+    title: 'A higher min.insync.replicas loses no acknowledged record',
+    text: `When min.insync.replicas is raised and the leader learns of it late, the records that the leader acknowledges with
+      acks=−1 MUST survive its loss, unless unclean elections are allowed.`,
+    why: 'The controller keeps a replica eligible because it assumes that the leader commits nothing below the new minimum.',
+    profile: 'isr',
+    harm: 'data',
+    trigger: 'fault',
+    settings: ['min.insync.replicas'],
+    applies: kraft,
+    seenBy: ['wire', 'lifecycle'],
+    source: [
+      'KIP-966',
+      'kafka 4.3.1: core/src/main/scala/kafka/cluster/Partition.scala#handleAlterPartitionUpdate',
+    ],
+    observed: ['4.3.1: the records are lost (FAULT-26)'],
+  }),
+  'ELE-036': must({
+    title: 'A partition without a leader recovers after a change of min.insync.replicas',
+    text: `If min.insync.replicas changes while the brokers of all replicas of a partition are stopped, the partition MUST get
+      a leader when they have returned, even if unclean elections are not allowed.`,
+    why: 'Operators change the minimum during an outage, and the last leader still has every committed record.',
+    profile: 'isr',
+    harm: 'client',
+    trigger: 'fault',
+    settings: ['min.insync.replicas'],
+    applies: bothModes,
+    seenBy: ['wire', 'lifecycle'],
+    source: [
+      'KIP-966',
+      'kafka 4.3.1: metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#removeTopicElrs',
+    ],
+    observed: ['4.3.1: the partition stays without a leader (FAULT-27)'],
   }),
   'ELE-032': must({
     title: 'An unclean election gives a partition to a replica outside the ISR',

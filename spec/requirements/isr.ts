@@ -64,8 +64,8 @@ export const isr = area('ISR', {
   }),
   'ISR-005': must({
     title: 'The high watermark does not advance while the ISR is smaller than min.insync.replicas',
-    text: `While the ISR has fewer replicas than min.insync.replicas, or than the partition's replica count if
-      that is lower, the high watermark MUST NOT advance, even for records written with acks=1.`,
+    text: `The effective minimum of a partition is min.insync.replicas, or its replica count if that is lower. While the ISR
+      has fewer replicas than that, the high watermark MUST NOT advance, even for records written with acks=1.`,
     why: 'A record that consumers have read must not be lost when a single replica fails.',
     profile: 'isr',
     harm: 'data',
@@ -116,7 +116,7 @@ export const isr = area('ISR', {
   }),
   'ISR-021': must({
     title: 'Below min.insync.replicas acks=−1 is refused before the append',
-    text: `If the ISR has fewer replicas than min.insync.replicas, a Produce with acks=−1 MUST get NOT_ENOUGH_REPLICAS
+    text: `If the ISR has fewer replicas than the effective minimum (ISR-005), a Produce with acks=−1 MUST get NOT_ENOUGH_REPLICAS
       (19), and the leader MUST NOT append the records. Produce with acks=1 MUST still succeed.`,
     why: 'The producer asked for several copies. It can send the same records again when there are enough replicas.',
     profile: 'isr',
@@ -158,7 +158,7 @@ export const isr = area('ISR', {
     title: 'A waiting Produce fails when its records can no longer be replicated',
     text: `If the broker ceases to lead a partition while a Produce with acks=−1 waits for its followers, it MUST answer with
       NOT_LEADER_OR_FOLLOWER (6), or with UNKNOWN_TOPIC_OR_PARTITION (3) if it no longer has the partition. If the ISR falls below
-      min.insync.replicas meanwhile, it MUST answer with NOT_ENOUGH_REPLICAS_AFTER_APPEND (20) or REQUEST_TIMED_OUT (7).`,
+      the effective minimum meanwhile, it MUST answer with NOT_ENOUGH_REPLICAS_AFTER_APPEND (20) or REQUEST_TIMED_OUT (7).`,
     why: 'The next leader may not have the records, so the producer has to send them again.',
     profile: 'isr',
     harm: 'data',
@@ -241,7 +241,7 @@ export const isr = area('ISR', {
   }),
   'ISR-027': must({
     title: 'A waiting Produce succeeds when the lagging follower leaves the ISR',
-    text: `If a Produce with acks=−1 waits only for a follower that then leaves the ISR, and min.insync.replicas
+    text: `If a Produce with acks=−1 waits only for a follower that then leaves the ISR, and at least the effective minimum of
       replicas remain, it MUST succeed without a further write and without waiting for its timeout.`,
     why: 'Otherwise the request times out and the producer resends the records, which consumers cannot read in the meantime.',
     profile: 'isr',
@@ -254,7 +254,7 @@ export const isr = area('ISR', {
   'ISR-028': must({
     title: 'A leader keeps its high watermark across a clean restart',
     text: `A replica that leads before and after a clean restart of its broker MUST return the records that were
-      committed before, even while the ISR has fewer replicas than min.insync.replicas.`,
+      committed before, even while the ISR has fewer replicas than the effective minimum.`,
     why: 'The high watermark cannot advance while the ISR is too small (ISR-005), so consumers would get nothing until a follower returns.',
     profile: 'isr',
     harm: 'client',

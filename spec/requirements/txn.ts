@@ -546,7 +546,7 @@ export const txn = area('TXN', {
   }),
   'TXN-041': must({
     title: 'A marker that is refused for a while is written later',
-    text: `If a partition of a transaction has fewer in-sync replicas than min.insync.replicas when the producer commits, it MUST
+    text: `If a partition of a transaction has fewer in-sync replicas than its effective minimum (ISR-005) when the producer commits, it MUST
       get its marker once the replicas are back, and a repeated EndTxn MUST then succeed.`,
     why: 'Without the marker READ_COMMITTED consumers wait forever, and the result of the next transaction applies to the records.',
     profile: 'protocol',

@@ -36,6 +36,10 @@ const verbs = {
   /** One direction between two nodes. */
   cut: 2,
   mend: 2,
+  /** Holds back only the Fetch responses of that direction, until `mend`. */
+  hold: 2,
+  /** Sets `min.insync.replicas` of the topic through a broker. */
+  minimum: 2,
 } as const;
 
 export type Verb = keyof typeof verbs;

@@ -3,6 +3,7 @@
  *
  * Shape   each method is a script for `run`; `poll` advances the scripts.
  */
+import { TOPIC_RESOURCE } from '../../../reference/cluster/metadata/records.ts';
 import type { Int64 } from '../../../reference/core/protocol/int64.ts';
 import { errorCodes, errorName } from '../../../spec/protocol/errors.ts';
 import { batchOf, recordsIn } from './records.ts';
@@ -61,6 +62,12 @@ export class Client {
     }));
     const topics = [{ name: TOPIC, numPartitions: -1, replicationFactor: -1, assignments, configs }];
     yield* this.#requests.send(broker, 'CreateTopics', { topics, timeoutMs: TIMEOUT_MS });
+  }
+
+  *setMinimum(broker: number, minimum: number): Script {
+    const configs = [{ name: 'min.insync.replicas', configOperation: 0, value: String(minimum) }];
+    const resources = [{ resourceType: TOPIC_RESOURCE, resourceName: TOPIC, configs }];
+    yield* this.#requests.send(broker, 'IncrementalAlterConfigs', { resources });
   }
 
   /** Sends the next record with acks=all. The values are r1, r2 and so on. */

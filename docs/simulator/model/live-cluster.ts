@@ -6,9 +6,11 @@
  * Units   virtual milliseconds; those in a view count from the moment at which the cluster was ready.
  * Errors  an action that does not fit the state of its node does nothing.
  */
+
 import { assert } from '../../../reference/core/base/assert.ts';
 import { SimCluster } from '../../../reference/hosts/sim/sim-cluster.ts';
 import { SIM_LOG_DIRECTORY } from '../../../reference/hosts/sim/start-simulated.ts';
+import { apiKeys } from '../../../spec/protocol/api-keys.ts';
 import type { Action } from './actions.ts';
 import { changesOf } from './changes.ts';
 import { Client } from './client.ts';
@@ -110,6 +112,7 @@ export class LiveCluster {
       this.#cluster.node(id).paused = verb === 'pause';
     else if (verb === 'isolate' || verb === 'rejoin') this.#isolate(id, verb === 'isolate');
     else if (verb === 'cut' || verb === 'mend') this.#setLink(id, number, verb === 'cut');
+    else if (verb === 'hold') this.#holdFetches(id, number);
     else if (this.#nodes.kindOf(id) === 'broker' && this.#started.has(id)) this.#ask([verb, id, number]);
     this.#lookAgain();
   }
@@ -117,6 +120,7 @@ export class LiveCluster {
   #ask([verb, broker = 0, number = 0]: Action): void {
     const client = this.#client;
     if (verb === 'write') client.run(client.write(broker));
+    else if (verb === 'minimum') client.run(client.setMinimum(broker, number));
     else if (verb === 'put') client.run(client.write(broker, `k${number}`));
     else if (verb === 'read') client.run(client.read(broker, number, 'read_committed'));
     else if (verb === 'consume') client.run(client.read(broker, 0, 'read_uncommitted'));
@@ -195,6 +199,15 @@ export class LiveCluster {
       this.#setLink(id, other, isCutOff);
       this.#setLink(other, id, isCutOff);
     }
+  }
+
+  #holdFetches(from: number, to: number): void {
+    const holds = [{ api: apiKeys.Fetch, isSingle: false, connections: new Set<number>() }];
+    this.#cluster.setLink(from, to, {
+      isCut: this.#cutLinks.has(`${from}→${to}`),
+      delayMs: LATENCY_MS,
+      holds,
+    });
   }
 
   #setLink(from: number, to: number, isCut: boolean): void {

@@ -18,6 +18,7 @@ const versions = {
   Fetch: 12,
   Metadata: 12,
   CreateTopics: 7,
+  IncrementalAlterConfigs: 1,
   FindCoordinator: 3,
   JoinGroup: 7,
   SyncGroup: 5,

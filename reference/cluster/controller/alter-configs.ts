@@ -19,7 +19,7 @@ import type { AlterConfigsCommand, AlteredResource } from '../metadata/admin.ts'
 import type { MetadataImage } from '../metadata/image.ts';
 import { BROKER_RESOURCE, type MetadataRecord, TOPIC_RESOURCE } from '../metadata/records.ts';
 import { topicNameFault } from '../metadata/topic-name.ts';
-import { clearElrRecords, minIsrFault } from './min-isr-changes.ts';
+import { clearElrRecords, keptCandidateRecords, minIsrFault } from './min-isr-changes.ts';
 import { batchFault, settingsFault } from './record-bounds.ts';
 import type { TopicConfigs } from './topic-configs.ts';
 import { isTopicFault, type TopicFault, topicFault } from './topic-fault.ts';
@@ -45,6 +45,7 @@ export function decideAlterConfigs(
       for (const record of decided) records.push(record);
     }
   }
+  for (const record of keptCandidateRecords(records, image)) records.push(record);
   const excess = batchFault(records);
   if (excess !== undefined)
     return { results: results.map((result) => (result.errorCode === 0 ? excess : result)), records: [] };

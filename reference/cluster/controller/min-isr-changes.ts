@@ -8,12 +8,14 @@
  * Source  kafka 4.3.1: metadata/src/main/java/org/apache/kafka/controller/ConfigurationControlManager.java#createClearElrRecordsAsNeeded,
  *         #validateAlterConfig, #maybeGenerateElrSafetyRecords
  */
-import type { MetadataImage } from '../metadata/image.ts';
-import { ELIGIBLE_LEADER_REPLICAS } from '../metadata/metadata-version.ts';
+import type { MetadataImage, PartitionImage } from '../metadata/image.ts';
+import { ELIGIBLE_LEADER_REPLICAS, partitionRecordVersion } from '../metadata/metadata-version.ts';
+import { fitted } from '../metadata/record-versions.ts';
 import {
   BROKER_RESOURCE,
   type ConfigEntry,
   type MetadataRecord,
+  SAME_LEADER,
   TOPIC_RESOURCE,
 } from '../metadata/records.ts';
 import { type TopicFault, topicFault } from './topic-fault.ts';
@@ -52,6 +54,68 @@ export function clearElrRecords(records: readonly MetadataRecord[], image: Metad
     version: 0,
     value: { topicName: resourceType === TOPIC_RESOURCE ? resourceName : ALL },
   }));
+}
+
+/**
+ * Returns the records that give partitions without an in-sync replica their candidates back, after these
+ * records have cleared them. No leader has committed anything there, so the candidates are still complete.
+ * OURS: in Apache Kafka such a partition needs an unclean election (FAULT-27).
+ * @requirement ELE-036
+ */
+export function keptCandidateRecords(
+  records: readonly MetadataRecord[],
+  image: MetadataImage,
+): MetadataRecord[] {
+  const cleared = new Set(
+    records.flatMap(({ type, value }) => (type === 'ClearElrRecord' ? value.topicName : [])),
+  );
+  const topics = cleared.has(ALL)
+    ? [...image.topics.values()]
+    : [...cleared].flatMap((name) => image.topics.get(name) ?? []);
+  const minIsrOf = minIsrAfter(records, image);
+
+  return topics.flatMap(({ id, name, partitions }) =>
+    [...partitions.values()]
+      .filter(({ isr }) => isr.length === 0)
+      .map(
+        (partition): MetadataRecord => ({
+          type: 'PartitionChangeRecord',
+          version: partitionRecordVersion(image),
+          value: {
+            topicId: id,
+            partitionId: partition.partition,
+            leader: SAME_LEADER,
+            isr: null,
+            replicas: null,
+            eligibleLeaderReplicas: candidatesOf(partition, minIsrOf(name)),
+            lastKnownElr: partition.lastKnownLeaders ?? [],
+          },
+        }),
+      )
+      .map(fitted),
+  );
+}
+
+/** Returns the minimum of each topic after these records. It is 1 where the brokers may use their own. */
+function minIsrAfter(records: readonly MetadataRecord[], image: MetadataImage): (topic: string) => number {
+  const changed = new Map(
+    changesIn(records).map((each) => [`${each.resourceType}:${each.resourceName}`, each.value]),
+  );
+  const settingOf = (type: number, name: string): string | null | undefined =>
+    changed.has(`${type}:${name}`) ? changed.get(`${type}:${name}`) : image.configOf(type, name).get(MIN_ISR);
+
+  const shared = image.features.has(ELIGIBLE_LEADER_REPLICAS) ? settingOf(BROKER_RESOURCE, ALL) : undefined;
+  return (topic) => Number(settingOf(TOPIC_RESOURCE, topic) ?? shared ?? 1);
+}
+
+/** Chooses the replicas that stay eligible: only one if it will commit alone, preferably the last leader. */
+function candidatesOf(
+  { eligibleLeaders = [], lastKnownLeaders = [] }: PartitionImage,
+  minIsr: number,
+): readonly number[] {
+  if (minIsr > 1) return eligibleLeaders;
+  const lastLeader = eligibleLeaders.find((id) => lastKnownLeaders.includes(id));
+  return lastLeader === undefined ? eligibleLeaders.slice(0, 1) : [lastLeader];
 }
 
 /** Partitions keep their eligible leaders when the feature is disabled. */

@@ -8,6 +8,7 @@
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { type ApiDefinition, type ApiHandler, defineApi } from '../../network/requests/define-api.ts';
+import { onNewestConnection } from '../../network/requests/newest-connection.ts';
 import { BETWEEN_NODES } from '../../security/authorization/access-rule.ts';
 import { type AlterPartitionAnswer, alterPartitions } from './alter-partition.ts';
 import { type ControlledShutdownAnswer, handOver } from './controlled-shutdown.ts';
@@ -16,7 +17,7 @@ import type { ZkController } from './zk-controller.ts';
 
 export const zkControllerApis = (controller: ZkController): readonly ApiDefinition[] => [
   defineApi('ControlledShutdown', BETWEEN_NODES, controlledShutdownHandler(controller)),
-  defineApi('AlterPartition', BETWEEN_NODES, alterPartitionHandler(controller)),
+  defineApi('AlterPartition', BETWEEN_NODES, onNewestConnection(alterPartitionHandler(controller))),
   defineApi('AllocateProducerIds', BETWEEN_NODES, producerIdsHandler(controller)),
 ];
 

@@ -113,9 +113,7 @@ export class CurrentConfig {
       publish: (delta: MetadataDelta, image: MetadataImage, now: Now): void => {
         if (delta.changedBrokerConfigs.size > 0) this.follow(image);
         replicas.publish(delta, image, now);
-        if (delta.changedBrokerConfigs.size === 0) return;
-        replicas.logs.reconfigure(this.#config);
-        replicas.reconfigure(); // CFG-022, GUA-091
+        if (delta.changedBrokerConfigs.size > 0) replicas.logs.reconfigure(this.#config);
       },
     };
   }

@@ -18,6 +18,7 @@ import type { MetadataFetches } from '../../cluster/quorum/metadata-fetches.ts';
 import { ApiRegistry } from '../../network/requests/api-registry.ts';
 import { type ApiDefinition, type ApiHandler, defineApi } from '../../network/requests/define-api.ts';
 import { guarded } from '../../network/requests/guard.ts';
+import { onNewestConnection } from '../../network/requests/newest-connection.ts';
 import { accessOf } from '../../security/authorization/access.ts';
 import { BETWEEN_NODES, NO_PERMISSION, onEach } from '../../security/authorization/access-rule.ts';
 import { administrativeApis } from '../apis/administrative-apis.ts';
@@ -63,7 +64,7 @@ const controllerApis = (context: ControllerContext & BrokerContext): readonly Ap
   defineApi('BrokerRegistration', BETWEEN_NODES, registrationHandler(context)),
   defineApi('BrokerHeartbeat', BETWEEN_NODES, heartbeatHandler(context)),
   defineApi('ControllerRegistration', BETWEEN_NODES, controllerRegistrationHandler(context)),
-  defineApi('AlterPartition', BETWEEN_NODES, alterPartitionHandler(context)),
+  defineApi('AlterPartition', BETWEEN_NODES, onNewestConnection(alterPartitionHandler(context))),
   defineApi('AllocateProducerIds', BETWEEN_NODES, producerIdsHandler(context)),
   defineApi('AssignReplicasToDirs', BETWEEN_NODES, assignReplicasToDirsHandler(context)),
   ...administrativeApis(context),

@@ -4,6 +4,7 @@
  */
 import { beforeEach, expect, test } from 'vitest';
 import { errorCodes, errorName } from '../../../spec/protocol/errors.ts';
+import { MetadataDelta } from '../../cluster/metadata/delta.ts';
 import { batchOf, ReplicaRig } from '../../testing/replica-rig.ts';
 import type { IsrAnswer } from './isr-port.ts';
 
@@ -66,6 +67,20 @@ function answer(change: Partial<IsrAnswer> = {}) {
   rig.replicas.isrAnswered(proposal, { ...accepted, ...change }, rig.now);
 }
 const proposed = () => rig.proposals.map(({ isr }) => isr.map(({ brokerId }) => brokerId));
+
+test('a lower minimum commits nothing while a newer state of the partition waits for its slice', () => {
+  rig.image.features.set('metadata.version', 30);
+  rig.topic('orders', TOPIC, { ...shape, isr: [1] });
+  const { partitions } = rig.image.topics.get('orders');
+  partitions.set(0, { ...partitions.get(0), leader: 2, isr: [2], leaderEpoch: 1, partitionEpoch: 2 });
+  rig.image.configs.set('2:orders', new Map([['min.insync.replicas', '1']]));
+  const firstSlice = new MetadataDelta();
+  firstSlice.changedTopicConfigs.add('orders');
+  rig.replicas.publish(firstSlice, rig.image, rig.now);
+
+  expect(produce('a').isDone()).toBe(false);
+  expect(fetch(-1, 0)).toBe('hw 0 bytes false');
+});
 
 test('acks=all is answered when every in-sync replica has the record, which followers learn one Fetch later', () => {
   const waiting = produce('a');

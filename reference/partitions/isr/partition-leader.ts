@@ -54,6 +54,8 @@ export class PartitionLeader {
   #maximalIsr: readonly number[];
   /** The highest high watermark of this leadership. */
   #highWatermark = 0;
+  /** The high watermark does not advance while the partition epoch is lower. */
+  #awaitedEpoch = -1;
 
   constructor(context: LeaderContext, image: PartitionImage, startOffset: Offset, nowMs: number) {
     this.#context = context;
@@ -82,6 +84,11 @@ export class PartitionLeader {
     if (image.partitionEpoch <= this.#image.partitionEpoch) return; // The AlterPartition response has arrived first.
     this.#commit(image);
     this.#followReplicas(now.monotonicMs);
+  }
+
+  /** Stops the high watermark until `update` has applied this partition epoch. */
+  awaitEpoch(epoch: PartitionEpoch): void {
+    this.#awaitedEpoch = epoch;
   }
 
   /** Whether the broker may fetch as a replica: NONE, or the error code. */
@@ -178,6 +185,7 @@ export class PartitionLeader {
     assert(log.highWatermark >= this.#highWatermark, 'the high watermark of a leader never goes back');
     // OURS: in ZooKeeper mode a reassignment removes a replica before it shrinks the ISR. Until then a new controller could still elect it.
     if (this.isr.some((id) => !this.#image.replicas.includes(id))) return false;
+    if (this.partitionEpoch < this.#awaitedEpoch) return false;
     const next = nextHighWatermark({
       highWatermark: log.highWatermark,
       logEndOffset: log.logEndOffset,

@@ -123,6 +123,11 @@ export class Partition {
     return undefined;
   }
 
+  /** See `PartitionLeader.awaitEpoch`. */
+  awaitEpoch(epoch: PartitionEpoch): void {
+    this.#leadership?.awaitEpoch(epoch);
+  }
+
   /**
    * NONE if this replica is the leader; otherwise KAFKA_STORAGE_ERROR, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH or
    * NOT_LEADER_OR_FOLLOWER. A request without an epoch is not fenced.

@@ -11,6 +11,7 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { MetadataDelta } from '../../cluster/metadata/delta.ts';
 import type { MetadataImage, PartitionImage, TopicImage } from '../../cluster/metadata/image.ts';
+import { METADATA_VERSION } from '../../cluster/metadata/metadata-version.ts';
 import type { Now } from '../../core/base/actor.ts';
 import { monotonicMs, type NodeId, ZERO_UUID } from '../../core/base/ids.ts';
 import type { LogConfig } from '../../core/config/topic-config.ts';
@@ -164,16 +165,20 @@ export class ReplicaManager {
     this.fetches.checkAndComplete(key, now);
   }
 
-  /** Follows the metadata log: deletions first, then leadership, then configuration. */
+  /** Follows the metadata log: deletions first, then configuration, then leadership. */
   publish(delta: MetadataDelta, image: MetadataImage, now: Now): void {
     this.#image = image;
     for (const topic of delta.deletedTopics) this.#delete(topic, now);
+
+    // OURS: with a new ISR and the old minimum, a leader would commit what eligible replicas lack (ELE-035).
+    if (delta.changedBrokerConfigs.size > 0) this.reconfigure(); // CFG-022, GUA-091
+    for (const topic of delta.changedTopicConfigs) this.#reconfigure(topic);
+
     for (const [topicId, numbers] of delta.changedPartitions) {
       const topic = image.topicsById.get(topicId);
       if (topic === undefined) continue; // Changed and then deleted within one delta.
       for (const number of numbers) this.#update(topic, topic.partitions.get(number)!, now);
     }
-    for (const topic of delta.changedTopicConfigs) this.#reconfigure(topic);
     this.#published = true;
   }
 
@@ -295,6 +300,16 @@ export class ReplicaManager {
     }
   }
 
+  /**
+   * Keeps a leader in KRaft mode from combining a new min.insync.replicas with an old ISR. Large changes are
+   * published in slices, so the state of a partition can follow its configuration by several turns.
+   */
+  #awaitCurrentState(partition: Partition): void {
+    if (!this.#image?.features.has(METADATA_VERSION)) return;
+    const state = this.#image.topicsById.get(partition.topicId)?.partitions.get(partition.partition);
+    if (state !== undefined) partition.awaitEpoch(state.partitionEpoch);
+  }
+
   #reconfigure(topic: string): void {
     const hosted = this.#byName.get(topic);
     if (hosted === undefined) return;
@@ -302,6 +317,7 @@ export class ReplicaManager {
     for (const partition of hosted.partitions.values()) {
       if (!(partition instanceof Partition)) continue;
       partition.log.updateConfig(config);
+      this.#awaitCurrentState(partition);
       for (const watcher of this.#watchers) watcher.changed(partition);
     }
   }

@@ -90,4 +90,34 @@ export const committing: readonly Counterexample[] = [
     kept: { leader: 2, values: '', text: 'r1 is gone, but it was neither acknowledged nor read.' },
     lost: 'The consumer has read r1, which the partition no longer has.',
   }),
+  counterexample({
+    id: 'late-minimum',
+    title: 'A leader commits with an outdated min.insync.replicas',
+    rule: 'A new ISR counts only when it arrives in the metadata log',
+    mutant: 'ELE-035-a',
+    brokers: 2,
+    minIsr: 1,
+    steps: [
+      {
+        title: 'Hold back the metadata of broker 1, raise the minimum to 2',
+        text: 'Broker 1 still uses the minimum 1. Its heartbeats and proposals pass.',
+        actions: [
+          ['hold', 3, 1],
+          ['minimum', 2, 2],
+        ],
+        until: after(300),
+      },
+      writePastBroker2(
+        'The controller removes broker 2 from the ISR. With the minimum 2, broker 2 stays eligible.',
+        (view) => view.metadata.isr.length === 1 && isAnswered(view),
+      ),
+      killLeader(1, 'The ISR is empty, so the controller elects the eligible broker 2.'),
+    ],
+    kept: {
+      leader: 2,
+      values: '',
+      text: 'Broker 1 kept waiting for broker 2, so r1 was never acknowledged.',
+    },
+    lost: 'r1 was acknowledged, and a clean election has lost it.',
+  }),
 ];

@@ -1,0 +1,127 @@
+import { apiKeys } from '../../../spec/protocol/api-keys.ts';
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import {
+  eventualIsr,
+  hasIsr,
+  partitionState,
+  readUpTo,
+  untilInSync,
+  untilListed,
+  untilPartition,
+  valuesOf,
+} from '../../testkit/cluster/replicas.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch } from '../../testkit/records/batches.ts';
+
+const minimum = 'min.insync.replicas';
+/** A leader that commits alone responds well within this time. */
+const writeTimeoutMs = 3_000;
+
+interface Roles {
+  readonly topic: string;
+  readonly leader: number;
+  readonly follower: number;
+}
+
+export default defineCase({
+  id: 'election/higher-minimum',
+  why: 'A leader with the old minimum commits alone, while the controller keeps its follower eligible under the new one.',
+  checks: ['ELE-035'],
+  nodes: 3,
+  needs: ['links', 'kill', 'pause'],
+  apis: { IncrementalAlterConfigs: 0 },
+  axes: { removedBy: ['leader', 'controller'] },
+  config: { 'replica.lag.time.max.ms': '2000' },
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, axis, expect, topicName, untestable } = context;
+    if (cluster.controller === undefined) return untestable('no node of the cluster is only a controller');
+    const [, leader, follower] = cluster.nodes as [number, number, number];
+    const topic = topicName();
+    const configs = { [minimum]: '1', 'unclean.leader.election.enable': 'false' };
+    await client.createTopic(topic, { replicas: [leader, follower], configs });
+    await untilInSync(client, topic, [leader, follower]);
+    await client.store(topic, 0, await recordOf(context, 'before'));
+
+    for (const controller of cluster.controllers)
+      await cluster.holdResponses(controller, leader, apiKeys.Fetch);
+    const [errorCode] = await errorsOf(client, [[TOPIC, topic, [[minimum, SET, '2']]]]);
+    if (errorCode !== NONE) untestable(`${minimum} of a topic cannot be changed`);
+    const write = axis.removedBy === 'leader' ? writeAfterLag : writeAfterFencing;
+    const isAcknowledged = await write(context, { topic, leader, follower });
+
+    // The follower is active before the leader returns, so the controller elects it if it is eligible.
+    await untilListed(client, follower);
+    await untilPartition(client, topic, (state) => state.leader !== leader);
+    await cluster.start(leader);
+    await untilInSync(client, topic, [leader, follower]);
+
+    const { baseOffset } = await client.store(topic, 0, await recordOf(context, 'after'));
+    const read = valuesOf(await readUpTo(client, topic, baseOffset + 1n));
+    const lost = ['before', ...(isAcknowledged ? ['alone'] : [])].filter((value) => !read.includes(value));
+    expect('ELE-035', lost, 'acknowledged records that the new leader lacks', {
+      key: 'kept',
+      compares: 'log',
+    }).equals([]);
+  },
+});
+
+const recordOf = async ({ client }: CaseContext, value: string): Promise<Uint8Array> =>
+  batch([{ key: null, value, timestamp: await wallClock(client) }]);
+
+/** Lets the leader remove its follower, writes and kills the leader. Returns whether the write succeeded. */
+async function writeAfterLag(context: CaseContext, roles: Roles): Promise<boolean> {
+  const { client, cluster } = context;
+  const { topic, leader, follower } = roles;
+  await cluster.cut(leader, follower);
+  const connection = await client.connect(leader);
+  await client.produce(topic, 0, await recordOf(context, 'lag'), { acks: 1, connection });
+  // A controller may also protect the records by refusing the proposal, so the ISR need not shrink.
+  await eventualIsr(client, topic, [leader]);
+  await requireLateMetadata(context, roles);
+
+  const { errorCode } = await client.produce(topic, 0, await recordOf(context, 'alone'), {
+    connection,
+    timeoutMs: writeTimeoutMs,
+  });
+  await cluster.stop(leader, 'kill');
+  for (const controller of cluster.controllers) await cluster.mend(controller, leader);
+  await cluster.mend(leader, follower);
+  return errorCode === NONE;
+}
+
+/** The same if the controller removes the follower. The leader gets both changes while the write waits. */
+async function writeAfterFencing(context: CaseContext, roles: Roles): Promise<boolean> {
+  const { client, cluster } = context;
+  const { topic, leader, follower } = roles;
+  await cluster.pause(follower);
+  await untilInSync(client, topic, [leader]);
+  await requireLateMetadata(context, roles);
+
+  const connection = await client.connect(leader);
+  const release = async (): Promise<void> => {
+    // No response shows that the Produce request has begun to wait.
+    await client.sleep(writeTimeoutMs / 10);
+    for (const controller of cluster.controllers) await cluster.mend(controller, leader);
+  };
+  const [{ errorCode }] = await Promise.all([
+    client.produce(topic, 0, await recordOf(context, 'alone'), { connection, timeoutMs: writeTimeoutMs }),
+    release(),
+  ]);
+
+  await cluster.stop(leader, 'kill');
+  await cluster.resume(follower);
+  return errorCode === NONE;
+}
+
+/** Ends the case unless the leader still leads, and still has the metadata from before the faults. */
+async function requireLateMetadata({ client, untestable }: CaseContext, roles: Roles): Promise<void> {
+  const { topic, leader, follower } = roles;
+  const own = await partitionState(client, topic, { connection: await client.connect(leader) });
+  const current = await partitionState(client, topic);
+  if (current.leader !== leader || !hasIsr([leader, follower])(own))
+    untestable('links: the metadata of the leader cannot be held back while its heartbeats pass');
+}

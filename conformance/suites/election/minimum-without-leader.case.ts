@@ -1,0 +1,53 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { defineCase } from '../../case.ts';
+import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import {
+  eventualPartition,
+  untilInSync,
+  untilListed,
+  untilPartition,
+} from '../../testkit/cluster/replicas.ts';
+
+const minimum = 'min.insync.replicas';
+
+export default defineCase({
+  id: 'election/minimum-without-leader',
+  why: 'A controller that forgets its eligible replicas when the minimum changes has no replica left to elect.',
+  checks: ['ELE-036'],
+  nodes: 3,
+  needs: ['lifecycle'],
+  apis: { IncrementalAlterConfigs: 0 },
+  destructive: true,
+
+  async run({ client, cluster, expect, topicName, untestable }) {
+    const replica = cluster.nodes.at(-1)!;
+    const changes = [
+      { topic: topicName('lowered'), from: '2', to: '1' },
+      { topic: topicName('raised'), from: '1', to: '2' },
+    ];
+    for (const { topic, from } of changes) {
+      const configs = { [minimum]: from, 'unclean.leader.election.enable': 'false' };
+      await client.createTopic(topic, { replicas: [replica], configs });
+      await untilInSync(client, topic, [replica]);
+    }
+
+    await cluster.stop(replica, 'clean');
+    for (const { topic, to } of changes) {
+      await untilPartition(client, topic, ({ leader }) => leader !== replica);
+      const [errorCode] = await errorsOf(client, [[TOPIC, topic, [[minimum, SET, to]]]]);
+      if (errorCode !== NONE) untestable(`${minimum} of a topic cannot be changed`);
+    }
+
+    await cluster.start(replica);
+    await untilListed(client, replica);
+    for (const { topic, to } of changes) {
+      const { leader } = await eventualPartition(client, topic, (state) => state.leader === replica);
+      expect('ELE-036', leader, `leader after the minimum was set to ${to}`, {
+        key: 'leader',
+        compares: 'cluster-state',
+      })
+        .equals(replica)
+        .orStop();
+    }
+  },
+});
