@@ -9,10 +9,9 @@ const indexed = { 'index.interval.bytes': '200' };
 const rolled = { ...indexed, 'segment.bytes': '1024', 'internal.segment.bytes': '1024' }; // KIP-1030
 /** The timestamps of about 20 records span this time, and as many fill a segment of 1 KiB. */
 export const compactedSegmentMs = 250;
-/**
- * It rolls by time. A delete horizon makes a batch larger, so a cleaning can overfill a small segment, which a
- * follower of Apache Kafka then refuses (KAFKA-17375).
- */
+/** A delete horizon makes a batch larger, so a cleaning can overfill a small segment. */
+const smallSegments = { id: 'FAULT-28', configs: rolled } as const;
+const smallIndex = { 'index.interval.bytes': '1', 'segment.index.bytes': '96' };
 const compacted = {
   ...indexed,
   'segment.bytes': '1048576',
@@ -51,6 +50,7 @@ export const states: readonly State[] = [
     producers: 'transactional',
     cleanup: 'compaction',
     configs: compacted,
+    unlessBug: smallSegments,
     codec: 'gzip',
   }),
   // Retention may remove the state of a producer at any time, so that a retry would be stored twice.
@@ -64,11 +64,13 @@ export const states: readonly State[] = [
   state('old-and-preallocated', {
     cleanup: 'compaction',
     configs: { ...compacted, preallocate: 'true' },
+    unlessBug: smallSegments,
     timestamps: 'old',
   }),
   state('rewritten', {
     configs: { 'compression.type': 'gzip', 'index.interval.bytes': '1' },
     requiredConfigs: { 'message.timestamp.type': 'LogAppendTime' },
+    unlessBug: { id: 'FAULT-29', configs: smallIndex },
     timestamps: 'of-broker',
     hasOnlyFullAcks: true,
   }),
@@ -78,11 +80,10 @@ export const states: readonly State[] = [
     requiredConfigs: { 'max.message.bytes': '2000000' },
     largeBatchBytes: 1_100_000,
   }),
-  // A follower of Apache Kafka 4.3 stops copying if one Fetch response overfills so small an index.
   state('one-replica', {
     replicas: 1,
     minimum: 1,
-    configs: { 'index.interval.bytes': '1', 'segment.index.bytes': '96' },
+    configs: smallIndex,
     requiredConfigs: flushed,
   }),
   state('one-of-two', { replicas: 2, minimum: 1, requiredConfigs: flushed }),

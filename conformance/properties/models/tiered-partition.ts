@@ -1,8 +1,7 @@
 /**
  * Producers, some with transactions, write a tiered partition while its segments move to the remote tier, and consumers read it anywhere.
  *
- * Shape   it keeps clear of the known bugs of Apache Kafka: it adds no replica, never turns tiering off, damages no object, and
- *         looks up no time that a deleted record has reached.
+ * Shape   new replicas, a topic that is tiered again and damaged objects have fixed cases in `suites/tiered`.
  * Units   a place is thousandths of the records from the log start offset on.
  */
 import { errorName } from '../../../spec/protocol/errors.ts';
@@ -77,13 +76,18 @@ function noteStored(
     state.log.push({ offset: baseOffset + offset, timestamp, beginsBatch: offset === 0n, transaction });
 }
 
-const write = stepKind(8, content, async (state: TieredState, step) => {
+export async function writeBatches(
+  state: TieredState,
+  step: { batches: number; recordsEach: number; olderBy: number },
+): Promise<void> {
   const { stage, topic } = state;
   for (let done = 0; done < step.batches; done++) {
     const bytes = topic.nextBatch(writingOf(state, step));
     noteStored(state, bytes, (await stage.client.store(topic.name, 0, bytes)).baseOffset);
   }
-});
+}
+
+const write = stepKind(8, content, writeBatches);
 
 const writeInTransaction = stepKind(
   5,
@@ -113,7 +117,7 @@ const endTransaction = stepKind(
 );
 
 /** Waits for the records that are certain to be in closed segments below the last stable offset. */
-async function untilRemote(state: TieredState): Promise<void> {
+export async function untilRemote(state: TieredState): Promise<void> {
   const last = stable(state)
     .filter(({ beginsBatch }) => beginsBatch)
     .at(-batchesPerSegment - 1);
@@ -190,7 +194,7 @@ async function checkLookup(state: TieredState, time: bigint): Promise<void> {
   // Apache Kafka searches only the first segment with such a time, also if that time is of a deleted record or marker (FAULT-4).
   const deleted = log.filter(({ offset }) => offset < start);
   const mayMiss = BigInt(deleted.length) < start || deleted.some(({ timestamp }) => timestamp >= time);
-  if (expected === undefined || mayMiss) return;
+  if (expected === undefined || (mayMiss && stage.cluster.hasKnownBug('FAULT-4'))) return;
   const isEarlierMarker = (offset: bigint | string): boolean =>
     typeof offset === 'bigint' &&
     offset >= start &&

@@ -1,14 +1,17 @@
-/**
- * The model of a tiered partition on three brokers, whose leader changes.
- *
- * Shape   nothing is written while a broker is lost. So no follower has to begin at the leader's local log start offset, where Apache Kafka
- *         has a known bug.
- */
+/** The model of a tiered partition on three brokers, whose leader changes. */
 import { Partition } from '../../testkit/cluster/partition-requests.ts';
 import { between } from '../scenarios/fields.ts';
 import { type Model, stepKind } from '../scenarios/model.ts';
 import { Failover, follower } from './failover.ts';
-import { beginTiered, deleteBefore, type TieredState, tieredPartition, verify } from './tiered-partition.ts';
+import {
+  beginTiered,
+  deleteBefore,
+  type TieredState,
+  tieredPartition,
+  untilRemote,
+  verify,
+  writeBatches,
+} from './tiered-partition.ts';
 import { prepareRestart } from './transactional-writer.ts';
 
 interface State extends TieredState {
@@ -44,6 +47,11 @@ const killLeader = stepKind(1, {}, async (state: State) => {
   await prepareRestart(writers);
   await failover.lose(await stage.client.leaderOf(topic.name), 'kill');
   await verifyNewLeader(state);
+  if (!stage.cluster.hasKnownBug('FAULT-1')) {
+    // The lost broker will have to begin at the local log start offset of the new leader.
+    await writeBatches(state, { batches: 12, recordsEach: 1, olderBy: 0 });
+    await untilRemote(state);
+  }
   await failover.regain();
 });
 

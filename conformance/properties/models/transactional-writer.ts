@@ -114,6 +114,11 @@ export class TransactionalWriter {
     this.#stage.check.errorCode('TXN-006.1', 'a repeated EndTxn', errorCode);
   }
 
+  /** Waits for the markers of the last transaction, on a release that can lose them in a restart. */
+  async avoidLostMarker(): Promise<void> {
+    if (this.#stage.cluster.hasKnownBug('FAULT-14')) await this.untilCompleted();
+  }
+
   /** Repeats the request after retriable errors. */
   async ask<Name extends Api>(request: Request<Name>): Promise<ResponseOf<Name>> {
     const { client, eventually } = this.#stage;
@@ -133,10 +138,10 @@ export class TransactionalWriter {
   }
 }
 
-/** Before a restart no marker may be on its way, because Apache Kafka can lose it then (AMB-TXN-1). */
+/** Notes that the open transactions will see a restart. */
 export async function prepareRestart(writers: readonly TransactionalWriter[]): Promise<void> {
   for (const writer of writers) {
-    await writer.untilCompleted();
+    await writer.avoidLostMarker();
     if (writer.open) writer.open.hasSeenRestart = true;
   }
 }

@@ -102,11 +102,12 @@ export async function committedRecords({
 
 /**
  * A marker may be found or not. Apache Kafka searches only the first segment whose largest timestamp is late enough, and finds nothing if
- * that timestamp belongs to a removed record.
+ * that timestamp belongs to a removed record (FAULT-8).
  */
 export async function times({ log, leader, start, batches, records, sample, compare }: Asked): Promise<void> {
-  const { client } = log.partition.brokers;
+  const { client, hasKnownBug } = log.partition.brokers;
   const hasRemoved = start > 0n || log.state.cleanup === 'compaction';
+  const mayFindNothing = hasRemoved && hasKnownBug('FAULT-8');
   const kept = new Set(records.map(({ value }) => value));
   const removed = [...new Set(log.sent.values())]
     .flatMap((sent) => sent.records)
@@ -118,7 +119,7 @@ export async function times({ log, leader, start, batches, records, sample, comp
   for (const time of new Set([0n, ...sampled, larger(newest, 0n), newest + 1n])) {
     const row = await log.partition.listOffset(leader, time);
     const expected = records.find(({ timestamp }) => timestamp >= time);
-    if (hasRemoved && time <= removedUpTo && succeeded(row)?.offset === -1n) continue;
+    if (mayFindNothing && time <= removedUpTo && succeeded(row)?.offset === -1n) continue;
     const marker = markers.find(({ offset, timestamp }) => offset >= start && timestamp >= time);
     if (marker && marker.offset === row?.offset && marker.offset < (expected?.offset ?? marker.offset + 1n))
       continue;

@@ -12,10 +12,7 @@ export const loweredLimit = 2_048;
 /** The first cleaning removes aborted records, and a later one their markers. */
 const cleanings = 3;
 
-/**
- * The second producer begins first, and only the first one aborts. With two aborts in a row Apache Kafka would
- * show FAULT-9, which has a case of its own.
- */
+/** Begins a transaction of each producer. The second producer begins first. */
 export async function openTransactions(workload: Workload, count = 2): Promise<void> {
   const logs = workload.available.filter(({ state }) => state.producers === 'transactional');
   await workload.attempt('transactions', async () => {
@@ -39,6 +36,11 @@ export async function advance(workload: Workload, logs: Logs, withCoordinators: 
   const before = new Map(logs.map((log) => [log, log.end]));
   if (withCoordinators) {
     await endTransactions(workload, 'abort');
+    if (!workload.judge.cluster.hasKnownBug('FAULT-9')) {
+      // A replica that catches up gets two aborts of one producer, and then a transaction of another.
+      await openTransactions(workload, 1);
+      await endTransactions(workload, 'abort');
+    }
     await openTransactions(workload);
     await endTransactions(workload, 'commit');
     await workload.attempt('groups', async () => await workload.group?.commit(workload.logs[0]!));
@@ -98,8 +100,8 @@ export async function deleteRecords(
   for (const writer of transactional)
     if (!writer.open && writer.lastOffsetIn(log) !== undefined) writer.dropEpoch();
   const lastBatches = [...idempotent, ...transactional].flatMap((one) => one.lastOffsetIn(log) ?? []);
-  // Beyond the last common record Apache Kafka would show FAULT-12, which has a case of its own.
-  const common = log.divergesAt === undefined || percent === 100 ? stable : log.divergesAt - 1n;
+  const mayPassDivergence = percent === 100 || !workload.judge.cluster.hasKnownBug('FAULT-12');
+  const common = log.divergesAt === undefined || mayPassDivergence ? stable : log.divergesAt - 1n;
   const limit = [stable, common, log.end, workload.stableFrom(log) ?? stable, ...lastBatches].reduce(lower);
   const first = lower(from, limit);
   let offset = first + ((limit - first) * BigInt(percent)) / 100n;

@@ -1,3 +1,4 @@
+import type { KnownBugId } from '../../driver/subject/known-bugs.ts';
 import type { Codec } from '../../wire/compression.ts';
 
 export type Configs = Readonly<Record<string, string>>;
@@ -14,6 +15,8 @@ export interface State {
   readonly cleanup: 'nothing' | 'delete-records' | 'compaction' | 'retention';
   /** A subject gets those of the settings that it accepts. */
   readonly configs?: Configs;
+  /** Further settings for every subject that lacks this known bug of Apache Kafka. */
+  readonly unlessBug?: { readonly id: KnownBugId; readonly configs: Configs };
   /** The state is left out if the subject refuses one of these. */
   readonly requiredConfigs?: Configs;
   /** That of every seventh batch. */

@@ -91,6 +91,7 @@ export class Topics {
       ...usualConfigs,
       ...minimum,
       ...state.configs,
+      ...(state.unlessBug && !this.#judge.cluster.hasKnownBug(state.unlessBug.id) && state.unlessBug.configs),
       ...state.requiredConfigs,
     });
     for (const [key, value] of wanted.filter((entry) => !this.#isAccepted.has(entry.join('=')))) {

@@ -42,6 +42,8 @@ export class Brokers extends FailoverClient {
   readonly #holders = new Map<string, number | undefined>();
   #lastReturn: 'start' | 'resume' | undefined;
 
+  readonly hasKnownBug: Cluster['hasKnownBug'] = (id) => this.#cluster.hasKnownBug(id);
+
   constructor({ client, cluster }: Pick<CaseContext, 'client' | 'cluster'>) {
     const recoveryTimeoutMs = Math.max(
       minRecoveryTimeoutMs,
