@@ -398,7 +398,7 @@ export const ele = area('ELE', {
     title: 'Enabling eligible leader replicas leaves one min.insync.replicas for all brokers',
     text: `At level 0 of eligible.leader.replicas.version the controller MUST NOT make a replica eligible, and
       ELE-018 does not apply. When the level rises to 1, the controller MUST remove min.insync.replicas from
-      each registered broker, and make its own value the cluster-wide default if there is none.`,
+      each broker, and make its own value the cluster-wide default if there is none.`,
     why: 'The controller decides eligibility by a single value of min.insync.replicas, so all leaders must use that value.',
     profile: 'apache',
     harm: 'data',

@@ -145,7 +145,11 @@ export function oneMinIsrRecords(
     version: 0,
     value: { resourceType: BROKER_RESOURCE, resourceName, name: MIN_ISR, value },
   });
-  const brokers = [...image.brokers.keys()].map(String).filter(isSetFor);
+  // A broker that is not registered now would use its value when it returns.
+  const prefix = `${BROKER_RESOURCE}:`;
+  const brokers = [...image.configs.keys()]
+    .flatMap((resource) => (resource.startsWith(prefix) ? resource.slice(prefix.length) : []))
+    .filter((id) => id !== ALL && isSetFor(id));
   return [
     ...(isSetFor(ALL) ? [] : [setting(ALL, String(minIsr))]),
     ...brokers.map((id) => setting(id, null)),

@@ -14,6 +14,7 @@ import { type AlterPartitionRequest, decideAlterPartition } from './alter-partit
 import { ClusterView } from './cluster-view.ts';
 import type { Decision } from './decision.ts';
 import { decideElectLeaders } from './elect-leaders.ts';
+import { clearElrRecords, keptCandidateRecords, oneMinIsrRecords } from './min-isr-changes.ts';
 import { partitionRecord } from './partition-record.ts';
 import { decideReassignments, listReassignments } from './reassignments.ts';
 
@@ -69,6 +70,49 @@ beforeEach(() => {
   const topic = { type: 'TopicRecord', version: 0, value: { name: 't', topicId: TOPIC_ID } } as const;
   apply([topic, partitionRecord(TOPIC_ID, 0, [1, 2], loader.image)]);
 });
+
+const minimum = (value: string | null, resourceType = 2, resourceName = 't'): MetadataRecord => ({
+  type: 'ConfigRecord',
+  version: 0,
+  value: { resourceType, resourceName, name: 'min.insync.replicas', value },
+});
+const eligibleLeadersAt = (featureLevel: number): MetadataRecord => ({
+  type: 'FeatureLevelRecord',
+  version: 0,
+  value: { name: 'eligible.leader.replicas.version', featureLevel },
+});
+
+test('enabling eligible leaders removes the minimum of a broker that is not registered', () => {
+  apply([eligibleLeadersAt(0), minimum('2', 4, ''), minimum('1', 4, '9')]);
+  expect(oneMinIsrRecords([eligibleLeadersAt(1)], loader.image, 1)).toEqual([minimum(null, 4, '9')]);
+});
+
+test.for([[2], [2, 1]])('a crash ends eligibility after the feature was disabled, fenced %j', (fenced) => {
+  apply([minimum('2')]);
+  for (const id of fenced) apply(fenceRecords(view, id));
+  apply([eligibleLeadersAt(0)]);
+  expect(partition().eligibleLeaders).toContain(2);
+
+  register(registration(2, { incarnationId: 'bb'.repeat(16) }));
+  expect(partition().eligibleLeaders).toEqual(fenced.slice(1));
+});
+
+test.for([
+  [minimum('3'), [1, 2]],
+  [minimum('1'), [1]],
+  [minimum(null), [1]],
+  [minimum('1', 4, ''), [1, 2]],
+] as const)(
+  'a partition without a leader keeps its candidates after change %#',
+  ([change, eligibleLeaders]) => {
+    apply([minimum('1', 4, ''), minimum('2')]);
+    for (const id of [2, 1]) apply(fenceRecords(view, id));
+
+    const records = [change, ...clearElrRecords([change], loader.image)];
+    apply([...records, ...keptCandidateRecords(records, loader.image)]);
+    expect(partition()).toMatchObject({ leader: -1, eligibleLeaders, lastKnownLeaders: [1] });
+  },
+);
 
 test.each<[string, Partial<RegistrationRequest>, boolean, string]>([
   ['another cluster', { clusterId: 'other' }, false, 'INCONSISTENT_CLUSTER_ID'],

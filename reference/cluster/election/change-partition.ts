@@ -114,7 +114,8 @@ function withEligibleLeaders(
   { minIsr, keepsEligibleLeaders }: ElectionRules,
 ): Draft {
   if (!keepsEligibleLeaders) {
-    const eligibleLeaders = draft.isr.length > 0 ? [] : draft.eligibleLeaders;
+    const eligibleLeaders =
+      draft.isr.length > 0 ? [] : draft.eligibleLeaders.filter((id) => !unclean.includes(id));
     return { ...draft, eligibleLeaders };
   }
   if (draft.isr.length >= Math.min(minIsr, draft.replicas.length))

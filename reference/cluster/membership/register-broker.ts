@@ -96,7 +96,11 @@ function endPreviousIncarnation(
 ): MetadataRecord[] {
   // After an unclean stop the broker may lack committed records, so it must not stay eligible as leader.
   const isClean = Number(previousBrokerEpoch) === lastEpoch;
-  return isClean || !view.keepsEligibleLeaders
+  // Partitions keep their eligible leaders when the feature is disabled.
+  const mayBeEligible =
+    view.keepsEligibleLeaders ||
+    [...view.partitionsOf(brokerId)].some(({ partition }) => partition.eligibleLeaders?.includes(brokerId));
+  return isClean || !mayBeEligible
     ? fenceRecords(view, brokerId)
     : withoutBroker(view, brokerId, { hasCrashed: true }); // ELE-015: the registration record that follows marks the broker as fenced.
 }
