@@ -211,7 +211,7 @@ function planHold({ brokers, controllers }: Layout, draw: Draw): object {
   const metadata = { api: controllers.length > 0 ? 'Fetch' : 'LeaderAndIsr', links: from(deciders) };
   const kinds = [
     metadata,
-    metadata,
+    { api: 'Fetch', links: from([...controllers, ...others]) },
     { api: 'Fetch', links: from(others) },
     { api: 'Fetch', links: to(others) },
     { api: 'AlterPartition', links: from(deciders) },

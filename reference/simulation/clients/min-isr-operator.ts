@@ -5,6 +5,7 @@
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../../cluster/metadata/records.ts';
+import type { Messages } from '../../core/protocol/codec.ts';
 import { MIN_ISR, spellingsOf } from '../log-settings.ts';
 import { type Script, ScriptedClient } from './scripted-client.ts';
 
@@ -17,20 +18,20 @@ const MOST_PAUSE_MS = 600;
 export class MinIsrOperator extends ScriptedClient {
   protected *run(): Script {
     while (!this.isFinishing) {
-      yield* this.#change(this.pick('topic', [...this.context.image().topics.keys(), ''])!);
+      const names = [...this.context.image().topics.keys(), ''].filter(() => this.draw('topic', 2) === 0);
+      const resources = names.map((name) => this.#changeOf(name));
+      const answer = yield* this.call(this.anyBroker(), 'IncrementalAlterConfigs', 1, { resources });
+      if (answer?.responses.some(({ errorCode }) => errorCode === errorCodes.NONE))
+        this.context.counts.settingChanges++;
       yield* this.refresh(1 + this.draw('pause', MOST_PAUSE_MS));
     }
   }
 
-  /** Changes the setting of a topic or, with the empty name, the default of all brokers. */
-  *#change(resourceName: string): Script {
+  /** Draws a change of a topic or, for the empty name, of the default of all brokers. */
+  #changeOf(resourceName: string): Messages['IncrementalAlterConfigsRequest']['resources'][number] {
     const minimum = this.pick('minimum', VALUES);
     const value = minimum ? this.pick('spelling', spellingsOf(minimum))! : null;
     const configs = [{ name: MIN_ISR.ofTopic, configOperation: value === null ? DELETE : SET, value }];
-    const resourceType = resourceName === '' ? BROKER_RESOURCE : TOPIC_RESOURCE;
-
-    const resources = [{ resourceType, resourceName, configs }];
-    const answer = yield* this.call(this.anyBroker(), 'IncrementalAlterConfigs', 1, { resources });
-    if (answer?.responses[0]?.errorCode === errorCodes.NONE) this.context.counts.settingChanges++;
+    return { resourceType: resourceName === '' ? BROKER_RESOURCE : TOPIC_RESOURCE, resourceName, configs };
   }
 }
