@@ -1,12 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { thresholds } from '../../driver/thresholds.ts';
 import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
-import {
-  eventualPartition,
-  untilInSync,
-  untilListed,
-  untilPartition,
-} from '../../testkit/cluster/replicas.ts';
+import { partitionState, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 
 const minimum = 'min.insync.replicas';
 
@@ -25,7 +21,8 @@ export default defineCase({
       { topic: topicName('lowered'), from: '2', to: '1' },
       { topic: topicName('raised'), from: '1', to: '2' },
     ];
-    for (const { topic, from } of changes) {
+    const unchanged = { topic: topicName('unchanged'), from: '1' };
+    for (const { topic, from } of [...changes, unchanged]) {
       const configs = { [minimum]: from, 'unclean.leader.election.enable': 'false' };
       await client.createTopic(topic, { replicas: [replica], configs });
       await untilInSync(client, topic, [replica]);
@@ -39,14 +36,18 @@ export default defineCase({
     }
 
     await cluster.start(replica);
-    await untilListed(client, replica);
+    await untilPartition(client, unchanged.topic, ({ leader }) => leader !== -1);
     for (const { topic, to } of changes) {
-      const { leader } = await eventualPartition(client, topic, (state) => state.leader === replica);
+      const { leader } = await client.within(
+        cluster.waits.failoverMs ?? thresholds.failoverMs,
+        async () => await partitionState(client, topic),
+        (state) => state.leader !== -1,
+      );
       expect('ELE-036', leader, `leader after the minimum was set to ${to}`, {
         key: 'leader',
         compares: 'cluster-state',
       })
-        .equals(replica)
+        .notEquals(-1)
         .orStop();
     }
   },

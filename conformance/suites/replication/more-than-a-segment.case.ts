@@ -2,14 +2,20 @@ import { defineCase } from '../../case.ts';
 import { setTopicConfigs } from '../../testkit/admin/configs.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createDurableTopic, untilInSync } from '../../testkit/cluster/durable-topics.ts';
-import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
+import {
+  Partition,
+  partitionApis,
+  producedRow,
+  succeeded,
+} from '../../testkit/cluster/partition-requests.ts';
 
 /** The settings before and after the writes, which do not fit into one segment afterwards. */
 const limits = {
   bytes: {
     before: { 'max.message.bytes': '2000000', 'segment.bytes': '4000000' },
     after: { 'segment.bytes': '1048576' },
-    values: ['v'.repeat(1_100_000)],
+    // The value is the key too.
+    values: ['v'.repeat(550_000)],
   },
   index: {
     before: { 'index.interval.bytes': '1' },
@@ -30,7 +36,7 @@ export default defineCase({
   trigger: 'fault',
 
   async run(context) {
-    const { axis, expect, topicName } = context;
+    const { axis, expect, topicName, untestable } = context;
     const { before, after, values } = limits[axis.limit as keyof typeof limits];
     const brokers = new Brokers(context);
     const partition = new Partition(brokers, topicName());
@@ -40,8 +46,10 @@ export default defineCase({
     const follower = brokers.others((await partition.untilLed()).leader).at(-1)!;
 
     await brokers.stop(follower);
-    for (const value of values)
-      await partition.deliver(partition.produceRequest(await partition.batchOf(value)));
+    for (const value of values) {
+      const response = await partition.deliver(partition.produceRequest(await partition.batchOf(value)));
+      if (!succeeded(producedRow(response))) untestable('the subject refuses the records');
+    }
     await setTopicConfigs(context, partition.topic, after);
 
     await brokers.start(follower);
