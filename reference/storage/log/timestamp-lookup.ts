@@ -34,14 +34,18 @@ export function findByTimestamp(
   compression: Compression,
 ): TimestampedOffset | undefined {
   const targetMs = typeof target === 'number' ? target : Number.MAX_SAFE_INTEGER;
-  const segment = segments.find((one) => one.maxTimestampMs >= targetMs); // LOF-003
-  if (segment === undefined) return undefined; // LOF-004
-  segment.checkIndexes();
-  const hint = segment.timeIndex.lookup(targetMs).offset;
-  const from = positionOf(segment, hint > startOffset ? hint : startOffset);
   const isLate: Wanted = (record) => record.timestamp >= targetMs && record.timestamp >= target;
   const wanted: Wanted = (record) => isLate(record) && record.offset >= startOffset; // LOF-008, IDX-008
-  return findFrom(segment, from, targetMs, wanted, compression);
+
+  // OURS: the greatest timestamp may be that of a removed record. Apache Kafka then searches no further.
+  for (const segment of segments.filter((one) => one.maxTimestampMs >= targetMs)) {
+    segment.checkIndexes();
+    const hint = segment.timeIndex.lookup(targetMs).offset;
+    const from = positionOf(segment, hint > startOffset ? hint : startOffset);
+    const found = findFrom(segment, from, targetMs, wanted, compression);
+    if (found !== undefined) return found; // LOF-003
+  }
+  return undefined; // LOF-004
 }
 
 /**
