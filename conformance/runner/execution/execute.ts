@@ -120,12 +120,11 @@ async function withUnreadError(
   seen: Trace,
 ): Promise<Trace> {
   const hasGoneWrong = seen.ending !== undefined || seen.observations.some(({ passed }) => !passed);
-  // An inconclusive case may still be running, and runs again anyway.
-  const isExempt =
-    execution.definition.isDrawn || seen.ending?.kind === 'inconclusive' || seen.ending?.kind === 'gone';
-  if (!hasGoneWrong || isExempt) return seen;
+  if (!hasGoneWrong || execution.definition.isDrawn) return seen;
 
-  await client.pollRebalances().catch(() => undefined);
+  // An inconclusive case may still be running, and reading from its connections.
+  const mayPoll = seen.ending?.kind !== 'inconclusive' && seen.ending?.kind !== 'gone';
+  if (mayPoll) await client.pollRebalances().catch(() => undefined);
   if (!transcript.responses.unsettled) return seen;
 
   const { error: unsettledError, sent } = transcript.responses.unsettled;

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { Reader } from '../../wire/reader.ts';
 import { decodeResponse, encodeRequest } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -30,10 +31,12 @@ export default defineCase({
     const reply = await connection.receiveFrame();
     expect('META-001.1', reply, `response to ApiVersions v${version}`).isAnswer().orStop();
     if (reply.kind !== 'frame') return;
+    // The error code follows the correlation id in every version. Without the error, the rest has another format.
+    const errorCode = new Reader(reply.frame, 4).int16();
+    expect('META-001', errorCode, 'errorCode').isError('UNSUPPORTED_VERSION').orStop();
     const answer = decodeResponse('ApiVersions', 0, reply.frame);
     expect('META-001.1', answer.end, 'end of the response when read as version 0').equals(reply.frame.length);
     expect('META-001.1', answer.header.correlationId, 'correlation id').equals(7);
-    expect('META-001', answer.body.errorCode, 'errorCode').isError('UNSUPPORTED_VERSION');
     const own = (answer.body.apiKeys as readonly Tree[]).find((row) => row.apiKey === 18);
     expect('META-001.1', own, 'entry of ApiVersions').equals(advertised);
     evidence('answered');
