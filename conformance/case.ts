@@ -110,6 +110,8 @@ export type Fallback<Id = RequirementId, Need = Capability> = Partial<
 export interface OpenEnded {
   /** The real time that `--budget` still gives it. */
   readonly leftMs: (() => number) | undefined;
+  /** Without a budget it plays at least so many rounds, however long they take. */
+  readonly leastRounds?: number | undefined;
   /** The number of violations that the checker of acknowledged data has found so far. */
   findings(): number;
   /** Whether it has failed under `--fail-fast`. */

@@ -72,13 +72,17 @@ async function change(path: string, flags: BaselineFlags, reason?: string): Prom
   const isNew = reason !== undefined && !existsSync(flags.baseline);
   const before = isNew ? emptyBaseline : readBaseline(flags.baseline);
   const { cases: results, header } = readReport(path);
-  const ids = new Set(
-    [...(await outlineSuite()), ...caseIndex.libraries, ...caseIndex.clients].map(({ id }) => id),
+  const declared = new Map(
+    [...(await outlineSuite()), ...caseIndex.libraries, ...caseIndex.clients].map(({ id, checks }) => [
+      id,
+      checks,
+    ]),
   );
   const after = changed(before, {
     results,
     intermittent: flags.intermittent,
-    exists: (id) => ids.has(id) || isOwnCase(id) || isDirectoryCase(id),
+    declared: (id) => declared.get(id),
+    exists: (id) => declared.has(id) || isOwnCase(id) || isDirectoryCase(id),
     ...(reason === undefined ? {} : { reason }),
   });
   // A list of an earlier release is taken for one of the default seed.

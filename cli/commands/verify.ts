@@ -165,7 +165,13 @@ function entriesToRun(named: readonly Entry[], budgetMs: number, screen: Screen)
     screen.write(`Skipped because ${title}. ${hint}\n`);
 
   const { seed } = named[0]!.header.invocation;
-  const ofSeed = wanted.filter(
+  // A wait that a budget has cut off has no failed test to repeat.
+  const waits = wanted.filter(({ sample, cells }) => sample === undefined && cells.length === 0);
+  for (const wait of waits)
+    screen.write(entryText(wait, { state: 'undecided', detail: wait.hint ?? wait.found }, screen));
+
+  const failures = wanted.filter((entry) => !waits.includes(entry));
+  const ofSeed = failures.filter(
     ({ sample, header }) => !sample?.result.isDrawn || header.invocation.seed === seed,
   );
   const entries = entriesWithin(ofSeed, budgetMs);
@@ -174,8 +180,8 @@ function entriesToRun(named: readonly Entry[], budgetMs: number, screen: Screen)
       all.filter((each) => !taken.includes(each)).map(({ name }) => name),
       20,
     );
-  if (ofSeed.length < wanted.length)
-    screen.write(`Skipped because they need another seed: ${namesOf(wanted, ofSeed)}. Name their cases.\n`);
+  if (ofSeed.length < failures.length)
+    screen.write(`Skipped because they need another seed: ${namesOf(failures, ofSeed)}. Name their cases.\n`);
   if (entries.length < ofSeed.length)
     screen.write(`Skipped for lack of time: ${namesOf(ofSeed, entries)}. Name them, or raise --budget.\n`);
   return entries;

@@ -6,6 +6,7 @@
 import { join } from 'node:path';
 import { nameOf, type Verification, verificationOf } from '../../conformance/reports/verification.ts';
 import type { CaseResult } from '../../conformance/result.ts';
+import { roundsBegun } from '../../conformance/verdict/comparison.ts';
 import { resultAcrossRuns } from '../../conformance/verdict/result-of.ts';
 import { outputFilesIn } from './node-outputs.ts';
 import { discardReport } from './report-folder.ts';
@@ -19,7 +20,12 @@ export async function verifyingRun(
   entries: readonly Entry[],
   untilMs: number,
 ): Promise<SubjectRun & { readonly verified: readonly Verification[] }> {
-  const common = { ...request, isPart: true, outputFile: outputFilesIn(reportPath(request)) };
+  const common = {
+    ...request,
+    isPart: true,
+    leastRounds: roundsOf(entries),
+    outputFile: outputFilesIn(reportPath(request)),
+  };
   const first = await runSubject(common);
   const further: SubjectRun[] = [];
   let { select } = request.selection;
@@ -43,6 +49,14 @@ export async function verifyingRun(
     const selection = { ...request.selection, select };
     further.push(await runSubject({ ...common, selection, out: join(first.folder, '.ktck-repeat') }));
   }
+}
+
+/** By case, the most rounds of faults that one of these failures has taken. */
+function roundsOf(entries: readonly Entry[]): Record<string, number> {
+  const most: Record<string, number> = {};
+  for (const { result } of entries.flatMap(({ sample, others = [] }) => (sample ? [sample, ...others] : [])))
+    most[result.caseId] = Math.max(most[result.caseId] ?? 0, roundsBegun(result));
+  return most;
 }
 
 const hasCase = ({ report }: SubjectRun, name: string): boolean =>

@@ -2,7 +2,7 @@ import type { CaseDefinition } from '../../conformance/case.ts';
 import type { Adapter, AdapterOptions } from '../../conformance/driver/subject/operations.ts';
 import type { Evidence } from '../../conformance/result.ts';
 import type { FrameStore } from '../../conformance/runner/execution/evidence.ts';
-import type { JudgedRun } from '../../conformance/runner/execution/run-options.ts';
+import type { JudgedRun, RunOptions } from '../../conformance/runner/execution/run-options.ts';
 import type { FeatureId } from '../../spec/features/index.ts';
 import type { Profile } from '../../spec/requirements/define.ts';
 import type { AnySubject } from '../subjects/subjects.ts';
@@ -45,6 +45,7 @@ export interface RunRequest extends ReportRequest, DebugFlags {
   readonly hasShortForms?: boolean;
   /** No drawn sequence is cut short for lack of time. */
   readonly hasWholeForms?: boolean;
+  readonly leastRounds?: RunOptions['leastRounds'];
   /** Only a few quick cases: these of a broker, or as many of a library. */
   readonly few?: readonly string[];
   /** They run on a broker besides `few`. */

@@ -177,6 +177,7 @@ async function runOnBroker(
     troubleBetween: (fromMs, toMs) => request.machine.troubleBetween(fromMs, toMs),
     listener,
     ...((budget || request.postponed) && { plan: (runnable) => planOf(runnable, request, claims) }),
+    leastRounds: request.leastRounds,
     endMs: budget && endOfBudget(budget),
     signal: stop.signal,
   };

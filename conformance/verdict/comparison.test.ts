@@ -162,6 +162,12 @@ test.each([
   expect(diff([before], [attempts(...passes(needed))]).fixed).toEqual(['RCV-001']);
 });
 
+test('a failure in the rounds of faults is fixed only after as many rounds', () => {
+  const after = (rounds, result) => ({ ...result, isDrawn: true, vacuity: { got: { rounds } } });
+  const stateAfter = (rounds) => verified(after(40, loss), ...Array(3).fill(after(rounds, pass))).state;
+  expect([39, 40].map(stateAfter)).toEqual(['undecided', 'fixed']);
+});
+
 test('a wrong value in one of two attempts is new, and one pass does not show that it is fixed', () => {
   const [good, flaky] = [made([other(true)]), made([['META-008', 'x', false]])];
   const race = attempts(flaky, good);

@@ -28,6 +28,10 @@ export interface Conditions {
   readonly made?: Readonly<Record<string, number>>;
   /** Of a case that ended before a check: how many checks had held until then. */
   readonly endedAfter?: number;
+  /** Of the rounds of faults: how many had begun. */
+  readonly rounds?: number;
+  /** The violated requirements that the case does not declare. A pass does not name them. */
+  readonly undeclared?: readonly string[];
 }
 
 /** The failed checks of one requirement in one case, or the early end of the case. */
@@ -52,6 +56,10 @@ function timesMade(result: CaseResult, name: string): number {
 /** Whether the broker has crashed or hung after the loss of a node. */
 const endsAfterFault = ({ ending }: CaseResult): boolean => ending?.trigger === 'node-loss';
 
+/** How many rounds of faults the case has begun. Its counter has the completed ones, so a first round counts as none. */
+export const roundsBegun = ({ isDrawn, vacuity }: CaseResult): number =>
+  isDrawn && vacuity.got.rounds ? vacuity.got.rounds + 1 : 0;
+
 export function conditionsOf(result: CaseResult): Conditions {
   const { leftOut, readBack, checks } = result;
   const violations = checks.filter(isViolation);
@@ -63,6 +71,7 @@ export function conditionsOf(result: CaseResult): Conditions {
   const hasEnded = checks.some(isEarlyEnd) || !['pass', 'warn', 'fail'].includes(result.verdict);
   return {
     ...(leftOut && { leftOut }),
+    ...(roundsBegun(result) > 0 && { rounds: roundsBegun(result) }),
     ...(isAfterFault && { faults: readBack?.faults ?? [] }),
     ...(made.length > 0 && { made: Object.fromEntries(made) }),
     ...(hasEnded && heldCount(result) > 0 && { endedAfter: heldCount(result) }),
@@ -94,6 +103,8 @@ export function whyNotRepeated(seen: SeenFailure, result: CaseResult): string | 
   const { reason = 'the check was not reached', leftOut = [], readBack } = result;
   // A crash may come from the change that was meant as the fix.
   if (isGone(result)) return reason;
+  if (roundsBegun(result) < (seen.rounds ?? 0)) return 'it played fewer rounds of faults';
+
   const counts = seen.faults !== undefined || hasLeftOutChecks(result);
   const parts = counts ? newlySkipped(leftOut, seen.leftOut) : [];
   // After a fix, a power loss may find nothing to remove.

@@ -8,6 +8,7 @@ import { hasFailed, isGone } from '../attempts.ts';
 import { type CaseFacts, isOwnCase } from '../case.ts';
 import { withoutSecrets } from '../driver/security/secrets.ts';
 import type { CaseResult, CheckResult, Evidence, ReadBack } from '../result.ts';
+import { caseName } from '../result.ts';
 import { withVerdict } from './changed-verdict.ts';
 import { causes } from './known-faults.ts';
 
@@ -137,5 +138,9 @@ function notStarted(
   const whose =
     otherCases === 0 ? 'this case' : `this case and ${otherCases} more, any of which may be the cause`;
   const reason = withoutSecrets(`a node did not start again with the data of ${whose}: ${message}`);
-  return withVerdict(result, 'crash', { ending: { cause: 'node-gone', trigger: 'node-loss' }, reason });
+  const unknown = otherCases > 0 && { suspects: [caseName(result.caseId, result.axes)] };
+  return withVerdict(result, 'crash', {
+    ending: { cause: 'node-gone', trigger: 'node-loss', ...unknown },
+    reason,
+  });
 }

@@ -153,6 +153,10 @@ async function checkChanged(draw, { first, run, diff, folder, baseline }) {
   if (diff.exitCode === 1) expect(run.exitCode, both).toBe(1);
 
   if (draw.change === 'removed') {
+    const failed = first.cases.filter((each) => hasFailed(each) && !each.isDrawn).map(nameOf);
+    const isFixed = (each) => each.verdict === 'pass' && !each.leftOut && failed.includes(nameOf(each));
+    if (run.cases.some(isFixed)) expect(run.exitCode, run.text).not.toBe(0);
+
     const crashing = run.cases.filter(isGone).map(nameOf);
     for (const { sample, state, detail } of await verified(join(folder, 'before'), draw.after))
       if (isGone(sample.result) && crashing.includes(caseOf(sample))) expect(state, detail).toBe('not fixed');

@@ -165,7 +165,7 @@ async function playRounds(context: CaseContext, model: Model): Promise<void> {
     const spentMs = timesMs.at(-1)! - timesMs[0]!;
     // The next round, the last repair and the final read must fit into a budget.
     if (openEnded?.leftMs) return openEnded.leftMs() < (3 * spentMs) / played;
-    return spentMs > roundLimits[model.nodes ?? 1]!.ms;
+    return spentMs > roundLimits[model.nodes ?? 1]!.ms && played >= (openEnded?.leastRounds ?? 0);
   };
   const beforeStep = (index: number): void => {
     if (index > 0) evidence('rounds');

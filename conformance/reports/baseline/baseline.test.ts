@@ -145,6 +145,12 @@ describe('a baseline from before a requirement moved', () => {
     expect(assess({ cases: [marked(record(run('fail', before)), now)] }).exitCode).toBe(0);
   });
 
+  test('still shows the fix of a requirement that the case has never declared', () => {
+    const change = { results: [run('fail', of('FET-009', 'fail'))], exists, reason: 'a bug' };
+    const baseline = changed(none, { ...change, declared: () => ['FET-001'] });
+    expect(marked(baseline, run('pass', held('FET-001'))).expectation).toBe('stale');
+  });
+
   test('still shows a failure that went away', () => {
     const baseline = record(run('fail', of('FET-009', 'fail')));
     expect(

@@ -44,6 +44,7 @@ import {
   isOfWait,
   isWorseThan,
   keyOf,
+  unreadDiagnosis,
 } from './diagnoses.ts';
 import type { ApiVersions } from './dropped-versions.ts';
 import { coversAsFormerCheck } from './former-library-checks.ts';
@@ -97,9 +98,12 @@ export function compare(baseline: Baseline, result: CaseResult): Comparison | un
   const failures = failuresOf(result);
   if (failures.length === 0) {
     if (result.isDrawn || (result.verdict !== 'pass' && result.verdict !== 'warn')) return undefined;
-    const absent = rows.filter((row) => !mayRecur(row, result));
+    // Data that was unread was no failure, so reading it shows no fix.
+    const absent = rows.filter((row) => !mayRecur(row, result) && row.diagnosis !== unreadDiagnosis);
     const open = absent.filter((row) => whyOpen(baseline, row, result) !== undefined);
-    const gone = absent.filter((row) => !open.includes(row) && !hasMoved(row, result));
+    const gone = absent.filter(
+      (row) => !open.includes(row) && !hasMoved(row, result, baseline.conditions?.[name]),
+    );
     if (gone.length > 0) return { kind: 'gone', rows: gone };
     return open[0] && { kind: 'undecided', rows: open, why: whyOpen(baseline, open[0], result)! };
   }
@@ -125,8 +129,9 @@ export function seenBy({ checks, conditions }: Baseline, row: BaselineRow, name:
 
 /** Why the result says nothing about the failure of the row; `undefined` if it does. */
 export function whyOpen(baseline: Baseline, row: BaselineRow, result: CaseResult): string | undefined {
-  // The subject has failed nothing in such a row, so any result replaces it.
-  if (isOfPreparation(row)) return undefined;
+  // The subject has failed nothing in such a row, so any result replaces it, unless the run has cut it off.
+  const isCutOff = result.endedEarly && !result.ending && !hasFailed(result);
+  if (isOfPreparation(row)) return isCutOff ? 'it did not run to its end' : undefined;
   return whyNotRepeated(seenBy(baseline, row, caseName(result.caseId, result.axes)), result);
 }
 
@@ -237,14 +242,14 @@ const isMilder = (
  * Whether the rule of a row no longer counts in this result because the specification has moved it: to a SHOULD, to a profile that is not
  * claimed, or into a requirement of its own. The subject has not changed then, so the run must not fail.
  */
-function hasMoved(row: Failure, { checks, reqs }: CaseResult): boolean {
+function hasMoved(row: Failure, { checks, reqs }: CaseResult, { undeclared = [] }: Conditions = {}): boolean {
   if (isOfVerdict(row)) return false;
   const { requirement } = row;
   const own = checks.filter(({ req }) => req === requirement);
   const isUnclaimed = own.length > 0 && own.every(({ verdict }) => verdict === 'inapplicable');
   const isRelaxed = (requirements[requirement as RequirementId]?.level ?? 'MUST') !== 'MUST';
   const isSplit = checks.some(({ req, diag }) => diag !== 'held' && wasPartOf(req, requirement));
-  return isUnclaimed || isRelaxed || isSplit || !reqs.includes(requirement);
+  return isUnclaimed || isRelaxed || isSplit || ![...reqs, ...undeclared].includes(requirement);
 }
 
 const wasPartOf = (part: string, whole: string): boolean =>

@@ -38,6 +38,8 @@ export interface Change {
   readonly results: readonly CaseResult[];
   /** Whether the suite still has a case. */
   readonly exists: (caseId: string) => boolean;
+  /** The requirements that a case of the suite declares. */
+  readonly declared?: (caseId: string) => readonly string[] | undefined;
   /** The reason for new failures; without it none is added. */
   readonly reason?: string;
   /** Marks the new failures, and those that did not occur, as intermittent. */
@@ -53,7 +55,7 @@ export function changed(baseline: Baseline, change: Change): Baseline {
   const names = [...new Set(failures.flatMap(({ cases }) => cases))].sort();
   const records = names.map((name) => {
     const rows = failures.filter(({ cases }) => cases.includes(name));
-    return [name, recordOf(baseline, name, rows, decided.get(name), change.reason !== undefined)] as const;
+    return [name, recordOf(baseline, name, rows, decided.get(name), change)] as const;
   });
   const [checks, conditions] = (['checks', 'conditions'] as const).map((part) =>
     records.map(([name, record]) => [name, record[part]] as const).filter(([, value]) => !isEmpty(value)),
@@ -75,8 +77,9 @@ function recordOf(
   name: string,
   rows: readonly BaselineRow[],
   result: CaseResult | undefined,
-  adds: boolean,
+  { reason, declared }: Change,
 ): { readonly checks: FailedChecks; readonly conditions: Conditions } {
+  const adds = reason !== undefined;
   const before = { checks: baseline.checks?.[name] ?? {}, conditions: baseline.conditions?.[name] ?? {} };
   // Without its former checks, a row would cover the new failure.
   if (result === undefined || !(adds || compare(baseline, result)?.kind === 'known')) return before;
@@ -88,9 +91,13 @@ function recordOf(
   );
   const mayVary = isOpen || result.isDrawn === true || rows.some(({ intermittent }) => intermittent);
   const isCurrent = adds && !isOpen && failures.some((each) => !isOfPreparation(each));
+  const ofCase = declared?.(result.caseId) ?? result.reqs;
+  const undeclared = [...new Set(rows.map((row) => row.requirement))].filter((id) => !ofCase.includes(id));
   return {
     checks: changedChecks(before.checks, result, { adds, mayVary }),
-    conditions: isCurrent ? conditionsOf(result) : before.conditions,
+    conditions: isCurrent
+      ? { ...conditionsOf(result), ...(undeclared.length > 0 && { undeclared }) }
+      : before.conditions,
   };
 }
 

@@ -70,10 +70,12 @@ const isWrongAnswer = (check: CheckResult): boolean =>
   check.verdict === 'fail' &&
   (isAboutData(check.consequence) || (check.difference !== undefined && answerOf(check) === 'wrong'));
 
+export const unreadDiagnosis = 'inconclusive not-read';
+
 /** Data that was not read back needs a row of its own, also in a case that fails anyway. */
 function unreadDataOf({ verdict, whyUnread, reqs }: CaseResult): FoundFailure[] {
   if (verdict !== 'fail' || whyUnread === undefined) return [];
-  const failure = { requirement: reqs[0]!, diagnosis: 'inconclusive not-read' };
+  const failure = { requirement: reqs[0]!, diagnosis: unreadDiagnosis };
   return [{ ...failure, isEnding: true, checks: {}, apis: [undefined], cause: whyUnread }];
 }
 

@@ -74,6 +74,12 @@ test('names another subject, release or suite, and groups cases that differ alik
   ]);
 });
 
+test('a late wait that the budget has cut off is undecided', () => {
+  const openWaits = [{ test: 'a/b', requirements: ['ACK-002'], text: 'has waited 48 s' }];
+  const cut = { ...report([]), summary: { leftOut: { openWaits } } };
+  expect(exitCodeOfDifferences(differencesOf(report([]), cut))).toBe(2);
+});
+
 test('a crash is named as fixed once it ends no case', () => {
   const crash = (caseId) => result('crash', [], { caseId, reason: 'node 1 ended' });
   const textOf = (...now) =>

@@ -39,6 +39,7 @@ import {
   isOfPreparation,
 } from '../baseline/diagnoses.ts';
 import { withPattern } from '../baseline/earlier-baselines.ts';
+import { withoutKnownWaits } from '../baseline/known-waits.ts';
 import { type Fixes, fixesOf, type Violation } from '../fixed-and-new.ts';
 
 /**
@@ -119,7 +120,10 @@ export function differencesOf(before: Report, now: Report): Differences {
   );
   const fixes = fixesOf(violationsIn(before.cases), now.cases);
   const ofRun = { baseline: baselineOf([...old.values()]), fixes, former: before.cases.flatMap(foundIn) };
-  const failures = names.flatMap((name) => compared(name, ofRun, old.get(name), recent.get(name)));
+  const failures = [
+    ...names.flatMap((name) => compared(name, ofRun, old.get(name), recent.get(name))),
+    ...openWaitsIn(now, ofRun),
+  ];
   const causesOf = (all: readonly Pick<Difference, 'cause'>[]): Set<string> =>
     new Set(all.flatMap(({ cause }) => cause ?? []));
   const remaining = causesOf(now.cases.flatMap(foundIn));
@@ -207,6 +211,17 @@ function compared(name: string, ofRun: OfRun, before?: CaseResult, now?: CaseRes
   // `onlyOld` has such a case.
   const hasLostResult = hasResult(before) && !hasResult(now);
   return [...differences, ...(now && !hasLostResult ? newlyUndecided(name, now, ofRun) : [])];
+}
+
+/** The late waits that the budget of the later run has cut off, unless they are known to fail. */
+function openWaitsIn({ summary }: Partial<Report>, { baseline }: OfRun): Difference[] {
+  const { openWaits = [] } = summary?.leftOut ? withoutKnownWaits(summary.leftOut, baseline) : {};
+  return openWaits.map(({ test, requirements, text }) => ({
+    kind: 'undecided',
+    requirement: requirements[0]!,
+    case: test,
+    note: `it ${text}`,
+  }));
 }
 
 /** A preparation that has failed, or data that has stayed unread, only in the later run. */

@@ -91,6 +91,8 @@ export interface RunOptions {
   /** For the cases on the cluster of this subject. */
   readonly debugging?: (subject: Subject) => Debugging;
   readonly listener: RunListener;
+  /** By the id of an open-ended case, the rounds of faults that it must play to repeat a failure. */
+  readonly leastRounds?: Readonly<Record<string, number>> | undefined;
   /** When `--budget` ends the run, by `performance.now()`. */
   readonly endMs?: number | undefined;
   /** Ends the run. A text as its reason says why; without one the run was interrupted. */

@@ -202,6 +202,7 @@ export class CaseAttempts {
     const endMs = attempt === 1 ? this.#parts.endMsOf?.(definition) : undefined;
     const openEnded: OpenEnded = {
       leftMs: endMs === undefined ? undefined : () => endMs - performance.now(),
+      leastRounds: options.leastRounds?.[definition.id],
       findings: () => data.data.acknowledged.findings.length,
       mustEnd: () => options.failFast && data.isAnnounced,
       noteLate: waitWatcher.noteLate,
