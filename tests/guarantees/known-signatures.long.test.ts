@@ -25,6 +25,9 @@ const sameCause = {
   'GUA-094-a': 'FAULT-19',
   'CMP-006-b': 'FAULT-21',
   'FET-035-a': 'FAULT-22',
+  'ELE-035-a': 'FAULT-26',
+  'ELE-036-a': 'FAULT-27',
+  'GUA-064-o': 'FAULT-28',
 };
 
 const mutants = (await loadMutants()).filter(
