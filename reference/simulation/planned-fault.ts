@@ -208,15 +208,18 @@ function planHold({ brokers, controllers }: Layout, draw: Draw): object {
   const from = (nodes: readonly number[]): LinkName[] => nodes.map((node): LinkName => `${node}→${broker}`);
   const to = (nodes: readonly number[]): LinkName[] => nodes.map((node): LinkName => `${broker}→${node}`);
 
-  const metadata = { api: controllers.length > 0 ? 'Fetch' : 'LeaderAndIsr', links: from(deciders) };
+  const isKraft = controllers.length > 0;
+  // Half of the holds keep a leader from its metadata and its followers at once, so that it changes its ISR.
+  if (isKraft && draw('all fetches', 2) === 0)
+    return { kind: 'hold', api: 'Fetch', links: from([...controllers, ...others]), isSingle: false };
+
   const kinds = [
-    metadata,
-    { api: 'Fetch', links: from([...controllers, ...others]) },
+    { api: isKraft ? 'Fetch' : 'LeaderAndIsr', links: from(deciders) },
     { api: 'Fetch', links: from(others) },
     { api: 'Fetch', links: to(others) },
     { api: 'AlterPartition', links: from(deciders) },
     { api: 'AlterPartition', links: to(deciders) },
-    { api: controllers.length > 0 ? 'BrokerHeartbeat' : 'UpdateMetadata', links: to(deciders) },
+    { api: isKraft ? 'BrokerHeartbeat' : 'UpdateMetadata', links: to(deciders) },
   ];
   return { kind: 'hold', ...kinds[draw('api', kinds.length)], isSingle: draw('is single', 2) === 0 };
 }
