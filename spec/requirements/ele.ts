@@ -423,7 +423,7 @@ export const ele = area('ELE', {
       'KIP-966',
       'kafka 4.3.1: core/src/main/scala/kafka/cluster/Partition.scala#handleAlterPartitionUpdate',
     ],
-    observed: ['4.3.1: the records are lost (FAULT-26)'],
+    observed: ['3.9.2: as stated', '4.3.1: the records are lost (FAULT-26)'],
   }),
   'ELE-036': must({
     title: 'A partition without a leader recovers after a change of min.insync.replicas',
@@ -440,7 +440,7 @@ export const ele = area('ELE', {
       'KIP-966',
       'kafka 4.3.1: metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#removeTopicElrs',
     ],
-    observed: ['4.3.1: the partition stays without a leader (FAULT-27)'],
+    observed: ['3.9.2: as stated', '4.3.1: the partition stays without a leader (FAULT-27)'],
   }),
   'ELE-032': must({
     title: 'An unclean election gives a partition to a replica outside the ISR',
