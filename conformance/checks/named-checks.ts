@@ -4,6 +4,7 @@
  * Shape   pure functions. A check that was not reached neither holds nor fails. The labels of a drawn case
  *         depend on its steps, so its checks are named by their requirements alone.
  */
+import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import { isHarmless } from '../driver/checks/consequences.ts';
 import { type Consequence, consequences } from '../driver/checks/meaning.ts';
 import type { CaseResult, CheckResult } from '../result.ts';
@@ -74,9 +75,15 @@ export function holding(names: readonly string[], result: CaseResult): string[] 
       ({ req, verdict }) => verdict === 'pass' && !ending && !hasLeftOutChecks(result) && !named.has(req),
     )
     .map(({ req }) => req);
+
+  // A part that the runner has left out may be the read that had found harm to acknowledged data.
+  const mayBeUnread = (name: string): boolean =>
+    result.leftOut !== undefined && ofAcknowledgedData.some((id) => id === requirementIn(name));
   return names.filter(
     (name) =>
-      !(name in failed) && (hasPassedWhole(result) || name in held || whole.includes(requirementIn(name))),
+      !(name in failed) &&
+      !mayBeUnread(name) &&
+      (hasPassedWhole(result) || name in held || whole.includes(requirementIn(name))),
   );
 }
 

@@ -105,7 +105,8 @@ export function whyNotRepeated(seen: SeenFailure, result: CaseResult): string | 
   if (isGone(result)) return reason;
   if (roundsBegun(result) < (seen.rounds ?? 0)) return 'it played fewer rounds of faults';
 
-  const counts = seen.faults !== undefined || hasLeftOutChecks(result);
+  const isOfData = ofAcknowledgedData.some((id) => id === seen.requirement);
+  const counts = isOfData || seen.faults !== undefined || hasLeftOutChecks(result);
   const parts = counts ? newlySkipped(leftOut, seen.leftOut) : [];
   // After a fix, a power loss may find nothing to remove.
   const performed = [...(readBack?.faults ?? []), ...(readBack?.withoutEffect ?? [])];

@@ -44,14 +44,16 @@ const wrongData: SwitchableBug[] = [
   },
 ];
 
+/** DescribeGroups has no refusal in the catalogue, so its response is unreadable instead. */
+const refusalOf = (api: string): string =>
+  api === 'DescribeGroups' ? `truncates:${api}:0` : `rejects:${api}:UNKNOWN_SERVER_ERROR`;
+
 const failedRequests = apis.flatMap((api) =>
-  [`hides:${api}`, `drops:${api}:0`, `closes:${api}:0`, `rejects:${api}:UNKNOWN_SERVER_ERROR`].map(
-    (name) => ({
-      name,
-      limitations: [limitationNamed(name)!],
-      cases: sending(api),
-    }),
-  ),
+  [`hides:${api}`, `drops:${api}:0`, `closes:${api}:0`, refusalOf(api)].map((name) => ({
+    name,
+    limitations: [limitationNamed(name)!],
+    cases: sending(api),
+  })),
 );
 
 const crashesAndHangs = apis.flatMap((api) =>

@@ -130,7 +130,7 @@ const symptomsIn = (results) =>
 async function checkUnchanged(draw, { run, diff, folder, baseline }) {
   for (const { exitCode, text } of [run, diff]) {
     expect(draw.requests ? [0, 2] : [0], text).toContain(exitCode);
-    expect(text).not.toMatch(/^(New|Fixed|No longer tested|Failed checks):/m);
+    expect(text, text).not.toMatch(/^(New|Fixed|No longer tested|Failed checks):/m);
   }
 
   const written = readFileSync(baseline, 'utf8');

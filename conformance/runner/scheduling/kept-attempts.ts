@@ -3,6 +3,7 @@
 import type { CaseData } from '../../acknowledged/case-data.ts';
 import { Reader, withoutResult } from '../../acknowledged/reader.ts';
 import { Permits } from '../../driver/permits.ts';
+import { caseName } from '../../result.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';
 import { tidyUp } from '../execution/execute.ts';
 import { restartWith } from '../execution/restarts.ts';
@@ -32,12 +33,20 @@ export class KeptAttempts {
     for (const topic of topics) this.#parts.record.leftovers.add(topic);
   }
 
-  /** Takes back the passed attempts whose data has gone with a cluster that another case had crashed, so that they can run again. */
+  /**
+   * Returns the tests whose data has gone with a cluster that another case had crashed, so that they run again.
+   * Otherwise the order of the cases would decide which failures the restart shows.
+   */
   takeReplaced(): FinishedAttempt[] {
-    const replaced = [...this.#waiting.values()].filter(
-      (attempt) => !this.#isPresent(attempt) && this.#parts.record.withdraw(attempt.result),
+    const { record } = this.#parts;
+    const newest = new Map(
+      [...this.#waiting.values()].map((each) => [caseName(each.definition.id, each.axis), each]),
     );
-    for (const { kept } of replaced) this.#waiting.delete(kept!.data);
+    const replaced = [...newest.values()].filter(
+      (each) => !this.#isPresent(each) && record.reopen(each.result),
+    );
+
+    for (const { kept, result } of replaced) if (record.withdraw(result)) this.#waiting.delete(kept!.data);
     return replaced;
   }
 

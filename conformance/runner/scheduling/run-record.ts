@@ -145,6 +145,11 @@ export class RunRecord {
     this.#judgeIfDue(caseName(caseId, axis));
   }
 
+  /** Lets a complete case that has no result yet run again. Returns whether it was such a case. */
+  reopen(attempt: CaseResult): boolean {
+    return this.#complete.delete(nameOf(attempt));
+  }
+
   /** Forgets the attempt if it is the only one of its case, and has passed. */
   withdraw(attempt: CaseResult): boolean {
     const name = nameOf(attempt);
