@@ -13,10 +13,17 @@ export const unreadKey = 'late final read';
 
 /** The entry of a wait replaces that of its case, if that only says that the time has ended. */
 export function withOpenWaits(failures: readonly Failure[], waits: readonly OpenWait[] = []): Failure[] {
-  const isEndOf = ({ test }: OpenWait, { result, endedBy }: Failure): boolean =>
-    endedBy === 'time-limit' && result !== undefined && caseName(result.caseId, result.axes) === test;
+  const isOfCase = ({ test }: OpenWait, { result }: Failure): boolean =>
+    result !== undefined && caseName(result.caseId, result.axes) === test;
+  const isEndOf = (wait: OpenWait, failure: Failure): boolean =>
+    failure.endedBy === 'time-limit' && isOfCase(wait, failure);
+  const hasFailed = (wait: OpenWait): boolean =>
+    wait.requirements.every((id) =>
+      failures.some((failure) => failure.requirement === id && isOfCase(wait, failure)),
+    );
+  const undecided = waits.filter((wait) => awaitsData(wait) || !hasFailed(wait));
 
-  const entries = waits.map((wait): Failure => {
+  const entries = undecided.map((wait): Failure => {
     const awaited = awaitsData(wait) ? 'acknowledged data could be read back' : 'a required state had come';
     return {
       ...failures.find((failure) => isEndOf(wait, failure)),

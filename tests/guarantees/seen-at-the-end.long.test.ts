@@ -156,6 +156,16 @@ describe('a case that is cut off keeps', () => {
     expect([exitCode, report.summary.leftOut.partly]).toEqual([0, ['a/restart']]);
   });
 
+  test('one entry for a late wait whose requirement has then failed', async () => {
+    const rest = async (context) => {
+      context.openEnded.noteLate({ requirement: 'GUA-003', text: 'has waited' });
+      context.expect.undeclared('GUA-003', 1).equals(2);
+      await untilTheEnd(context);
+    };
+    const { cases, summary } = (await run({ budgetS: 8, rest })).report;
+    expect(findingsOf({ cases, summary })).toMatchObject([{ requirement: 'GUA-003' }]);
+  });
+
   test('overwritten records, which are lost', async () => {
     const rest = async (context, inner) => {
       const { client, cluster, topicName } = context;

@@ -218,16 +218,17 @@ export class PartitionLog {
   }
 
   /**
-   * Whether a record that no read has looked for yet is overwritten: Fetch has served another one in its
-   * place and this one nowhere else, in a log whose acknowledgements have named right offsets before.
+   * Whether a record that no read has looked for yet is overwritten: Fetch has served, or another node has
+   * acknowledged, another one in its place. It was served nowhere else, and earlier offsets were right.
    */
   get hasOverwritten(): boolean {
-    const isOverwritten = ({ record }: Displaced): boolean => {
+    const isOverwritten = ({ record, contradiction }: Displaced): boolean => {
+      const isConfirmed =
+        this.#slots.get(record.offset)?.served !== undefined ||
+        contradiction.event.node !== record.event.node;
       const copies = this.#copies.get(record.value) ?? [];
       const isElsewhere = copies.some(({ served }) => served?.record.value === record.value);
-      return (
-        !isElsewhere && this.#slots.get(record.offset)?.served !== undefined && !this.#mayBeCompacted(record)
-      );
+      return isConfirmed && !isElsewhere && !this.#mayBeCompacted(record);
     };
     return this.wasReadBack && this.displaced.some(isOverwritten);
   }
