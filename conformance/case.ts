@@ -112,12 +112,14 @@ export interface OpenEnded {
   readonly leftMs: (() => number) | undefined;
   /** Without a budget it plays at least so many rounds, however long they take. */
   readonly leastRounds?: number | undefined;
+  /** The real time until `--budget` ends the run. */
+  runLeftMs(): number;
   /** The number of violations that the checker of acknowledged data has found so far. */
   findings(): number;
   /** Whether it has failed under `--fail-fast`. */
   mustEnd(): boolean;
-  /** Keeps the run from passing if its time ends before the case does. */
-  noteLate(wait: { readonly requirement: string; readonly text: string }): void;
+  /** Keeps the run from passing if its time ends before the case does, or the returned function is called. */
+  noteLate(wait: { readonly requirement: string; readonly text: string }): () => void;
   /** The case sets it. The report gets it if that checker fails the case. */
   scenario?: { readonly model: string };
 }

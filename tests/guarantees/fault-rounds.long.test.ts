@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
+import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { faultRounds, majorities } from '../../conformance/properties/models/fault-rounds.ts';
 import { roundsCase, savedCase } from '../../conformance/properties/scenarios/model-case.ts';
@@ -32,6 +33,7 @@ async function run(definition, limitationOf = () => ({ apis: [] }), more = {}) {
   };
   const subject = withLimitations({ ...inner, call }, [limitationOf(() => hasStopped)], 3);
   const scenarios = [];
+  const lateWaits = [];
   const keepEvidence = ({ executed }) => {
     scenarios.push(...(executed.scenarios ?? []));
     return [];
@@ -39,11 +41,11 @@ async function run(definition, limitationOf = () => ({ apis: [] }), more = {}) {
   const { results, faults } = await simRun(
     { ...subject, ...more },
     [definition],
-    { keepEvidence },
+    { keepEvidence, late: (wait) => lateWaits.push(wait) },
     { claims: isrClaims },
   );
   const failed = results[0].checks.filter(({ verdict }) => verdict === 'fail').map(({ req }) => req);
-  return { ...results[0], failed: [...new Set(failed)], scenarios, faults };
+  return { ...results[0], failed: [...new Set(failed)], scenarios, faults, lateWaits };
 }
 
 test('the first rounds have every kind of fault', () => {
@@ -97,6 +99,16 @@ test.each([
   const subject = await openMutant(mutant, `builtin:mutant/${mutant.id}`, 1);
   const running = simRun({ ...subject, ...facts }, [roundsCase(faultRounds.at(-1))], {}, { seed: 1 });
   expect((await running.finally(() => subject.stop())).results[0].verdict).toBe(verdict);
+});
+
+test('leaders that take writes and refuse Fetch are a late wait before the final read', async () => {
+  const refuse = (row) => ({ ...row, errorCode: 56 });
+  const { failed, lateWaits } = await run(playing({}, {}, {}), (hasStopped) => ({
+    apis: ['Fetch'],
+    response: (body) => (hasStopped() ? withRows(body, 'responses.partitions', refuse) : body),
+  }));
+  expect(lateWaits[0].text).toMatch(/3 rounds .* Fetch at offset \d+ with KAFKA_STORAGE_ERROR/);
+  expect(failed).toContain('ACK-002');
 });
 
 test('a saved scenario of majorities is played as rounds', async () => {

@@ -30,7 +30,7 @@ function modelOf(name: string, nodes: number, steps: StepKinds<Rounds>): Model<R
       rounds.isShortOfTime = () => (stage.openEnded?.leftMs?.() ?? Infinity) < 3 * thresholds.recoveryMs;
       rounds.onRound = (how, { out, restarted }) =>
         stage.showAs({ do: how, node: out.join(' and '), ...(restarted.length > 0 && { restarted }) });
-      rounds.onStall = (text) => stage.openEnded?.noteLate({ requirement: 'GUA-003', text });
+      rounds.onStall = (requirement, text) => stage.openEnded?.noteLate({ requirement, text });
       stage.atTimeLimit(() => rounds.report());
       await rounds.begin(nodes > 1);
       return rounds;

@@ -25,6 +25,8 @@ const roundLimits: Readonly<Record<number, { readonly ms: number; readonly simul
   5: { ms: 45_000, simulated: 8 },
 };
 const roundsInShortForm = 4;
+/** Enough for a final read to see an error twice, however quick the rounds are. */
+const finalReadMs = 2_000;
 
 function factsOf(model: Model, withFaults: boolean): Omit<CaseDefinition, 'id' | 'run'> {
   const { why, checks, apis, since, nodes, needs, waitsFor, faults } = model;
@@ -164,7 +166,12 @@ async function playRounds(context: CaseContext, model: Model): Promise<void> {
     if (played === 0 || client.clock === 'virtual' || axis.length === 'whole') return false;
     const spentMs = timesMs.at(-1)! - timesMs[0]!;
     // The next round, the last repair and the final read must fit into a budget.
-    if (openEnded?.leftMs) return openEnded.leftMs() < (3 * spentMs) / played;
+    const neededMs = (3 * spentMs) / played;
+    if (openEnded?.leftMs) return openEnded.leftMs() < neededMs;
+    if (openEnded && openEnded.runLeftMs() < neededMs + finalReadMs) {
+      context.leaveOut(`the rounds after round ${played}, for lack of time`, 'time');
+      return true;
+    }
     return spentMs > roundLimits[model.nodes ?? 1]!.ms && played >= (openEnded?.leastRounds ?? 0);
   };
   const beforeStep = (index: number): void => {

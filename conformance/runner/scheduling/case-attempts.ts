@@ -200,7 +200,9 @@ export class CaseAttempts {
     });
     // A repetition with little time left would pass.
     const endMs = attempt === 1 ? this.#parts.endMsOf?.(definition) : undefined;
+    const runEndMs = attempt === 1 ? options.endMs : undefined;
     const openEnded: OpenEnded = {
+      runLeftMs: () => (runEndMs ?? Infinity) - performance.now(),
       leftMs: endMs === undefined ? undefined : () => endMs - performance.now(),
       leastRounds: options.leastRounds?.[definition.id],
       findings: () => data.data.acknowledged.findings.length,

@@ -3,6 +3,8 @@
  *
  * Shape   each idempotent producer writes one batch, and only sends that batch again.
  */
+
+import { errorName } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { batchesOf, producedRow, succeeded } from '../../testkit/cluster/partition-requests.ts';
 import { producerIdRequest } from '../../testkit/producers/producer-ids.ts';
@@ -17,6 +19,8 @@ const partitionMaxBytes = 32_768;
 
 export class Records {
   lastStableOffset = 0;
+  /** By node, a description of its last response to Fetch, if that was an error. */
+  readonly refusedReads = new Map<number, string>();
   readonly #shared: Shared;
   readonly #latest: RisingOffset;
   /** By node and isolation level, the next offset to fetch. */
@@ -99,6 +103,11 @@ export class Records {
         partitionMaxBytes,
       });
       const response = await this.#shared.ask(node, request);
+      const errorCode = response?.responses[0]?.partitions[0]?.errorCode;
+      const error = errorCode && (errorName(errorCode) ?? `error ${errorCode}`);
+      if (error) this.refusedReads.set(node, `node ${node} answers Fetch at offset ${from} with ${error}`);
+      else this.refusedReads.delete(node);
+
       const row = succeeded(response?.responses[0]?.partitions[0]);
       if (row && isolationLevel === 1) this.lastStableOffset = Number(row.lastStableOffset);
       for (const { offset, value } of contents(batchesOf(row))) {

@@ -28,12 +28,14 @@ interface Requiring {
 
 /** The repair must come before the start of a node times out. */
 const [leastPatienceMs, mostPatienceMs] = [4_000, 20_000];
+/** A node may lose its leadership right after a write, but not in more rounds in a row than this. */
+const mostUnreadRounds = 2;
 
 export class Rounds {
   /** Gets each round as it is played on this subject. */
   onRound: ((how: string, roles: Roles) => void) | undefined;
-  /** Gets the description of a stall that the rounds end by a restart. */
-  onStall: ((text: string) => void) | undefined;
+  /** Gets a stall past which the rounds go on. It returns the function to call if the stall ends. */
+  onStall: ((requirement: string, text: string) => (() => void) | undefined) | undefined;
   /** No time is left to wait out a stall and to confirm it. Further faults may still turn it into wrong data. */
   isShortOfTime = (): boolean => false;
   readonly #judge: Judge;
@@ -52,6 +54,9 @@ export class Rounds {
   /** A node has lost data, and was not seen in sync since. */
   #isDegraded = false;
   #isBurstDue = false;
+  /** The rounds in a row after which the node that took writes has refused Fetch. */
+  #unreadRounds = 0;
+  #endReadStall: (() => void) | undefined;
   #hasFailover = false;
   /** Why the result is undecided, unless it has wrong data. */
   #stall: string | undefined;
@@ -310,10 +315,23 @@ export class Rounds {
     this.#isBurstDue ||= hasBurst;
     if (until !== 'clients') return;
     await clients.work(this.#leader, nodes);
+    this.#noteReads();
     this.report();
     if (this.#isBurstDue) await clients.records.burst(this.#leader);
     this.#isBurstDue = false;
     this.#leader = nodes.find((node) => node === clients.views.get(this.#leader)?.leader) ?? this.#leader;
+  }
+
+  /** Reports a stall while the leaders refuse Fetch, because the run may end before the final read. */
+  #noteReads(): void {
+    const refusal = this.#clients.records.refusedReads.get(this.#leader);
+    this.#unreadRounds = refusal === undefined ? 0 : this.#unreadRounds + 1;
+    this.#endReadStall?.();
+    if (this.#unreadRounds <= mostUnreadRounds) return;
+
+    const partition = `partition ${this.#shared.partition.topic}-0`;
+    const text = `has waited ${this.#unreadRounds} rounds to read back ${partition} (${refusal})`;
+    this.#endReadStall = this.onStall?.('ACK-002', text);
   }
 
   async #repair(): Promise<void> {
@@ -340,7 +358,7 @@ export class Rounds {
     const seen = this.#shared.refusedWrites ?? 'no node answered Produce';
     const text = `has waited ${Math.round(waitMs / 1000)} s for an acknowledged record after all faults had ended (${seen}), and has then restarted all nodes`;
     this.#stall = `the case ${text}; run it without --budget to decide GUA-003`;
-    this.onStall?.(text);
+    this.onStall?.('GUA-003', text);
     await this.#faults.stop(this.#nodes);
     await this.#repair();
   }
