@@ -112,6 +112,7 @@ function subjectOn(
     capabilities: [...capabilitiesOf(options, first.isOneCommand), ...access.capabilities],
     clock: 'real',
     keepsTopics: options.reuse === true || !options.control.includes('dataDir'),
+    discardsStorage: options.services !== undefined && !('commands' in options),
     refusesRestart: !options.control.includes('restart'),
     reusesClusters: options.reuse === true,
     ...topologyOf(options, first.isOneCommand),

@@ -31,6 +31,7 @@ export const optionalProperties = Object.keys({
   openUpstream: true,
   hiddenBrokers: true,
   keepsTopics: true,
+  discardsStorage: true,
   waits: true,
   limits: true,
   remoteTier: true,

@@ -135,7 +135,7 @@ describe('a broker that refuses to create or delete topics', () => {
     expect(leftovers).toEqual([expect.stringMatching(/-topic$/)]);
 
     const openAnother = async () => await answering({ ApiVersions: noDeletion });
-    const discarded = await simRun({ ...(await openAnother()), openAnother }, [creates]);
-    expect(discarded.leftovers).toEqual([]);
+    for (const facts of [{ openAnother }, { discardsStorage: true }])
+      expect((await simRun({ ...(await openAnother()), ...facts }, [creates])).leftovers).toEqual([]);
   });
 });

@@ -331,6 +331,8 @@ export interface Subject {
   readonly knownAs?: string;
   /** Topics outlive a cluster that the runner stops, so each case deletes its own. */
   readonly keepsTopics?: boolean;
+  /** The stores of a cluster are discarded with it, so no topic is left over. `openAnother` implies this. */
+  readonly discardsStorage?: boolean;
   readonly waits?: Waits;
   readonly limits?: Limits;
   readonly remoteTier?: RemoteTier;

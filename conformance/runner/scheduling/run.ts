@@ -147,8 +147,7 @@ export class Run {
       return {
         results,
         ...(Object.values(faults).some(Boolean) && { faults }),
-        // Clusters that can run side by side have storage of their own, which is discarded with them.
-        leftovers: subject.openAnother ? [] : [...leftovers].sort(),
+        leftovers: subject.discardsStorage || subject.openAnother ? [] : [...leftovers].sort(),
         ...(stoppedEarly === undefined ? {} : { stoppedEarly }),
         ...(notRun === undefined ? {} : { notRun }),
         ...(partly.length === 0 ? {} : { partly }),
