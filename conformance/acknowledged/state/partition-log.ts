@@ -223,11 +223,13 @@ export class PartitionLog {
    */
   get hasOverwritten(): boolean {
     const isOverwritten = ({ record, contradiction }: Displaced): boolean => {
-      const isConfirmed =
-        this.#slots.get(record.offset)?.served !== undefined ||
-        contradiction.event.node !== record.event.node;
+      const { served } = this.#slots.get(record.offset) ?? {};
+      // A value that no producer has sent may be this record with changed bytes.
+      const isConfirmed = served
+        ? this.sent.hasValue(served.record.value)
+        : contradiction.event.node !== record.event.node;
       const copies = this.#copies.get(record.value) ?? [];
-      const isElsewhere = copies.some(({ served }) => served?.record.value === record.value);
+      const isElsewhere = copies.some((slot) => slot.served?.record.value === record.value);
       return isConfirmed && !isElsewhere && !this.#mayBeCompacted(record);
     };
     return this.wasReadBack && this.displaced.some(isOverwritten);

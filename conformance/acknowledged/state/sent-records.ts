@@ -44,6 +44,10 @@ export class SentRecords {
     return sequence !== undefined && this.#batches.get(sequence) === undefined;
   }
 
+  hasValue(value: string): boolean {
+    return this.#isFull || this.#counts.has(value);
+  }
+
   mostCopiesOf(value: string, knowsRetries: boolean): number {
     const counts = this.#isFull ? undefined : this.#counts.get(value);
     return (knowsRetries ? counts?.first : counts?.all) ?? Infinity;
