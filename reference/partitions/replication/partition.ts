@@ -114,6 +114,7 @@ export class Partition {
     }
     if (sameEpoch && this.#leadership !== undefined) this.#leadership.update(image, now);
     else {
+      this.#leadership = undefined; // The former one ends even if the disk refuses the new epoch.
       const refused = this.log.assignEpochStartOffset(image.leaderEpoch); // LEC-001
       if (refused !== undefined) return refused;
       const { logEndOffset } = this.log;
