@@ -14,6 +14,8 @@ export class Survivors {
   /** Ended brokers, with the broker epoch of the process that has ended. */
   readonly #ended = new Map<number, { readonly epoch: number; readonly lostRecords: boolean }>();
   readonly #endangered = new Set<number>();
+  /** The brokers that have lost records at any time. */
+  readonly #shortened = new Set<number>();
 
   /** The nodes behind the brokers flush before they answer. */
   constructor(brokers: number, image: () => MetadataImage) {
@@ -26,6 +28,7 @@ export class Survivors {
     const epoch = this.#image().brokers.get(node)?.epoch ?? -1;
     const before = this.#ended.get(node);
     this.#endangered.delete(node);
+    if (lostRecords) this.#shortened.add(node);
     this.#ended.set(node, {
       epoch,
       lostRecords: lostRecords || (this.#isAway(node) && before?.lostRecords === true),
@@ -52,12 +55,26 @@ export class Survivors {
     if (!image.brokers.has(node)) return true;
     const away = [...this.#ended].filter(([id]) => id !== node && this.#isAway(id));
     if (away.some(([, { lostRecords }]) => lostRecords)) return false;
+    if (this.#isNeededForElection(node)) return false;
     if (!losesRecords) return true;
     if (away.length > 0 || this.#endangered.size > 0) return false;
     for (const { partitions } of image.topics.values())
       for (const { isr, eligibleLeaders = [] } of partitions.values())
         if ([...isr, ...eligibleLeaders].every((id) => id === node)) return false;
     return true;
+  }
+
+  /**
+   * Whether a partition waits for this eligible broker because its last leader has lost records. Even a kill
+   * would end its eligibility, and the controller would elect that leader (ELE-016).
+   */
+  #isNeededForElection(node: number): boolean {
+    for (const { partitions } of this.#image().topics.values())
+      for (const { eligibleLeaders = [], lastKnownLeaders = [] } of partitions.values()) {
+        const hasShortLog = (id: number): boolean => this.#shortened.has(id) && !eligibleLeaders.includes(id);
+        if (eligibleLeaders.includes(node) && lastKnownLeaders.some(hasShortLog)) return true;
+      }
+    return false;
   }
 
   /** Ended, and no later process is registered. */
