@@ -8,13 +8,13 @@ import { isViolation } from '../../conformance/checks/checks.ts';
 import { withChangedMessages } from '../../conformance/mutants/messages/changed-messages.ts';
 import type { Limitation } from '../../conformance/mutants/messages/limitation.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
-import { entryLists } from '../../conformance/suites/protocol/entry-lists.ts';
-import { fieldStates } from '../../conformance/suites/protocol/field-states.ts';
+import independentEntries from '../../conformance/suites/protocol/independent-entries.case.ts';
+import { fieldStates } from '../../conformance/testkit/requests/field-states.ts';
 import {
   entryCounts,
   variedFields,
   wholeRequestFields,
-} from '../../conformance/suites/protocol/request-fields.ts';
+} from '../../conformance/testkit/requests/request-fields.ts';
 import { defaultOf } from '../../conformance/wire/schema.ts';
 import { allProfiles, everyNth, limits, lineOf, simRun } from '../support/sim-run.ts';
 
@@ -47,7 +47,7 @@ const varied = Object.entries(fieldStates).flatMap(([request, { api, versions, v
 
 test('each field beside a list of entries is varied, or has a reason', () => {
   const covered = varied.map(({ api, field }) => `${api}.${field}`);
-  const open = Object.keys(entryLists)
+  const open = independentEntries.axes.api
     .flatMap((api) => wholeRequestFields(api).map(({ key }) => `${api}.${key}`))
     .filter((name) => !covered.includes(name) && !Object.values(notVaried).some((names) => names.test(name)));
   expect(open).toEqual([]);

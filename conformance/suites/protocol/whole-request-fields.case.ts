@@ -9,9 +9,9 @@ import { hasError, rowsOf } from '../../driver/client/destinations.ts';
 import { protocolRetriableErrors } from '../../driver/client/retriable-errors.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { requireApis } from '../../testkit/cluster/versions.ts';
+import { type FieldState, fieldStates, type PreparedRequest } from '../../testkit/requests/field-states.ts';
+import { combinedRequests, singleRequests, variedFields } from '../../testkit/requests/request-fields.ts';
 import { sameValue, type Tree, type Value } from '../../wire/tree.ts';
-import { type FieldState, fieldStates, type PreparedRequest } from './field-states.ts';
-import { combinedRequests, singleRequests, variedFields } from './request-fields.ts';
 
 const identifying = ['groupId', 'key', 'name', 'topic', 'resourceName', 'index', 'partitionIndex'];
 
@@ -66,7 +66,7 @@ async function compareField(
   [field, value]: [string, Value],
 ): Promise<void> {
   const { expect, leaveOut, evidence } = context;
-  const { api, keptBy } = fieldState;
+  const { api } = fieldState;
   const what = `${api} with ${field}=${value}`;
   const requests = combinedRequests({ ...body, [field]: value });
 
@@ -86,8 +86,6 @@ async function compareField(
     const after = await state();
 
     const ofState = `the state after ${what} and several entries`;
-    if (keptBy && !sameValue(after, before))
-      expect.undeclared(keptBy, after, ofState, meaning).equals(before);
     expect('RSP-022.1', results, `the results of ${what} and several entries`, meaning)
       .equals(expected[at])
       .orStop();

@@ -24,7 +24,7 @@ export function isActive(broker: BrokerImage | undefined): boolean {
   return broker !== undefined && !broker.fenced && !broker.inControlledShutdown;
 }
 
-/** @requirement TOP-006 TOP-015 TOP-016 TOP-040 TOP-060 */
+/** @requirement TOP-006 TOP-015 TOP-016 TOP-040 TOP-060 TOP-064 */
 export function assignReplicas(
   topic: NewTopic,
   image: MetadataImage,

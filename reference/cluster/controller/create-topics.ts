@@ -135,7 +135,7 @@ function nameFault(name: string, { image, collidingTopic }: ClusterView): TopicF
   }
   const fault = topicNameFault(name);
   if (fault !== undefined) return topicFault(17, `Topic name is invalid: ${fault}`); // TOP-001
-  if (image.topics.has(name)) return topicFault(36, `Topic '${name}' already exists.`); // TOP-006
+  if (image.topics.has(name)) return topicFault(36, `Topic '${name}' already exists.`); // TOP-006, WIRE-024
   const other = collidingTopic(name);
   if (other !== undefined) return topicFault(17, `Topic '${name}' collides with existing topic: ${other}`); // TOP-014
   return undefined;

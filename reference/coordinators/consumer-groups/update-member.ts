@@ -57,7 +57,7 @@ export function updateMember(
   takeStep(changes, memberId, readsOther || foundOther, owned, tools);
 }
 
-/** Begins the next epoch if the members read other topics, or if these have other partitions now. @requirement CGP-012 CGP-037 */
+/** Begins the next epoch if the members read other topics, or if these have other partitions now. @requirement CGP-012 CGP-037 CGP-054 */
 export function refreshEpoch(
   changes: Changes,
   isChanged: boolean,

@@ -179,7 +179,7 @@ export class GroupShard implements CoordinatorState, GroupPartition {
     else if (transaction === undefined)
       offsets.set(topic, partition, committed); // GOF-004
     else {
-      offsets.setPending(transaction, topic, partition, committed); // TXN-012, GUA-037
+      offsets.setPending(transaction, topic, partition, committed); // TXN-012, GUA-037, TXN-054
       this.#inTransaction.set(
         transaction,
         (this.#inTransaction.get(transaction) ?? new Set<string>()).add(id),

@@ -31,7 +31,7 @@ export function endRule(
   const { committed, raisesEpoch } = command;
   if (raisesEpoch && (isChanging || isNextId(before, command.producerId)))
     return errorCodes.CONCURRENT_TRANSACTIONS;
-  const repeats = raisesEpoch && namesEndedEpoch(before, command);
+  const repeats = raisesEpoch && namesEndedEpoch(before, command); // TXN-055
   if (before.producerId !== command.producerId && !repeats) return errorCodes.INVALID_PRODUCER_ID_MAPPING; // TXN-008
   if (before.producerEpoch !== command.producerEpoch && !repeats) return errorCodes.PRODUCER_FENCED; // TXN-003, TXN-028
   if (isChanging) return errorCodes.CONCURRENT_TRANSACTIONS; // TXN-034

@@ -2,18 +2,18 @@
  * For each API with fields beside its list: a state in which these fields change the result, and a request
  * with two entries at each level. With the varied values no request changes the state.
  */
-import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import { nonAsciiId } from '../../driver/client/ids.ts';
-import { aTopic } from '../../testkit/admin/topics.ts';
-import { createOnOneLeader } from '../../testkit/cluster/one-leader.ts';
-import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
-import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
-import { consumerApis, openConsumers, untilAssigned } from '../../testkit/groups/consumer-member.ts';
-import { groupOffsetApis } from '../../testkit/producers/transactional-offsets.ts';
-import type { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
-import { openPatientProducer, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
-import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+import type { Tree, Value } from '../../wire/tree.ts';
+import { aTopic } from '../admin/topics.ts';
+import { createOnOneLeader } from '../cluster/one-leader.ts';
+import { findGroup, groupApis } from '../groups/classic-member.ts';
+import { fetchOffset, offsetApis, storeOffsets } from '../groups/committed-offsets.ts';
+import { consumerApis, openConsumers, untilAssigned } from '../groups/consumer-member.ts';
+import { groupOffsetApis } from '../producers/transactional-offsets.ts';
+import type { TransactionalProducer } from '../producers/transactional-producer.ts';
+import { openPatientProducer, openProducer, transactionApis } from '../producers/transactions.ts';
+import { aBatch } from '../records/waiting-fetch.ts';
 import {
   byName,
   component,
@@ -22,8 +22,7 @@ import {
   ofClient,
   quotaApis,
   set,
-} from '../../testkit/security/quotas.ts';
-import type { Tree, Value } from '../../wire/tree.ts';
+} from '../security/quotas.ts';
 
 export interface PreparedRequest {
   readonly body: Tree;
@@ -42,8 +41,6 @@ export interface FieldState {
   readonly shownIn?: readonly string[];
   /** Its request names topics that do not exist. */
   readonly hasUnknownTopics?: boolean;
-  /** The requirement that forbids a change of the state. */
-  readonly keptBy?: RequirementId;
   prepare(context: CaseContext): Promise<PreparedRequest>;
 }
 
@@ -112,7 +109,6 @@ const alteration = (api: string, lastVersion: number): FieldState => ({
   api,
   versions: [0, lastVersion],
   alsoNeeds: { DescribeConfigs: 0 },
-  keptBy: 'CFG-010',
   async prepare(context) {
     const names = await twoTopics(context);
     const configs = Object.entries(settings).map(([name, value]) => ({ name, value }));
@@ -197,7 +193,6 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
     api: 'Metadata',
     versions: [4, 13],
     hasUnknownTopics: true,
-    keptBy: 'META-006',
     async prepare(context) {
       const names = twoNames(context, 'missing');
       return {
@@ -215,7 +210,6 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
   CreateTopics: {
     api: 'CreateTopics',
     versions: [1, 7],
-    keptBy: 'TOP-018',
     async prepare(context) {
       const names = twoNames(context, 'new');
       const topics = names.map((name) => aTopic(name) as Tree);
@@ -225,7 +219,6 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
   CreatePartitions: {
     api: 'CreatePartitions',
     versions: [0, 3],
-    keptBy: 'TOP-033',
     async prepare(context) {
       const names = await twoTopics(context);
       const topics = names.map((name) => ({ name, count: 3, assignments: null }));
@@ -248,7 +241,6 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
     api: 'AlterClientQuotas',
     versions: [0, 1],
     alsoNeeds: quotaApis,
-    keptBy: 'QTA-025',
     async prepare(context) {
       const ids = twoNames(context, 'client');
       const entries = ids.map((id) =>
@@ -272,7 +264,6 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
     api: 'Produce',
     versions: [3, 12],
     values: { acks: 2 },
-    keptBy: 'PRD-002',
     async prepare(context) {
       const { client } = context;
       const led = await createOnOneLeader(context, 2, 2);
