@@ -7,7 +7,7 @@
  */
 
 import { type RequirementId, requirementIds, requirements } from '../../../spec/requirements/index.ts';
-import { hasFailed } from '../../attempts.ts';
+import { failedChecks, hasFailed } from '../../attempts.ts';
 import { showsWrongData } from '../../checks/checks.ts';
 import {
   type CheckProgress,
@@ -21,6 +21,7 @@ import {
 } from '../../checks/named-checks.ts';
 import type { CaseResult, Explanation } from '../../result.ts';
 import { caseName } from '../../result.ts';
+import { caseIndex } from '../../runner/case-index.ts';
 import {
   type Conditions,
   isRandomScenario,
@@ -271,10 +272,25 @@ const isMinor = (failure: Failure, { checks }: CaseResult): boolean =>
   !isOfVerdict(failure) &&
   !checks.some((check) => check.req === failure.requirement && showsWrongData(check));
 
+/**
+ * Whether only the runner's restart after the case has shown the failure. One parameter value of a case keeps
+ * its data for that restart, and a budget changes which one.
+ */
+function isOfFinalRestart({ requirement }: Failure, result: CaseResult): boolean {
+  const own = failedChecks(result).filter(({ req }) => req === requirement);
+  const isAfterFault = own.length > 0 && own.every((check) => isOfChecker(check) && check.isAfterFault);
+  const injectsNoFault = caseIndex.brokers.some(
+    ({ id, destructive }) => id === result.caseId && !destructive,
+  );
+  return isAfterFault && injectsNoFault && !result.isDrawn;
+}
+
 /** Whether the row covers the failure of a case that it does not name. */
 function coversByChance(row: BaselineRow, failure: FoundFailure, result: CaseResult): boolean {
   const { isDrawn, ending, checks } = result;
   const isOwnCase = isOfCase(row, result);
+
+  if (isOwnCase && isOfFinalRestart(failure, result) && covers(row, failure)) return true;
 
   // Another case or situation may have another bug with the same effect on acknowledged data.
   const harmsData = checks.some(
