@@ -172,8 +172,9 @@ describe('is stable', () => {
     changed(baseline, { results, exists, reason: 'a race', intermittent: true });
 
   test.each([
-    ['a known requirement fails in a history', code(6), code(3, drawn), 0],
-    ['it has a worse consequence there', offset(), code(3, drawn), 1],
+    ['a known requirement fails in another way in its history', code(6, drawn), code(3, drawn), 0],
+    ['the requirement of another case fails in a history', code(6), code(3, drawn), 1],
+    ['it has a worse consequence there', offset(drawn), code(3, drawn), 1],
     ['a history does not meet the fault', offset(drawn), passes(drawn), 0],
     ['a history violates another requirement', offset(drawn), offset(drawn, 'GOF-004'), 1],
     ['a history loses records for the first time', offset(drawn), loss(drawn), 1],

@@ -312,8 +312,8 @@ function coversByChance(row: BaselineRow, failure: FoundFailure, result: CaseRes
   const hasSuspect = !ending?.isRace && ending?.suspects?.some((name) => row.cases.includes(name));
   if (hasSuspect && isOfVerdict(failure) && covers(row, failure)) return true;
 
-  if (!isDrawn) return false;
-  if (failure.isEnding) return covers(row, failure) && (isOwnCase || !isOfVerdict(failure));
+  if (!isDrawn || !isOwnCase) return false;
+  if (failure.isEnding) return covers(row, failure);
   // Each history meets a violated requirement in another way.
   return !isOfVerdict(row) && !isWorseThan(row, failure) && isSameRule(row, failure);
 }
