@@ -120,11 +120,23 @@ describe('moving', () => {
     expect(valuesOf(third.get('orders', 0)!)).toEqual(before);
   });
 
-  test('a batch that the settings refuse now holds the move up, and not the node', () => {
+  test('moves batches that are larger than segment.bytes is now', () => {
+    const manager = start(newDisk());
+    const old = filled(manager, 3);
+    const before = valuesOf(old);
+    old.updateConfig(logConfig({ 'internal.segment.bytes': '100' }));
+    manager.moveTo('orders', 0, 'b', at());
+    moveAll(manager);
+    expect(manager.get('orders', 0)).not.toBe(old);
+    expect(valuesOf(manager.get('orders', 0)!)).toEqual(before);
+  });
+
+  test('a slice that the copy refuses holds the move up, and not the node', () => {
     const manager = start(newDisk());
     const old = filled(manager, 3);
     const warn = vi.spyOn(manager, 'warn');
-    old.updateConfig(logConfig({ 'internal.segment.bytes': '100' }));
+    const refusal = { error: 56, reason: 'no new segment' };
+    const append = vi.spyOn(Object.getPrototypeOf(old), 'appendAsFollower').mockReturnValue(refusal);
     manager.moveTo('orders', 0, 'b', at());
     moveAll(manager);
     expect(manager.nextDeadline()).not.toBe(0); // Nothing would be different in the next turn.
@@ -135,7 +147,8 @@ describe('moving', () => {
     moveAll(manager);
     expect(manager.get('orders', 0)).toBe(old);
     expect(warn.mock.calls).toEqual([[expect.stringMatching(/^orders-0 cannot be moved to b: .*segment/)]]);
-    old.updateConfig(config);
+    append.mockRestore();
+    old.updateConfig({ ...config });
     const before = valuesOf(old);
     moveAll(manager);
     const log = manager.get('orders', 0)!;
