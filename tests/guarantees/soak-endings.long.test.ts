@@ -80,14 +80,15 @@ test('a topic that has vanished is a loss', async () => {
   expect(result, command).toMatchObject({ durability: 'lost', finalRead: { read: 0 } });
 });
 
-test('records that cannot be read are neither lost nor kept', async () => {
+test('records that their leader keeps refusing fail with its error', async () => {
   const result = await soakWith(
     'Fetch',
     'responses.partitions',
     (row) => (row.partitionIndex === 1 ? { ...row, errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER } : row),
     'end',
   );
-  expect(result.durability, command).toBe('unknown');
+  expect(result.durability, command).toBe('lost');
+  expect(result.problems[0], command).toMatch(/unreadable.*NOT_LEADER_OR_FOLLOWER/);
   expect(result.finalRead.read, command).toBeGreaterThan(result.acknowledgedIn[0]);
   expect(result.finalRead.unread, command).toBeGreaterThanOrEqual(result.acknowledgedIn[1]);
 });
