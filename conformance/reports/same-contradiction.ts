@@ -22,7 +22,7 @@ const kinds: Readonly<Record<LogContradiction, Kind>> = {
   overlap: { canCause: ({ consequence }) => isAboutData(consequence) },
   gap: {
     rule: 'PRD-007',
-    canCause: ({ consequence, difference }) => consequence === 'offset' || difference?.kind === 'offset',
+    canCause: (failure) => showsWrongOffset(failure) || failure.difference?.kind === 'offset',
   },
   bytes: { rule: 'BAT-001', canCause: showsOtherValues },
   nulls: { rule: 'VAL-013', canCause: showsOtherValues },
@@ -32,6 +32,10 @@ const kinds: Readonly<Record<LogContradiction, Kind>> = {
     canCause: (failure) => showsOtherParts(failure) || showsOtherTimes(failure),
   },
 };
+
+/** Without a fault, another record at an acknowledged offset can mean that the offset was wrong. */
+const showsWrongOffset = ({ consequence, difference, isAfterFault }: Failure): boolean =>
+  consequence === 'offset' || (difference?.actual === 'replaced' && isAfterFault === false);
 
 /** A record with another value counts as one that is missing and one that is unexpected. */
 function showsOtherValues(failure: Failure): boolean {
@@ -70,8 +74,7 @@ export function representativesIn(failures: readonly Failure[]): (failure: Failu
   }
   return (failure) => {
     // A test can get a wrong offset without the requests that show the contradiction.
-    const name =
-      ownOf(failure) ?? (failure.consequence === 'offset' ? causeAmong(common, failure) : undefined);
+    const name = ownOf(failure) ?? (showsWrongOffset(failure) ? causeAmong(common, failure) : undefined);
     return name && groups.get(name)?.find(({ isListed }) => !isListed || failure.isListed);
   };
 }
