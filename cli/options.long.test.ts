@@ -25,6 +25,7 @@ const samples = {
   '<time>': ['3s', '4m'],
   '<name=file>': ['tap=a', 'junit=b'],
   '<how>': ['clean', 'kill'],
+  '--crashes': ['1', '2'],
   '--level': ['must', 'may'],
   '--profile': ['protocol', 'isr'],
   '--release': ['3.9', '4.3'],

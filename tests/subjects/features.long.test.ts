@@ -81,8 +81,8 @@ describe(repeating('tests/subjects/features.long.test.ts'), { timeout: 300_000 }
 
   test('counts untested requirements as the statement does, and folds untouched features', async () => {
     const { report, resultOf } = await run('stage:9', ['produce/read-your-write']);
-    for (const { untested, items } of statementOf(report).features)
-      expect(untested).toBe(countsOf(items).at(-1));
+    for (const { untested, items, state } of statementOf(report).features)
+      expect(countsOf(items).at(-1)).toBe(state === 'not offered' ? 0 : untested);
     const ticked = { ...resultOf('records'), state: 'conforming' };
     expect(featureLine(ticked, 0, screen)).toMatch(/✓ Records .* met, [1-9]\d* not tested\n/);
     expect(renderStatement(report)).toMatch(/Compaction, Transactions.* \| not tested \|/);
