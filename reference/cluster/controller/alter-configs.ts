@@ -45,7 +45,7 @@ export function decideAlterConfigs(
       for (const record of decided) records.push(record);
     }
   }
-  for (const record of keptCandidateRecords(records, image)) records.push(record);
+  for (const record of keptCandidateRecords(records, image, configs)) records.push(record);
   const excess = batchFault(records);
   if (excess !== undefined)
     return { results: results.map((result) => (result.errorCode === 0 ? excess : result)), records: [] };

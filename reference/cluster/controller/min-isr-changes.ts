@@ -18,6 +18,7 @@ import {
   SAME_LEADER,
   TOPIC_RESOURCE,
 } from '../metadata/records.ts';
+import type { TopicConfigs } from './topic-configs.ts';
 import { type TopicFault, topicFault } from './topic-fault.ts';
 
 export const MIN_ISR = 'min.insync.replicas';
@@ -65,6 +66,7 @@ export function clearElrRecords(records: readonly MetadataRecord[], image: Metad
 export function keptCandidateRecords(
   records: readonly MetadataRecord[],
   image: MetadataImage,
+  configs: Pick<TopicConfigs, 'valueOf'>,
 ): MetadataRecord[] {
   const cleared = new Set(
     records.flatMap(({ type, value }) => (type === 'ClearElrRecord' ? value.topicName : [])),
@@ -72,7 +74,7 @@ export function keptCandidateRecords(
   const topics = cleared.has(ALL)
     ? [...image.topics.values()]
     : [...cleared].flatMap((name) => image.topics.get(name) ?? []);
-  const minIsrOf = minIsrAfter(records, image);
+  const minIsrOf = minIsrAfter(records, image, configs);
 
   return topics.flatMap(({ id, name, partitions }) =>
     [...partitions.values()]
@@ -97,15 +99,23 @@ export function keptCandidateRecords(
 }
 
 /** Returns the minimum of each topic after these records. It is 1 where the brokers may use their own. */
-function minIsrAfter(records: readonly MetadataRecord[], image: MetadataImage): (topic: string) => number {
+function minIsrAfter(
+  records: readonly MetadataRecord[],
+  image: MetadataImage,
+  configs: Pick<TopicConfigs, 'valueOf'>,
+): (topic: string) => number {
   const changed = new Map(
     changesIn(records).map((each) => [`${each.resourceType}:${each.resourceName}`, each.value]),
   );
-  const settingOf = (type: number, name: string): string | null | undefined =>
-    changed.has(`${type}:${name}`) ? changed.get(`${type}:${name}`) : image.configOf(type, name).get(MIN_ISR);
+  const settingOf = (type: number, name: string): number | undefined => {
+    const text = changed.get(`${type}:${name}`);
+    if (text === null) return undefined;
+    const overrides = text === undefined ? image.configOf(type, name) : new Map([[MIN_ISR, text]]);
+    return overrides.has(MIN_ISR) ? Number(configs.valueOf(overrides, MIN_ISR)) : undefined;
+  };
 
   const shared = image.features.has(ELIGIBLE_LEADER_REPLICAS) ? settingOf(BROKER_RESOURCE, ALL) : undefined;
-  return (topic) => Number(settingOf(TOPIC_RESOURCE, topic) ?? shared ?? 1);
+  return (topic) => settingOf(TOPIC_RESOURCE, topic) ?? shared ?? 1;
 }
 
 /** Chooses the replicas that stay eligible: only one if it will commit alone, preferably the last leader. */

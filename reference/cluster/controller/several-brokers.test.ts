@@ -109,7 +109,10 @@ test.for([
     for (const id of [2, 1]) apply(fenceRecords(view, id));
 
     const records = [change, ...clearElrRecords([change], loader.image)];
-    apply([...records, ...keptCandidateRecords(records, loader.image)]);
+    apply([
+      ...records,
+      ...keptCandidateRecords(records, loader.image, { valueOf: (overrides, name) => overrides.get(name) }),
+    ]);
     expect(partition()).toMatchObject({ leader: -1, eligibleLeaders, lastKnownLeaders: [1] });
   },
 );
