@@ -2,6 +2,7 @@ import { apiKeys } from '../../../spec/protocol/api-keys.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { requireEffectiveCuts } from '../../testkit/cluster/held-followers.ts';
 import {
   eventualIsr,
   hasIsr,
@@ -40,6 +41,7 @@ export default defineCase({
     const { client, cluster, axis, expect, topicName, untestable } = context;
     if (cluster.controller === undefined) return untestable('no node of the cluster is only a controller');
     const [, leader, follower] = cluster.nodes as [number, number, number];
+    await requireEffectiveCuts(context);
     const topic = topicName();
     const configs = { [minimum]: '1', 'unclean.leader.election.enable': 'false' };
     await client.createTopic(topic, { replicas: [leader, follower], configs });
@@ -78,7 +80,7 @@ async function writeAfterLag(context: CaseContext, roles: Roles): Promise<boolea
   const { topic, leader, follower } = roles;
   await cluster.cut(leader, follower);
   const connection = await client.connect(leader);
-  await client.produce(topic, 0, await recordOf(context, 'lag'), { acks: 1, connection });
+  await client.store(topic, 0, await recordOf(context, 'lag'), { acks: 1 });
   // A controller may also protect the records by refusing the proposal, so the ISR need not shrink.
   await eventualIsr(client, topic, [leader]);
   await requireLateMetadata(context, roles);
