@@ -19,6 +19,8 @@ import { batch } from '../../testkit/records/batches.ts';
 const minimum = 'min.insync.replicas';
 /** A leader that commits alone responds well within this time. */
 const writeTimeoutMs = 3_000;
+/** A broker repeats an unanswered request for metadata within this time. */
+const metadataRetryMs = 3_000;
 
 interface Roles {
   readonly topic: string;
@@ -101,6 +103,8 @@ async function writeAfterFencing(context: CaseContext, roles: Roles): Promise<bo
   const { topic, leader, follower } = roles;
   await cluster.pause(follower);
   await untilInSync(client, topic, [leader]);
+  // The next response that is held has both changes. No request shows that it has been sent.
+  await client.sleep(metadataRetryMs);
   await requireLateMetadata(context, roles);
 
   const connection = await client.connect(leader);
