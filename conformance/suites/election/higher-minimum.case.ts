@@ -20,7 +20,7 @@ const minimum = 'min.insync.replicas';
 /** A leader that commits alone responds well within this time. */
 const writeTimeoutMs = 3_000;
 /** A broker repeats an unanswered request for metadata within this time. */
-const metadataRetryMs = 3_000;
+const metadataRetryMs = 5_000;
 
 interface Roles {
   readonly topic: string;
