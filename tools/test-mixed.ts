@@ -9,7 +9,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exitCodes } from '../cli/exit.ts';
-import { type RoundsResult, soakInRounds } from '../conformance/campaigns/soak/rounds.ts';
+import { type RepeatedSoaksResult, repeatSoak } from '../conformance/campaigns/soak/repeated-soaks.ts';
 import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
 import { flagsOf, refuse, wholeNumber } from './flags.ts';
 import { type MixedCluster, type Mode, mixedClusters } from './mixed/clusters.ts';
@@ -89,12 +89,12 @@ const settingsOf: Readonly<Record<Mode, Readonly<Record<string, string>>>> = {
   },
 };
 
-async function run(cluster: MixedCluster): Promise<RoundsResult> {
+async function run(cluster: MixedCluster): Promise<RepeatedSoaksResult> {
   const { release, brokers, controllers } = cluster;
   say(`Controller: ${cluster.names[0]}. Seed: ${seed}`);
-  let result: RoundsResult | undefined;
+  let result: RepeatedSoaksResult | undefined;
   await cluster.use(say, seed, async (subject) => {
-    result = await soakInRounds(subject, {
+    result = await repeatSoak(subject, {
       brokers,
       release,
       rounds,
@@ -116,19 +116,19 @@ async function run(cluster: MixedCluster): Promise<RoundsResult> {
   return result!;
 }
 
-const isWhole = (results: ReadonlyMap<MixedCluster, RoundsResult>): boolean =>
+const isWhole = (results: ReadonlyMap<MixedCluster, RepeatedSoaksResult>): boolean =>
   [...results.values()].every(({ examination }) => examination !== undefined);
 
-function write(one: Mode, results: ReadonlyMap<MixedCluster, RoundsResult>): void {
+function write(one: Mode, results: ReadonlyMap<MixedCluster, RepeatedSoaksResult>): void {
   const file = join(import.meta.dirname, '../docs/generated/mixed-cluster.md');
   writeFileSync(file, renewed(readFileSync(file, 'utf8'), one, results, commandOf(one)));
 }
 
-const results = new Map<MixedCluster, RoundsResult>();
+const results = new Map<MixedCluster, RepeatedSoaksResult>();
 try {
   for (const one of ['zk', 'kraft'] as const) {
     const chosen = ofMode.filter((cluster) => cluster.mode === one);
-    const own = new Map<MixedCluster, RoundsResult>();
+    const own = new Map<MixedCluster, RepeatedSoaksResult>();
     for (const cluster of chosen)
       if (controller === undefined || cluster.controller === controller) own.set(cluster, await run(cluster));
     for (const [cluster, result] of own) results.set(cluster, result);

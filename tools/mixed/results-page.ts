@@ -4,12 +4,12 @@
  * Shape   a run of one mode renews its table and keeps the other.
  */
 
-import type { RoundsResult } from '../../conformance/campaigns/soak/rounds.ts';
+import type { RepeatedSoaksResult } from '../../conformance/campaigns/soak/repeated-soaks.ts';
 import { withCommit } from '../../conformance/ledger/measured-commit.ts';
 import { type MixedCluster, type Mode, zkRelease } from './clusters.ts';
 import { kraftRelease } from './kraft-subject.ts';
 
-type Column = readonly [title: string, value: (result: RoundsResult) => number];
+type Column = readonly [title: string, value: (result: RepeatedSoaksResult) => number];
 
 const rounds: Column = ['rounds', (result) => result.rounds];
 const acknowledged: Column = ['records acknowledged', (result) => result.acknowledged];
@@ -48,7 +48,11 @@ created all the time, also while the active controller is killed.`,
 
 const number = (value: number): string => value.toLocaleString('en-US');
 
-function sectionOf(mode: Mode, results: ReadonlyMap<MixedCluster, RoundsResult>, command: string): string {
+function sectionOf(
+  mode: Mode,
+  results: ReadonlyMap<MixedCluster, RepeatedSoaksResult>,
+  command: string,
+): string {
   const { heading, text, names, columns } = sections[mode];
   const row = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
   const rows = [...results].map(([cluster, result]) => {
@@ -68,7 +72,7 @@ function sectionOf(mode: Mode, results: ReadonlyMap<MixedCluster, RoundsResult>,
 export function renewed(
   page: string,
   mode: Mode,
-  results: ReadonlyMap<MixedCluster, RoundsResult>,
+  results: ReadonlyMap<MixedCluster, RepeatedSoaksResult>,
   command: string,
 ): string {
   const [zk = '', kraft] = page.split(new RegExp(`\\n(?=${sections.kraft.heading})`));

@@ -48,9 +48,9 @@ export class QuickFaults {
       for (const round of drawRounds(chanceOf(this.#options.seed, `rounds ${first}`))) {
         await (hasFailover ? rounds.play(round) : rounds.restartAll(round));
         tell(`round ${++this.played}: ${happened}`);
-        if (rounds.hasWrongData || !this.isDue) break;
+        if (rounds.progress.hasWrongData || !this.isDue) break;
       }
-      await rounds.end();
+      await rounds.progress.end();
     } catch (error) {
       const isLate = error instanceof CaseEnded && 'awaited' in error.ending;
       throw isLate ? new Stalled(`the cluster did not recover: ${error.message}`) : error;

@@ -27,15 +27,16 @@ function modelOf(name: string, nodes: number, steps: StepKinds<Rounds>): Model<R
     faults: { checks, steps },
     async begin(stage) {
       const rounds = new Rounds(stage, () => stage.openEnded?.findings() ?? 0);
-      rounds.isShortOfTime = () => (stage.openEnded?.leftMs?.() ?? Infinity) < 3 * thresholds.recoveryMs;
+      rounds.progress.isShortOfTime = () =>
+        (stage.openEnded?.leftMs?.() ?? Infinity) < 3 * thresholds.recoveryMs;
       rounds.onRound = (how, { out, restarted }) =>
         stage.showAs({ do: how, node: out.join(' and '), ...(restarted.length > 0 && { restarted }) });
-      rounds.onStall = (requirement, text) => stage.openEnded?.noteLate({ requirement, text });
-      stage.atTimeLimit(() => rounds.report());
+      rounds.progress.onStall = (requirement, text) => stage.openEnded?.noteLate({ requirement, text });
+      stage.atTimeLimit(() => rounds.progress.report());
       await rounds.begin(nodes > 1);
       return rounds;
     },
-    end: (rounds) => rounds.end().finally(() => rounds.close()),
+    end: (rounds) => rounds.progress.end().finally(() => rounds.close()),
     restore: (rounds) => rounds.close(),
   };
 }

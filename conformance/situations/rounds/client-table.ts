@@ -4,7 +4,7 @@ import { type PartitionView, partitionView } from '../../testkit/cluster/durable
 import { topicNamed } from '../../testkit/cluster/metadata.ts';
 import { Group } from './commits.ts';
 import type { Records } from './records.ts';
-import type { Shared } from './shared.ts';
+import type { RoundSession } from './session.ts';
 import type { Topics } from './topics.ts';
 import { Transactions } from './transactions.ts';
 
@@ -39,44 +39,44 @@ export interface RoundClient {
   readonly mayLag?: true;
 }
 
-type ClientKind = (shared: Shared, state: ClientState) => RoundClient;
+type ClientKind = (session: RoundSession, state: ClientState) => RoundClient;
 
 /** More records in the metadata log than an election and the next changes add. */
 const manyPartitions = 40;
 
 /** Whether the attempt succeeds within a few seconds. */
-export const works = async ({ partition }: Shared, attempt: () => Promise<boolean>): Promise<boolean> =>
+export const works = async ({ partition }: RoundSession, attempt: () => Promise<boolean>): Promise<boolean> =>
   (await partition.brokers.within(thresholds.settleMs, async () => (await attempt()) || undefined)) === true;
 
-const consumers: ClientKind = (shared, { records }) => ({
+const consumers: ClientKind = (session, { records }) => ({
   watch(node) {
-    shared.repeat(() => records.read(node));
-    shared.repeat(() => records.listLatest(node));
+    session.repeat(() => records.read(node));
+    session.repeat(() => records.listLatest(node));
   },
 });
 
-const metadata: ClientKind = (shared, state) => ({
+const metadata: ClientKind = (session, state) => ({
   watch(node) {
     const { topics, views } = state;
-    shared.repeat(async () => {
+    session.repeat(async () => {
       const response = await topics.describe(node);
-      const row = response && topicNamed(response, shared.partition.topic)?.partitions[0];
+      const row = response && topicNamed(response, session.partition.topic)?.partitions[0];
       if (row) views.set(node, partitionView(row));
       state.highestEpoch = Math.max(state.highestEpoch, row?.leaderEpoch ?? -1);
     });
   },
 });
 
-const plainProducers: ClientKind = (shared, state) => ({
+const plainProducers: ClientKind = (session, state) => ({
   keepBusy: (leader, keep) => keep(() => state.records.write(leader)),
 
   send(node, writes) {
     for (let count = 0; count < writes; count++)
-      shared.spawn(() => state.records.write(node, { timeoutMs: 15_000 }));
+      session.spawn(() => state.records.write(node, { timeoutMs: 15_000 }));
   },
 
   watch(node, mayServe) {
-    shared.repeat(async () => {
+    session.repeat(async () => {
       if (!mayServe() || state.writer !== undefined) return true;
       if ((await state.records.write(node)) && mayServe()) state.writer ??= node;
       return false;
@@ -84,48 +84,49 @@ const plainProducers: ClientKind = (shared, state) => ({
   },
 });
 
-const commits: ClientKind = (shared, state) => ({
+const commits: ClientKind = (session, state) => ({
   async begin() {
-    const groups = { busy: new Group(shared, 'busy'), idle: new Group(shared, 'idle') };
-    const hasApis = shared.offers({ FindCoordinator: 3, OffsetCommit: 8, OffsetFetch: 7 });
+    const groups = { busy: new Group(session, 'busy'), idle: new Group(session, 'idle') };
+    const hasApis = session.offers({ FindCoordinator: 3, OffsetCommit: 8, OffsetFetch: 7 });
     if (hasApis && (await groups.idle.works()) && (await groups.busy.works())) state.groups = groups;
-    else shared.judge.leaveOut('commits, which the subject did not serve before the first fault');
+    else session.judge.leaveOut('commits, which the subject did not serve before the first fault');
   },
 
   keepBusy(_, keep) {
     // No later commit covers those of this group.
-    const group = state.groups && new Group(shared, `${shared.phase}`);
-    for (const node of shared.judge.cluster.nodes) keep(async () => group?.commit(node));
+    const group = state.groups && new Group(session, `${session.phase}`);
+    for (const node of session.judge.cluster.nodes) keep(async () => group?.commit(node));
   },
 
   send(node, writes) {
-    if (writes > 1) shared.spawn(async () => state.groups?.busy.commit(node));
+    if (writes > 1) session.spawn(async () => state.groups?.busy.commit(node));
   },
 
   watch(node, mayServe) {
     const { groups, served } = state;
-    const { phase } = shared;
+    const { phase } = session;
     if (!groups) return;
 
-    shared.repeat(async () => {
+    session.repeat(async () => {
       const { busy, idle } = groups;
       const isDue = (await busy.fetch(node)) !== undefined && mayServe() && !served.has(busy);
       if (isDue && (await busy.commit(node))) served.add(busy);
-      if (shared.phase === phase && (await idle.expectUnchanged(node)) && mayServe()) served.add(idle);
+      if (session.phase === phase && (await idle.expectUnchanged(node)) && mayServe()) served.add(idle);
     });
   },
 });
 
-const idempotentProducers: ClientKind = (shared, state) => ({
+const idempotentProducers: ClientKind = (session, state) => ({
   async begin(leader) {
     state.hasProducers =
-      shared.offers({ InitProducerId: 4 }) && (await works(shared, () => state.records.addProducer(leader)));
+      session.offers({ InitProducerId: 4 }) &&
+      (await works(session, () => state.records.addProducer(leader)));
     if (state.hasProducers) await state.records.sendBatches(leader, [0]);
-    else shared.judge.leaveOut('idempotent producers, which got no id before the first fault');
+    else session.judge.leaveOut('idempotent producers, which got no id before the first fault');
   },
 
   send(node, writes) {
-    if (writes > 1) shared.spawn(() => state.records.sendBatches(node, [-1]));
+    if (writes > 1) session.spawn(() => state.records.sendBatches(node, [-1]));
   },
 
   async work(leader, nodes) {
@@ -133,35 +134,35 @@ const idempotentProducers: ClientKind = (shared, state) => ({
     await records.sendBatches(leader, [0, 1, -3, -2, -1]);
     await records.read(leader);
     await records.listLatest(leader);
-    if (state.hasProducers) await records.addProducer(nodes[shared.phase % nodes.length]!);
+    if (state.hasProducers) await records.addProducer(nodes[session.phase % nodes.length]!);
   },
 });
 
-const transactions: ClientKind = (shared, state) => {
+const transactions: ClientKind = (session, state) => {
   let working: Transactions | undefined;
   return {
     async begin(leader) {
-      const tried = new Transactions(shared, state.records);
+      const tried = new Transactions(session, state.records);
       const hasApis =
-        shared.offers({ FindCoordinator: 3, AddPartitionsToTxn: 3, EndTxn: 3, Produce: 9 }) &&
-        shared.judge.client.version('FindCoordinator') > 0;
+        session.offers({ FindCoordinator: 3, AddPartitionsToTxn: 3, EndTxn: 3, Produce: 9 }) &&
+        session.judge.client.version('FindCoordinator') > 0;
 
-      const hasBegun = state.hasProducers && hasApis && (await works(shared, () => tried.advance(leader)));
+      const hasBegun = state.hasProducers && hasApis && (await works(session, () => tried.advance(leader)));
       if (hasBegun && (await tried.advance(leader))) working = tried;
-      else shared.judge.leaveOut('transactions, which the subject did not complete before the first fault');
+      else session.judge.leaveOut('transactions, which the subject did not complete before the first fault');
     },
 
-    keepBusy: (leader) => void shared.spawn(async () => working?.advanceIntoFault(leader)),
+    keepBusy: (leader) => void session.spawn(async () => working?.advanceIntoFault(leader)),
     work: async (leader) => await working?.work(leader),
   };
 };
 
-const topicChanges: ClientKind = (shared, { topics }) => ({
-  keepBusy: (leader) => void shared.spawn(() => topics.create([leader])),
+const topicChanges: ClientKind = (session, { topics }) => ({
+  keepBusy: (leader) => void session.spawn(() => topics.create([leader])),
 
   send(node, writes, isController) {
     if (writes > 1 && isController)
-      shared.spawn(() => topics.create([node], Math.min(writes, manyPartitions)));
+      session.spawn(() => topics.create([node], Math.min(writes, manyPartitions)));
   },
 
   work: async (leader, nodes) => (await topics.create(nodes)) && topics.deleteOne(leader),

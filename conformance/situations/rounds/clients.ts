@@ -4,7 +4,7 @@ import { preparation } from '../../driver/waits.ts';
 import { createTopic, durability } from '../../testkit/cluster/durable-topics.ts';
 import { type ClientState, clientTable, type RoundClient, works } from './client-table.ts';
 import { Records } from './records.ts';
-import type { Shared } from './shared.ts';
+import type { RoundSession } from './session.ts';
 import { oldSetting, Topics } from './topics.ts';
 
 export class Clients implements ClientState {
@@ -16,14 +16,14 @@ export class Clients implements ClientState {
   views: ClientState['views'] = new Map();
   highestEpoch = -1;
   served: ClientState['served'] = new Set();
-  readonly #shared: Shared;
+  readonly #session: RoundSession;
   readonly #all: readonly RoundClient[];
 
-  constructor(shared: Shared) {
-    this.#shared = shared;
-    this.records = new Records(shared);
-    this.topics = new Topics(shared);
-    this.#all = clientTable.map((kind) => kind(shared, this));
+  constructor(session: RoundSession) {
+    this.#session = session;
+    this.records = new Records(session);
+    this.topics = new Topics(session);
+    this.#all = clientTable.map((kind) => kind(session, this));
   }
 
   /** Whether each group that takes part was served in this phase. */
@@ -33,7 +33,7 @@ export class Clients implements ClientState {
 
   /** Makes the state that grows old, with the features that work without a fault. */
   async begin(): Promise<void> {
-    const { partition, judge } = this.#shared;
+    const { partition, judge } = this.#session;
     const { brokers, topic: name } = partition;
     const { nodes } = judge.cluster;
     const replicationFactor = Math.min(3, nodes.length);
@@ -45,18 +45,18 @@ export class Clients implements ClientState {
 
     for (const client of this.#all) await client.begin?.(leader);
     await this.work(leader, nodes);
-    for (const node of nodes) await works(this.#shared, async () => !(await this.topics.differenceAt(node)));
+    for (const node of nodes) await works(this.#session, async () => !(await this.topics.differenceAt(node)));
   }
 
   /** Begins a phase: asks each of the nodes all the time, and writes to those that should serve until one does. */
   watch(nodes: readonly number[], serving: readonly number[]): void {
-    const phase = ++this.#shared.phase;
+    const phase = ++this.#session.phase;
     this.writer = undefined;
     this.views = new Map();
     this.served = new Set();
 
     for (const node of nodes) {
-      const mayServe = (): boolean => this.#shared.phase === phase && serving.includes(node);
+      const mayServe = (): boolean => this.#session.phase === phase && serving.includes(node);
       for (const client of this.#all) client.watch?.(node, mayServe);
     }
   }
@@ -68,29 +68,68 @@ export class Clients implements ClientState {
 
   /** Keeps the nodes at work until the next phase, and returns after so many responses. */
   async keepBusy(leader: number, responses: number): Promise<void> {
-    const shared = this.#shared;
-    const { phase } = shared;
+    const session = this.#session;
+    const { phase } = session;
     let count = 0;
     const keep = (send: () => Promise<unknown>): void =>
-      void shared.spawn(async () => {
-        while (shared.phase === phase && count < 10 * responses && (await send())) count++;
+      void session.spawn(async () => {
+        while (session.phase === phase && count < 10 * responses && (await send())) count++;
       });
 
     for (const client of this.#all) client.keepBusy?.(leader, keep);
-    await shared.within(500, () => count >= responses);
+    await session.within(500, () => count >= responses);
+  }
+
+  /**
+   * Runs the action while the clients send requests, and returns its result. A burst also writes enough for
+   * snapshots and new segments. The clients go on after errors, at whichever node takes writes.
+   */
+  async during<Result>(
+    load: 'requests' | 'burst',
+    leader: number,
+    action: () => Promise<Result>,
+  ): Promise<Result> {
+    const session = this.#session;
+    const { nodes } = session.judge.cluster;
+    let node = leader;
+    let isActing = true;
+    const keep = (send: () => Promise<unknown>): void =>
+      void session.spawn(async () => {
+        while (isActing) {
+          await send();
+          await session.sleep(session.intervalMs);
+        }
+      });
+
+    keep(async () => {
+      if (!(await this.records.write(node))) node = nodes[(nodes.indexOf(node) + 1) % nodes.length]!;
+      else if (load === 'burst') await this.records.burst(node, () => isActing);
+    });
+    for (const client of this.#all) client.keepBusy?.(leader, keep);
+
+    try {
+      return await action();
+    } finally {
+      isActing = false;
+    }
+  }
+
+  /** Stops comparing the groups unless they were served in this phase. Their only copy may have been lost. */
+  releaseUnservedGroups(): void {
+    if (!this.areGroupsServed) this.groups = undefined;
   }
 
   /** Asks for the old state, and makes new state. The nodes reach each other. */
   async work(leader: number, nodes: readonly number[]): Promise<void> {
-    const shared = this.#shared;
+    const session = this.#session;
     const tasks = this.#all.flatMap(({ work, mayLag }) =>
-      work ? [{ isDone: shared.spawn(() => work(leader, nodes)), mayLag }] : [],
+      work ? [{ isDone: session.spawn(() => work(leader, nodes)), mayLag }] : [],
     );
     const hasCaughtUp = (): boolean =>
       tasks.every(({ isDone, mayLag }) => !mayLag || isDone()) &&
-      (shared.phase === 0 || this.areGroupsServed);
+      (session.phase === 0 || this.areGroupsServed);
 
-    await shared.within(thresholds.probeMs, () => tasks.every(({ isDone, mayLag }) => mayLag || isDone()));
-    await shared.within(1_000, hasCaughtUp);
+    await session.within(thresholds.probeMs, () => tasks.every(({ isDone, mayLag }) => mayLag || isDone()));
+    await session.within(1_000, hasCaughtUp);
   }
 }

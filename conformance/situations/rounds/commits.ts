@@ -8,32 +8,32 @@ import { firstErrorOf } from '../../driver/responses/wrong-response.ts';
 import { commitRequest, offsetFetchRequest, offsetIn, offsetsOf } from '../../testkit/groups/commits.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { RisingOffset } from './rising-offset.ts';
-import type { Shared } from './shared.ts';
+import type { RoundSession } from './session.ts';
 
 export class Group {
   /** The node that has acknowledged the last commit. */
   coordinator: number | undefined;
   readonly id: string;
-  readonly #shared: Shared;
+  readonly #session: RoundSession;
   readonly #committed: RisingOffset;
   /** These commits were not acknowledged before the next one was sent, and may take effect after it. */
   readonly #unordered = new Set<number>();
   #offset = 0;
 
-  constructor(shared: Shared, name: string) {
-    this.#shared = shared;
-    this.id = nonAsciiId(`${shared.partition.topic}-${name}`);
+  constructor(session: RoundSession, name: string) {
+    this.#session = session;
+    this.id = nonAsciiId(`${session.partition.topic}-${name}`);
     const rule = { requirement: 'GUA-030', api: 'OffsetFetch', what: 'the committed offset' } as const;
-    this.#committed = new RisingOffset(shared, rule);
+    this.#committed = new RisingOffset(session, rule);
   }
 
   /** Returns whether the node acknowledges a higher offset. */
   async commit(node: number): Promise<boolean> {
-    const { brokers, topic } = this.#shared.partition;
+    const { brokers, topic } = this.#session.partition;
     const offset = ++this.#offset;
     this.#unordered.add(offset);
     const request = commitRequest(brokers, this.id, offsetsOf(topic, 0, BigInt(offset)));
-    if (!(await this.#shared.succeed(node, request))) return false;
+    if (!(await this.#session.succeed(node, request))) return false;
     if (offset === this.#offset) this.#unordered.delete(offset);
     this.#committed.confirm(node);
     this.#committed.raise(node, offset);
@@ -43,10 +43,10 @@ export class Group {
 
   /** The committed offset, if the node returns one. */
   async fetch(node: number): Promise<number | undefined> {
-    const { brokers, topic } = this.#shared.partition;
+    const { brokers, topic } = this.#session.partition;
     let offset: number | undefined;
     await this.#committed.read(node, async () => {
-      const response = await this.#shared.ask(node, offsetFetchRequest(brokers, this.id, topic, [0]));
+      const response = await this.#session.ask(node, offsetFetchRequest(brokers, this.id, topic, [0]));
       if (!response || firstErrorOf(response as Tree)) return response && 'refused';
       offset = Number(offsetIn(response, 0));
       return this.#unordered.has(offset) ? undefined : offset;
@@ -56,7 +56,7 @@ export class Group {
 
   /** Before any fault: whether a commit works at all. */
   async works(): Promise<boolean> {
-    const { brokers } = this.#shared.partition;
+    const { brokers } = this.#session.partition;
     const node = await brokers.firstUse(() => brokers.findCoordinator('group', this.id));
     if (node === undefined) return false;
     const offset = await brokers.firstUse(async () =>
@@ -71,7 +71,14 @@ export class Group {
     if (actual === undefined) return false;
     const expected = this.#unordered.has(actual) ? actual : this.#offset;
     const what = 'the offset that was committed before the first fault';
-    this.#shared.compare('GUA-030', { node, api: 'OffsetFetch', what, actual, expected, compares: 'offset' });
+    this.#session.compare('GUA-030', {
+      node,
+      api: 'OffsetFetch',
+      what,
+      actual,
+      expected,
+      compares: 'offset',
+    });
     return true;
   }
 }

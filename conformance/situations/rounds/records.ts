@@ -10,7 +10,7 @@ import { batchesOf, producedRow, succeeded } from '../../testkit/cluster/partiti
 import { producerIdRequest } from '../../testkit/producers/producer-ids.ts';
 import { batch, contents } from '../../testkit/records/batches.ts';
 import { RisingOffset } from './rising-offset.ts';
-import type { Shared } from './shared.ts';
+import type { RoundSession } from './session.ts';
 
 /** No burst begins beyond these, because the checker of acknowledged data keeps every record in memory. */
 const [mostBursts, mostRecords] = [8, 100_000];
@@ -21,7 +21,7 @@ export class Records {
   lastStableOffset = 0;
   /** By node, a description of its last response to Fetch, if that was an error. */
   readonly refusedReads = new Map<number, string>();
-  readonly #shared: Shared;
+  readonly #session: RoundSession;
   readonly #latest: RisingOffset;
   /** By node and isolation level, the next offset to fetch. */
   readonly #positions = new Map<number, number[]>();
@@ -33,50 +33,56 @@ export class Records {
   #written = 0;
   #end = 0;
 
-  constructor(shared: Shared) {
-    this.#shared = shared;
+  constructor(session: RoundSession) {
+    this.#session = session;
     const rule = { requirement: 'GUA-022', api: 'ListOffsets', what: 'the latest offset' } as const;
-    this.#latest = new RisingOffset(shared, rule);
+    this.#latest = new RisingOffset(session, rule);
   }
 
   /** Returns whether the node acknowledges a new record. */
   async write(node: number, { sizeBytes = 0, timeoutMs = 5_000 } = {}): Promise<boolean> {
     const value = `record ${++this.#written}`;
-    const record = { ...(await this.#shared.partition.recordOf(value)), value: value.padEnd(sizeBytes, '.') };
+    const record = {
+      ...(await this.#session.partition.recordOf(value)),
+      value: value.padEnd(sizeBytes, '.'),
+    };
     return await this.#send(node, batch([record]), timeoutMs);
   }
 
   /** Enough for a snapshot and a new segment. A size that the subject states gets more time. */
-  async burst(node: number): Promise<void> {
+  async burst(node: number, isWanted = (): boolean => true): Promise<void> {
     if (this.#bursts.length === mostBursts || this.#written > mostRecords) return;
-    const { client, cluster, leaveOut } = this.#shared.judge;
+    const { client, cluster, leaveOut } = this.#session.judge;
     const { writes = client.clock === 'real' ? 1_280 : 64, bytes = 1_200_000 } = cluster.burst ?? {};
     const start = this.#end;
     let left = Math.max(writes, Math.ceil(bytes / partitionMaxBytes));
     const sizeBytes = Math.ceil(bytes / left);
     const writers = Array.from({ length: burstConnections }, () =>
-      this.#shared.spawn(async () => {
-        while (left > 0 && (await this.write(node, { sizeBytes }))) left--;
+      this.#session.spawn(async () => {
+        while (left > 0 && isWanted() && (await this.write(node, { sizeBytes }))) left--;
       }),
     );
-    await this.#shared.within(cluster.burst ? 120_000 : 8_000, () => writers.every((hasEnded) => hasEnded()));
-    if (left > 0) leaveOut('a part of a burst of writes, which the leader did not acknowledge in time');
+    await this.#session.within(cluster.burst ? 120_000 : 8_000, () =>
+      writers.every((hasEnded) => hasEnded()),
+    );
+    if (left > 0 && isWanted())
+      leaveOut('a part of a burst of writes, which the leader did not acknowledge in time');
     left = 0;
     this.#bursts.push({ start, end: this.#end });
   }
 
   /** Its batch is first sent during the next fault. */
   async addProducer(node: number): Promise<boolean> {
-    const shared = this.#shared;
+    const session = this.#session;
     const api = 'InitProducerId';
-    const response = await shared.succeed(node, producerIdRequest(shared.judge.client));
+    const response = await session.succeed(node, producerIdRequest(session.judge.client));
     if (!response) return false;
     const { producerId, producerEpoch } = response;
     const actual = this.#producerIds.has(producerId);
     const what = `whether the producer id ${producerId} was returned before`;
-    shared.compare('GUA-011', { node, api, what, actual, expected: false });
+    session.compare('GUA-011', { node, api, what, actual, expected: false });
     this.#producerIds.add(producerId);
-    const record = await shared.partition.recordOf(`producer ${producerId}`);
+    const record = await session.partition.recordOf(`producer ${producerId}`);
     if (!actual) this.#batches.push(batch([record], { producerId, producerEpoch, baseSequence: 0 }));
     return true;
   }
@@ -98,11 +104,11 @@ export class Records {
     this.#positions.set(node, positions);
     for (let from = -1; positions[isolationLevel]! > from; ) {
       from = positions[isolationLevel]!;
-      const request = this.#shared.partition.fetchRequest(BigInt(from), {
+      const request = this.#session.partition.fetchRequest(BigInt(from), {
         isolationLevel,
         partitionMaxBytes,
       });
-      const response = await this.#shared.ask(node, request);
+      const response = await this.#session.ask(node, request);
       const errorCode = response?.responses[0]?.partitions[0]?.errorCode;
       const error = errorCode && (errorName(errorCode) ?? `error ${errorCode}`);
       if (error) this.refusedReads.set(node, `node ${node} answers Fetch at offset ${from} with ${error}`);
@@ -114,7 +120,7 @@ export class Records {
         const actual = value?.slice(0, 20);
         const expected = this.#served.get(offset) ?? actual;
         const what = `the record that consumers have read at offset ${offset}`;
-        this.#shared.compare('GUA-015', {
+        this.#session.compare('GUA-015', {
           node,
           api: 'Fetch',
           what,
@@ -130,9 +136,9 @@ export class Records {
   }
 
   async listLatest(node: number): Promise<void> {
-    const request = this.#shared.partition.listRequest(-1n);
+    const request = this.#session.partition.listRequest(-1n);
     await this.#latest.read(node, async () => {
-      const row = (await this.#shared.ask(node, request))?.topics[0]?.partitions[0];
+      const row = (await this.#session.ask(node, request))?.topics[0]?.partitions[0];
       if (row?.errorCode !== NONE) return row && 'refused';
       this.#latest.raise(node, Number(row.offset));
       return Number(row.offset);
@@ -140,8 +146,8 @@ export class Records {
   }
 
   async #send(node: number, records: Uint8Array, timeoutMs: number): Promise<boolean> {
-    const request = this.#shared.partition.produceRequest(records, { timeoutMs });
-    const row = succeeded(producedRow(await this.#shared.ask(node, request, timeoutMs + 1_000)));
+    const request = this.#session.partition.produceRequest(records, { timeoutMs });
+    const row = succeeded(producedRow(await this.#session.ask(node, request, timeoutMs + 1_000)));
     if (!row) return false;
     this.#end = Math.max(this.#end, Number(row.baseOffset) + 1);
     this.#latest.confirm(node);

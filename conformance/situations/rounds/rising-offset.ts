@@ -5,7 +5,7 @@
  *         it last refused a request, and a lower answer counts only if the node goes on to acknowledge a write.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import type { Comparison, Shared } from './shared.ts';
+import type { Comparison, RoundSession } from './session.ts';
 
 type Rule = Pick<Comparison, 'api' | 'what'> & { readonly requirement: RequirementId };
 
@@ -13,11 +13,11 @@ export class RisingOffset {
   #highest = -1;
   readonly #least = new Map<number, number>();
   readonly #unconfirmed = new Map<number, { readonly phase: number; readonly answer: Comparison }>();
-  readonly #shared: Shared;
+  readonly #session: RoundSession;
   readonly #rule: Rule;
 
-  constructor(shared: Shared, rule: Rule) {
-    this.#shared = shared;
+  constructor(session: RoundSession, rule: Rule) {
+    this.#session = session;
     this.#rule = rule;
   }
 
@@ -28,7 +28,7 @@ export class RisingOffset {
 
   /** `ask` gives `undefined` without a response, or for one that cannot be compared. */
   async read(node: number, ask: () => Promise<number | 'refused' | undefined>): Promise<void> {
-    const { phase } = this.#shared;
+    const { phase } = this.#session;
     const [highest, least] = [this.#highest, this.#least.get(node) ?? -1];
     const actual = await ask();
     if (actual === 'refused') {
@@ -36,7 +36,7 @@ export class RisingOffset {
       this.#unconfirmed.delete(node);
     } else if (actual !== undefined && this.#unconfirmed.get(node)?.phase !== phase) {
       const { api, what } = this.#rule;
-      const after = this.#shared.exchangeOf(node, api);
+      const after = this.#session.exchangeOf(node, api);
       const answer = { node, api, what, after, actual, expected: Math.max(actual, least) };
       this.#unconfirmed.set(node, { phase, answer: { ...answer, compares: 'offset' } });
     }
@@ -45,6 +45,6 @@ export class RisingOffset {
   /** The node has acknowledged a write. */
   confirm(node: number): void {
     const { phase, answer } = this.#unconfirmed.get(node) ?? {};
-    if (phase === this.#shared.phase) this.#shared.compare(this.#rule.requirement, answer!);
+    if (phase === this.#session.phase) this.#session.compare(this.#rule.requirement, answer!);
   }
 }

@@ -8,7 +8,7 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
 import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
 import type { ResponseOf } from '../../wire/messages.ts';
-import type { Shared } from './shared.ts';
+import type { RoundSession } from './session.ts';
 
 const { NONE, TOPIC_ALREADY_EXISTS, UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICATION_FACTOR } = errorCodes;
 const timeoutMs = 3_000;
@@ -17,7 +17,7 @@ const timeoutMs = 3_000;
 export const oldSetting = { 'segment.bytes': '1048576' };
 
 export class Topics {
-  readonly #shared: Shared;
+  readonly #session: RoundSession;
   /** Those whose creation was acknowledged, each with the nodes that have described it. */
   readonly #existing = new Map<string, { readonly nodes: Set<number>; id?: string | undefined }>();
   readonly #deletable: string[] = [];
@@ -27,26 +27,26 @@ export class Topics {
   readonly #settings = new Map<number, unknown>();
   #attempts = 0;
 
-  constructor(shared: Shared) {
-    this.#shared = shared;
-    this.#existing.set(shared.partition.topic, { nodes: new Set() });
+  constructor(session: RoundSession) {
+    this.#session = session;
+    this.#existing.set(session.partition.topic, { nodes: new Set() });
   }
 
   /** Returns whether the controller has decided. */
   async create(nodes: readonly number[], numPartitions = 1): Promise<boolean> {
-    const { client, topicName } = this.#shared.judge;
+    const { client, topicName } = this.#session.judge;
     const api = 'CreateTopics';
     const name = topicName(`raced-${this.#attempts++}`);
     const body = { topics: [aTopic(name, { numPartitions })], timeoutMs };
     const responses = await Promise.all(
-      nodes.map((node) => this.#shared.ask(node, [api, client.version(api, 7), body])),
+      nodes.map((node) => this.#session.ask(node, [api, client.version(api, 7), body])),
     );
     const codes = responses.map((response) => response?.topics[0]?.errorCode);
     const actual = codes.filter((code) => code === NONE).length;
     if (actual === 0) return client.replicationFactor > 1 && codes.includes(INVALID_REPLICATION_FACTOR);
     const what = 'the number of simultaneous creations of a topic that succeed';
     if (nodes.length > 1)
-      this.#shared.compare('TOP-006', { node: nodes[0]!, api, what, actual, expected: 1 });
+      this.#session.compare('TOP-006', { node: nodes[0]!, api, what, actual, expected: 1 });
     this.#existing.set(name, { nodes: new Set() });
     if (codes.every((code) => code === NONE || code === TOPIC_ALREADY_EXISTS)) this.#deletable.push(name);
     return true;
@@ -54,22 +54,22 @@ export class Topics {
 
   /** The first topic and the last two stay. */
   async deleteOne(node: number): Promise<void> {
-    if (this.#deletable.length < 4 || !this.#shared.offers({ DeleteTopics: 5 })) return;
+    if (this.#deletable.length < 4 || !this.#session.offers({ DeleteTopics: 5 })) return;
     const topicNames = this.#deletable.splice(1, 1);
     this.#existing.delete(topicNames[0]!);
-    const version = this.#shared.judge.client.version('DeleteTopics', 5);
-    const isDeleted = await this.#shared.succeed(node, ['DeleteTopics', version, { topicNames, timeoutMs }]);
+    const version = this.#session.judge.client.version('DeleteTopics', 5);
+    const isDeleted = await this.#session.succeed(node, ['DeleteTopics', version, { topicNames, timeoutMs }]);
     if (isDeleted) this.#deleted.push({ name: topicNames[0]!, node });
   }
 
   /** Before version 4, asking for a topic by name may create it. Clients ignore a response without brokers. */
   async describe(node: number, which: 'own' | 'all' = 'own'): Promise<ResponseOf<'Metadata'> | undefined> {
     const api = 'Metadata';
-    const version = this.#shared.judge.client.version(api, 12);
+    const version = this.#session.judge.client.version(api, 12);
     const names = [...this.#existing.keys()];
     const described = names.filter((name) => this.#existing.get(name)!.nodes.has(node));
     const body = version >= 4 && which === 'own' ? byName(version, names) : { topics: null };
-    const response = await this.#shared.ask(node, [api, version, body]);
+    const response = await this.#session.ask(node, [api, version, body]);
     if (!response?.brokers.length) return undefined;
     for (const { name, errorCode, topicId } of response.topics) {
       const known = this.#existing.get(name!);
@@ -78,13 +78,13 @@ export class Topics {
         const expected =
           errorCode === UNKNOWN_TOPIC_OR_PARTITION ? errorCodes.LEADER_NOT_AVAILABLE : errorCode;
         const meaning = { compares: 'error', consequence: 'stall' } as const;
-        this.#shared.compare('GUA-097', { node, api, what, actual: errorCode, expected, ...meaning });
+        this.#session.compare('GUA-097', { node, api, what, actual: errorCode, expected, ...meaning });
       }
       if (!known || errorCode !== NONE) continue;
       known.nodes.add(node);
       known.id ??= topicId;
       const ids = { what: 'the id of a topic', actual: topicId, expected: known.id };
-      if (topicId !== known.id) this.#shared.compare('GUA-010', { node, api, ...ids });
+      if (topicId !== known.id) this.#session.compare('GUA-010', { node, api, ...ids });
     }
     return response;
   }
@@ -92,11 +92,11 @@ export class Topics {
   /** How the node differs from the acknowledged creations and deletions, or from the old setting. */
   async differenceAt(node: number): Promise<string | undefined> {
     const setting = await this.#settingAt(node);
-    if (this.#shared.phase === 0) this.#settings.set(node, setting);
+    if (this.#session.phase === 0) this.#settings.set(node, setting);
     const response = await this.describe(node, 'all');
     if (!response) return 'lists no broker, or does not answer';
     const missing = [...this.#existing.keys()].find((name) => !topicNamed(response, name));
-    const mayMissDeletions = this.#shared.judge.cluster.zookeeper !== undefined; // AMB-TOP-6
+    const mayMissDeletions = this.#session.judge.cluster.zookeeper !== undefined; // AMB-TOP-6
     const deleted = this.#deleted.filter((each) => each.node === node || !mayMissDeletions);
     const returned = deleted.find(({ name }) => topicNamed(response, name))?.name;
     if (missing ?? returned) return missing ? `lacks ${missing}` : `has the deleted ${returned}`;
@@ -104,11 +104,11 @@ export class Topics {
   }
 
   async #settingAt(node: number): Promise<unknown> {
-    const { judge, partition } = this.#shared;
-    if (!this.#shared.offers({ DescribeConfigs: 4 })) return undefined;
+    const { judge, partition } = this.#session;
+    if (!this.#session.offers({ DescribeConfigs: 4 })) return undefined;
     const resources = [{ resourceType: 2, resourceName: partition.topic, configurationKeys: null }];
     const version = judge.client.version('DescribeConfigs', 4);
-    const response = await this.#shared.ask(node, ['DescribeConfigs', version, { resources }]);
+    const response = await this.#session.ask(node, ['DescribeConfigs', version, { resources }]);
     return response?.results[0]?.configs.find(({ name }) => name in oldSetting)?.value;
   }
 }

@@ -8,7 +8,7 @@
 import { producedRow } from '../../testkit/cluster/partition-requests.ts';
 import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import type { Records } from './records.ts';
-import type { Shared } from './shared.ts';
+import type { RoundSession } from './session.ts';
 
 /** Two transactions take four steps, and a coordinator refuses a step while it writes a marker. */
 const shortSteps = 4;
@@ -17,18 +17,18 @@ const shortAttempts = 6;
 const singleReads = 4;
 
 export class Transactions {
-  readonly #shared: Shared;
+  readonly #session: RoundSession;
   readonly #records: Records;
   readonly #long: Transactor;
   readonly #short: Transactor | undefined;
 
-  constructor(shared: Shared, records: Records) {
-    this.#shared = shared;
+  constructor(session: RoundSession, records: Records) {
+    this.#session = session;
     this.#records = records;
-    this.#long = new Transactor(shared, records, 'long', 2);
+    this.#long = new Transactor(session, records, 'long', 2);
     // Behind the open transaction of another producer, the last stable offset does not show a marker.
-    const mustBeAlone = shared.judge.cluster.hasKnownBug('FAULT-9') || this.#long.mayLoseMarker;
-    this.#short = mustBeAlone ? undefined : new Transactor(shared, records, 'short', 5);
+    const mustBeAlone = session.judge.cluster.hasKnownBug('FAULT-9') || this.#long.mayLoseMarker;
+    this.#short = mustBeAlone ? undefined : new Transactor(session, records, 'short', 5);
   }
 
   /** Ends the long transaction, or begins one. Returns whether that has succeeded. */
@@ -38,7 +38,7 @@ export class Transactions {
 
   /** Takes that step just before a fault. A marker that FAULT-14 loses would hide a committed record. */
   async advanceIntoFault(leader: number): Promise<void> {
-    const isSafe = this.#shared.judge.cluster.nodes.length === 1 && !this.#long.commitsNext;
+    const isSafe = this.#session.judge.cluster.nodes.length === 1 && !this.#long.commitsNext;
     if (isSafe || !this.#long.mayLoseMarker) await this.advance(leader);
   }
 
@@ -50,17 +50,17 @@ export class Transactions {
   }
 
   async #workBriefly(short: Transactor, leader: number): Promise<void> {
-    const shared = this.#shared;
+    const session = this.#session;
 
     // A Fetch of one batch needs a precise search among the aborted transactions.
     const oneBatch = { isolationLevel: 1, partitionMaxBytes: 1 };
     for (const offset of short.offsets.slice(-singleReads))
-      await shared.ask(leader, shared.partition.fetchRequest(BigInt(offset), oneBatch));
+      await session.ask(leader, session.partition.fetchRequest(BigInt(offset), oneBatch));
 
     let steps = short.isOpen ? 1 : 0;
     for (let attempt = 0; attempt < shortAttempts && steps < shortSteps; attempt++) {
       if (await short.advance(leader)) steps++;
-      else await shared.sleep(shared.intervalMs);
+      else await session.sleep(session.intervalMs);
     }
   }
 }
@@ -71,7 +71,7 @@ class Transactor {
   readonly offsets: number[] = [];
   readonly mayLoseMarker: boolean;
   isOpen = false;
-  readonly #shared: Shared;
+  readonly #session: RoundSession;
   readonly #records: Records;
   readonly #producer: TransactionalProducer;
   readonly #name: string;
@@ -79,13 +79,13 @@ class Transactor {
   #count = 0;
   #isBusy = false;
 
-  constructor(shared: Shared, records: Records, name: string, commitsEvery: number) {
-    this.#shared = shared;
+  constructor(session: RoundSession, records: Records, name: string, commitsEvery: number) {
+    this.#session = session;
     this.#records = records;
     this.#name = name;
     this.#commitsEvery = commitsEvery;
-    this.mayLoseMarker = shared.judge.cluster.hasKnownBug('FAULT-14');
-    this.#producer = new TransactionalProducer(shared.judge.client, `${shared.partition.topic}-${name}`, {
+    this.mayLoseMarker = session.judge.cluster.hasKnownBug('FAULT-14');
+    this.#producer = new TransactionalProducer(session.judge.client, `${session.partition.topic}-${name}`, {
       versions: { InitProducerId: 4, Produce: 9, EndTxn: 3 },
     });
   }
@@ -99,10 +99,10 @@ class Transactor {
     if (this.#isBusy) return false;
     this.#isBusy = true;
 
-    const version = this.#shared.judge.client.version('FindCoordinator', 3);
+    const version = this.#session.judge.client.version('FindCoordinator', 3);
     const body = { key: this.#producer.transactionalId, keyType: 1 };
-    const found = await this.#shared.succeed(leader, ['FindCoordinator', version, body]);
-    const node = this.#shared.judge.cluster.nodes.find((id) => id === found?.nodeId);
+    const found = await this.#session.succeed(leader, ['FindCoordinator', version, body]);
+    const node = this.#session.judge.cluster.nodes.find((id) => id === found?.nodeId);
 
     const isDone =
       node !== undefined && (await (this.isOpen ? this.#end(node, leader) : this.#begin(node, leader)));
@@ -111,19 +111,19 @@ class Transactor {
   }
 
   async #begin(coordinator: number, leader: number): Promise<boolean> {
-    const shared = this.#shared;
+    const session = this.#session;
     const producer = this.#producer;
-    const { topic } = shared.partition;
-    const identity = await shared.succeed(coordinator, producer.initRequest());
+    const { topic } = session.partition;
+    const identity = await session.succeed(coordinator, producer.initRequest());
     if (!identity) return false;
     producer.take(identity);
 
     // Without its marker, the last transaction would get the outcome of this one.
     if (this.mayLoseMarker && !(await this.#hasMarker(leader))) return false;
 
-    if (!(await shared.succeed(coordinator, producer.addRequest([[topic, 0]])))) return false;
-    const record = await shared.partition.recordOf(`${this.#name} txn ${++this.#count}`);
-    const row = producedRow(await shared.succeed(leader, producer.produceRequest(topic, [record])));
+    if (!(await session.succeed(coordinator, producer.addRequest([[topic, 0]])))) return false;
+    const record = await session.partition.recordOf(`${this.#name} txn ${++this.#count}`);
+    const row = producedRow(await session.succeed(leader, producer.produceRequest(topic, [record])));
     if (row) this.offsets.push(Number(row.baseOffset));
     this.isOpen = row !== undefined;
     return this.isOpen;
@@ -132,13 +132,13 @@ class Transactor {
   async #end(coordinator: number, leader: number): Promise<boolean> {
     const request = this.#producer.endRequest(this.commitsNext);
     this.isOpen = false;
-    if (!(await this.#shared.succeed(coordinator, request))) return false;
+    if (!(await this.#session.succeed(coordinator, request))) return false;
 
     // The very first marker shows that the subject completes transactions.
-    const isFirst = this.#shared.phase === 0 && this.#count === 1;
+    const isFirst = this.#session.phase === 0 && this.#count === 1;
     if (!this.mayLoseMarker && !isFirst) return true;
-    const hasMarker = this.#shared.repeat(() => this.#hasMarker(leader));
-    return await this.#shared.within(10_000, hasMarker);
+    const hasMarker = this.#session.repeat(() => this.#hasMarker(leader));
+    return await this.#session.within(10_000, hasMarker);
   }
 
   async #hasMarker(leader: number): Promise<boolean> {

@@ -12,7 +12,7 @@ import type { SoakResult } from './soak-types.ts';
 import { type StartOptions, startForSoak } from './start-cluster.ts';
 import { type Examination, examineStopped } from './stopped-cluster.ts';
 
-export interface RoundsOptions extends StartOptions {
+export interface RepeatedSoaksOptions extends StartOptions {
   readonly rounds: number;
   /** The least number of acknowledged records in all rounds. */
   readonly records: number;
@@ -24,7 +24,7 @@ export interface RoundsOptions extends StartOptions {
   readonly controllers: readonly (readonly number[])[];
 }
 
-export interface RoundsResult {
+export interface RepeatedSoaksResult {
   readonly rounds: number;
   readonly acknowledged: number;
   readonly moves: number;
@@ -38,7 +38,10 @@ export interface RoundsResult {
   readonly undecided?: string | undefined;
 }
 
-export async function soakInRounds(subject: Subject, options: RoundsOptions): Promise<RoundsResult> {
+export async function repeatSoak(
+  subject: Subject,
+  options: RepeatedSoaksOptions,
+): Promise<RepeatedSoaksResult> {
   const { rounds, records, moves, kills, seed, controllers, progress } = options;
   const shareOf = (total: number, round: number): number =>
     Math.floor((round * total) / rounds) - Math.floor(((round - 1) * total) / rounds);
@@ -76,7 +79,9 @@ export async function soakInRounds(subject: Subject, options: RoundsOptions): Pr
   }
 }
 
-function sumOf(results: readonly SoakResult[]): Omit<RoundsResult, 'examination' | 'problems' | 'undecided'> {
+function sumOf(
+  results: readonly SoakResult[],
+): Omit<RepeatedSoaksResult, 'examination' | 'problems' | 'undecided'> {
   const sum = (value: (result: SoakResult) => number): number =>
     results.reduce((total, result) => total + value(result), 0);
   return {

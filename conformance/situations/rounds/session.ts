@@ -19,7 +19,7 @@ export interface Comparison extends Meaning {
   readonly expected: unknown;
 }
 
-export class Shared extends ConcurrentClient {
+export class RoundSession extends ConcurrentClient {
   readonly judge: Judge;
   readonly partition: Partition;
   /** Rises with each fault and each repair. */
