@@ -17,10 +17,11 @@ import { opensSessions, storeClusterId, untilIdIsFree } from './zookeeper-server
 
 type Request = PlanRequest & Surroundings;
 
+/** Whether the member runs, and is neither paused nor isolated. */
 const isActive = ({ node, state, isIsolated }: ClusterMember): boolean =>
   node.isRunning && !isIsolated && state !== 'paused';
 
-const hasMajority = (members: readonly ClusterMember[]): boolean =>
+const hasActiveMajority = (members: readonly ClusterMember[]): boolean =>
   2 * members.filter(isActive).length > members.length;
 
 export class BackingMembers {
@@ -41,11 +42,12 @@ export class BackingMembers {
     this.#services = this.zookeeper ? [...stated, this.zookeeper] : stated;
   }
 
+  /** The services, ZooKeeper and the controllers. */
   get all(): ClusterMember[] {
     return [...this.#services, ...this.controllers];
   }
 
-  /** Those that have an id. */
+  /** ZooKeeper and the controllers, which have node ids. Other services have none. */
   get nodes(): ClusterMember[] {
     return this.all.filter(({ plan }) => !plan.roles.includes('service'));
   }
@@ -55,6 +57,9 @@ export class BackingMembers {
     return this.zookeeper ? [] : this.controllers;
   }
 
+  /**
+   * Starts the services and ZooKeeper in order. For a migration it then stores the cluster id in ZooKeeper.
+   */
   async startServices(): Promise<void> {
     for (const service of this.#services) await this.start(service);
     const { zookeeper, controllers } = this;
@@ -62,7 +67,7 @@ export class BackingMembers {
       await storeClusterId(zookeeper.address, zookeeper.plan.clusterId);
   }
 
-  /** One that fails to stop does not keep the others running. */
+  /** Stops all services in reverse order, even if one fails to stop, and then throws the first failure. */
   async stopServices(): Promise<void> {
     const faults: unknown[] = [];
     for (const service of this.#services.toReversed())
@@ -70,14 +75,16 @@ export class BackingMembers {
     if (faults.length > 0) throw faults[0];
   }
 
+  /** Starts the member and waits until it is ready. */
   async start(member: ClusterMember, config: Config = {}): Promise<void> {
     await member.start(config);
     await this.untilReady(member);
   }
 
+  /** Waits until the member serves, and marks it as running. Throws if it ends or is not ready in time. */
   async untilReady(member: ClusterMember, signal?: AbortSignal): Promise<void> {
     const { node, plan, readyMs: timeoutMs } = member;
-    const serves = this.#testOf(member);
+    const serves = this.#readinessCheckOf(member);
     const fault = serves && (await untilServing({ node, listen: plan.listen, timeoutMs, signal }, serves));
     if (fault !== undefined) throw new SubjectUnavailable(fault);
     member.state = 'running';
@@ -98,9 +105,9 @@ export class BackingMembers {
   /** Whether enough nodes run for a broker to join the cluster. */
   keepsMetadata(brokers: readonly ClusterMember[]): boolean {
     const { zookeeper, controllers } = this;
-    if (zookeeper) return isActive(zookeeper) || hasMajority(controllers);
-    if (controllers.length > 0) return hasMajority(controllers);
-    return this.#request.options.externalMetadata === true || hasMajority(brokers);
+    if (zookeeper) return isActive(zookeeper) || hasActiveMajority(controllers);
+    if (controllers.length > 0) return hasActiveMajority(controllers);
+    return this.#request.options.externalMetadata === true || hasActiveMajority(brokers);
   }
 
   /** Ends pauses and isolations, and starts what was stopped. Returns whether all run again. */
@@ -113,8 +120,11 @@ export class BackingMembers {
     return (await Promise.allSettled(healed)).every(({ status }) => status === 'fulfilled');
   }
 
-  /** How the runner sees that it is ready; `undefined` if it is ready when its start command has returned. */
-  #testOf(member: ClusterMember): ((address: TcpAddress) => Promise<boolean>) | undefined {
+  /**
+   * Returns the check that shows the member to be ready, or `undefined` if it is ready as soon as its start
+   * command has returned.
+   */
+  #readinessCheckOf(member: ClusterMember): ((address: TcpAddress) => Promise<boolean>) | undefined {
     if (member === this.zookeeper) return opensSessions;
     const mustListen = this.controllers.includes(member)
       ? this.#request.options.kraft

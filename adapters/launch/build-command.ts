@@ -15,12 +15,14 @@ const timeoutMs = 3_600_000;
 const keptOutput = 64 * 1024;
 const done = new Set<string>();
 
+/** Runs the build command, unless it has already succeeded in this process. Throws if it fails. */
 export async function buildOnce(
   { build, cwd, env }: NodeSettings,
   { progress, outputFile }: AdapterOptions,
 ): Promise<void> {
   const key = JSON.stringify([build, cwd, env]);
   if (build === undefined || done.has(key)) return;
+
   progress(`Building with ${build} …`);
   let output = '';
   const file = new WholeOutput(() => outputFile?.('build'));
@@ -30,6 +32,7 @@ export async function buildOnce(
   };
   const fault = await runInShell(build, { cwd, env: nodeEnvironment(env), timeoutMs, onOutput });
   file.flush();
+
   const lastLines = (count: number): string[] => output.trimEnd().split('\n').slice(-count);
   if (fault !== undefined)
     throw new SubjectUnavailable(

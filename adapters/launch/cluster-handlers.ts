@@ -17,12 +17,16 @@ import { exitOf } from './own-node.ts';
 const hasIsolateCommand = (options: LaunchOptions): boolean =>
   'commands' in options && options.commands.isolate !== undefined;
 
+/** Whether a cluster can have more than one node, counting controllers and ZooKeeper. */
 export const hasSeveralNodes = (options: LaunchOptions): boolean =>
   (options.sizes ?? []).some((size) => size > 1) ||
   controllerCounts(options).length > 0 ||
   options.zookeeper !== undefined;
 
-/** `isOneCommand`: one command runs several brokers, which can only be stopped and started together. */
+/**
+ * Derives what the subject supports from its subject file. With `isOneCommand`, one command runs several
+ * brokers, which can only be stopped and started together.
+ */
 export function capabilitiesOf(options: LaunchOptions, isOneCommand: boolean): Capability[] {
   const has = (control: Control): boolean => !isOneCommand && options.control.includes(control);
   const isZk = options.zookeeper !== undefined;
@@ -43,6 +47,7 @@ export function capabilitiesOf(options: LaunchOptions, isOneCommand: boolean): C
     objects: options.control.includes('remoteDir'),
     isolate: !isOneCommand && hasIsolateCommand(options),
   };
+
   const optional = (Object.keys(offered) as Capability[]).filter((name) => offered[name]);
   return ['wire', 'time', 'lifecycle', 'nodes', ...optional];
 }
@@ -72,13 +77,19 @@ export function requireConfig(options: LaunchOptions, config: Config = {}): void
   }
 }
 
+/**
+ * Creates the handlers that disturb the nodes and links of the current cluster, and that access its files. A
+ * fault that the subject file does not allow throws `Unsupported`.
+ */
 export function nodeHandlers(
   options: LaunchOptions,
   current: () => LaunchedCluster,
   note: (line: string) => void,
 ): Handlers {
-  /** The cluster, if the subject file allows this to be done to one of its nodes. */
-  const allowing = (control: Control, node?: number): LaunchedCluster => {
+  /**
+   * Returns the cluster, or throws `Unsupported` if the subject file does not allow this fault for the node.
+   */
+  const clusterAllowing = (control: Control, node?: number): LaunchedCluster => {
     const cluster = current();
     if (options.zookeeper && node === cluster.backing.zookeeper?.address.id) {
       if ('launch' in options.zookeeper || control === 'restart') return cluster;
@@ -87,12 +98,14 @@ export function nodeHandlers(
     if (cluster.isOneCommand && control !== 'kill' && control !== 'restart')
       throw new Unsupported(control, 'one command runs all brokers; see "topology" in the subject file');
     if (options.control.includes(control)) return cluster;
+
     const lacking =
       'commands' in options
         ? `names no command for "${control}"`
         : `does not list "${control}" under "control"`;
     throw new Unsupported(control, `the subject file ${lacking}`);
   };
+
   return {
     'node.alive': async ({ node }) => {
       const exit = await exitOf(current().member(node).node);
@@ -100,24 +113,26 @@ export function nodeHandlers(
     },
     'node.stop': async ({ node, how, powerLoss }) =>
       powerLoss
-        ? await allowing('powerLoss').cutPower(node, powerLoss)
-        : await allowing(how === 'kill' ? 'kill' : 'restart', node).stopNode(node, how),
+        ? await clusterAllowing('powerLoss').cutPower(node, powerLoss)
+        : await clusterAllowing(how === 'kill' ? 'kill' : 'restart', node).stopNode(node, how),
     'node.start': async ({ node, config }) => {
       requireConfig(options, config);
       const control = options.control.includes('kill') ? 'kill' : 'restart';
       const isServer = node === current().backing.zookeeper?.address.id;
-      return { node: await (isServer ? current() : allowing(control)).startNode(node, config) };
+      return { node: await (isServer ? current() : clusterAllowing(control)).startNode(node, config) };
     },
-    'node.pause': async ({ node }) => await done(allowing('pause', node).member(node).pause()),
-    'node.resume': async ({ node }) => await done(allowing('pause', node).member(node).resume()),
+    'node.pause': async ({ node }) =>
+      await emptyResultAfter(clusterAllowing('pause', node).member(node).pause()),
+    'node.resume': async ({ node }) =>
+      await emptyResultAfter(clusterAllowing('pause', node).member(node).resume()),
     'node.wipe': async ({ node }) => {
-      const { unchecked, ...result } = await allowing('wipe').member(node).checkedWipe();
+      const { unchecked, ...result } = await clusterAllowing('wipe').member(node).checkedWipe();
       const doubt = unchecked ?? result.noEffect;
       if (doubt !== undefined) note(`ktck could not check that the wipe emptied a disk: ${doubt}.`);
       return result;
     },
     'link.set': async ({ from, to, ...state }) => {
-      const cluster = allowing('partition');
+      const cluster = clusterAllowing('partition');
       const { links } = cluster;
       if (!links) throw new Unsupported('links', 'the cluster has one node');
       // Kafka's clients for single requests, such as AddPartitionsToTxn, do not name their node; no case cuts them.
@@ -127,7 +142,8 @@ export function nodeHandlers(
       return {};
     },
     ...(hasIsolateCommand(options) && {
-      'node.isolate': async ({ node, isCut }) => await done(current().member(node).isolate(isCut)),
+      'node.isolate': async ({ node, isCut }) =>
+        await emptyResultAfter(current().member(node).isolate(isCut)),
     }),
     ...(options.control.includes('remoteDir') && remoteHandlers(() => current().members[0]!.plan.remoteDir!)),
     ...(options.control.includes('dataDir') &&
@@ -138,7 +154,8 @@ export function nodeHandlers(
   };
 }
 
-export async function done(work: Promise<void>): Promise<Record<never, never>> {
+/** Awaits the work, and returns the empty result of an operation. */
+export async function emptyResultAfter(work: Promise<void>): Promise<Record<never, never>> {
   await work;
   return {};
 }

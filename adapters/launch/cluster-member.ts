@@ -40,7 +40,7 @@ export class ClusterMember {
   #config: Config = {};
   #isNew = true;
   #hasUnsyncedFormat = false;
-  /** As Metadata names it; its id need not be KTCK_NODE_ID. */
+  /** The address under which Metadata names the node. Its id need not be KTCK_NODE_ID. */
   address: NodeAddress;
   /** `starting`: it has not answered since its start. */
   state: 'stopped' | 'starting' | 'running' | 'paused' = 'stopped';
@@ -76,13 +76,14 @@ export class ClusterMember {
     return join(this.plan.dataDir, names[index] ?? `directory-${index}`);
   }
 
-  /** Returns before the node answers. */
+  /** Starts the node with `more` added to its configuration. It returns before the node answers. */
   async start(more: Config = {}): Promise<void> {
     this.#config = { ...this.#config, ...more };
     // While its disk has failed, a file stands there.
     if (!existsSync(this.plan.dataDir)) mkdirSync(this.plan.dataDir, { recursive: true });
     const config = ownConfig(this.#options, withAbsolutePaths(this.#config, this.plan));
     const contract = contractOf(this.plan, config, this.#isNew);
+
     this.#hasUnsyncedFormat ||= this.#isNew && this.#options.control.includes('powerLoss');
     this.#isNew = false;
     this.state = 'starting';
@@ -90,6 +91,7 @@ export class ClusterMember {
     await this.node.start(contract);
   }
 
+  /** Stops or kills the node, and returns whether it was killed. A clean stop first ends a pause. */
   async stop(how: 'clean' | 'kill', graceMs = this.stopMs): Promise<{ bySignal: boolean }> {
     if (how === 'clean') await this.resume();
     const wasRunning = this.node.isRunning;
@@ -106,6 +108,7 @@ export class ClusterMember {
     this.#hasUnsyncedFormat = false;
   }
 
+  /** Simulates a power loss: kills the node, removes its unsynced data, and returns the lost ranges. */
   async cutPower(how: PowerLoss): Promise<Operations['node.stop']['ok']> {
     await this.pause();
     await this.syncFormat();
@@ -131,12 +134,14 @@ export class ClusterMember {
     this.state = 'running';
   }
 
+  /** Cuts the node off from the other nodes, or lets it rejoin them. */
   async isolate(isCut: boolean): Promise<void> {
     if (isCut === this.isIsolated) return;
     await this.node.isolate?.(isCut);
     this.isIsolated = isCut;
   }
 
+  /** Removes all data of the stopped node, so that its next start is that of a new node. */
   async wipe(): Promise<void> {
     if (this.node.isRunning) throw new Refused('NODE_RUNS', `node ${this.address.id} must be stopped first`);
     await this.node.wipe?.();
@@ -151,12 +156,14 @@ export class ClusterMember {
       statSync(plan.dataDir, { throwIfNoEntry: false })?.isDirectory() &&
       readdirSync(plan.dataDir).length > 0;
     const hadData = await node.hasData?.();
+
     await this.wipe();
     if (await node.hasData?.())
       throw new Refused(
         'STILL_HAS_DATA',
         `node ${address.id} still has data after the wipe command, as commands.hasData says`,
       );
+
     if (node.hasData === undefined) return hadFiles ? {} : { noEffect: emptyDirectory };
     if (hadData === undefined) return { unchecked: 'add commands.hasData to the subject file' };
     return hadData ? {} : { noEffect: 'commands.hasData failed before the wipe too' };

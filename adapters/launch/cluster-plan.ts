@@ -84,44 +84,53 @@ export interface ClusterPlan {
   readonly services: Readonly<Record<string, NodePlan>>;
 }
 
-type Shared = Pick<NodePlan, 'clusterId' | 'runId' | 'services' | 'remoteDir'>;
+type ClusterWideFields = Pick<NodePlan, 'clusterId' | 'runId' | 'services' | 'remoteDir'>;
 
+/**
+ * Chooses the id, the ports and the directory of each node and service. With `links`, it also opens the
+ * proxies through which the nodes reach each other.
+ */
 export async function planCluster(request: PlanRequest, links: Links | undefined): Promise<ClusterPlan> {
   const { options, directory, runId } = request;
   const services: [name: string, Peer][] = [];
   for (const [name, starter] of Object.entries(options.services ?? {}))
-    services.push([name, await placedService(0, 'service', starter)]);
-  const shared: Shared = {
+    services.push([name, await placeService(0, 'service', starter)]);
+  const shared: ClusterWideFields = {
     clusterId: randomBytes(16).toString('base64url').replace(/^[-_]/, 'A'),
     runId,
     services: Object.fromEntries(services.map(([name, { listen }]) => [name, listen])),
     ...(options.control.includes('remoteDir') && { remoteDir: objectsBelow(directory) }),
   };
-  const { nodes, names, server } = await placedNodes(request);
-  const advertised = await Promise.all(nodes.map(async (node) => await proxied(links, node)));
+
+  const { nodes, names, server } = await placeNodes(request);
+  const advertised = await Promise.all(nodes.map(async (node) => await proxyPorts(links, node)));
   const planned = nodes.map(async (node, at): Promise<NodePlan> => {
-    const reached = async (peer: Peer): Promise<Peer> => ({
+    const withProxyPorts = async (peer: Peer): Promise<Peer> => ({
       ...peer,
-      ports: options.kraft ? advertised[nodes.indexOf(peer)]! : await proxied(links, peer, node.nodeId),
+      ports: options.kraft ? advertised[nodes.indexOf(peer)]! : await proxyPorts(links, peer, node.nodeId),
     });
     return {
-      ...alone(node, join(directory, `node-${node.nodeId}`), shared),
+      ...planWithoutPeers(node, join(directory, `node-${node.nodeId}`), shared),
       nodeName: names[at],
       advertisedPorts: advertised[at]!,
       listedPorts: options.kraft ? advertised[at]! : node.ports,
-      peers: await Promise.all(nodes.filter((other) => other !== node).map(reached)),
+      peers: await Promise.all(nodes.filter((other) => other !== node).map(withProxyPorts)),
       ...(server && {
         zookeeper: links
-          ? `${loopback}:${(await proxied(links, server, node.nodeId)).client}`
+          ? `${loopback}:${(await proxyPorts(links, server, node.nodeId)).client}`
           : server.listen,
       }),
     };
   });
+
   return {
     nodes: await Promise.all(planned),
-    zookeeper: server && alone(server, join(directory, 'zookeeper'), shared),
+    zookeeper: server && planWithoutPeers(server, join(directory, 'zookeeper'), shared),
     services: Object.fromEntries(
-      services.map(([name, place]) => [name, alone(place, join(directory, `service-${name}`), shared)]),
+      services.map(([name, place]) => [
+        name,
+        planWithoutPeers(place, join(directory, `service-${name}`), shared),
+      ]),
     ),
   };
 }
@@ -141,33 +150,42 @@ interface PlacedNodes {
   readonly server: Peer | undefined;
 }
 
-async function placedNodes({ options, size, controllers, addresses }: PlanRequest): Promise<PlacedNodes> {
+/**
+ * Gives the brokers, ZooKeeper and the controllers their ids, roles and ports, where the file states none.
+ */
+async function placeNodes({ options, size, controllers, addresses }: PlanRequest): Promise<PlacedNodes> {
   const { members, zookeeper } = options;
   const { ports } = settingsOf(options);
   const isCombined = controllers === 0 && !options.zookeeper && !options.externalMetadata;
   const roles: Role[] = isCombined ? ['broker', 'controller'] : ['broker'];
+
   const ids = new Set(statedNodes(members).flatMap(({ id }) => id ?? []));
   const nodes: Peer[] = [];
   const names: (string | undefined)[] = [];
   const add = async (own: Role[], stated: StatedNode = {}, given?: TcpAddress): Promise<void> => {
-    nodes.push(await placed(stated.id ?? takeFreeId(ids), own, ports, addressOf(stated.address) ?? given));
+    nodes.push(
+      await placeNode(stated.id ?? takeFreeId(ids), own, ports, parseStatedAddress(stated.address) ?? given),
+    );
     names.push(stated.name);
   };
+
   for (let at = 0; at < size; at++) await add(roles, members?.brokers?.[at], addresses[at]);
-  const server = zookeeper && (await placedService(takeFreeId(ids), 'zookeeper', zookeeper));
+  const server = zookeeper && (await placeService(takeFreeId(ids), 'zookeeper', zookeeper));
   for (let at = 0; at < controllers; at++) await add(['controller'], members?.controllers?.[at]);
   return { nodes, names, server };
 }
 
-async function placedService(nodeId: number, role: Role, starter: Starter): Promise<Peer> {
+/** Gives a service its stated address or a free port, and a free port for each of its port names. */
+async function placeService(nodeId: number, role: Role, starter: Starter): Promise<Peer> {
   const { ports, addresses } = settingsOf(starter);
-  return await placed(nodeId, [role], ports, addressOf(addresses?.[0]));
+  return await placeNode(nodeId, [role], ports, parseStatedAddress(addresses?.[0]));
 }
 
-const addressOf = (stated: string | undefined): TcpAddress | undefined =>
+const parseStatedAddress = (stated: string | undefined): TcpAddress | undefined =>
   stated === undefined ? undefined : parseTcpAddress(`tcp:${stated}`);
 
-async function placed(
+/** Gives a node a free port for each port name, and one for clients unless `address` is given. */
+async function placeNode(
   nodeId: number,
   roles: readonly Role[],
   portNames: readonly string[] = [],
@@ -179,8 +197,12 @@ async function placed(
   return { nodeId, roles, listen: hostAndPort({ host, port }), host, ports: { client: port, ...named } };
 }
 
-/** The plan without peers and proxies. */
-const alone = ({ nodeId, roles, host, ports }: Peer, dataDir: string, shared: Shared): NodePlan => ({
+/** Builds the plan of a node that has no peers and no proxies. */
+const planWithoutPeers = (
+  { nodeId, roles, host, ports }: Peer,
+  dataDir: string,
+  shared: ClusterWideFields,
+): NodePlan => ({
   ...shared,
   nodeId,
   roles,
@@ -192,8 +214,15 @@ const alone = ({ nodeId, roles, host, ports }: Peer, dataDir: string, shared: Sh
   peers: [],
 });
 
-/** The ports of proxies before the ports of a node, for one sender or for all. */
-async function proxied(links: Links | undefined, { nodeId, ports }: Peer, sender?: number): Promise<Ports> {
+/**
+ * Opens a proxy before each port of a node, for one sender or for all, and returns the ports of the proxies.
+ * Without `links` it returns the node's own ports.
+ */
+async function proxyPorts(
+  links: Links | undefined,
+  { nodeId, ports }: Peer,
+  sender?: number,
+): Promise<Ports> {
   if (!links) return ports;
   const entries = Object.entries(ports).map(
     async ([name, port]) => [name, await links.before(nodeId, port, sender)] as const,
@@ -207,7 +236,10 @@ export interface NodeContract {
   readonly variables: Readonly<Record<string, string>>;
 }
 
-/** `isNew`: its first start, or the first after its data was wiped. */
+/**
+ * Builds the line of JSON and the KTCK_… variables that a node gets at its start. `isNew` is true for its
+ * first start, and for the first after its data was wiped.
+ */
 export function contractOf(plan: NodePlan, config: Config, isNew: boolean): NodeContract {
   const { nodeId, roles, peers, dataDir, runId, clusterId, ports, advertisedPorts } = plan;
   const { services, zookeeper, remoteDir, nodeName = `node-${nodeId}` } = plan;
@@ -221,6 +253,7 @@ export function contractOf(plan: NodePlan, config: Config, isNew: boolean): Node
     ...(zookeeper && { zookeeper }),
     ...(remoteDir && { remoteDir }),
   };
+
   const named: [string, unknown][] = [
     ...Object.entries({ ...values, ...added, roles: roles.join(), properties: propertiesOf(config) }),
     ...Object.entries(services).map(([name, address]): [string, string] => [`service_${name}`, address]),
@@ -230,12 +263,17 @@ export function contractOf(plan: NodePlan, config: Config, isNew: boolean): Node
     variableOf(name),
     typeof value === 'object' ? JSON.stringify(value) : String(value),
   ]);
+
   return {
     line: JSON.stringify({ ...values, ports, advertisedPorts, ...added, roles, services }),
     variables: Object.fromEntries(variables),
   };
 }
 
+/**
+ * Returns the entries of the contract for one port name: the node's own and advertised port, and the lists
+ * `id@host:port` of all nodes, of the brokers and of the controllers.
+ */
 function valuesOfPort(plan: NodePlan, name: string): [string, unknown][] {
   const { nodeId, roles, peers, listen, ports, advertisedPorts, listedPorts } = plan;
   const all = [...peers, { nodeId, roles, host: listen.host, ports: listedPorts }];
@@ -253,7 +291,7 @@ function valuesOfPort(plan: NodePlan, name: string): [string, unknown][] {
   ];
 }
 
-/** The lines of a Java properties file. */
+/** Formats the configuration as a Java properties file. */
 function propertiesOf(config: Config): string {
   const escaped = (text: string): string =>
     text.replace(/[^ -[\]-~]|^ /g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
@@ -262,9 +300,10 @@ function propertiesOf(config: Config): string {
     .join('\n');
 }
 
+/** Turns a name such as `dataDir` into KTCK_DATA_DIR. */
 const variableOf = (name: string): string => `KTCK_${name.replace(/[A-Z]/g, '_$&').toUpperCase()}`;
 
-/** Cases name log directories relative to the directory of the node. */
+/** Resolves `log.dirs` and `metadata.log.dir`, which cases name relative to the directory of the node. */
 export function withAbsolutePaths(config: Config, { dataDir }: NodePlan): Config {
   const { 'log.dirs': logs, 'metadata.log.dir': metadata } = config;
   const directories = directoryNames(config).map((name) => join(dataDir, name));

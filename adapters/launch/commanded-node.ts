@@ -46,13 +46,16 @@ export class CommandedNode implements OwnNode {
     return this.#isRunning;
   }
 
+  /** Runs the start command and then the logs command, and registers the cleanup for the runner's exit. */
   async start(contract: NodeContract): Promise<void> {
     this.#contract = contract;
     this.#isRunning = true;
     this.#undoAtExit('wipe');
     this.#undoAtExit(this.#commands.kill === undefined ? 'stop' : 'kill');
-    await this.#endLogs();
+
+    await this.#killLogsCommand();
     await this.#run('start');
+
     const { logs, cwd } = this.#commands;
     if (logs === undefined) return;
     const env = nodeEnvironment(this.#commands.env, this.#contract.variables);
@@ -60,17 +63,23 @@ export class CommandedNode implements OwnNode {
     this.#logsCommand.passOutputTo(this.log, false);
   }
 
+  /** Returns `undefined`, because such a node cannot announce an address of its own choice. */
   announced(): undefined {
     return undefined;
   }
 
+  /** Returns how the node ended, or `undefined` while it counts as running. */
   async end(): Promise<string | undefined> {
     return this.isRunning ? undefined : 'was stopped';
   }
 
-  /** With only one of the two commands, that one ends a cluster that is not needed any more. */
+  /**
+   * Runs the stop or the kill command, and returns whether the node was killed. If the file has only one of
+   * them, that one is used, so that a cluster that is no longer needed always ends.
+   */
   async stop(how: 'clean' | 'kill'): Promise<{ bySignal: boolean }> {
     if (!this.isRunning) return { bySignal: false };
+
     const { stop, kill } = this.#commands;
     const action = stop === undefined || (how === 'kill' && kill !== undefined) ? 'kill' : 'stop';
     let bySignal = action === 'kill';
@@ -78,10 +87,11 @@ export class CommandedNode implements OwnNode {
       bySignal ||= code === killedCode;
       return code === 0 || (action === 'stop' && code === killedCode);
     };
-    await this.#run(action, { isSuccess }).finally(async () => await this.#endLogs());
+    await this.#run(action, { isSuccess }).finally(async () => await this.#killLogsCommand());
+
     this.log.ended(`was ended by the ${action} command`);
     this.#isRunning = false;
-    await this.#cancel('stop', 'kill', 'resume');
+    await this.#cancelCleanups('stop', 'kill', 'resume');
     return { bySignal };
   }
 
@@ -98,6 +108,7 @@ export class CommandedNode implements OwnNode {
     await this.#run('wipe');
   }
 
+  /** Whether the command `hasData` succeeds; `undefined` if the subject file has none. */
   async hasData(): Promise<boolean | undefined> {
     if (this.#commands.hasData === undefined) return undefined;
     return await this.#run('hasData').then(
@@ -112,6 +123,7 @@ export class CommandedNode implements OwnNode {
     await this.stop('kill');
   }
 
+  /** Runs the isolate command, or the rejoin command if `isCut` is false. */
   async isolate(isCut: boolean): Promise<void> {
     if (isCut) this.#undoAtExit('rejoin');
     await this.#run(isCut ? 'isolate' : 'rejoin');
@@ -122,16 +134,16 @@ export class CommandedNode implements OwnNode {
     await this.#run('reset');
   }
 
-  /** One node of a cluster does this for all. */
+  /** Registers the reset command for the runner's exit. One node of a cluster does this for all. */
   resetAtExit(): void {
     this.#runAtExit('reset');
   }
 
-  /** Forgets a node that `reset` has removed. */
+  /** Marks a node that `reset` has removed as stopped, ends its logs command, and cancels its cleanups. */
   async forget(): Promise<void> {
     this.#isRunning = false;
-    await this.#endLogs();
-    await this.#cancel(...this.#cleanups.keys());
+    await this.#killLogsCommand();
+    await this.#cancelCleanups(...this.#cleanups.keys());
   }
 
   lastLines(count: number): string[] {
@@ -148,28 +160,36 @@ export class CommandedNode implements OwnNode {
     return { ...this.#commands.env, ...this.#contract.variables };
   }
 
-  async #endLogs(): Promise<void> {
+  async #killLogsCommand(): Promise<void> {
     await this.#logsCommand?.stop('kill', 0);
     this.#logsCommand = undefined;
   }
 
+  /**
+   * Runs the command for the action, if there is one, and throws if it fails. After a success the command no
+   * longer runs at the runner's exit.
+   */
   async #run(action: Action, more: Pick<ShellOptions, 'isSuccess'> = {}): Promise<void> {
     const { [action]: command, cwd } = this.#commands;
     if (command === undefined) return;
+
     const onOutput = (text: string): void => {
       this.#output = (this.#output + text).slice(-keptOutput);
       if (action !== 'hasData') this.log.add(text, action);
     };
     const env = nodeEnvironment(this.#commands.env, this.#contract.variables);
     const fault = await runInShell(command, { cwd, env, timeoutMs: this.#timeoutMs, onOutput, ...more });
-    if (fault === undefined) return await this.#cancel(action);
+    if (fault === undefined) return await this.#cancelCleanups(action);
+
     const { KTCK_NODE_ID: id, KTCK_ROLES: roles } = this.#contract.variables;
     const node = action === 'reset' || roles === 'service' ? '' : ` for node ${id}`;
     const sentence = withOutput(`The ${action} command (${command})${node} ${fault}.`, this);
     throw new Refused(action === 'start' ? 'START_REFUSED' : 'COMMAND_FAILED', sentence, false);
   }
 
-  /** `reset` takes the place of the commands that end and wipe a node. */
+  /**
+   * Registers a command for the runner's exit, unless it ends or wipes the node and `reset` takes its place.
+   */
   #undoAtExit(action: Action): void {
     if (this.#commands.reset === undefined || action === 'resume' || action === 'rejoin')
       this.#runAtExit(action);
@@ -182,7 +202,7 @@ export class CommandedNode implements OwnNode {
     this.#cleanups.set(action, cleanUpAtExit(cleanup));
   }
 
-  async #cancel(...actions: Action[]): Promise<void> {
+  async #cancelCleanups(...actions: Action[]): Promise<void> {
     for (const action of actions) {
       await this.#cleanups.get(action)?.();
       this.#cleanups.delete(action);

@@ -25,6 +25,7 @@ export const launchAdapter = (options: LaunchOptions): Adapter => ({
       progress(`${unused}: the ${what} is not used, and the broker is not restarted after a crash.`);
       return await tcpAdapter.open(address, adapterOptions);
     }
+
     const fixed = 'commands' in options ? options.commands.addresses : undefined;
     const addresses = fixed ? permittedAddresses(`tcp:${fixed.join()}`, allowRemote) : given;
     const command = 'launch' in options ? options.launch.argv.join(' ') : options.commands.start;
@@ -36,6 +37,10 @@ export const launchAdapter = (options: LaunchOptions): Adapter => ({
   },
 });
 
+/**
+ * Says why the runner must not start nodes at these addresses: one is in use, or a process would have to run
+ * on another machine. Returns `undefined` if it may.
+ */
 async function reasonNotToLaunch(
   addresses: readonly TcpAddress[],
   isProcess: boolean,

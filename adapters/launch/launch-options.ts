@@ -131,7 +131,9 @@ export const hasKafkaPeers = ({ kraft, zookeeper }: LaunchOptions): boolean =>
 export const controllerCounts = ({ controllers = [] }: LaunchOptions): number[] =>
   controllers.filter((count) => count > 0);
 
-/** The nodes that are only controllers in a cluster of so many brokers, unless a case asks for a number. */
+/**
+ * Returns how many nodes are only controllers in a cluster of so many brokers, if no case asks for a number.
+ */
 export function usualControllers(options: LaunchOptions, brokers: number): number {
   const counts = controllerCounts(options);
   const isCombined = counts.length === 0 || (brokers === 1 && options.controllers!.includes(0));

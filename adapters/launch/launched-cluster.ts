@@ -65,6 +65,7 @@ export class LaunchedCluster {
       permittedAddresses(`tcp:${each}`, request.allowRemote),
     );
     for (const address of [...addresses, ...stated]) await requireUnused(address);
+
     const hasLinks = options.control.includes('partition') && (size + controllers > 1 || options.zookeeper);
     const links = hasLinks ? new Links(hasKafkaPeers(options) ? 'kafka' : 'any protocol') : undefined;
     const cluster = new LaunchedCluster(request, await planCluster(request, links), links);
@@ -86,6 +87,10 @@ export class LaunchedCluster {
     return this.#brokers.length > this.members.length;
   }
 
+  /**
+   * Finds the broker, controller or ZooKeeper with this id, or throws. If one command runs all brokers, its
+   * member stands for each of them.
+   */
   member(id: number): ClusterMember {
     const nodes = [...this.members, ...this.backing.nodes];
     const found = nodes.find(({ address }) => address.id === id) ?? (this.isOneCommand && this.members[0]);
@@ -101,6 +106,7 @@ export class LaunchedCluster {
     return await stop;
   }
 
+  /** Kills the node and removes its unsynced data. The cluster is not reused afterwards. */
   async cutPower(id: number, how: PowerLoss): Promise<Operations['node.stop']['ok']> {
     this.isSpent = true;
     return await this.member(id).cutPower(how);
@@ -122,17 +128,23 @@ export class LaunchedCluster {
     return this.#brokers.find((broker) => broker.id === id) ?? member.address;
   }
 
+  /**
+   * Starts one member. If the cluster can then serve, it waits for this broker and for those that earlier
+   * calls left starting, and throws if one is not ready in time.
+   */
   async #startMember(member: ClusterMember, config: Config): Promise<void> {
     this.isSpent ||= Object.keys(config).length > 0;
     const isBroker = this.members.includes(member);
     if (isBroker) await this.#restart(member, config);
     else await this.backing.start(member, config);
+
     const isBack =
       isBroker && (await this.#untilBack(member, Math.min(2 * this.#startMs, member.readyMs))) === undefined;
     if (isBack || this.backing.keepsMetadata(this.members)) {
+      const isLeftStarting = (other: ClusterMember): boolean =>
+        other.node.isRunning && !this.#awaited.has(other);
       const starting = this.members.filter(
-        (each) =>
-          each.state === 'starting' && (each === member || (each.node.isRunning && !this.#awaited.has(each))),
+        (each) => each.state === 'starting' && (each === member || isLeftStarting(each)),
       );
       const faults = await Promise.all(
         starting.map(async (each) => await this.#untilBack(each, each.readyMs)),
@@ -151,6 +163,7 @@ export class LaunchedCluster {
     if (this.isSpent) return false;
     for (const { state, node } of [...members, ...this.backing.all])
       if (state !== 'stopped' && (await node.end()) !== undefined) return false;
+
     this.links?.open();
     if (!(await this.backing.heal())) return false;
     const healed = members.map(async (member) => {
@@ -159,6 +172,7 @@ export class LaunchedCluster {
       if (member.state === 'stopped') await this.#restart(member);
       return member.state === 'running' || (await this.#untilBack(member, 2 * this.#startMs)) === undefined;
     });
+
     const outcomes = await Promise.allSettled(healed);
     const areBack = outcomes.every((outcome) => outcome.status === 'fulfilled' && outcome.value);
     return areBack && (await becomesHealthy(this.#brokers, this.request.login, 2 * this.#startMs));
@@ -175,7 +189,7 @@ export class LaunchedCluster {
     }
   }
 
-  /** The nodes, if one command removes them all. */
+  /** The brokers and controllers if the reset command removes them all, and otherwise no nodes. */
   get #resettable(): CommandedNode[] {
     const { options } = this.request;
     const hasReset = 'commands' in options && options.commands.reset !== undefined;
@@ -184,6 +198,7 @@ export class LaunchedCluster {
       : [];
   }
 
+  /** Starts the services and then all nodes, waits until they are ready, and records the brokers. */
   async #startAll(): Promise<void> {
     const beganMs = performance.now();
     await this.#resettable[0]?.reset();
@@ -191,15 +206,17 @@ export class LaunchedCluster {
     if (remoteDir !== undefined) mkdirSync(remoteDir, { recursive: true });
     await this.backing.startServices();
     this.#resettable[0]?.resetAtExit();
+
     const controllers = this.backing.initialControllers;
     await allEnded(
       [...controllers, ...this.members].map(async (member) => await member.start(this.request.config)),
     );
+
     const failed = new AbortController();
     const serving = controllers.map(async (member) => await this.backing.untilReady(member, failed.signal));
     const ready = this.members.map(async (member) => {
       const { node, plan } = member;
-      const lack = (brokers: readonly NodeAddress[]): string | undefined => this.#lackIn(brokers);
+      const lack = (brokers: readonly NodeAddress[]): string | undefined => this.#whyIncomplete(brokers);
       const awaited = {
         node,
         listen: plan.listen,
@@ -214,18 +231,23 @@ export class LaunchedCluster {
       return brokers;
     });
     const [[brokers]] = await Promise.all([Promise.all(ready), ...serving]).finally(() => failed.abort());
-    await this.#take(brokers!);
+
+    await this.#recordBrokers(brokers!);
     this.#startMs = performance.now() - beganMs;
     await Promise.all([...controllers, ...this.members].map(async (member) => await member.syncFormat()));
   }
 
+  /** Starts a broker again once ZooKeeper, if there is one, has ended its old session. */
   async #restart(broker: ClusterMember, config: Config = {}): Promise<void> {
     await this.backing.untilForgotten(broker);
     await broker.start(config);
   }
 
-  /** What the Metadata of a new cluster still lacks. */
-  #lackIn(brokers: readonly NodeAddress[]): string | undefined {
+  /**
+   * Says how many brokers the Metadata of a new cluster names, if they are too few. Throws if they are
+   * enough, but the address of a member is not among them.
+   */
+  #whyIncomplete(brokers: readonly NodeAddress[]): string | undefined {
     const { length: size } = this.members;
     if (brokers.length < size) return `names ${brokers.length} of ${size} brokers`;
     const missing = this.members.find((member) => size > 1 && brokerOf(member, brokers) === undefined);
@@ -237,8 +259,8 @@ export class LaunchedCluster {
     );
   }
 
-  /** Notes the brokers, as Metadata names them. */
-  async #take(brokers: readonly NodeAddress[]): Promise<void> {
+  /** Checks that the brokers in Metadata can be reached, and gives the members their ids and addresses. */
+  async #recordBrokers(brokers: readonly NodeAddress[]): Promise<void> {
     const { members } = this;
     await reachAll(brokers, hostAndPort(members[0]!.plan.listen), this.request.allowRemote);
     for (const member of members) member.address = brokerOf(member, brokers) ?? brokers[0]!;
@@ -252,7 +274,8 @@ export class LaunchedCluster {
     const { nodes, zookeeper } = this.backing;
     const taken = new Set([...brokers, ...nodes.map(({ address }) => address)].map(({ id }) => id));
     for (const member of nodes.filter(({ address }) => brokers.some(({ id }) => id === address.id))) {
-      if (this.links || (this.request.options.kraft && member !== zookeeper)) {
+      const needsItsId = this.links || (this.request.options.kraft && member !== zookeeper);
+      if (needsItsId) {
         const why = `Metadata names a broker ${member.address.id}, but ktck has given this id to a controller or to ZooKeeper`;
         throw new Refused(
           'START_REFUSED',
@@ -263,7 +286,10 @@ export class LaunchedCluster {
     }
   }
 
-  /** Waits until the node names itself; returns why it has not in this time. */
+  /**
+   * Waits until the Metadata of a restarted node lists it, and marks it as running. After a timeout it
+   * returns the reason.
+   */
   async #untilBack(member: ClusterMember, timeoutMs: number): Promise<string | undefined> {
     const { node, plan, address } = member;
     const isAlone = this.isOneCommand || this.members.length + this.backing.nodes.length === 1;
@@ -274,6 +300,7 @@ export class LaunchedCluster {
       this.isSpent = true;
       throw new Refused('OTHER_BROKER_ID', 'a node has another broker id in Metadata after its restart');
     };
+
     const brokers = await untilReady({
       node,
       listen: plan.listen,
@@ -282,25 +309,30 @@ export class LaunchedCluster {
       lack,
     });
     if (typeof brokers === 'string') return brokers;
+
     // A broker that chooses its port may have chosen another one.
-    if (isAlone) await this.#take(brokers);
+    if (isAlone) await this.#recordBrokers(brokers);
     member.state = 'running';
     return undefined;
   }
 
+  /** Stops and wipes all brokers and controllers, with the reset command if there is one. */
   async #endAll(how: 'clean' | 'kill'): Promise<void> {
     const nodes = [...this.members, ...this.backing.controllers];
     const resettable = this.#resettable;
     // A node that cannot be resumed or cannot rejoin must still end.
     await Promise.allSettled(nodes.flatMap((member) => [member.resume(), member.isolate(false)]));
+
     const end = async (member: ClusterMember): Promise<void> => {
       const { node, plan } = member;
       if (node instanceof CommandedNode && !node.isRunning && (await isListening(plan.listen)))
         await node.killAgain().catch(() => undefined); // What listens may be a proxy.
-      if (nodes.length + Number(this.backing.zookeeper !== undefined) === 1) await member.stop(how);
+      const isOnlyNode = nodes.length + Number(this.backing.zookeeper !== undefined) === 1;
+      if (isOnlyNode) await member.stop(how);
       else await member.stop('commands' in this.request.options ? 'kill' : how, discardMs);
       await member.wipe();
     };
+
     if (resettable.length === 0) await allEnded(nodes.map(end));
     await resettable[0]?.reset();
     for (const node of resettable) await node.forget();
@@ -317,7 +349,9 @@ function brokerOf({ plan, node }: ClusterMember, brokers: readonly NodeAddress[]
   return found.find(({ host }) => host === listen.host) ?? found[0];
 }
 
-/** The runner would take whatever listens there for the node that it starts. */
+/**
+ * Throws if something listens at the address, because the runner would take it for the node that it starts.
+ */
 async function requireUnused(address: TcpAddress): Promise<void> {
   if (!(await isListening(address))) return;
   const where = hostAndPort(address);

@@ -48,7 +48,10 @@ export interface Launch {
   readonly addresses: readonly TcpAddress[];
 }
 
-/** Starts the first cluster. On free ports several clusters can run at the same time, unless they may share something. */
+/**
+ * Starts the first cluster, and returns its subject. On free ports several clusters can run at the same time,
+ * unless they may share something.
+ */
 export async function openLaunched(stated: Launch, adapterOptions: AdapterOptions): Promise<Subject> {
   requireSignals();
   const launch = { ...stated, options: await withPossibleControl(stated.options, adapterOptions) };
@@ -59,6 +62,7 @@ export async function openLaunched(stated: Launch, adapterOptions: AdapterOption
   return subjectOn(clusters, first, launch, adapterOptions);
 }
 
+/** Throws on Windows, which lacks the signals that stop and pause nodes. */
 export function requireSignals(): void {
   if (process.platform === 'win32')
     throw new SubjectUnavailable(
@@ -66,6 +70,7 @@ export function requireSignals(): void {
     );
 }
 
+/** Removes `powerLoss` from the options, with a message, if this machine cannot simulate it. */
 async function withPossibleControl(
   options: LaunchOptions,
   { workDirectory, progress }: AdapterOptions,
@@ -83,7 +88,10 @@ function isIndependent({ options, addresses }: Launch, { members }: LaunchedClus
   return members.length === 1 || (hasOwnStore && (options.launch.ports ?? []).length > 0);
 }
 
-/** `first` is the first cluster of the run, which has shown what the command does. */
+/**
+ * Builds the subject whose operations act on the current one of `clusters`. `first` is the first cluster of
+ * the run, which has shown what the command does.
+ */
 function subjectOn(
   clusters: Clusters,
   first: LaunchedCluster,
@@ -105,6 +113,7 @@ function subjectOn(
     sockets.closeAll();
     await clusters.stop();
   };
+
   const subject = subjectOf({
     name,
     version: 'unknown',
@@ -140,6 +149,7 @@ function subjectOn(
       openAnother: async () => subjectOn(clusters.another(), first, launch, adapterOptions),
     }),
   });
+
   return withCheckedFaults(
     subject,
     adapterOptions.timeoutScale,
@@ -147,6 +157,7 @@ function subjectOn(
   );
 }
 
+/** Lists the brokers, the controllers and ZooKeeper as the result of `cluster.start`. */
 function nodesOf({ brokers, backing }: LaunchedCluster): Operations['cluster.start']['ok'] {
   const controllers = backing.controllers.map(({ address }) => address.id);
   return {
@@ -156,7 +167,10 @@ function nodesOf({ brokers, backing }: LaunchedCluster): Operations['cluster.sta
   };
 }
 
-/** Where a case reaches a controller or ZooKeeper; `undefined` for a broker. */
+/**
+ * Returns the address of a controller or of ZooKeeper, and keeps the cluster from being reused. Returns
+ * `undefined` for a broker, and throws for a controller without the APIs of KRaft.
+ */
 function backingAddress(cluster: LaunchedCluster, node: number): NodeAddress | undefined {
   const member = cluster.backing.nodes.find(({ address }) => address.id === node);
   if (member === undefined) return undefined;
@@ -170,7 +184,7 @@ function backingAddress(cluster: LaunchedCluster, node: number): NodeAddress | u
 
 let startedClusters = 0;
 
-/** The directory, the names and the limits of a new cluster. */
+/** Creates the directory of the next cluster, and returns it with the cluster's names and limits. */
 export function surroundingsOfNext(
   adapterOptions: AdapterOptions,
 ): Omit<ClusterRequest, 'options' | 'size' | 'controllers' | 'config' | 'addresses'> {
@@ -201,7 +215,7 @@ class Clusters {
     this.#sizes = sizes;
   }
 
-  /** Those of another subject, which starts none before it is asked to. */
+  /** Creates the `Clusters` of a parallel subject, which starts no cluster before it is asked to. */
   another(): Clusters {
     return new Clusters(this.#launch, this.#adapterOptions, this.#sizes);
   }
@@ -211,6 +225,7 @@ class Clusters {
     return this.#cluster;
   }
 
+  /** Starts the smallest cluster, and learns from it whether one command runs all brokers. */
   async startFirst(): Promise<LaunchedCluster> {
     const size = sizeFor(1, this.#sizes);
     const cluster = await this.#start({}, size).catch(async (error: unknown) => {
@@ -219,22 +234,28 @@ class Clusters {
       if (whole === undefined) throw error;
       return whole;
     });
+
     if (cluster.isOneCommand && this.#sizes.some((each) => each > 1)) {
       this.#adapterOptions.progress(
         `The command starts all ${cluster.brokers.length} brokers itself: it runs once, and its brokers are only stopped together.`,
       );
     }
     if (cluster.isOneCommand) this.#sizes = [1];
+
     const { options } = this.#launch;
     if (options.control.includes('partition') && !hasSeveralNodes({ ...options, sizes: this.#sizes }))
       this.#adapterOptions.progress(
         '"partition" has no effect: it needs a process for each of several nodes (topology.nodes).',
       );
+
     this.#isUnused = true;
     return cluster;
   }
 
-  /** A cluster with this configuration and, if there is such a size, at least so many nodes. */
+  /**
+   * Returns a cluster with this configuration and, if there is such a size, at least so many nodes. It keeps
+   * the current cluster if that fits and is unused or can be reused; otherwise it starts a new one.
+   */
   async provide(config: Config, nodes: number, wanted?: number): Promise<LaunchedCluster> {
     const { options } = this.#launch;
     if (wanted !== undefined && !controllerCounts(options).includes(wanted))
@@ -242,10 +263,13 @@ class Clusters {
         'controllers',
         `the subject file does not list ${wanted} under topology.controllers`,
       );
+
     const size = sizeFor(nodes, this.#sizes);
     const controllers = wanted ?? usualControllers(options, size);
-    const [cluster, isUnused] = [this.#cluster, this.#isUnused];
+    const cluster = this.#cluster;
+    const isUnused = this.#isUnused;
     this.#isUnused = false;
+
     const fits =
       cluster?.request.size === size &&
       cluster.request.controllers === controllers &&
@@ -254,6 +278,7 @@ class Clusters {
     return await this.#start(config, size, controllers);
   }
 
+  /** Stops the current cluster and removes its data. A command that fails only causes a warning. */
   async stop(): Promise<void> {
     const cluster = this.#cluster;
     this.#cluster = undefined;
@@ -263,6 +288,7 @@ class Clusters {
     });
   }
 
+  /** Returns the lines that each node and service has printed since the given time. */
   outputs(sinceMs: number): NodeOutput[] {
     const cluster = this.#cluster;
     if (!cluster) return [];
@@ -274,6 +300,7 @@ class Clusters {
     });
   }
 
+  /** Returns and clears the recent output of all nodes and services, each under its name. */
   takeOutput(): string {
     const members = this.#cluster ? [...this.#cluster.members, ...this.#cluster.backing.all] : [];
     const outputs = members.map(({ node, address, plan }) => {
@@ -285,7 +312,10 @@ class Clusters {
     return outputs.join('');
   }
 
-  /** A command that starts all brokers of the topology itself cannot run once for each. */
+  /**
+   * Runs the command only once, and returns the cluster if the command has started several brokers itself.
+   * Such a command cannot run once for each.
+   */
   async #startAsOneCommand(): Promise<LaunchedCluster | undefined> {
     const cluster = await this.#start({}, 1).catch(() => undefined);
     if (cluster?.isOneCommand) return cluster;
@@ -293,6 +323,7 @@ class Clusters {
     return undefined;
   }
 
+  /** Replaces the current cluster with a new one. */
   async #start(
     config: Config,
     size: number,

@@ -9,7 +9,10 @@ const innerSecret = /(?<=:\/\/[^\s:/@]*:)[^\s/@]+(?=@)|(?<=password=")[^"]+|(?<=
 /** Shorter values, such as `true` or `test`, are also ordinary words of a report. */
 const shortestSecret = 6;
 
-/** `stated` are the variables of the subject file, `contract` those of the runner. */
+/**
+ * Builds the environment of a command, and registers its secrets so that they are hidden in all output.
+ * `stated` are the variables of the subject file, `contract` those of the runner.
+ */
 export function nodeEnvironment(
   stated: Readonly<Record<string, string>> = {},
   contract: Readonly<Record<string, string>> = {},

@@ -59,16 +59,20 @@ export class NodeProcess implements OwnNode {
     this.#group.passOutputTo(this.log);
   }
 
+  /**
+   * Returns the address in the node's ready line, if it has printed one. Throws if it is no loopback address.
+   */
   announced(): TcpAddress | undefined {
     const line = this.#readyLine;
     if (line === undefined) return undefined;
-    const { bootstrap } = parsed(line) ?? {};
+    const { bootstrap } = tryParseJson(line) ?? {};
     const address = parseTcpAddress(`tcp:${Array.isArray(bootstrap) ? bootstrap[0] : ''}`);
     if (address && isLoopback(address.host)) return address;
     const wanted = '{"ready": true, "bootstrap": ["127.0.0.1:49213"]}';
     throw new Refused('START_REFUSED', `${this.name} printed ${line}; expected a line like ${wanted}.`);
   }
 
+  /** Returns how the process ended, or `undefined` while it runs. */
   async end(): Promise<string | undefined> {
     return this.#group ? await this.#group.end() : 'was not started';
   }
@@ -99,12 +103,12 @@ export class NodeProcess implements OwnNode {
 /** Whether the line is meant for the runner. Any other line of JSON belongs to the broker's log. */
 function isAnnouncement(line: string): boolean {
   if (!line.startsWith('{') || !line.includes('"ready"')) return false;
-  const fields = parsed(line);
+  const fields = tryParseJson(line);
   if (fields === undefined) return /^\{\s*"ready"\s*:/.test(line);
   return 'ready' in fields && ('bootstrap' in fields || Object.keys(fields).length === 1);
 }
 
-function parsed(line: string): Readonly<Record<string, unknown>> | undefined {
+function tryParseJson(line: string): Readonly<Record<string, unknown>> | undefined {
   try {
     return JSON.parse(line);
   } catch {

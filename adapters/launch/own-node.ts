@@ -11,17 +11,17 @@ export interface OwnNode {
   readonly name: string;
   readonly isRunning: boolean;
   readonly log: OutputLog;
-  /** Of its command and its process group, if it is a process of the runner. */
+  /** The id of its command and its process group, if it is a process of the runner. */
   readonly pid?: number | undefined;
   /** Its command has returned without an error, as one does that starts a daemon. */
   readonly hasExitedWithZero?: boolean;
-  /** Returns before the node answers. */
+  /** Starts the node, and returns before it answers. */
   start(contract: NodeContract): Promise<void>;
   /** The address that it has chosen itself and printed, if it has. */
   announced(): TcpAddress | undefined;
   /** How it ended, or `undefined` while it runs. */
   end(): Promise<string | undefined>;
-  /** After `graceMs` a clean stop becomes a kill. */
+  /** Stops the node, and returns whether it was killed. After `graceMs` a clean stop becomes a kill. */
   stop(how: 'clean' | 'kill', graceMs: number): Promise<{ bySignal: boolean }>;
   pause(): Promise<void>;
   resume(): Promise<void>;
@@ -33,16 +33,19 @@ export interface OwnNode {
   isolate?(isCut: boolean): Promise<void>;
   /** Its last lines of output. */
   lastLines(count: number): string[];
+  /** Returns the recent output, and clears it. */
   takeOutput(): string;
 }
 
-const [shownLines, searchedLines] = [10, 200];
+const shownLines = 10;
+const searchedLines = 200;
 
 const isIndented = (line: string): boolean => /^\s/.test(line);
 
 /** The last lines, and before them the first line of the error if a stack trace has pushed it out. */
 function withCause(lines: readonly string[]): string[] {
-  const [earlier, last] = [lines.slice(0, -shownLines), lines.slice(-shownLines)];
+  const earlier = lines.slice(0, -shownLines);
+  const last = lines.slice(-shownLines);
   const heading = last.slice(0, 2).some(isIndented)
     ? earlier.findLast((line) => !isIndented(line))
     : undefined;

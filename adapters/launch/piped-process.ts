@@ -26,6 +26,9 @@ export interface PipedProcess {
 /** File descriptors. */
 type Pipe = Record<'read' | 'write', number>;
 
+/**
+ * Starts the program in a process group of its own, with real pipes as its standard streams where possible.
+ */
 export function spawnPiped(
   [program = '', ...args]: readonly string[],
   options: Pick<SpawnOptions, 'cwd' | 'env'>,
@@ -34,21 +37,24 @@ export function spawnPiped(
   if (!input || !output || !errors) {
     const child = spawn(program, args, { ...options, detached: true });
     const [stdin, stdout, stderr] = child.stdio as unknown as [Socket, Socket, Socket];
-    return { child, stdin, stdout, stderr, closed: closeOf(child) };
+    return { child, stdin, stdout, stderr, closed: untilClosed(child) };
   }
+
   const stdio = [input.read, output.write, errors.write];
   const child = spawn(program, args, { ...options, detached: true, stdio });
   for (const fd of stdio) closeSync(fd);
+
   const stdin = new Socket({ fd: input.write, readable: false });
   const stdout = new Socket({ fd: output.read, writable: false });
   const stderr = new Socket({ fd: errors.read, writable: false });
   child.once('exit', () => stdin.destroy()).once('error', () => stdin.destroy());
-  return { child, stdin, stdout, stderr, closed: Promise.all([child, stdout, stderr].map(closeOf)) };
+  return { child, stdin, stdout, stderr, closed: Promise.all([child, stdout, stderr].map(untilClosed)) };
 }
 
-const closeOf = (emitter: NodeJS.EventEmitter): Promise<unknown> =>
+const untilClosed = (emitter: NodeJS.EventEmitter): Promise<unknown> =>
   new Promise((resolve) => emitter.once('close', resolve));
 
+/** Opens three named pipes for the standard streams. Returns none if they cannot be created. */
 function openPipes(): Pipe[] {
   let folder: TemporaryDirectory;
   try {

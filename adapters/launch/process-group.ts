@@ -49,12 +49,14 @@ export class ProcessGroup {
   #isKilled = false;
   #listing: Promise<void> | undefined;
 
+  /** Starts the command, and has its group killed when the runner exits. */
   constructor(argv: readonly string[], { cwd, env, firstLine, onOutput, onLine }: GroupOptions) {
     this.#process = spawnPiped(argv, { cwd, env });
     const { child, stdin, stdout, stderr, closed } = this.#process;
     const { pid } = child;
     this.#child = child;
     this.#cancelCleanup = pid === undefined ? undefined : cleanUpAtExit({ pid: -pid, signal: 'SIGKILL' });
+
     const keep = (text: string): void => {
       this.#output = (this.#output + text).slice(-keptOutput);
     };
@@ -62,8 +64,10 @@ export class ProcessGroup {
     else readText(stdout, keep);
     readText(stderr, keep);
     if (onLine) for (const output of [stdout, stderr]) readLines(output, onLine);
+
     stdin.on('error', () => undefined); // The command need not read it.
     this.write(firstLine);
+
     this.#ended = new Promise((resolve) => {
       const end = (how: string): void => {
         this.#end ??= how;
@@ -111,19 +115,25 @@ export class ProcessGroup {
     const { pid } = this.#child;
     if (pid === undefined || this.#isEmpty) return false;
     if (this.#end === undefined) return true;
-    if (hasMembers(pid)) this.#listing ??= this.#listMembers(pid);
+    if (hasMembers(pid)) this.#listing ??= this.#checkIfEmpty(pid);
     else this.#isEmpty = true;
     return !this.#isEmpty;
   }
 
-  /** A signal also finds processes that have ended and were not collected. */
-  async #listMembers(pid: number): Promise<void> {
+  /**
+   * Lists the living processes, and marks the group as empty if it has none. A signal cannot show that,
+   * because it also finds processes that have ended and were not collected.
+   */
+  async #checkIfEmpty(pid: number): Promise<void> {
     const states = await livingStates('pgid', pid);
     this.#isEmpty ||= states === undefined ? this.#isOutputClosed || this.#isKilled : states.length === 0;
     this.#listing = undefined;
   }
 
-  /** How the command ended, with its output; `undefined` while one of its processes runs. */
+  /**
+   * Returns how the command ended, once its output has been read; `undefined` while one of its processes
+   * runs.
+   */
   async end(): Promise<string | undefined> {
     if (this.running) await this.#listing;
     if (this.running) return undefined;
@@ -136,12 +146,14 @@ export class ProcessGroup {
     return this.#output.trimEnd().split('\n').slice(-count);
   }
 
+  /** Returns the recent output, and clears it. */
   takeOutput(): string {
     const output = this.#output;
     this.#output = '';
     return output;
   }
 
+  /** Sends the signal to the whole group, if it still runs. */
   signal(name: NodeJS.Signals): void {
     try {
       if (this.running) process.kill(-this.#child.pid!, name);
@@ -162,11 +174,13 @@ export class ProcessGroup {
     // Once a parent has ended, its children cannot be found. A frozen one starts no further child.
     if (how === 'kill') this.signal('SIGSTOP');
     const others = this.running ? await descendantGroups(this.#child.pid!) : [];
+
     if (how === 'clean') {
       this.signal('SIGTERM');
       this.#process.stdin.end();
     }
     while ((this.running || (await anyLives(others))) && performance.now() < deadline) await sleep(pollMs);
+
     const bySignal = this.running;
     const killDeadline = performance.now() + longestKillMs;
     while ((this.running || (await anyLives(others))) && performance.now() < killDeadline) {
@@ -176,6 +190,7 @@ export class ProcessGroup {
       this.#isKilled = true;
     }
     if (!this.running) await this.#ended;
+
     // A process that has survived, or left the group, must not keep the runner from exiting.
     for (const name of ['stdin', 'stdout', 'stderr'] as const) this.#process[name].destroy();
     this.#child.unref();
@@ -184,13 +199,16 @@ export class ProcessGroup {
   }
 }
 
-/** A character may be split between two chunks. */
+/** Passes the stream on as text, also if a character is split between two chunks. */
 function readText(output: Readable, onText: (text: string) => void): void {
   const decoder = new StringDecoder();
   output.on('data', (chunk: Buffer) => onText(decoder.write(chunk)));
 }
 
-/** Unlike `readline`, it limits the memory for a line that never ends. */
+/**
+ * Passes on each complete line of the stream. Unlike `readline`, it limits the memory for a line that never
+ * ends.
+ */
 function readLines(output: Readable, onLine: (line: string) => void): void {
   let rest = '';
   readText(output, (text) => {
@@ -200,6 +218,7 @@ function readLines(output: Readable, onLine: (line: string) => void): void {
   });
 }
 
+/** Whether one of the process groups has a living process. */
 async function anyLives(groups: readonly number[]): Promise<boolean> {
   const states = await Promise.all(groups.filter(hasMembers).map((group) => livingStates('pgid', group)));
   return states.some((each) => each?.length);
@@ -207,7 +226,7 @@ async function anyLives(groups: readonly number[]): Promise<boolean> {
 
 const hasMembers = (group: number): boolean => signalGroup(group, 0);
 
-/** Returns whether the group has a member. */
+/** Sends the signal to a process group, and returns whether the group has a member. */
 function signalGroup(group: number, signal: NodeJS.Signals | 0): boolean {
   try {
     return process.kill(-group, signal);

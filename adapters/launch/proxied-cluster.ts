@@ -42,11 +42,12 @@ export class ProxiedCluster {
     this.#brokers = brokers;
   }
 
+  /** Starts the brokers, and then the proxy with their addresses in its environment. */
   static async start(
     upstream: Subject,
     request: ClusterRequest & { readonly options: ProxyOptions },
   ): Promise<ProxiedCluster> {
-    const { nodes } = await resultOf(upstream, 'cluster.start', { config: {} });
+    const { nodes } = await callUpstream(upstream, 'cluster.start', { config: {} });
     const { launch } = request.options;
     const env = {
       ...launch.env,
@@ -57,6 +58,7 @@ export class ProxiedCluster {
     return new ProxiedCluster(await LaunchedCluster.start({ ...request, options }), upstream, nodes);
   }
 
+  /** The brokers behind the proxy. */
   get hiddenBrokers(): readonly NodeAddress[] {
     return this.#brokers;
   }
@@ -66,10 +68,13 @@ export class ProxiedCluster {
     return this.proxy.brokers.length === this.#brokers.length;
   }
 
+  /**
+   * Stops the brokers behind an advertised node, and the proxy's process unless it still serves other nodes.
+   */
   async stop(node: number, how: 'clean' | 'kill'): Promise<{ bySignal: boolean }> {
-    for (const id of this.#behind(node)) this.#stopped.add(id);
+    for (const id of this.#brokerIdsBehind(node)) this.#stopped.add(id);
     const isLast = !this.proxy.isOneCommand || this.#stopped.size === this.#brokers.length;
-    for (const ended of [...this.#behind(node), ...(isLast ? [this.proxy.member(node)] : [])])
+    for (const ended of [...this.#brokerIdsBehind(node), ...(isLast ? [this.proxy.member(node)] : [])])
       this.#stoppedWith.set(ended, [...new Set([...this.stoppedWith(ended), node])]);
     const [[stopped]] = await Promise.all([
       this.atBrokers('node.stop', { node, how }),
@@ -78,13 +83,18 @@ export class ProxiedCluster {
     return stopped!;
   }
 
+  /** Returns the advertised nodes whose stop has ended this process of the proxy, or this broker. */
   stoppedWith(process: ClusterMember | number | string): number[] {
     return this.#stoppedWith.get(process) ?? [];
   }
 
+  /**
+   * Starts the brokers behind an advertised node and, if it is stopped, the proxy's process. It then waits
+   * until Metadata lists the node.
+   */
   async start(node: number): Promise<NodeAddress> {
     await this.atBrokers('node.start', { node });
-    for (const id of this.#behind(node)) this.#stopped.delete(id);
+    for (const id of this.#brokerIdsBehind(node)) this.#stopped.delete(id);
     const member = this.proxy.member(node);
     if (member.state === 'stopped') this.#starts.set(member, startAgain(member));
     await this.#starts.get(member);
@@ -93,6 +103,7 @@ export class ProxiedCluster {
     return address;
   }
 
+  /** Pauses the brokers behind an advertised node, and the proxy's process if it serves only this node. */
   async pause(node: number): Promise<void> {
     await this.atBrokers('node.pause', { node });
     if (!this.proxy.isOneCommand) await this.proxy.member(node).pause();
@@ -103,6 +114,9 @@ export class ProxiedCluster {
     await this.proxy.member(node).resume();
   }
 
+  /**
+   * Reports whether the proxy's process and all brokers behind the node run, or else how one of them ended.
+   */
   async alive(node: number): Promise<Operations['node.alive']['ok']> {
     const exit = await exitOf(this.proxy.member(node).node);
     if (exit !== undefined) return { alive: false, exit };
@@ -116,20 +130,23 @@ export class ProxiedCluster {
     args: Operations[Name]['args'],
   ): Promise<Operations[Name]['ok'][]> {
     return await Promise.all(
-      this.#behind(args.node).map(
-        async (node) => await resultOf(this.#upstream, operation, { ...args, node }),
+      this.#brokerIdsBehind(args.node).map(
+        async (node) => await callUpstream(this.#upstream, operation, { ...args, node }),
       ),
     );
   }
 
-  #behind(node: number): number[] {
+  #brokerIdsBehind(node: number): number[] {
     const position = this.proxy.brokers.findIndex(({ id }) => id === node);
     if (position < 0) throw new Refused('NO_SUCH_NODE', `there is no node ${node}`);
     return this.#brokers.filter((_, at) => !this.isOneToOne || at === position).map(({ id }) => id);
   }
 }
 
-/** A proxy need not answer while brokers are down, so it is ready when it accepts connections. */
+/**
+ * Starts a process of the proxy, and waits until it accepts connections. It need not answer while brokers are
+ * down.
+ */
 async function startAgain(member: ClusterMember): Promise<void> {
   await member.start();
   const { node, plan, readyMs } = member;
@@ -139,8 +156,9 @@ async function startAgain(member: ClusterMember): Promise<void> {
 }
 
 /**
- * A client uses a broker only after Metadata has listed it, and a proxy may learn its route from that response. Until then it may
- * close connections to this node. Whether a proxy that does not answer is at fault is left to the case.
+ * Polls the node's Metadata until it lists the node, a request fails, or the time is over. A client uses a
+ * broker only after Metadata has listed it, and a proxy may learn its route from that response. Until then it
+ * may close connections to this node. Whether a proxy that does not answer is at fault is left to the case.
  */
 async function rediscover(address: NodeAddress, login: Login): Promise<void> {
   await pollInRealTime(
@@ -151,7 +169,8 @@ async function rediscover(address: NodeAddress, login: Login): Promise<void> {
   );
 }
 
-async function resultOf<Name extends OperationName>(
+/** Performs an operation on the cluster behind the proxy, and returns its result or throws its error. */
+async function callUpstream<Name extends OperationName>(
   upstream: Subject,
   operation: Name,
   args: Operations[Name]['args'],

@@ -14,7 +14,7 @@ import { withCheckedFaults } from '../common/checked-faults.ts';
 import { StatedAccess } from '../common/stated-security.ts';
 import { type Handlers, Refused, subjectOf, Unsupported } from '../common/subject.ts';
 import { operationsOn } from '../tcp/tcp-adapter.ts';
-import { capabilitiesOf, done, requireConfig } from './cluster-handlers.ts';
+import { capabilitiesOf, emptyResultAfter, requireConfig } from './cluster-handlers.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import { type Control, type ProxyOptions, statedAddresses } from './launch-options.ts';
 import { type Launch, requireSignals, surroundingsOfNext } from './launched-subject.ts';
@@ -23,7 +23,7 @@ import { openUpstream, upstreamBrokers, upstreamWaits } from './upstream.ts';
 
 type ProxyLaunch = Launch & { readonly options: ProxyOptions };
 
-/** Starts the first cluster, which shows how many nodes the proxy advertises. */
+/** Starts the first cluster, which shows how many nodes the proxy advertises, and returns its subject. */
 export async function openProxy(launch: ProxyLaunch, adapterOptions: AdapterOptions): Promise<Subject> {
   requireSignals();
   const clusters = await Clusters.open(launch, adapterOptions);
@@ -39,6 +39,10 @@ export async function openProxy(launch: ProxyLaunch, adapterOptions: AdapterOpti
   return subjectOn(clusters, first);
 }
 
+/**
+ * Builds the subject whose operations act on the current one of `clusters`. `first` is the first cluster of
+ * the run, which has shown the topology.
+ */
 function subjectOn(clusters: Clusters, first: ProxiedCluster): Subject {
   const { launch, adapterOptions, upstream } = clusters;
   const { name, address, options, addresses } = launch;
@@ -55,6 +59,7 @@ function subjectOn(clusters: Clusters, first: ProxiedCluster): Subject {
     sockets.closeAll();
     await clusters.stop();
   };
+
   const isIndependent = addresses.length + statedAddresses(options).length === 0;
   const subject = subjectOf({
     name,
@@ -78,7 +83,7 @@ function subjectOn(clusters: Clusters, first: ProxiedCluster): Subject {
         sockets.closeAll();
         return { nodes: [...(await clusters.provide()).proxy.brokers] };
       },
-      'cluster.stop': async () => await done(stop()),
+      'cluster.stop': async () => await emptyResultAfter(stop()),
     },
     diagnostics: () => clusters.processes.map(({ node }) => node.takeOutput()).join(''),
     outputs: (sinceMs) => clusters.outputs(sinceMs),
@@ -90,25 +95,28 @@ function subjectOn(clusters: Clusters, first: ProxiedCluster): Subject {
       openAnother: async () => subjectOn(await Clusters.open(launch, adapterOptions), first),
     }),
   });
+
   // A proxy that keeps running may answer for a stopped broker.
   return first.proxy.isOneCommand ? subject : withCheckedFaults(subject, adapterOptions.timeoutScale);
 }
 
+/** Creates the handlers that check, stop, start, pause and wipe the nodes that the proxy advertises. */
 function faultHandlers(options: ProxyOptions, current: () => ProxiedCluster): Handlers {
-  const allowing = (control: Control): ProxiedCluster => {
+  const clusterAllowing = (control: Control): ProxiedCluster => {
     if (options.control.includes(control)) return current();
     throw new Unsupported(control, `the subject file does not list "${control}" under "control"`);
   };
   return {
     'node.alive': async ({ node }) => await current().alive(node),
-    'node.stop': async ({ node, how }) => await allowing(how === 'kill' ? 'kill' : 'restart').stop(node, how),
+    'node.stop': async ({ node, how }) =>
+      await clusterAllowing(how === 'kill' ? 'kill' : 'restart').stop(node, how),
     'node.start': async ({ node, config }) => {
       requireConfig(options, config);
       return { node: await current().start(node) };
     },
-    'node.pause': async ({ node }) => await done(allowing('pause').pause(node)),
-    'node.resume': async ({ node }) => await done(allowing('pause').resume(node)),
-    'node.wipe': async ({ node }) => (await allowing('wipe').atBrokers('node.wipe', { node }))[0]!,
+    'node.pause': async ({ node }) => await emptyResultAfter(clusterAllowing('pause').pause(node)),
+    'node.resume': async ({ node }) => await emptyResultAfter(clusterAllowing('pause').resume(node)),
+    'node.wipe': async ({ node }) => (await clusterAllowing('wipe').atBrokers('node.wipe', { node }))[0]!,
   };
 }
 
@@ -136,7 +144,7 @@ class Clusters {
     return this.#cluster;
   }
 
-  /** Those of the proxy and of its services. */
+  /** The processes of the proxy and of its services. */
   get processes(): ClusterMember[] {
     const proxy = this.#cluster?.proxy;
     return proxy ? [...proxy.members, ...proxy.backing.all] : [];
@@ -148,6 +156,9 @@ class Clusters {
     return cluster;
   }
 
+  /**
+   * Returns the first cluster if it is still unused, and otherwise replaces the current one with a new one.
+   */
   async provide(): Promise<ProxiedCluster> {
     if (!this.#isUnused) await this.stop();
     this.#isUnused = false;
@@ -168,6 +179,7 @@ class Clusters {
     await Promise.all([cluster?.proxy.discard('kill'), this.upstream.call('cluster.stop', {})]);
   }
 
+  /** Returns the lines that the proxy, its services and the brokers have printed since the given time. */
   outputs(sinceMs: number): NodeOutput[] {
     const cluster = this.#cluster;
     if (!cluster) return [];

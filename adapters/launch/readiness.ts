@@ -29,24 +29,31 @@ export interface AwaitedNode {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The brokers that the node names when it is ready, or a sentence that says why it was not ready in time. */
+/**
+ * Polls the node's Metadata until it lacks nothing, and returns its brokers. After a timeout it returns a
+ * sentence that says why the node was not ready.
+ */
 export async function untilReady(awaited: AwaitedNode): Promise<NodeAddress[] | string> {
   const { node, listen, login, timeoutMs, lack, signal } = awaited;
   const deadline = performance.now() + timeoutMs;
   const where = hostAndPort(listen);
   let withoutMetadataSince: number | undefined;
+
   for (;;) {
     const endpoint = { ...(node.announced() ?? listen), ...login };
     const answer = await metadataAt(endpoint, answerTimeoutMs).catch((error: Error) => error);
     const brokers = answer instanceof Error ? undefined : brokersIn(answer);
     await requireRunning(node, where);
+
     if (answer instanceof NoMetadata) {
       withoutMetadataSince ??= performance.now();
       if (performance.now() - withoutMetadataSince > withoutMetadataMs)
         throw new Refused('START_REFUSED', `${node.name} at ${answer.message}`);
     }
+
     const lacking = brokers && lack(brokers);
     if (brokers && lacking === undefined) return brokers;
+
     if (performance.now() > deadline || signal?.aborted) {
       const limit = `${timeoutMs / 1000} s (readyTimeoutMs)`;
       const cause =
@@ -103,13 +110,14 @@ export async function becomesHealthy(
       async (node) => await metadataAt({ ...node, ...login }, answerTimeoutMs, 'all topics'),
     );
     const answers = await Promise.all(views).catch(() => undefined);
-    if (answers?.every((answer) => isWhole(answer, nodes.length))) return true;
+    if (answers?.every((answer) => isHealthy(answer, nodes.length))) return true;
     if (performance.now() > deadline) return false;
     await sleep(4 * pollMs);
   }
 }
 
-function isWhole(metadata: Tree, brokers: number): boolean {
+/** Whether Metadata names so many brokers, and each partition has a leader and all its replicas in sync. */
+function isHealthy(metadata: Tree, brokers: number): boolean {
   const partitions = (metadata.topics as readonly Tree[]).flatMap((topic) => topic.partitions as Tree[]);
   const isInSync = ({ leaderId, replicaNodes, isrNodes }: Tree): boolean =>
     (leaderId as number) >= 0 && (isrNodes as number[]).length >= (replicaNodes as number[]).length;

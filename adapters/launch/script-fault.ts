@@ -4,7 +4,9 @@ import { resolve } from 'node:path';
 
 const largestScriptBytes = 1024 * 1024;
 
-/** A clause for the end of a sentence about the failed command, or an empty text. */
+/**
+ * Explains why the command's script cannot run, as a clause ", because …". It is empty if no cause is found.
+ */
 export function scriptFault([program = '', flag, line = '']: readonly string[], cwd: string): string {
   const name =
     flag === '-c' && /\b(ba)?sh$/.test(program) ? line.replace(/^exec /, '').split(' ')[0]! : program;
@@ -16,6 +18,9 @@ export function scriptFault([program = '', flag, line = '']: readonly string[], 
   }
 }
 
+/**
+ * Says that the script is not executable, has CRLF line ends or names a missing interpreter, if that is so.
+ */
 function faultOf(name: string, cwd: string): string | undefined {
   const path = resolve(cwd, name);
   const { mode, size } = statSync(path);
@@ -27,6 +32,9 @@ function faultOf(name: string, cwd: string): string | undefined {
   return `names the interpreter ${interpreter}, which does not exist: correct its first line`;
 }
 
-/** A shell and `env` exit with 126 or 127 if they cannot run a program. */
+/**
+ * Describes an exit code. For 126 and 127, with which a shell and `env` say that they cannot run a program,
+ * it adds the cause.
+ */
 export const exitText = (code: number | null, argv: readonly string[], cwd: string): string =>
   `ended with code ${code}${code === 126 || code === 127 ? scriptFault(argv, cwd) : ''}`;

@@ -18,11 +18,11 @@ export interface ShellOptions {
   readonly timeoutMs: number;
   /** Receives both outputs, also those of background processes. */
   readonly onOutput: (text: string) => void;
-  /** By default only the exit code 0 is. */
+  /** Whether an exit code means success. By default only 0 does. */
   readonly isSuccess?: (code: number | null) => boolean;
 }
 
-/** Returns how the command failed, or `undefined`. */
+/** Runs the command with `sh`, and kills it after the time limit. Returns how it failed, or `undefined`. */
 export async function runInShell(command: string, options: ShellOptions): Promise<string | undefined> {
   const { cwd, env, timeoutMs, onOutput, isSuccess = (code) => code === 0 } = options;
   // A broker may take the end of a pipe as the order to stop.
@@ -30,11 +30,12 @@ export async function runInShell(command: string, options: ShellOptions): Promis
   const { child, stdout, stderr, closed } = spawnPiped(argv, { cwd, env });
   if (child.pid !== undefined) child.once('exit', cleanUpAtExit({ pid: -child.pid, signal: 'SIGKILL' }));
   for (const output of [stdout, stderr]) output.setEncoding('utf8').on('data', onOutput).unref();
+
   let timer: NodeJS.Timeout | undefined;
   const fault = await new Promise<string | undefined>((resolve) => {
     timer = setTimeout(() => {
       resolve(`did not return within ${timeoutMs / 1000} s`);
-      endGroup(child.pid!);
+      killGroup(child.pid!);
       child.unref();
     }, timeoutMs);
     child.on('error', (error: NodeJS.ErrnoException) =>
@@ -51,11 +52,12 @@ export async function runInShell(command: string, options: ShellOptions): Promis
     );
   });
   clearTimeout(timer);
+
   if (fault !== undefined) await Promise.race([closed, sleep(lastOutputMs)]);
   return fault;
 }
 
-function endGroup(group: number): void {
+function killGroup(group: number): void {
   try {
     process.kill(-group, 'SIGKILL');
   } catch {

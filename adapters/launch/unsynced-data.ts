@@ -22,25 +22,28 @@ const filesPerCall = 200;
 const chunkBytes = 64 * 1024;
 const zeros = Buffer.alloc(chunkBytes);
 
-/** A running node may remove a file at any time. */
-function ifMissing(error: NodeJS.ErrnoException): undefined {
+/** Rethrows every error except ENOENT, because a running node may remove a file at any time. */
+function ignoreMissing(error: NodeJS.ErrnoException): undefined {
   if (error.code !== 'ENOENT') throw error;
 }
 
-async function entriesIn(directory: string, path = '.'): Promise<{ path: string; stats: Stats }[]> {
-  const stats = await lstat(join(directory, path)).catch(ifMissing);
+async function nonEmptyFilesBelow(directory: string, path = '.'): Promise<{ path: string; stats: Stats }[]> {
+  const stats = await lstat(join(directory, path)).catch(ignoreMissing);
   if (!stats?.isDirectory()) return stats?.isFile() && stats.size > 0 ? [{ path, stats }] : [];
-  const names = (await readdir(join(directory, path)).catch(ifMissing)) ?? [];
-  return (await Promise.all(names.map((name) => entriesIn(directory, join(path, name))))).flat();
+  const names = (await readdir(join(directory, path)).catch(ignoreMissing)) ?? [];
+  return (await Promise.all(names.map((name) => nonEmptyFilesBelow(directory, join(path, name))))).flat();
 }
 
+/** Whether this process is root or the owner. */
 const mayChange = (owner: number): boolean => [0, owner].includes(process.getuid?.() ?? 0);
 
-/** The files with data, each by one of its names. */
+/**
+ * Lists the files with data, each by one of its names. Those that a power loss must not change are `skipped`.
+ */
 export async function filesIn(directory: string): Promise<Record<'files' | 'skipped', string[]>> {
   const found = { files: [] as string[], skipped: [] as string[] };
   const byInode = new Map<number, { path: string; uid: number; namesOutside: number }>();
-  for (const { path, stats } of await entriesIn(directory)) {
+  for (const { path, stats } of await nonEmptyFilesBelow(directory)) {
     const file = byInode.get(stats.ino) ?? { path, uid: stats.uid, namesOutside: stats.nlink };
     byInode.set(stats.ino, { ...file, namesOutside: file.namesOutside - 1 });
   }
@@ -50,19 +53,23 @@ export async function filesIn(directory: string): Promise<Record<'files' | 'skip
   return found;
 }
 
+/** Opens the file, calls `use` and closes the file. It does nothing if the file is missing. */
 async function withFile(
   path: string,
   flags: string,
   use: (file: FileHandle) => Promise<void>,
 ): Promise<void> {
-  const file = await open(path, flags).catch(ifMissing);
+  const file = await open(path, flags).catch(ignoreMissing);
   if (file) await use(file).finally(() => file.close());
 }
 
-/** A broker may make a segment read-only before it has synced it. */
+/**
+ * Like `withFile` for writing, but makes a read-only file writable meanwhile. A broker may make a segment
+ * read-only before it has synced it.
+ */
 async function withWritable(path: string, use: (file: FileHandle) => Promise<void>): Promise<void> {
   const ownerWrites = 0o200;
-  const { mode = ownerWrites } = (await lstat(path).catch(ifMissing)) ?? {};
+  const { mode = ownerWrites } = (await lstat(path).catch(ignoreMissing)) ?? {};
   if (mode & ownerWrites) return await withFile(path, 'r+', use);
   await chmod(path, mode | ownerWrites);
   await withFile(path, 'r+', use).finally(() => chmod(path, mode));
@@ -73,7 +80,10 @@ export async function syncFiles(directory: string): Promise<void> {
     await withFile(join(directory, path), 'r', (file) => file.sync());
 }
 
-/** Call it while the writers are paused and before they end: ext4 writes some files when they are closed. */
+/**
+ * Finds the byte ranges of the directory's files that are not yet on disk. Call it while the writers are
+ * paused and before they end: ext4 writes some files when they are closed.
+ */
 export async function unsyncedRanges(directory: string): Promise<UnsyncedRange[]> {
   const { files } = await filesIn(directory);
   const env = { PATH: `${process.env.PATH}:/usr/sbin:/sbin`, LC_ALL: 'C' };
@@ -90,7 +100,7 @@ export async function unsyncedRanges(directory: string): Promise<UnsyncedRange[]
   return maps.flatMap(rangesIn);
 }
 
-/** `map` is the output of filefrag for one file, from its name on. */
+/** Parses the unsynced ranges from `map`, the output of filefrag for one file from its name on. */
 export function rangesIn(map: string): UnsyncedRange[] {
   const [, path, size] = /^([^\n]*) is (\d+) \(/.exec(map)!;
   const extents = [...map.matchAll(/^ *\d+: *(\d+)\.\. *(\d+):(.*)$/gm)].map(([, first, last, flags]) => ({
@@ -107,7 +117,10 @@ export function rangesIn(map: string): UnsyncedRange[] {
     });
 }
 
-/** Returns the ranges that had data. Space that was only reserved has none. */
+/**
+ * Overwrites the ranges with zeros, or with `cut` truncates those at the end of a file. Returns the ranges
+ * that had data; space that was only reserved has none.
+ */
 export async function removeRanges(
   directory: string,
   ranges: readonly UnsyncedRange[],
@@ -125,7 +138,7 @@ export async function removeRanges(
   return lost;
 }
 
-/** Returns whether a byte has changed. */
+/** Overwrites the range with zeros, and returns whether a byte has changed. */
 async function fillWithZeros(file: FileHandle, { start, end }: LostRange): Promise<boolean> {
   const chunk = Buffer.alloc(chunkBytes);
   let hasChanged = false;
@@ -155,7 +168,10 @@ export async function whyNoPowerLoss(parent: string): Promise<string | undefined
   }
 }
 
-/** A synced block must not be reported, even after it was written to again. */
+/**
+ * Writes a probe file, and returns whether exactly its unsynced append is reported. A synced block must not
+ * be reported, even after it was written to again.
+ */
 async function showsOnlyAppend(directory: string, path: string): Promise<boolean> {
   await withFile(join(directory, path), 'wx', async (file) => {
     await file.write(Buffer.alloc(chunkBytes - 1, 1));

@@ -20,7 +20,10 @@ const config = {
   'log.cleaner.backoff.ms': '500',
 };
 
-/** `name` is the value of `upstream` in the subject file. */
+/**
+ * Opens the subject behind a proxy, whose clusters always have three brokers. `name` is the value of
+ * `upstream` in the subject file.
+ */
 export async function openUpstream(name: string, options: AdapterOptions): Promise<Subject> {
   const isReference = name === 'reference';
   const adapter: Adapter = isReference
@@ -31,6 +34,7 @@ export async function openUpstream(name: string, options: AdapterOptions): Promi
     ...options,
     workDirectory,
   });
+
   const call: Subject['call'] = async (operation, args) => {
     if (operation !== 'cluster.start') return await subject.call(operation, args);
     const answer = await subject.call('cluster.start', { config, nodes: upstreamBrokers });

@@ -32,10 +32,13 @@ export const providedZooKeeper: readonly string[] = [
   ownCommand,
 ];
 
-/** The replies to the requests, in a session of their own; `undefined` if the server does not answer. */
+/**
+ * Sends the requests in a new session, and returns the replies; `undefined` if the server does not answer.
+ */
 async function ask(server: TcpAddress, ...requests: ZkRequest[]): Promise<ZkReply[] | undefined> {
   const socket = await connected(server.host, server.port).catch(() => undefined);
   if (socket === undefined) return undefined;
+
   const line = new Line(socket);
   const exchange = async (payload: Uint8Array): Promise<Uint8Array> => {
     line.send(Buffer.from(framed(payload)));
@@ -43,6 +46,7 @@ async function ask(server: TcpAddress, ...requests: ZkRequest[]): Promise<ZkRepl
     if (!('frame' in answer)) throw new Error('no answer');
     return new Uint8Array(Buffer.from(answer.frame, 'base64'));
   };
+
   try {
     if (decodeConnected(await exchange(encodeConnect(answerTimeoutMs))).sessionId === 0n) return undefined;
     const replies: ZkReply[] = [];
@@ -56,7 +60,7 @@ async function ask(server: TcpAddress, ...requests: ZkRequest[]): Promise<ZkRepl
   }
 }
 
-/** A server may accept connections before it serves. */
+/** Whether the server opens a session. It may accept connections before it serves. */
 export const opensSessions = async (server: TcpAddress): Promise<boolean> =>
   (await ask(server)) !== undefined;
 
@@ -72,7 +76,10 @@ export async function untilIdIsFree(server: TcpAddress, brokerId: number, within
   while (former && (await owner()) === former && performance.now() < deadline) await sleep(pollMs);
 }
 
-/** Brokers then take this cluster id, which the controllers of a migration must have too. */
+/**
+ * Creates /cluster/id in ZooKeeper, or throws. Brokers then take this cluster id, which the controllers of a
+ * migration must have too.
+ */
 export async function storeClusterId(server: TcpAddress, id: string): Promise<void> {
   const create = (path: string, text: string): ZkRequest => ({
     op: 'create',
