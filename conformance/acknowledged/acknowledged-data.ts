@@ -52,6 +52,10 @@ export interface Demands {
 
 type Cluster = Pick<Session, 'nodes' | 'config'>;
 
+/**
+ * Derives from the journal the topics, partitions and committed offsets that the cluster must still have, and
+ * the violations seen so far. Data that the faults or settings of the case may have removed is left out.
+ */
 export function acknowledgedData(
   journal: Journal,
   cluster: Cluster,
@@ -62,10 +66,12 @@ export function acknowledgedData(
   const treatment = survivesAll ? { ...performed, calls: [], elapsedMs: 0 } : performed;
   const own = [...scopes.topics.states.values()].filter(({ name }) => isJudged(name));
   const all = own.flatMap(({ name }) => scopes.topics.partitionsOf(name));
+
   const whyOff = statedLoss ?? whyAnythingMayBeLost(treatment, all);
   const hasTopics = own.some(({ acknowledged }) => acknowledged !== undefined);
   if (whyOff !== undefined)
     return { topics: [], partitions: [], groups: [], findings: [], ...(hasTopics && { whyOff }) };
+
   const partitions = all.filter((each) => !mayLoseRecords(treatment, each));
   const groups = mayLoseCommits(treatment) ? [] : scopes.coordinated.filter((each) => each.mustKeepOffsets);
   const topics = own.filter(({ acknowledged }) => acknowledged !== undefined);
@@ -73,10 +79,12 @@ export function acknowledgedData(
   const isKept = ({ topic, partition, offset = -1 }: CommittedOffset): boolean =>
     offset >= 0 &&
     topics.some((each) => each.name === topic && !each.wasDeleted && partition < each.acknowledged!.count);
+
   const moves = scopes.disturbances
     .find(performed.brokers, performed.calls)
     .filter(({ kind }) => kind === 'move');
   const judged = new Set<Scope>([...partitions, ...groups]);
+
   return {
     topics,
     partitions,
@@ -90,6 +98,7 @@ export function acknowledgedData(
   };
 }
 
+/** Collects the faults, settings and unusual requests of the case that may permit a loss. */
 const treatmentOf = (journal: Journal, { nodes, config = {} }: Cluster): Treatment => ({
   calls: journal.calls,
   brokers: nodes.map(({ id }) => id),
@@ -99,16 +108,19 @@ const treatmentOf = (journal: Journal, { nodes, config = {} }: Cluster): Treatme
   elapsedMs: journal.nowMs(),
 });
 
+/**
+ * Returns the violations of a scope, each marked with whether it follows a fault and whether it is a loss.
+ */
 function findingsIn(scope: Scope, { calls }: Treatment, moves: readonly Sign[]): Finding[] {
   return scope.violations.map((violation) => {
     const { event, violates, isLoss = false } = violation;
     const isAfterFault =
       event.atMs > (calls[0]?.atMs ?? Infinity) ||
       moves.some((move) => move.scope === scope && event.atMs > move.sinceMs(event.node));
-    const isOfState =
+    const isLostState =
       violates === 'topic' || (isAfterFault && (violates === 'commit' || violates === 'disputed'));
     const isOverwritten =
       violates === 'replaced' && scope instanceof PartitionScope && scope.log.hasOverwritten;
-    return { ...violation, scope, isAfterFault, isLoss: isLoss || isOfState || isOverwritten };
+    return { ...violation, scope, isAfterFault, isLoss: isLoss || isLostState || isOverwritten };
   });
 }

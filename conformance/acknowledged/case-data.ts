@@ -35,7 +35,7 @@ export class CaseData {
   readonly journal: Journal;
   /** The topics to delete at the end. */
   readonly names = new Set<string>();
-  /** Of the last read after a fault. */
+  /** The counts of the last read after a fault. */
   readBack: ReadBack | undefined;
   /** Why the last read has left data undecided. */
   whyUnread: string | undefined;
@@ -43,10 +43,11 @@ export class CaseData {
   unreadable: FailedFetch | undefined;
   /** Is told about a read that is late, so that the end of the run does not hide it. */
   watcher: WaitWatcher | undefined;
-  /** That read got an answer for all data. */
+  /** Whether the last read got an answer for all data. */
   isAvailable = true;
   /** The first read after the case has found all its records. */
   hasReadAll: boolean | undefined;
+  /** Descriptions of the data that is not checked, for the result of the case. */
   readonly leftOut: string[] = [];
   /** No further read follows. */
   isFinal = false;
@@ -65,11 +66,15 @@ export class CaseData {
     this.#controlName = controlName;
   }
 
+  /** The data that the cluster must have and the violations so far, derived anew from the journal. */
   get acknowledged(): AcknowledgedData {
     return acknowledgedData(this.journal, this.#session, this.#demands);
   }
 
-  /** Ends the faults, starts the node that has crashed, and reads. Without all nodes it does not wait for a recovery. */
+  /**
+   * Ends the faults, starts the node that has crashed, and reads the data back. It waits for a recovery only
+   * if all nodes run.
+   */
   async readAfterFaults(crashed: number | undefined): Promise<void> {
     if (this.acknowledged.topics.length === 0) return;
     const refusal = await endFaults(
@@ -81,16 +86,23 @@ export class CaseData {
     await this.read(mayRecover ? this.#deadlineMs : 0);
   }
 
-  /** With a value, it afterwards writes this to each partition. */
+  /**
+   * Reads the data back until the deadline, and sets `readBack`. If all data is decided, it then writes
+   * `value`, if given, to each partition.
+   */
   async read(deadlineMs = this.#deadlineMs, value?: string): Promise<void> {
     await this.#withRead(async (read) => {
       await this.#awaitRecovery(read, deadlineMs);
-      this.#count(read);
+      this.#recordReadBack(read);
       if (value !== undefined && read.isDone) await read.writeEverywhere(value);
     });
   }
 
-  /** Without a fault or a move, data that the cluster has never served gets no time for a recovery, and may stay unread. */
+  /**
+   * Reads the data back after a case without faults, and records whether it is available. Unless a leader or
+   * coordinator has moved, data that the cluster has never served gets no time for a recovery, and may stay
+   * unread.
+   */
   async readWithoutFault(): Promise<void> {
     await this.#withRead(async (read) => {
       const { hasMoved } = this;
@@ -102,7 +114,10 @@ export class CaseData {
     });
   }
 
-  /** These topic settings are not in effect, so the broker's own values may remove records. */
+  /**
+   * Permits removal by retention or compaction in all topics if `settings` has a retention or cleanup
+   * setting. These topic settings are not in effect, so the broker's own values apply.
+   */
   permitRemovalsWithout(settings: readonly string[]): void {
     for (const name of settings.filter((each) => /^(retention|cleanup)\./.test(each))) {
       const { defaults } = this.journal.scopes().topics;
@@ -111,27 +126,35 @@ export class CaseData {
     }
   }
 
-  /** The cluster is not asked: all counts as unread. */
+  /** Counts all data as unread for the given reason, without asking the cluster. */
   async giveUp(why: string): Promise<void> {
-    await this.#withRead(async (read) => this.#count(read));
+    await this.#withRead(async (read) => this.#recordReadBack(read));
     this.whyUnread = `its data was not read back after a restart, because ${why}`;
   }
 
-  /** Writes to each partition. From now on the cluster must keep what it returns, whatever other faults it has. */
+  /**
+   * Prepares the check of a restart: reads the data, writes `value` to each partition, and reads again. From
+   * then on the cluster must keep the data that it has returned, whatever other bugs it has. If the first
+   * read finds the data unavailable, it stops there and sets `isFinal`.
+   */
   async readBeforeRestart(value: string): Promise<void> {
     // A write could cover a loss, and a restart could repair what cannot be read now.
     await this.readWithoutFault();
     this.isFinal = !this.isAvailable;
     if (this.isFinal) return;
+
     await this.#withRead(async (read) => await read.writeEverywhere(value));
+
     await this.#withRead(async (read) => {
       await read.untilServed().catch(withoutResult);
       const { topics, partitions, groups } = read.open;
       const { length: findings } = this.acknowledged.findings;
+
       for (const scope of this.acknowledged.partitions) {
         scope.isUnreadable ||= findings > 0 || partitions.has(scope);
         scope.log.requireServed(read.beganMs, read.wallMs);
       }
+
       const unknown = [...topics].filter(({ wasDescribed }) => !wasDescribed);
       for (const topic of unknown) topic.acknowledged = undefined;
       for (const offset of [...groups].flatMap(({ offsets }) => offsets)) offset.forget();
@@ -154,7 +177,10 @@ export class CaseData {
     await reader.client.dispose().catch(withoutResult);
   }
 
-  /** A topic of another case, or one that only this broker has, shows nothing about the case. */
+  /**
+   * The signs of stalls and elections that the case has not caused itself. Those in a topic of another case,
+   * or in one that only this broker has, are left out.
+   */
   get disturbances(): Sign[] {
     const { disturbances, hasPlayedNode } = this.journal.scopes();
     const brokers = this.#session.nodes.map(({ id }) => id);
@@ -165,12 +191,12 @@ export class CaseData {
     return hasPlayedNode ? [] : disturbances.find(brokers, this.journal.calls).filter(isOfCase);
   }
 
-  /** A response has lacked a record before others that it had. No replica that lags does that. */
+  /** Whether a Fetch response has skipped a record and served later ones. No replica that lags does that. */
   get hasSkippedRecords(): boolean {
     return this.acknowledged.partitions.some(({ hasSkippedRecords }) => hasSkippedRecords);
   }
 
-  /** A leader or coordinator has moved by itself. */
+  /** Whether a leader or coordinator has moved by itself. */
   get hasMoved(): boolean {
     return this.disturbances.some(({ kind }) => kind === 'move');
   }
@@ -180,18 +206,22 @@ export class CaseData {
     return this.#controlNames.filter((name) => this.journal.scopes().topics.states.has(name));
   }
 
-  /** The time that the case has waited since the last repair counts. */
+  /** The time by which the cluster must have recovered, counted from the last fault or repair. */
   get #deadlineMs(): number {
     return Math.max(...this.journal.calls.map(({ doneMs = 0 }) => doneMs)) + this.#recoveryMs;
   }
 
+  /** How long the cluster may take to recover: at least twice the subject's failover time. */
   get #recoveryMs(): number {
     const { subject, deadlines } = this.#session;
     const waitMs = Math.max(thresholds.recoveryMs, 2 * (subject.waits?.failoverMs ?? 0));
     return Math.max(waitMs, deadlines.scaled(waitMs));
   }
 
-  /** Reads until the deadline, or until a node has ended. With the deadline 0 no recovery is expected. */
+  /**
+   * Reads until all data is decided, the deadline passes or a node has ended, and sets `unreadable` if a
+   * leader keeps refusing Fetch. With the deadline 0 no recovery is expected.
+   */
   async #awaitRecovery(read: FinalRead, deadlineMs: number): Promise<void> {
     let mayRecover = deadlineMs > 0;
     let endLateWait: (() => void) | undefined;
@@ -217,7 +247,10 @@ export class CaseData {
     return (await Promise.all(nodes.map(({ id }) => hasEnded(subject, id)))).includes(true);
   }
 
-  /** A read is late after the time of a failover, and at once if a leader repeats an error of another cause. */
+  /**
+   * Tells the watcher if the read is late, and returns the function that ends this late wait. A read is late
+   * after the time of a failover, and at once if a leader repeats an error of another cause.
+   */
   #noteIfLate(read: FinalRead): (() => void) | undefined {
     const { watcher } = this;
     const waitedMs = this.journal.nowMs() - read.beganMs;
@@ -231,6 +264,10 @@ export class CaseData {
     });
   }
 
+  /**
+   * Runs `work` with a new `FinalRead` and its own client, which it closes afterwards. Failures of the
+   * subject are ignored.
+   */
   async #withRead(work: (read: FinalRead) => Promise<void>): Promise<void> {
     const reader = new Reader(this.#session);
     this.#controlNames.push(this.#controlName(this.#controlNames.length));
@@ -240,22 +277,28 @@ export class CaseData {
     await reader.client.dispose().catch(withoutResult);
   }
 
-  #count(read: FinalRead): void {
+  /**
+   * Sets `readBack`, `isAvailable` and `whyUnread` from the records that the read has found, lost or not
+   * read.
+   */
+  #recordReadBack(read: FinalRead): void {
     const { topics, groups } = read.open;
     const counts = { found: 0, lost: 0, unread: this.#unserved + topics.size + groups.size };
-    const isOld = ({ sentMs }: { readonly sentMs: number }): boolean => sentMs < read.beganMs;
+    const wasSentBeforeRead = ({ sentMs }: { readonly sentMs: number }): boolean => sentMs < read.beganMs;
     for (const scope of this.acknowledged.partitions) {
       const { log } = scope;
-      const unread = read.unreadIn(scope).filter(isOld).length;
-      counts.found += log.requiredAt(read.wallMs).filter(isOld).length - unread + log.moved;
+      const unread = read.unreadIn(scope).filter(wasSentBeforeRead).length;
+      counts.found += log.requiredAt(read.wallMs).filter(wasSentBeforeRead).length - unread + log.moved;
       counts.lost += log.lost;
       counts.unread += unread + log.unserved + log.displaced.length;
     }
+
     const { calls } = this.journal;
     const { faults, withoutEffect } = faultKinds(calls);
     const failed = failedFault(calls);
     // What was read has not survived the fault that was asked for.
     if (failed) [counts.found, counts.unread] = [0, counts.unread + counts.found];
+
     this.readBack = { ...counts, faults, ...(withoutEffect.length > 0 && { withoutEffect }) };
     this.isAvailable = read.isDone;
     this.whyUnread = this.isAvailable

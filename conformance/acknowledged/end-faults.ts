@@ -10,7 +10,11 @@ import { withoutResult } from './reader.ts';
 import type { ClusterWatch, ControlCall } from './state/cluster-watch.ts';
 import { lastingFaults } from './state/faults.ts';
 
-/** Returns why a node has not started. The nodes in `mayHaveEnded` are started too if they have. Cases that have shared their faults may call it at the same time. */
+/**
+ * Repairs the lasting faults and starts the stopped nodes, also those in `mayHaveEnded` whose process has
+ * ended. Returns why a node has not started, if one has not. Cases that have shared their faults may call it
+ * at the same time.
+ */
 export const endFaults = async (
   watch: ClusterWatch,
   session: Session,
@@ -19,19 +23,23 @@ export const endFaults = async (
   await watch.whenIdle(async () => {
     const lasting = lastingFaults(watch.calls);
     for (const fault of lasting) await repair(session.subject, fault)?.catch(withoutResult);
+
     const stopped = lasting
       .filter(({ operation }) => operation === 'node.stop')
       .map(({ args }) => args.node!);
     for (const node of mayHaveEnded)
       if (!stopped.includes(node) && (await hasEnded(session.subject, node))) stopped.push(node);
+
     const brokers = stopped.filter((node) => session.nodes.some(({ id }) => id === node));
     const others = stopped.filter((node) => !brokers.includes(node));
     return (await startAll(session.subject, others)) ?? (await startAll(session.subject, brokers));
   });
 
+/** Whether the adapter reports that the node's process has ended. False if it cannot tell. */
 export const hasEnded = async (subject: Subject, node: number): Promise<boolean> =>
   (await perform(subject, 'node.alive', { node }).catch(withoutResult))?.alive === false;
 
+/** Undoes a pause, a network fault or an outage of the remote tier. Returns `undefined` for other faults. */
 function repair(
   subject: Subject,
   { operation, args: { node = 0, from = 0, to = 0 } }: ControlCall,
@@ -42,7 +50,10 @@ function repair(
   return operation === 'remote.set' ? subject.call(operation, { isDown: false }) : undefined;
 }
 
-/** All at once, because a node may not get ready without a majority. */
+/**
+ * Starts the nodes, and returns the message of the first failure, if any. They start in parallel, because a
+ * node may not get ready without a majority.
+ */
 async function startAll(subject: Subject, nodes: readonly number[]): Promise<string | undefined> {
   const outcomes = await Promise.allSettled(
     nodes.map(async (node) => await perform(subject, 'node.start', { node })),

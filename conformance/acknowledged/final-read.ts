@@ -25,19 +25,21 @@ interface Control {
 
 type Group = AcknowledgedData['groups'][number];
 
-const [firstPauseMs, longestPauseMs] = [50, 2_000];
+const firstPauseMs = 50;
+const longestPauseMs = 2_000;
 
 export class FinalRead {
-  /** What is not decided yet. */
+  /** The data that is not decided yet. These sets only shrink. */
   readonly open: { topics: Set<TopicState>; partitions: Set<PartitionScope>; groups: Set<Group> };
   readonly beganMs: number;
+  /** The subject's wall clock at the start of the last pass, by which records expire. */
   wallMs = 0;
   /** Called after each pass of `until` that leaves data undecided. It returns whether a recovery can come. */
   afterPass = async (): Promise<boolean> => true;
   readonly #reader: Reader;
   readonly #journal: Journal;
   readonly #data: AcknowledgedData;
-  /** Of the control topic and of the control group. */
+  /** The name of the control topic and of the control group. */
   readonly #controlName: string;
   readonly #controls = new Map<PartitionScope, Control>();
   readonly #suspectSinceMs = new Map<object, number>();
@@ -46,6 +48,9 @@ export class FinalRead {
   #passes = 0;
   #passBeganMs = 0;
 
+  /**
+   * Begins with all acknowledged data undecided, except data whose API for reading the broker does not offer.
+   */
   constructor(reader: Reader, journal: Journal, data: AcknowledgedData, controlName: string) {
     this.#reader = reader;
     this.#journal = journal;
@@ -130,12 +135,15 @@ export class FinalRead {
     return lasting && (await this.#servesFetch(lasting.node)) ? lasting : undefined;
   }
 
-  /** Reads until all is decided. After the deadline there is still time for a control. */
+  /**
+   * Reads in passes until all data is found or shown to be lost, or until the deadline. Even with a deadline
+   * in the past there is time for a control.
+   */
   async until(deadlineMs: number): Promise<void> {
     let mayRecover = true;
     const endMs = (): number => Math.max(mayRecover ? deadlineMs : 0, this.beganMs + 2 * this.#settleMs);
 
-    await this.#repeat(endMs, async (isLast) => {
+    await this.#repeatPasses(endMs, async (isLast) => {
       const { topics, partitions, groups } = this.open;
       for (const topic of topics) if (await this.#decideTopic(topic, isLast)) topics.delete(topic);
       for (const scope of partitions) if (await this.#decideRecords(scope, isLast)) partitions.delete(scope);
@@ -144,12 +152,15 @@ export class FinalRead {
     });
   }
 
-  /** Before a fault: finds out what the cluster returns, and takes nothing for lost. */
+  /**
+   * Reads until the cluster has served all data, for at most the settling time. It takes nothing for lost,
+   * because it runs before a fault.
+   */
   async untilServed(): Promise<void> {
     const endMs = (): number => this.beganMs + this.#settleMs;
-    await this.#repeat(endMs, async () => {
+    await this.#repeatPasses(endMs, async () => {
       const { topics, partitions, groups } = this.open;
-      for (const topic of topics) if (this.#isKnown(topic)) topics.delete(topic);
+      for (const topic of topics) if (this.#isKnownToHalf(topic)) topics.delete(topic);
       for (const scope of partitions) if (await this.#isServed(scope)) partitions.delete(scope);
       for (const group of groups)
         if ((await this.#fetchCommits(group)).wrong?.length === 0) groups.delete(group);
@@ -160,6 +171,7 @@ export class FinalRead {
   async writeEverywhere(value: string): Promise<void> {
     const { topics } = this.#journal.scopes();
     if (this.#passes === 0) await this.#describeTopics();
+
     const all = this.#data.topics.flatMap(({ name }) => topics.partitionsOf(name));
     const refused = await this.#writeTo(
       all.filter(({ isUnreadable }) => !isUnreadable),
@@ -168,22 +180,31 @@ export class FinalRead {
     // Without a new record, a loss of the latest writes would not show.
     if (refused.length > 0) await this.#describeTopics();
     await this.#writeTo(refused, value);
+
     for (const { group, offsets } of this.#data.groups) {
       const first = offsets[0]!;
       if (Number.isSafeInteger(first.offset)) await this.#reader.commit(group.id, first, first.offset! + 1);
     }
   }
 
+  /**
+   * Returns the required records that this read has not fetched, or that the last stable offset holds back.
+   */
   unreadIn({ log }: PartitionScope): RequiredRecord[] {
     this.#journal.scopes();
     return log.requiredAt(this.wallMs).filter((record) => !this.#wasRead(record) || log.isHeldBack(record));
   }
 
+  /** How long a wrong state must last before it counts. */
   get #settleMs(): number {
     return Math.max(thresholds.settleMs, this.#reader.session.deadlines.scaled(thresholds.settleMs));
   }
 
-  async #repeat(endMs: () => number, pass: (isLast: boolean) => Promise<void>): Promise<void> {
+  /**
+   * Refreshes the metadata and calls `pass`, with growing pauses, until all data is decided. The first pass
+   * that begins after `endMs` is the last.
+   */
+  async #repeatPasses(endMs: () => number, pass: (isLast: boolean) => Promise<void>): Promise<void> {
     for (let pauseMs = firstPauseMs; !this.isDone; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
       this.#passBeganMs = this.#journal.nowMs();
       const isLast = this.#passBeganMs >= endMs();
@@ -194,7 +215,7 @@ export class FinalRead {
     }
   }
 
-  /** Returns the partitions that have not acknowledged it. */
+  /** Writes the value to each partition, and returns those that have not acknowledged it. */
   async #writeTo(scopes: readonly PartitionScope[], value: string): Promise<PartitionScope[]> {
     const refused: PartitionScope[] = [];
     for (const scope of scopes) {
@@ -205,6 +226,7 @@ export class FinalRead {
     return refused;
   }
 
+  /** Whether a Fetch has returned the record since this read began. */
   #wasRead({ readAtMs = 0 }: RequiredRecord): boolean {
     return readAtMs > this.beganMs;
   }
@@ -213,13 +235,17 @@ export class FinalRead {
     return this.#leaders.get(`${topic.name} ${index}`);
   }
 
+  /** Whether the settling time has passed since the first call for this topic, partition or group. */
   #hasLasted(suspect: object): boolean {
     const nowMs = this.#journal.nowMs();
     if (!this.#suspectSinceMs.has(suspect)) this.#suspectSinceMs.set(suspect, nowMs);
     return nowMs - this.#suspectSinceMs.get(suspect)! >= this.#settleMs;
   }
 
-  /** Asks every broker. If they name different leaders, each is believed in turn. */
+  /**
+   * Asks every running broker for the topics, and notes their leaders and the wall clock. If brokers name
+   * different leaders, each is believed in turn.
+   */
   async #describeTopics(): Promise<void> {
     const { running, client } = this.#reader;
     const names = this.#data.topics.map(({ name }) => name);
@@ -232,24 +258,34 @@ export class FinalRead {
     this.#journal.scopes();
   }
 
-  /** The answers of this pass. */
+  /**
+   * Divides the brokers that have answered in this pass by whether they describe all acknowledged partitions.
+   */
   #viewsOf({ views, acknowledged }: TopicState): Record<'having' | 'lacking', [number, PartitionCount][]> {
     const fresh = [...views].filter(([, { event }]) => event.atMs > this.#passBeganMs);
     const having = fresh.filter(([, { count }]) => count >= (acknowledged?.count ?? 0));
     return { having, lacking: fresh.filter((view) => !having.includes(view)) };
   }
 
-  /** A single broker that lacks a topic has another bug than a loss. */
-  #isKnown(topic: TopicState): boolean {
+  /**
+   * Whether at least half of the running brokers have described the whole topic in this pass. A single broker
+   * that lacks a topic has another bug than a loss.
+   */
+  #isKnownToHalf(topic: TopicState): boolean {
     return 2 * this.#viewsOf(topic).having.length >= this.#reader.running.length;
   }
 
-  /** A topic is lost if no broker describes it, and most of them say so. */
+  /**
+   * Returns whether the topic is decided, and records a violation if most brokers lack it. It is lost with
+   * its records if no broker describes it, and disputed if only a minority does in the last pass.
+   */
   async #decideTopic(topic: TopicState, isLast: boolean): Promise<boolean> {
     const { acknowledged } = topic;
-    if (acknowledged === undefined || this.#isKnown(topic)) return true;
+    if (acknowledged === undefined || this.#isKnownToHalf(topic)) return true;
+
     const { having, lacking } = this.#viewsOf(topic);
     if (2 * lacking.length <= this.#reader.running.length) return false;
+
     const [node, { count, event }] = lacking[0]!;
     const isLost = having.length === 0;
     // Without a fault, a topic that brokers have yet to describe violates a rule about its creation.
@@ -258,6 +294,7 @@ export class FinalRead {
       ? this.#hasLasted(topic) && (await this.#knowsNewerTopic(node, this.#passBeganMs))
       : isLast;
     if (!isDecided) return false;
+
     const { topics } = this.#journal.scopes();
     const scope = topics.partition(topic.name, count);
     const violates = isLost ? 'topic' : 'disputed';
@@ -270,6 +307,7 @@ export class FinalRead {
     } as const;
     scope.contradict(contradiction);
     if (!isLost) return true;
+
     for (const { log } of topics.partitionsOf(topic.name).filter(({ index }) => index >= count)) {
       log.displace(log.requiredAt(this.wallMs), Object.assign(contradiction, { isLoss: true }));
       log.findDisplaced(Infinity);
@@ -302,29 +340,40 @@ export class FinalRead {
     return await this.#reader.client.within(this.#settleMs, servesControl, Boolean, { intervalMs: 1_000 });
   }
 
+  /** Fetches the partition, and returns whether all required records were served below the high watermark. */
   async #isServed(scope: PartitionScope): Promise<boolean> {
     const leader = this.#leaderOf(scope);
     if (leader !== undefined) await this.#scan(leader, scope);
     return this.unreadIn(scope).length === 0 && !this.#mayBeCut(scope);
   }
 
-  /** A batch may be served whole although the log ends within it. The next write then replaces its last records. */
+  /**
+   * Whether a required record lies at or above the high watermark. A batch may be served whole although the
+   * log ends within it. The next write then replaces its last records.
+   */
   #mayBeCut({ log }: PartitionScope): boolean {
     return log.requiredAt(this.wallMs).some(({ offset }) => offset >= log.highWatermark);
   }
 
+  /**
+   * Fetches the partition, and returns whether its records are decided as found, moved or lost. If some are
+   * absent, it writes a control record, by which a later pass decides.
+   */
   async #decideRecords(scope: PartitionScope, isLast: boolean): Promise<boolean> {
     const { log, topic, index } = scope;
     if (topic.acknowledged === undefined || (index >= topic.acknowledged.count && log.lost > 0)) return true;
+
     const leader = this.#leaderOf(scope);
     if (leader === undefined || !(await this.#scan(leader, scope)))
       return log.requiredAt(this.wallMs).length + log.displaced.length === 0;
+
     const unread = this.unreadIn(scope);
     const isComplete = log.displaced.length === 0 && unread.every((record) => this.#wasRead(record));
     const control = this.#controls.get(scope);
     if (control)
       return isComplete ? unread.length === 0 : await this.#decideByControl(leader, scope, control, isLast);
     if (isComplete && !this.#mayBeCut(scope)) return unread.length === 0;
+
     const value = `new record ${Math.round(this.#journal.nowMs())}`;
     const offset = await this.#reader.write(leader, scope, value);
     if (offset !== undefined) this.#controls.set(scope, { offset, value });
@@ -334,6 +383,10 @@ export class FinalRead {
     return true;
   }
 
+  /**
+   * Reports the absent records as missing once the leader serves the newer control record. Returns whether
+   * the partition is decided, which it also is if it serves no written record at all.
+   */
   async #decideByControl(
     leader: number,
     scope: PartitionScope,
@@ -345,6 +398,7 @@ export class FinalRead {
     const absent = this.unreadIn(scope).filter(
       (record) => !this.#wasRead(record) && record.sentMs < this.beganMs,
     );
+
     if (!log.servedWith(control.value, this.#passBeganMs)) {
       if (!isLast && !this.#hasLasted(scope)) return false;
       // The scan has stopped before the control record. That may pass, as with a slow remote tier.
@@ -354,11 +408,16 @@ export class FinalRead {
       scope.isUnreadable ||= !isServed && !log.wasReadBack;
       if (!isServed || !isLast) return scope.isUnreadable;
     }
+
     log.missing(absent, lastRead!);
     log.findDisplaced(this.#passBeganMs);
     return true;
   }
 
+  /**
+   * Fetches the log from its leader, a second time with read_committed if it has transactions. Returns
+   * whether the leader has served it.
+   */
   async #scan(leader: number, scope: PartitionScope): Promise<boolean> {
     const records = scope.log.acknowledgedRecords;
     const from = scope.log.isWhole ? 0 : (records[0]?.offset ?? 0);
@@ -371,6 +430,7 @@ export class FinalRead {
     return isServed;
   }
 
+  /** Remembers the error of the last scan and since when it repeats, or forgets it after a success. */
   #noteScan(scope: PartitionScope): void {
     const { failedFetch } = this.#reader;
     const before = this.#failedFetches.get(scope);
@@ -382,7 +442,10 @@ export class FinalRead {
     this.#failedFetches.set(scope, { ...failedFetch, firstMs: isRepeated ? before.firstMs : lastMs, lastMs });
   }
 
-  /** Without `wrong` there was no answer that could be compared. */
+  /**
+   * Fetches the offsets of a group, and returns those that contradict its commits. `wrong` is absent if no
+   * response could be compared; `isStable` says whether the request had RequireStable.
+   */
   async #fetchCommits({ group, offsets }: Group): Promise<{ isStable: boolean; wrong?: CommittedOffset[] }> {
     const sinceMs = this.#journal.nowMs();
     const isStable = await this.#reader.fetchOffsets(group.id, offsets);
@@ -394,15 +457,21 @@ export class FinalRead {
     return { isStable, wrong: due.filter(({ fetched }) => fetched!.contradiction) };
   }
 
+  /**
+   * Fetches the offsets of a group, and returns whether they are decided. An offset that stays wrong is
+   * recorded as a violation, unless the broker ignores a new commit too.
+   */
   async #decideCommits({ group, offsets }: Group, isLast: boolean): Promise<boolean> {
     const { isStable, wrong } = await this.#fetchCommits({ group, offsets });
     if (wrong === undefined) return false;
     if (wrong.length === 0) return true;
     if (!isLast && !this.#hasLasted(group)) return false;
+
     group.isUnreadable =
       !offsets.some(({ wasReturned }) => wasReturned) && (await this.#ignoresCommit(wrong[0]!));
     // Without RequireStable a new coordinator may answer from a high watermark that lags (AMB-GOF-2).
     if (!group.isUnreadable && !isStable && !isLast) return false;
+
     if (!group.isUnreadable) group.contradict({ violates: 'commit', ...wrong[0]!.fetched!.contradiction! });
     for (const each of wrong) each.forget();
     return true;

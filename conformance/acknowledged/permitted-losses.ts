@@ -8,6 +8,7 @@ import type { ControlCall } from './state/cluster-watch.ts';
 import { byTime } from './state/events.ts';
 import type { PartitionScope } from './state/partition-scope.ts';
 
+/** What the runner has done to the cluster during one case. */
 export interface Treatment {
   readonly calls: readonly ControlCall[];
   readonly brokers: readonly number[];
@@ -36,7 +37,10 @@ const wipesOf = ({ calls }: Treatment): ControlCall[] =>
 const powerLossesOf = ({ calls }: Treatment): ControlCall[] =>
   calls.filter(({ args }) => args.powerLoss !== undefined);
 
-/** Whether its other replicas had all records each time that one node has lost some. */
+/**
+ * Whether the partition has at least three replicas, and all were in sync again between each two of these
+ * wipes or power losses. The other replicas then had all records each time that one node lost some.
+ */
 function isReplicatedThrough(
   losses: readonly ControlCall[],
   { calls }: Treatment,
@@ -77,6 +81,10 @@ export function whyAnythingMayBeLost(
   return wipes.length > 0 && !hasOtherCopies ? 'a wipe may have removed the last copy' : undefined;
 }
 
+/**
+ * Whether a correct cluster may lose records of this partition: after an invalid batch, a possible unclean
+ * election, or wipes and power losses that its replicas do not cover.
+ */
 export function mayLoseRecords(treatment: Treatment, partition: PartitionScope): boolean {
   // The state of transactions is not flushed.
   const isFlushed = partition.topic.isFlushed && partition.related.size === 0;
@@ -88,14 +96,21 @@ export function mayLoseRecords(treatment: Treatment, partition: PartitionScope):
   );
 }
 
-/** The runner does not know how many replicas the log of a coordinator has. */
+/**
+ * Whether a correct cluster may lose committed offsets: by expiry, or after any wipe or power loss. The
+ * runner does not know how many replicas the log of a coordinator has.
+ */
 export const mayLoseCommits = (treatment: Treatment): boolean =>
   wipesOf(treatment).length + powerLossesOf(treatment).length > 0 ||
   mayExpire(treatment, 'offsets.retention.minutes');
 
+/**
+ * Whether a record may be stored twice, because the case has sent raw bytes or producers may have expired.
+ */
 export const mayRepeatRecords = (treatment: Treatment): boolean =>
   treatment.hasSentRawBytes ||
   mayExpire(treatment, 'producer.id.expiration.ms', 'transactional.id.expiration.ms');
 
+/** Whether state may have expired: the case has lasted over an hour, or one of these settings was set. */
 const mayExpire = ({ settings, elapsedMs }: Treatment, ...names: readonly string[]): boolean =>
   elapsedMs > expiryMs || names.some((name) => settings.includes(name));

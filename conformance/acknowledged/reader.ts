@@ -32,7 +32,10 @@ import type { FailedFetch } from './unreadable.ts';
 /** The `timeout_ms` of its requests. */
 const timeoutMs = thresholds.probeMs / 2;
 
-/** For `catch`: rethrows only a bug of the runner. */
+/**
+ * For `catch`: turns a failure of the subject or its adapter into `undefined`, and rethrows a bug of the
+ * runner.
+ */
 export function withoutResult(error: unknown): undefined {
   if ([CaseEnded, OperationFailed, AdapterFault, SubjectUnavailable].some((kind) => error instanceof kind))
     return undefined;
@@ -58,13 +61,15 @@ export class Reader extends FailoverClient {
     this.#transcript = transcript;
   }
 
+  /** The ids of the brokers that are running. */
   get running(): number[] {
     return runningNodes(this.session).map(({ id }) => id);
   }
 
-  /** Before version 4, asking for a topic by name may create it. */
+  /** Asks a node for the metadata of these topics, and remembers their ids. */
   async describe(node: number, topics: readonly string[]): Promise<ResponseOf<'Metadata'> | undefined> {
-    const needsIds = ['Produce', 'Fetch'].some((api) => this.#lowest(api) >= 13);
+    const needsIds = ['Produce', 'Fetch'].some((api) => this.#lowestVersion(api) >= 13);
+    // Before version 4, asking for a topic by name may create it.
     const response = await this.#send(node, 'Metadata', needsIds ? 12 : 9, (version) =>
       version >= 4 ? byName(version, topics) : { topics: version === 0 ? [] : null },
     );
@@ -73,7 +78,10 @@ export class Reader extends FailoverClient {
     return response;
   }
 
-  /** With one replica or, where that is refused, with as many as there are nodes. Without CreateTopics it asks for the topic by name. */
+  /**
+   * Creates a topic of one partition, with the subject's replication factor (by default 1) or, where that is
+   * refused, with a replica on each node. Without CreateTopics it asks for the topic by name.
+   */
   async createTopic(node: number, name: string): Promise<void> {
     const { limits, nodes } = this.session;
     if (!this.client.versions('CreateTopics'))
@@ -85,6 +93,9 @@ export class Reader extends FailoverClient {
     }
   }
 
+  /**
+   * Sends FindCoordinator for the group or transactional id to a node. Only the journal uses the response.
+   */
   async locate(node: number, { keyType, id: key }: CoordinatedScope): Promise<void> {
     await this.#send(node, 'FindCoordinator', 3, (version) => ({
       key,
@@ -96,9 +107,17 @@ export class Reader extends FailoverClient {
   async scan(node: number, scope: PartitionScope, from: number, isolationLevel = 0): Promise<boolean> {
     this.failedFetch = undefined;
     for (let offset = from; ; ) {
-      const asked = { ...this.#placeOf(scope), offset: BigInt(offset), isolationLevel, maxWaitMs: 100 };
-      const response = await this.#send(node, 'Fetch', Math.max(11, this.#lowest('Fetch')), (version) =>
-        fetchBody(version, asked),
+      const asked = {
+        ...this.#partitionFieldsOf(scope),
+        offset: BigInt(offset),
+        isolationLevel,
+        maxWaitMs: 100,
+      };
+      const response = await this.#send(
+        node,
+        'Fetch',
+        Math.max(11, this.#lowestVersion('Fetch')),
+        (version) => fetchBody(version, asked),
       );
       const row = response?.responses[0]?.partitions[0];
       if (row?.errorCode !== NONE && row?.errorCode !== OFFSET_OUT_OF_RANGE) {
@@ -108,7 +127,7 @@ export class Reader extends FailoverClient {
       }
 
       const end = Number(isolationLevel === 1 ? row.lastStableOffset : row.highWatermark);
-      const served = row.errorCode === NONE ? offsetAfter(row.records) : -1;
+      const served = row.errorCode === NONE ? offsetAfterLastBatch(row.records) : -1;
       // A broker that returns no error below its log start offset has not lost the later records.
       const isBelowStart = row.errorCode !== NONE || (served <= offset && offset === from && offset !== end);
       const next = isBelowStart ? await this.#startAbove(node, scope, offset) : served;
@@ -117,19 +136,24 @@ export class Reader extends FailoverClient {
     }
   }
 
-  /** Returns the offset of the record if it is acknowledged. */
+  /** Produces one record with `value` as its key and value, and returns its offset if it is acknowledged. */
   async write(node: number, scope: PartitionScope, value: string): Promise<number | undefined> {
     const records = batch([
       { key: value, value, timestamp: BigInt(Math.floor((await this.client.now()).wallMs)) },
     ]);
-    const response = await this.#send(node, 'Produce', Math.max(9, this.#lowest('Produce')), (version) =>
-      produceBody(version, { ...this.#placeOf(scope), records, timeoutMs }),
+    const response = await this.#send(
+      node,
+      'Produce',
+      Math.max(9, this.#lowestVersion('Produce')),
+      (version) => produceBody(version, { ...this.#partitionFieldsOf(scope), records, timeoutMs }),
     );
     const row = response?.responses[0]?.partitionResponses[0];
     return row?.errorCode === NONE ? Number(row.baseOffset) : undefined;
   }
 
-  /** Returns whether the request had RequireStable. */
+  /**
+   * Sends OffsetFetch for these partitions to the coordinator. Returns whether the request had RequireStable.
+   */
   async fetchOffsets(groupId: string, offsets: readonly CommittedOffset[]): Promise<boolean> {
     const topics = [...new Set(offsets.map(({ topic }) => topic))].map((name) => ({
       name,
@@ -146,7 +170,10 @@ export class Reader extends FailoverClient {
     return stable.requireStable === true;
   }
 
-  /** Returns whether it is acknowledged. A group with members refuses it. */
+  /**
+   * Commits an offset without being a member, and returns whether it is acknowledged. A group with members
+   * refuses it.
+   */
   async commit(groupId: string, { topic, partition }: CommittedOffset, offset: number): Promise<boolean> {
     const body = {
       groupId,
@@ -158,11 +185,15 @@ export class Reader extends FailoverClient {
     return response?.topics[0]?.partitions[0]?.errorCode === NONE;
   }
 
-  #lowest(api: string): number {
+  #lowestVersion(api: string): number {
     return this.client.versions(api)?.min ?? 0;
   }
 
-  #placeOf({ topic: { name }, index }: PartitionScope): { topic: string; id: string; partition: number } {
+  #partitionFieldsOf({ topic: { name }, index }: PartitionScope): {
+    topic: string;
+    id: string;
+    partition: number;
+  } {
     return { topic: name, id: this.#topicIds.get(name) ?? zeroTopicId, partition: index };
   }
 
@@ -171,16 +202,23 @@ export class Reader extends FailoverClient {
     return await this.findCoordinator('group', groupId).catch(withoutResult);
   }
 
-  /** The next offset at which the log may begin, or -1. The broker may report another one than it serves, as Apache Kafka does in TIR-059. */
+  /**
+   * Returns the lowest offset above `offset` at which the log may begin, by ListOffsets or DeleteRecords, or
+   * -1. The broker may report another one than it serves, as Apache Kafka does in TIR-059.
+   */
   async #startAbove(node: number, scope: PartitionScope, offset: number): Promise<number> {
     const response = await this.#send(node, 'ListOffsets', 7, (version) =>
-      listOffsetsBody(version, { ...this.#placeOf(scope), timestamp: -2n }),
+      listOffsetsBody(version, { ...this.#partitionFieldsOf(scope), timestamp: -2n }),
     );
     const reported = Number(response?.topics[0]?.partitions[0]?.offset ?? -1);
     const next = Math.min(...[reported, scope.log.deletedBelow].filter((each) => each > offset));
     return Number.isSafeInteger(next) ? next : -1;
   }
 
+  /**
+   * Sends a request in the newest offered version up to `highest`. If that fails, it closes the connection
+   * and returns `undefined`.
+   */
   async #send<Name extends Api>(
     node: number | undefined,
     api: Name,
@@ -198,7 +236,7 @@ export class Reader extends FailoverClient {
   }
 }
 
-function offsetAfter(records: Uint8Array | null | undefined): number {
+function offsetAfterLastBatch(records: Uint8Array | null | undefined): number {
   const last = batchesOf(records).at(-1);
   return last ? Number(last.baseOffset) + last.lastOffsetDelta + 1 : -1;
 }

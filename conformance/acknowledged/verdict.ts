@@ -63,6 +63,7 @@ const recordCounts = {
   repeated: { missing: 0, extra: 1, changed: 0, repeated: 1 },
 } as const;
 
+/** Judges the acknowledged data of an attempt, and states the result as checks of ACK-001 to ACK-005. */
 export function dataVerdict({
   acknowledged,
   readBack,
@@ -84,6 +85,10 @@ export function dataVerdict({
   return { outcome: failed.length > 0 ? 'violated' : otherwise, observations: [...failed, ...held] };
 }
 
+/**
+ * Returns the rules that the data has tested: those for which it has topics, or records or commits that were
+ * read back.
+ */
 function rulesThatApplyTo({ topics, partitions, groups }: AcknowledgedData): (typeof dataRules)[Violation][] {
   const records = partitions
     .flatMap(({ log, isUnreadable }) => (isUnreadable ? [] : log.acknowledgedRecords))
@@ -98,7 +103,10 @@ function rulesThatApplyTo({ topics, partitions, groups }: AcknowledgedData): (ty
   ];
 }
 
-/** For an application, records that it cannot read are lost. */
+/**
+ * Turns a Fetch that keeps failing into a failed check of ACK-002. It counts as a loss, because an
+ * application cannot read the records.
+ */
 function observationOfUnreadable(fetch: FailedFetch, isAfterFault: boolean): Observation {
   const { scope, after } = fetch;
   const rule = dataRules.missing;
@@ -117,6 +125,7 @@ function observationOfUnreadable(fetch: FailedFetch, isAfterFault: boolean): Obs
   };
 }
 
+/** Turns a finding into a failed check of the requirement that it violates. */
 function observationOf({ violates, scope, event, text, isLoss, isAfterFault }: Finding): Observation {
   const rule = dataRules[violates!];
   const records = recordCounts[violates as keyof typeof recordCounts];

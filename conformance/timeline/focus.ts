@@ -6,7 +6,7 @@
 
 import type { Contradiction, TimelineEvent } from '../acknowledged/state/events.ts';
 import type { Journal } from '../acknowledged/state/journal.ts';
-import { outcomeOf, type Reading, type Scope } from '../acknowledged/state/scope.ts';
+import { outcomeEventOf, type Reading, type Scope } from '../acknowledged/state/scope.ts';
 import { firstError } from '../acknowledged/state/scopes.ts';
 import { isAboutData } from '../driver/checks/consequences.ts';
 import type { Difference } from '../driver/checks/difference.ts';
@@ -144,7 +144,7 @@ function checkedEvent(
   scope: Scope | undefined,
 ): TimelineEvent | undefined {
   const { atMs, node, frames, response, events } = reading;
-  if (events.length === 0) return { atMs, node, frames, ...outcomeOf(reading, firstError(response)) };
+  if (events.length === 0) return { atMs, node, frames, ...outcomeEventOf(reading, firstError(response)) };
   return named.find((each) => each.scope.name === scope?.name)?.event;
 }
 

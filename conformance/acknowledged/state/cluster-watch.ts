@@ -78,16 +78,22 @@ export class ClusterWatch {
     const call: Subject['call'] = (operation, args) => {
       if (operation === 'time.advance') this.#advancedMs += (args as { readonly ms: number }).ms;
       if (operation === 'cluster.start') [this.#calls, this.#lastMs] = [[], 0];
-      return controls.has(operation) ? this.#control(operation, args) : subject.call(operation, args);
+      return controls.has(operation)
+        ? this.#performAndRecord(operation, args)
+        : subject.call(operation, args);
     };
     this.subject = { ...subject, call };
   }
 
+  /** The faults and repairs since the cluster started, oldest first; at most the last `mostCalls`. */
   get calls(): readonly ControlCall[] {
     return this.#calls;
   }
 
-  /** Each call returns a later time, so that times also give the order on a virtual clock. */
+  /**
+   * Reads the subject's clock. Each call returns a later time, so that times also give the order on a virtual
+   * clock.
+   */
   nowMs(): number {
     const { clock, virtualMs } = this.#inner;
     const ms = virtualMs?.() ?? (clock === 'real' ? performance.now() : this.#advancedMs);
@@ -103,10 +109,12 @@ export class ClusterWatch {
     });
   }
 
-  readonly #control: Subject['call'] = async (operation, args) => {
+  /** Performs a fault or repair on the subject, and records it in `calls` with its times and outcome. */
+  readonly #performAndRecord: Subject['call'] = async (operation, args) => {
     const { bytes: _, ...kept } = args as ControlCall['args'] & { readonly bytes?: string };
     const call: ControlCall = { operation, args: kept, atMs: this.nowMs() };
     if (this.#calls.push(call) > mostCalls) this.#calls.shift();
+
     const performing = this.#inner.call(operation, args);
     this.#underWay.add(performing);
     const answer = await performing
@@ -115,12 +123,14 @@ export class ClusterWatch {
         throw error;
       })
       .finally(() => this.#underWay.delete(performing));
+
     call.doneMs = this.nowMs();
     if ('ok' in answer) {
       const { lost, noEffect, skipped, bySignal } = answer.ok as Partial<Operations['node.stop']['ok']>;
       Object.assign(call, { lost, noEffect, skipped, wasKilled: kept.how === 'clean' && bySignal === true });
     }
     if ('error' in answer) call.error = answer.error.code;
+
     // The run keeps this list to count its faults, so it must change in place.
     if ('unsupported' in answer && this.#calls.includes(call))
       this.#calls.splice(this.#calls.indexOf(call), 1);

@@ -14,7 +14,10 @@ interface Commit {
   transaction?: Transaction | undefined;
 }
 
-/** The response with which it has taken effect. */
+/**
+ * Returns the response with which the commit took effect: its acknowledgement, or that of the commit of its
+ * transaction.
+ */
 const effectOf = ({ acknowledged, transaction }: Commit): TimelineEvent | undefined =>
   transaction ? (transaction.end?.isCommit ? transaction.end.event : undefined) : acknowledged;
 
@@ -35,23 +38,26 @@ export class CommittedOffset {
     this.partition = partition;
   }
 
-  /** The last commit that has taken effect. */
+  /** The offset of the last commit that has taken effect, or `undefined` after `forget`. */
   get offset(): number | undefined {
     return this.#isComplete ? this.#commits.findLast(effectOf)?.offset : undefined;
   }
 
-  /** Then a request with RequireStable may be refused. */
+  /**
+   * Whether a commit belongs to a transaction that may be open. A request with RequireStable may then be
+   * refused.
+   */
   get mayBePending(): boolean {
     return this.#commits.some(({ transaction }) => transaction && !transaction.end);
   }
 
-  /** Nothing is required of it any more. */
+  /** Stops requiring the cluster to keep this offset. */
   forget(): void {
     this.#isComplete = false;
   }
 
-  /** The commits so far may or may not be in effect. */
-  mayBeDeleted(): void {
+  /** Marks all commits so far as possibly deleted: each may or may not be in effect. */
+  notePossibleDeletion(): void {
     this.#commits = this.#commits.map(({ offset, transaction }) => ({
       offset,
       sentMs: 0,
@@ -59,6 +65,7 @@ export class CommittedOffset {
     }));
   }
 
+  /** Records a commit that is being sent. Beyond `mostCommits` it drops the oldest acknowledged one. */
   sending({ sentMs }: Request, offset: number, transaction: Transaction | undefined): void {
     if (this.#commits.push({ offset, sentMs, transaction }) <= mostCommits) return;
     const old = this.#commits.findIndex(({ acknowledged }) => acknowledged);
@@ -66,18 +73,26 @@ export class CommittedOffset {
     this.#commits.splice(Math.max(0, old), 1);
   }
 
+  /** Marks the commits of this request as acknowledged. */
   acknowledged({ sentMs }: Request, event: TimelineEvent, transaction: Transaction | undefined): void {
     for (const commit of this.#commits.filter((each) => each.sentMs === sentMs))
       Object.assign(commit, { acknowledged: event, transaction });
   }
 
-  /** Notes a response. A former coordinator may return an old offset, so only the final read makes a loss of that. */
+  /**
+   * Records the offset that OffsetFetch has returned, and returns its contradiction with the commits, if any.
+   * A former coordinator may return an old offset, so only the final read makes a loss of that.
+   */
   returned({ sentMs }: Request, offset: number, event: TimelineEvent): Contradiction | undefined {
     this.fetched = { sentMs, contradiction: this.#contradictionOf(sentMs, offset, event) };
     this.wasReturned ||= offset === this.offset;
     return this.fetched.contradiction;
   }
 
+  /**
+   * Returns a contradiction if the offset was committed only in aborted transactions, or if it is neither the
+   * last one that took effect before `askedMs` nor that of a concurrent or later commit.
+   */
   #contradictionOf(askedMs: number, offset: number, event: TimelineEvent): Contradiction | undefined {
     const isBefore = (commit: Commit, ms: number): boolean => (effectOf(commit)?.atMs ?? Infinity) < ms;
     const same = this.#commits.filter((each) => each.offset === offset);

@@ -35,6 +35,7 @@ export class CoordinatedScope extends Scope {
     return [...this.#offsets.values()];
   }
 
+  /** Returns the commits of this group for a partition, creating the entry on first use. */
   offsetOf(topic: string, partition: number): CommittedOffset {
     return entryOf(this.#offsets, `${topic}-${partition}`, () => new CommittedOffset(topic, partition));
   }
@@ -43,17 +44,19 @@ export class CoordinatedScope extends Scope {
     return !this.mayExpire && this.#openDeletions === 0;
   }
 
-  /** A request to delete the group or some of its offsets is sent. */
+  /** Records that a request to delete the group or some of its offsets is being sent. */
   deleting(): void {
     this.#openDeletions++;
     this.#generation = undefined;
   }
 
+  /** Records the response to a deletion. Each earlier commit of the group may be gone from now on. */
   deleted(): void {
     this.#openDeletions--;
-    for (const offset of this.offsets) offset.mayBeDeleted();
+    for (const offset of this.offsets) offset.notePossibleDeletion();
   }
 
+  /** Records that FindCoordinator has named `node`. A new coordinator becomes an event of the timeline. */
   located(reading: Reading, node: number): void {
     const isKnown = node === this.#coordinator || node === this.#views.get(reading.node);
     this.#views.set(reading.node, node);
@@ -70,6 +73,9 @@ export class CoordinatedScope extends Scope {
     this.add(reading, { kind: 'role', node, text, caption: 'coordinator', role: 'coordinator' });
   }
 
+  /**
+   * Records the generation that JoinGroup has returned, and a contradiction if the generation has gone back.
+   */
   joined(reading: Reading, id: number): void {
     const before = this.#generation;
     const text = `admits a member to generation ${id}`;
@@ -78,7 +84,7 @@ export class CoordinatedScope extends Scope {
       text,
       caption: `gen. ${id}`,
     });
-    this.#sight('generation', { value: `${id}`, event });
+    this.#addSighting('generation', { value: `${id}`, event });
     if (!before || id > before.id) this.#generation = { id, event };
     else if (id < before.id && before.event.atMs < reading.sentMs)
       this.contradict({
@@ -89,49 +95,64 @@ export class CoordinatedScope extends Scope {
       });
   }
 
+  /** Records the member epoch that ConsumerGroupHeartbeat has returned. */
   heartbeat(reading: Reading, { memberEpoch }: Tree): void {
     const kind = memberEpoch === reading.request.memberEpoch ? 'other' : 'state';
     this.add(reading, { kind, text: `gives a member epoch ${memberEpoch}`, caption: `epoch ${memberEpoch}` });
   }
 
+  /** Records that the coordinator has acknowledged a commit for a partition. */
   committed(reading: Reading, partition: string, offset: number, transaction: Transaction | undefined): void {
     const { producerId, generationIdOrMemberEpoch: generation } = reading.request;
     const ofMember = Number(generation) >= 0 ? ` with generation ${generation}` : '';
     const remark = transaction ? ` in a transaction of producer ${producerId}` : ofMember;
     const text = `acknowledges the commit of offset ${offset} for ${partition}${remark}`;
     const event = this.add(reading, { kind: 'write', text, caption: `commit ${offset}` });
-    this.#sight(partition, { value: `${offset}`, event });
+    this.#addSighting(partition, { value: `${offset}`, event });
     this.#offsets.get(partition)?.acknowledged(reading, event, transaction);
   }
 
+  /**
+   * Records the offset that OffsetFetch has returned, and a contradiction if the commits do not permit it.
+   */
   fetched(reading: Reading, partition: string, offset: number): void {
     const text = `returns ${offset < 0 ? 'no committed offset' : `the committed offset ${offset}`} for ${partition}`;
     const event = this.add(reading, { kind: 'other', text, caption: `offset ${offset}` });
-    this.#sight(partition, { value: offset < 0 ? undefined : `${offset}`, event });
+    this.#addSighting(partition, { value: offset < 0 ? undefined : `${offset}`, event });
     const contradiction = this.#offsets.get(partition)?.returned(reading, offset, event);
     if (contradiction) this.contradict(contradiction);
   }
 
+  /**
+   * Records the result of InitProducerId, and a contradiction if the epoch of the same producer id has not
+   * risen.
+   */
   initialized(reading: Reading, { producerId, producerEpoch }: Tree): void {
-    const [id, epoch, before] = [String(producerId), Number(producerEpoch), this.#producer];
+    const id = String(producerId);
+    const epoch = Number(producerEpoch);
+    const before = this.#producer;
     const text = `issues producer id ${id}, epoch ${epoch}`;
     const event = this.add(reading, { kind: 'state', text, caption: `epoch ${epoch}` });
-    this.#sight('producer', { value: `id ${id}, epoch ${epoch}`, event });
+    this.#addSighting('producer', { value: `id ${id}, epoch ${epoch}`, event });
     this.#producer = { id, epoch, event };
     // A producer that names its epoch may be repeating its request.
     if (before?.id === id && epoch <= before.epoch && Number(reading.request.producerEpoch ?? -1) < 0)
       this.contradict({ event, earlier: before.event, text: `${text} again`, about: reading.api });
   }
 
+  /** Records that EndTxn has succeeded, which decides the outcome of the open transaction. */
   ended(reading: Reading): void {
     const isCommit = reading.request.committed === true;
     const caption = isCommit ? 'commit' : 'abort';
     const text = `acknowledges the ${caption} of the transaction of producer ${reading.request.producerId}`;
     const event = this.add(reading, { kind: 'state', text, caption, isOutcome: true });
-    this.#sight('outcome', { value: caption, event });
+    this.#addSighting('outcome', { value: caption, event });
     this.transactions.ended(reading, event);
   }
 
+  /**
+   * Returns the table of the values seen for each partition and state, with the contradicting ones marked.
+   */
   comparison(): Comparison {
     const judged = (each: Sighting): Sighting => ({
       ...each,
@@ -141,8 +162,11 @@ export class CoordinatedScope extends Scope {
     return { heading: 'partition or state', rows: shown.map(([key, all]) => [key, all.map(judged)]) };
   }
 
-  /** Keeps the last ones up to the first contradiction about data. */
-  #sight(key: string, sighting: Sighting): void {
+  /**
+   * Adds a value to a row of the comparison. A row keeps its last values up to the first contradiction about
+   * data.
+   */
+  #addSighting(key: string, sighting: Sighting): void {
     if (this.contradictions.some(({ about, event }) => about === 'data' && event.atMs < sighting.event.atMs))
       return;
     const all = this.#sightings.get(key) ?? [];

@@ -10,6 +10,7 @@ import type { ControlCall } from './cluster-watch.ts';
 import { entryOf } from './entries.ts';
 import type { Reading, Scope } from './scope.ts';
 
+/** An observation which suggests that a node has stalled. */
 export interface Sign {
   /** `absence`: the node has left an ISR or the list of brokers. */
   readonly kind: 'move' | 'absence' | 'delay';
@@ -17,14 +18,15 @@ export interface Sign {
   /** Without one it concerns all that the node serves. */
   readonly scope?: Scope;
   readonly text: string;
-  /** It began after this time, as far as that node knew. */
+  /** Returns the time after which the disturbance began, as far as the asked node knew. */
   sinceMs(askedNode: number | string): number;
 }
 
 /** By asked node, when it has last described a state. */
 type Sightings = Map<number | string, number>;
 
-function after(sightings: Sightings | undefined): Sign['sinceMs'] {
+/** Returns a `sinceMs` that gives each node's last sighting as of now, or 0. */
+function sinceLastSighting(sightings: Sightings | undefined): Sign['sinceMs'] {
   const copy = new Map(sightings);
   return (askedNode) => copy.get(askedNode) ?? 0;
 }
@@ -50,6 +52,9 @@ export class Disturbances {
   readonly #brokerSightings: Sightings = new Map();
   #hasAskedForMove = false;
 
+  /**
+   * Notes whether an exchange was late or has asked for a move, and which brokers a Metadata response lists.
+   */
   read(reading: Reading): void {
     const { api, node, response, sentMs, atMs, lastFaultMs } = reading;
     this.#hasAskedForMove ||= movingApis.includes(api);
@@ -58,43 +63,57 @@ export class Disturbances {
     // After a fault a node may wait for others.
     if (lateMs >= thresholds.stallMs && lastFaultMs === undefined) {
       const text = `node ${node} answered ${api} after ${Math.round(lateMs / 1000)} s`;
-      this.#note({ kind: 'delay', node, text, sinceMs: () => sentMs });
+      this.#noteIfFirst({ kind: 'delay', node, text, sinceMs: () => sentMs });
     }
     if (api !== 'Metadata') return;
     const ids = rowsOf(response.brokers).map(({ nodeId }) => Number(nodeId));
-    entryOf(this.#brokerLists, ids.join(), () => ({ ids, sinceMs: after(this.#brokerSightings) }));
+    entryOf(this.#brokerLists, ids.join(), () => ({
+      ids,
+      sinceMs: sinceLastSighting(this.#brokerSightings),
+    }));
     this.#brokerSightings.set(node, sentMs);
   }
 
+  /**
+   * Notes the signs in the metadata of a partition: a higher leader epoch, a node that has left the ISR, or
+   * another leader.
+   */
   described(reading: Reading, scope: Scope, { leaderId, leaderEpoch, isrNodes }: Tree): void {
-    const [leader, epoch] = [Number(leaderId), Number(leaderEpoch ?? -1)];
+    const leader = Number(leaderId);
+    const epoch = Number(leaderEpoch ?? -1);
     const first = this.#epochs.get(scope);
     if (first === undefined && leader >= 0 && epoch >= 0) this.#epochs.set(scope, { epoch, leader });
     if (first && epoch > first.epoch)
-      this.#changed(
+      this.#noteChange(
         'move',
         first.leader,
         scope,
         `the leader epoch of ${scope.name} rose from ${first.epoch} to ${epoch}`,
       );
+
     const isr = isrNodes as number[];
     for (const node of this.#isrs.get(scope) ?? [])
       if (!isr.includes(node))
-        this.#changed('absence', node, scope, `node ${node} left the ISR of ${scope.name}`);
+        this.#noteChange('absence', node, scope, `node ${node} left the ISR of ${scope.name}`);
     this.#isrs.set(scope, isr);
     this.located(reading, scope, 'leader', leader);
   }
 
-  /** `holder` is -1 if there is none. */
+  /**
+   * Records the leader or coordinator that a node names, and notes a move if it has named another one before.
+   * `holder` is -1 if there is none.
+   */
   located({ node, sentMs }: Reading, scope: Scope, role: 'leader' | 'coordinator', holder: number): void {
     const before = this.#holders.get(`${scope.name} ${node}`) ?? -1;
     this.#holders.set(`${scope.name} ${node}`, holder);
     if (before >= 0 && before !== holder)
-      this.#changed('move', before, scope, `the ${role} of ${scope.name} moved away from node ${before}`);
+      this.#noteChange('move', before, scope, `the ${role} of ${scope.name} moved away from node ${before}`);
     entryOf(this.#sightings, scope, (): Sightings => new Map()).set(node, sentMs);
   }
 
-  /** What the case has not caused itself. */
+  /**
+   * Returns the signs that the case has not caused itself, by a fault on that node or by asking for a move.
+   */
   find(brokers: readonly number[], calls: readonly ControlCall[]): Sign[] {
     const touched = calls.flatMap(({ args }) => [args.node, args.from, args.to]);
     const absences = brokers.flatMap((node): Sign[] => {
@@ -106,11 +125,12 @@ export class Disturbances {
     );
   }
 
-  #changed(kind: Sign['kind'], node: number, scope: Scope, text: string): void {
-    this.#note({ kind, node, scope, text, sinceMs: after(this.#sightings.get(scope)) });
+  /** Notes a sign that began after the scope was last described. */
+  #noteChange(kind: Sign['kind'], node: number, scope: Scope, text: string): void {
+    this.#noteIfFirst({ kind, node, scope, text, sinceMs: sinceLastSighting(this.#sightings.get(scope)) });
   }
 
-  #note(sign: Sign): void {
+  #noteIfFirst(sign: Sign): void {
     entryOf(this.#signs, `${sign.kind} ${sign.node} ${sign.scope?.name}`, () => sign);
   }
 }

@@ -77,6 +77,7 @@ export const rangeText = (first: number, last: number): string =>
 
 const shownRanges = 4;
 
+/** Merges adjacent ranges of offsets, and returns them with the text and caption of their acknowledgement. */
 export function acknowledgement(
   ranges: readonly OffsetRange[],
 ): Pick<TimelineEvent, 'text' | 'caption' | 'offsets'> {
@@ -86,7 +87,9 @@ export function acknowledgement(
     if (before && first <= before[1] + 1) before[1] = Math.max(before[1], last);
     else offsets.push([first, last]);
   }
-  const [first, last] = [offsets[0]![0], offsets.at(-1)![1]];
+
+  const first = offsets[0]![0];
+  const last = offsets.at(-1)![1];
   const list = offsets.map(([from, to]) => (from === to ? from : `${from} to ${to}`)).join(', ');
   return {
     text: `acknowledges ${first === last ? 'offset' : 'offsets'} ${list}`,
@@ -122,7 +125,10 @@ export function condensed(
   return all.sort(byTime);
 }
 
-/** The later event stands for both. */
+/**
+ * Merges two similar events into a copy of the later one. Returns `undefined` if that would list too many
+ * ranges of offsets.
+ */
 function joined(first: TimelineEvent, second: TimelineEvent): TimelineEvent | undefined {
   const sinceMs = first.sinceMs ?? first.atMs;
   if (!first.offsets || !second.offsets)

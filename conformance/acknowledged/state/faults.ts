@@ -16,15 +16,18 @@ export interface FaultEvent extends TimelineEvent {
 const rowGapMs = 50;
 const shownRanges = 3;
 
+/** Turns the control calls into events of the timeline, each lasting fault with the time of its repair. */
 export function faultEvents(calls: readonly ControlCall[]): FaultEvent[] {
-  return rowsOf(calls).map((row) => {
+  return groupIntoRows(calls).map((row) => {
     const call = row[0]!;
     const { operation, args, atMs, error } = call;
     const node = operation === 'link.set' ? commonNode(row)! : (args.node ?? 'remote tier');
     const [text, caption] = operation === 'link.set' ? linkWords(row, node) : wordsOf(call);
+
     if (error !== undefined)
       return { atMs, node, kind: 'fault', text: `${operation} fails with ${error}`, caption: 'failed' };
     if (isRepair(call)) return { atMs, node, kind: 'repair', text, caption };
+
     const event = { atMs, node, kind: 'fault', text, caption } as const;
     const target = targetOf(call);
     if (target === undefined) return event;
@@ -50,7 +53,7 @@ const faultNames: Partial<Record<ControlCall['operation'], string>> = {
 
 const isFault = (call: ControlCall): boolean => !isRepair(call) && kindOf(call) !== undefined;
 
-/** As a subject file names it. */
+/** Returns the kind of a fault as a subject file names it, such as `kill` or `power loss`. */
 export function kindOf({ operation, args: { how, powerLoss, isCut } }: ControlCall): string | undefined {
   if (powerLoss) return 'power loss';
   if (operation === 'link.set' && !isCut) return 'slow link';
@@ -78,7 +81,7 @@ export function faultKinds(calls: readonly ControlCall[]): Record<'faults' | 'wi
 export const failedFault = (calls: readonly ControlCall[]): ControlCall | undefined =>
   calls.find((call) => isFault(call) && call.error !== undefined);
 
-/** A fault of a kind that could never remove data. */
+/** Returns the first fault of a kind whose every call has reported that it cannot remove data. */
 export const faultWithoutEffect = (calls: readonly ControlCall[]): ControlCall | undefined =>
   calls.find(
     (call) =>
@@ -86,7 +89,9 @@ export const faultWithoutEffect = (calls: readonly ControlCall[]): ControlCall |
       calls.every((each) => kindOf(each) !== kindOf(call) || each.noEffect !== undefined),
   );
 
-/** The faults that were not as they were asked for, as parts that a result leaves out. */
+/**
+ * Describes the faults that were not performed as requested, for the list of parts that a result leaves out.
+ */
 export function incompleteFaults(calls: readonly ControlCall[]): string[] {
   const parts = calls.flatMap((call) => {
     const { noEffect, skipped = [], wasKilled } = call;
@@ -98,13 +103,14 @@ export function incompleteFaults(calls: readonly ControlCall[]): string[] {
   return [...new Set(parts)];
 }
 
-/** What a lasting fault and its repair have in common. */
+/** Returns a key that a lasting fault shares with its repair, or `undefined` for a call that is neither. */
 function targetOf({ operation, args: { node, from, to } }: ControlCall): string | undefined {
   if (['node.stop', 'node.start', 'node.pause', 'node.resume'].includes(operation)) return `process ${node}`;
   if (operation === 'disk.fail' || operation === 'disk.mend') return `disk ${node}`;
   return isSwitch(operation) ? `${operation} ${node ?? from} ${to}` : undefined;
 }
 
+/** Whether the same operation both begins a fault and ends it. */
 const isSwitch = (operation: string): boolean =>
   ['link.set', 'node.isolate', 'remote.set'].includes(operation);
 
@@ -113,17 +119,22 @@ const isRepair = ({ operation, args: { isCut, isDown, delayMs } }: ControlCall):
     ? !(isCut || isDown || delayMs)
     : ['node.start', 'node.resume', 'disk.mend'].includes(operation);
 
-function rowsOf(calls: readonly ControlCall[]): ControlCall[][] {
+/**
+ * Groups consecutive calls that change links of one node in the same way. Each other call is a row of its
+ * own.
+ */
+function groupIntoRows(calls: readonly ControlCall[]): ControlCall[][] {
   const rows: ControlCall[][] = [];
   for (const call of calls) {
     const row = rows.at(-1);
-    if (row && continues(row, call)) row.push(call);
+    if (row && continuesRow(row, call)) row.push(call);
     else rows.push([call]);
   }
   return rows;
 }
 
-function continues(row: readonly ControlCall[], call: ControlCall): boolean {
+/** Whether the call makes the same change as the row to another link of the same node, directly after it. */
+function continuesRow(row: readonly ControlCall[], call: ControlCall): boolean {
   const last = row.at(-1)!;
   return (
     [last, call].every(({ operation, error }) => operation === 'link.set' && error === undefined) &&
@@ -135,16 +146,18 @@ function continues(row: readonly ControlCall[], call: ControlCall): boolean {
   );
 }
 
-const endsOf = ({ args }: ControlCall): number[] => [args.from!, args.to!];
+const linkEndsOf = ({ args }: ControlCall): number[] => [args.from!, args.to!];
 
+/** Returns a node that is an end of every link in the row. */
 const commonNode = (row: readonly ControlCall[]): number | undefined =>
-  endsOf(row[0]!).find((node) => row.every((call) => endsOf(call).includes(node)));
+  linkEndsOf(row[0]!).find((node) => row.every((call) => linkEndsOf(call).includes(node)));
 
 type Words = readonly [text: string, caption: string];
 
+/** Returns the text and caption for a change of the links of `node`. */
 function linkWords(row: readonly ControlCall[], node: number | string): Words {
   const { isCut, delayMs, apiKey } = row[0]!.args;
-  const others = [...new Set(row.flatMap(endsOf))].filter((each) => each !== node);
+  const others = [...new Set(row.flatMap(linkEndsOf))].filter((each) => each !== node);
   const peers = `${others.length === 1 ? 'node' : 'nodes'} ${others.join(', ')}`;
   if (delayMs && !isCut) return [`has a delay of ${delayMs} ms on its links with ${peers}`, 'slow link'];
   if (!isCut) return [`is connected with ${peers} again`, 'connected'];
@@ -156,7 +169,7 @@ function linkWords(row: readonly ControlCall[], node: number | string): Words {
   return [`is cut off from ${peers}`, 'cut off'];
 }
 
-function lossText(lost: ControlCall['lost']): string {
+function powerLossText(lost: ControlCall['lost']): string {
   if (lost === undefined) return 'loses power';
   if (lost.length === 0) return 'loses power; no unsynced data was found to remove';
   const largest = lost.toSorted((a, b) => b.end - b.start - (a.end - a.start)).slice(0, shownRanges);
@@ -165,8 +178,9 @@ function lossText(lost: ControlCall['lost']): string {
   return `loses power, and with it ${ranges.join(', ')}${more}`;
 }
 
+/** Returns the text and caption for a fault or repair other than that of a link. */
 function wordsOf({ operation, args: { how, powerLoss, isCut, isDown, path }, lost }: ControlCall): Words {
-  if (powerLoss) return [lossText(lost), 'power loss'];
+  if (powerLoss) return [powerLossText(lost), 'power loss'];
   const words: Partial<Record<ControlCall['operation'], Words>> = {
     'node.stop': how === 'kill' ? ['is killed', 'killed'] : ['is stopped cleanly', 'stopped'],
     'node.start': ['is started', 'started'],

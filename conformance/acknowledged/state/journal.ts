@@ -18,6 +18,7 @@ const budgetBytes = 4 * 1024 * 1024;
 /** What a frame takes besides its bytes. */
 const overheadBytes = 200;
 
+/** The memory that the last frame takes. The request of an exchange was counted when it was sent. */
 const sizeOf = (frames: Frames): number => frames.at(-1)!.bytes.byteLength + overheadBytes;
 
 export class Journal implements ExchangeObserver {
@@ -43,7 +44,7 @@ export class Journal implements ExchangeObserver {
     for (const [name, value] of Object.entries(config)) this.#scopes.topics.defaults.note(name, value);
   }
 
-  /** The faults since it began, whichever case has asked for them. */
+  /** The faults and repairs since the journal began, in its own time, whichever case has asked for them. */
   get calls(): ControlCall[] {
     const sinceBegin = (ms: number): number => ms - this.beganMs;
     return this.watch.calls
@@ -55,11 +56,12 @@ export class Journal implements ExchangeObserver {
       }));
   }
 
-  /** Since it began. */
+  /** Returns the time since the journal began. */
   nowMs(): number {
     return this.watch.nowMs() - this.beganMs;
   }
 
+  /** Queues a request for decoding, and notes whether it is a write, raw bytes or a change in ZooKeeper. */
   sent(request: TranscriptFrame): void {
     this.hasWritten ||= ['Produce', 'OffsetCommit', 'TxnOffsetCommit'].includes(request.api ?? '');
     if (request.api !== undefined) this.#add([request]);
@@ -67,16 +69,21 @@ export class Journal implements ExchangeObserver {
     else this.hasSentRawBytes = true;
   }
 
+  /** Queues a request and its response for decoding. */
   exchanged(request: TranscriptFrame, response: TranscriptFrame): void {
     this.#add([request, response]);
   }
 
-  /** Decodes what is pending. */
+  /** Decodes the pending exchanges, and returns the state of all partitions, groups and transactional ids. */
   scopes(): Scopes {
     for (const reading of this.#decode(this.#pending.length)) this.#readings.set(reading.frames[1], reading);
     return this.#scopes;
   }
 
+  /**
+   * Returns the decoded exchange of these frames. If it was not kept, it is decoded again without side
+   * effects.
+   */
   readingOf(frames: Frames): Reading | undefined {
     const scopes = this.scopes();
     return this.#readings.get(frames[1]) ?? scopes.readAgain(frames);
@@ -89,7 +96,7 @@ export class Journal implements ExchangeObserver {
     this.#readings.clear();
   }
 
-  /** For a soak that goes on with new topics. */
+  /** Discards the exchanges and all state derived from them, for a soak that goes on with new topics. */
   forgetExchanges(): void {
     this.dropFrames();
     const { mostOffsets } = this.#scopes.topics;
@@ -97,6 +104,10 @@ export class Journal implements ExchangeObserver {
     this.#scopes.topics.mostOffsets = mostOffsets;
   }
 
+  /**
+   * Queues frames. While the queue exceeds its budget, the oldest exchanges are decoded and their frames
+   * freed.
+   */
   #add(frames: Frames): void {
     this.#pending.push(frames);
     this.#pendingBytes += sizeOf(frames);
@@ -104,6 +115,7 @@ export class Journal implements ExchangeObserver {
       for (const reading of this.#decode(Math.ceil(this.#pending.length / 8))) dropFramesOf(reading);
   }
 
+  /** Applies the oldest `count` pending entries to the scopes, and returns the exchanges among them. */
   #decode(count: number): Reading[] {
     const { calls } = this;
     return this.#pending.splice(0, count).flatMap((frames) => {
@@ -114,6 +126,7 @@ export class Journal implements ExchangeObserver {
   }
 }
 
+/** Frees the frames of the events of an exchange, except those that show a contradiction. */
 function dropFramesOf({ events }: Reading): void {
   for (const { scope, event } of events)
     if (![...scope.contradictions, ...scope.violations].some((each) => each.event === event))

@@ -21,8 +21,10 @@ export interface RequiredRecord extends ShortRecord {
   readAtMs?: number;
 }
 
+/** All that is known about one offset. */
 interface Slot {
   readonly sightings: Sighting[];
+  /** The first value that was durably acknowledged or served here. It never changes. */
   settled?: Sighting;
   required?: RequiredRecord | undefined;
   served?: { readonly record: ServedRecord; readonly event: TimelineEvent };
@@ -34,14 +36,15 @@ interface Displaced {
   readonly contradiction: Contradiction;
 }
 
-const [rowsBefore, shownRows] = [3, 24];
+const rowsBefore = 3;
+const shownRows = 24;
 /** The default retention of a broker is taken to be longer than this. */
 const leastRetentionMs = 3_600_000;
 const defaultRetentionMs = 7 * 24 * 3_600_000;
 
 export class PartitionLog {
   readonly sent: SentRecords;
-  /** As the last responses have them. */
+  /** The bounds of the log, as the last responses have stated them. */
   startOffset = 0;
   highWatermark = 0;
   lastStableOffset: number | undefined;
@@ -50,13 +53,17 @@ export class PartitionLog {
   /** The number of required records that the log lacks, and of those that it has at another offset. */
   lost = 0;
   moved = 0;
-  /** No read has looked for them yet. */
+  /**
+   * The required records that are not at their offsets, until a read of the whole log has looked for them.
+   */
   readonly displaced: Displaced[] = [];
   /** The number of required records that it did not serve before a restart, and that are no longer required. */
   unserved = 0;
   /** It has served a record at the offset of its acknowledgement. */
   wasReadBack = false;
-  /** Not if the case has written markers itself. */
+  /**
+   * Whether EndTxn tells the outcomes of transactions. It does not if the case has written markers itself.
+   */
   knowsOutcomes = true;
   /** No old offsets were dropped. */
   isWhole = true;
@@ -81,39 +88,47 @@ export class PartitionLog {
     this.#report = report;
   }
 
-  /** With its records a partition may also lose the state of their producers. */
+  /**
+   * Whether deletion, retention or compaction may have removed records. With its records a partition may also
+   * lose the state of their producers.
+   */
   get mayHaveGaps(): boolean {
     return this.deletedBelow > 0 || this.#removals.some((each) => each.byCompaction || each.byRetention);
   }
 
-  /** `isRequired`: the acknowledgement promises that the partition keeps it. */
+  /**
+   * Records the acknowledgement of a record, and reports it if its offset had another value. `isRequired`
+   * says that the acknowledgement promises to keep the record.
+   */
   acknowledged(record: RequiredRecord, isRequired: boolean): void {
     const { offset, value, event } = record;
-    const slot = this.#sight(offset, { value, event });
+    const slot = this.#addSighting(offset, { value, event });
     this.#noteKey(record);
     if (isRequired) slot.settled ??= { value, event };
     const before = slot.required ?? slot.settled;
     if (before && before.value !== value) {
       const text = `acknowledges offset ${offset} again: ${value} replaces ${before.value}`;
-      this.#replaced(slot, { event, offset, text }, isRequired);
+      this.#reportReplaced(slot, { event, offset, text }, isRequired);
     }
     if (isRequired) slot.required ??= record;
   }
 
+  /**
+   * Records a fetched record, and reports it if it replaces another one, is a duplicate, or has the wrong
+   * transaction outcome.
+   */
   served({ sentMs, request }: Reading, record: ServedRecord, event: TimelineEvent): void {
     const { offset, value } = record;
-    const slot = this.#sight(offset, { value, event });
+    const slot = this.#addSighting(offset, { value, event });
     const { required } = slot;
     slot.settled ??= { value, event };
     if (slot.served === undefined) this.#countCopy(slot, record, event);
     slot.served = { record, event };
+
     const change = changeOf(record, required ?? slot.settled);
     if (change !== undefined) {
-      this.#replaced(
-        slot,
-        { event, offset, text: change },
-        required !== undefined && required.event.atMs < sentMs,
-      );
+      const wasRequiredBeforeFetch = required !== undefined && required.event.atMs < sentMs;
+      this.#reportReplaced(slot, { event, offset, text: change }, wasRequiredBeforeFetch);
     } else if (required) {
       required.readAtMs = sentMs;
       this.wasReadBack = true;
@@ -121,13 +136,16 @@ export class PartitionLog {
     }
   }
 
-  /** The response has no records in this range. Those count that were settled before its request. */
+  /**
+   * Reports the absence of the first records in a range that a response lacks, if they were settled before
+   * its request and not aborted. This is no violation yet, because a replica may lag.
+   */
   lacks({ sentMs }: Reading, event: TimelineEvent, from: number, endOffset = Infinity): void {
     for (let at = 0; at < Math.min(endOffset - from, shownRows); at++) {
       const offset = from + at;
       const { settled, required } = this.#slots.get(offset) ?? {};
       if (!settled || settled.event.atMs > sentMs || required?.transaction?.end?.isCommit === false) continue;
-      this.#sight(offset, { value: undefined, event });
+      this.#addSighting(offset, { value: undefined, event });
       this.#contradict(settled, {
         event,
         offset,
@@ -137,21 +155,25 @@ export class PartitionLog {
     }
   }
 
-  /** All that were acknowledged, by their offsets. */
+  /** The durably acknowledged records that were not displaced or released, sorted by offset. */
   get acknowledgedRecords(): RequiredRecord[] {
     return [...this.#slots.values()]
       .flatMap(({ required }) => required ?? [])
       .sort((a, b) => a.offset - b.offset);
   }
 
-  /** Those that no deletion, retention, compaction or abort can have removed. */
+  /**
+   * Returns the acknowledged records that no deletion, retention, compaction or abort can have removed by
+   * this time.
+   */
   requiredAt(wallMs: number): RequiredRecord[] {
     const hasRetention = this.#removals.some(({ byRetention }) => byRetention);
     return this.acknowledgedRecords.filter((record) => {
       const { offset, timestamp, transaction } = record;
-      if (offset < this.deletedBelow || (transaction && !(transaction.end?.isCommit && this.knowsOutcomes)))
-        return false;
-      if (offset < this.startOffset && (hasRetention || timestamp < wallMs - leastRetentionMs)) return false;
+      const mayBeAborted = transaction && !(transaction.end?.isCommit && this.knowsOutcomes);
+      const mayHaveExpired =
+        offset < this.startOffset && (hasRetention || timestamp < wallMs - leastRetentionMs);
+      if (offset < this.deletedBelow || mayBeAborted || mayHaveExpired) return false;
       return !this.#mayBeCompacted(record);
     });
   }
@@ -172,7 +194,11 @@ export class PartitionLog {
     );
   }
 
-  /** The leader has served the whole log since this time. Retention may have removed its expired beginning, whatever log start offset it states. */
+  /**
+   * Stops requiring the expired records at the beginning of the log that were not served since `sinceMs`.
+   * Retention may have removed them, whatever log start offset the leader states. The whole log must have
+   * been read since then.
+   */
   releaseExpired(sinceMs: number, wallMs: number): void {
     const agesMs = this.#removals.flatMap((each) => each.agesMs);
     const expiredBelow = wallMs - (agesMs.length > 0 ? Math.min(...agesMs) : defaultRetentionMs);
@@ -183,7 +209,10 @@ export class PartitionLog {
     }
   }
 
-  /** The leader has served the log without these records. */
+  /**
+   * Reports as a violation that the leader has served the log without these records, and marks them as
+   * displaced.
+   */
   missing(records: readonly RequiredRecord[], event: TimelineEvent): void {
     const [first, ...others] = records;
     if (first === undefined) return;
@@ -195,6 +224,10 @@ export class PartitionLog {
     );
   }
 
+  /**
+   * Moves these records from the required ones to `displaced`, with the contradiction that shows their
+   * absence.
+   */
   displace(records: readonly RequiredRecord[], contradiction: Contradiction): void {
     for (const record of records) {
       this.#slots.get(record.offset)!.required = undefined;
@@ -202,12 +235,16 @@ export class PartitionLog {
     }
   }
 
-  /** The leader has served the whole log since this time. A displaced record that was not in it is lost, unless compaction may have removed it. */
+  /**
+   * Counts each displaced record as moved if it was served at another offset since `sinceMs`, and otherwise
+   * reports it as lost, unless compaction may have removed it. The whole log must have been read since then.
+   */
   findDisplaced(sinceMs: number): void {
     const unclaimed = new Map<string, number>();
     for (const { served, required } of this.#slots.values())
       if (served && served.event.atMs > sinceMs && served.record.value !== required?.value)
         unclaimed.set(served.record.value, (unclaimed.get(served.record.value) ?? 0) + 1);
+
     for (const { record, contradiction } of this.displaced.splice(0)) {
       const copies = unclaimed.get(record.value) ?? 0;
       unclaimed.set(record.value, copies - 1);
@@ -235,7 +272,10 @@ export class PartitionLog {
     return this.wasReadBack && this.displaced.some(isOverwritten);
   }
 
-  /** From now on the partition must keep the records that it has served, and no others. Those since this time need no acknowledgement. */
+  /**
+   * Requires from now on the records that the partition has served, and counts the other required ones as
+   * `unserved`. Records served since `sinceMs` need no acknowledgement.
+   */
   requireServed(sinceMs: number, wallMs: number): void {
     const before = this.requiredAt(wallMs);
     for (const slot of this.#slots.values()) {
@@ -252,11 +292,16 @@ export class PartitionLog {
           ...served.record,
         };
     }
+
     const dropped = before.filter(({ offset }) => !this.#slots.get(offset)!.required);
     this.unserved = this.lost + this.displaced.splice(0).length + dropped.length;
     [this.lost, this.moved] = [0, 0];
   }
 
+  /**
+   * Returns the table of the values seen at the offsets around the contradiction, or else at the last
+   * offsets.
+   */
   comparison(contradiction: Contradiction | undefined): Comparison {
     const all = [...this.#slots].sort(([a], [b]) => a - b);
     const at = all.findIndex(([offset]) => offset === contradiction?.offset);
@@ -276,10 +321,12 @@ export class PartitionLog {
     return isSuperseded || key === 'null' || value === 'null';
   }
 
+  /** Remembers the highest offset of the record's key. */
   #noteKey({ key, offset }: ShortRecord): void {
     this.#lastOffsetOfKey.set(key, Math.max(offset, this.#lastOffsetOfKey.get(key) ?? 0));
   }
 
+  /** Counts a served copy of a value, and reports a duplicate if the log has more copies than were sent. */
   #countCopy(slot: Slot, record: ServedRecord, event: TimelineEvent): void {
     const { offset, value } = record;
     this.#noteKey(record);
@@ -294,6 +341,9 @@ export class PartitionLog {
     this.#contradict(copies[0]!.settled!, { event, offset, text, violates: 'repeated' });
   }
 
+  /**
+   * Reports a violation if a committed record is served as aborted, or an aborted or open one as committed.
+   */
   #compareOutcome(
     { offset, value, isAborted }: ServedRecord,
     required: RequiredRecord,
@@ -305,20 +355,29 @@ export class PartitionLog {
     this.#contradict({ value, event: (end ?? required).event }, { event, offset, text, violates: 'outcome' });
   }
 
-  #replaced(slot: Slot, found: Found, counts: boolean): void {
+  /**
+   * Reports that an offset has another value. With `counts`, a required record there is displaced, which is a
+   * violation.
+   */
+  #reportReplaced(slot: Slot, found: Mismatch, counts: boolean): void {
     if (!counts || slot.required === undefined)
       return void this.#contradict(slot.required ?? slot.settled!, found);
     this.displace([slot.required], this.#contradict(slot.required, { ...found, violates: 'replaced' }));
   }
 
-  #contradict({ value, event: earlier }: Sighting, found: Found): Contradiction {
+  /** Reports and returns the contradiction between an earlier sighting and what was found now. */
+  #contradict({ value, event: earlier }: Sighting, found: Mismatch): Contradiction {
     if (!found.isAbsence && this.#disputed.length < shownRows) this.#disputed.push(found.offset);
     const contradiction = { ...found, earlier, value, about: 'data' };
     this.#report(contradiction);
     return contradiction;
   }
 
-  #sight(offset: number, sighting: Sighting): Slot {
+  /**
+   * Adds a sighting to the slot of an offset unless it is known, and returns that slot, creating it if
+   * needed.
+   */
+  #addSighting(offset: number, sighting: Sighting): Slot {
     if (this.#slots.size > this.#mostOffsets) this.#dropOldOffsets();
     const slot = this.#slots.get(offset) ?? { sightings: [] };
     const { node, kind } = sighting.event;
@@ -329,6 +388,7 @@ export class PartitionLog {
     return slot;
   }
 
+  /** Forgets the oldest quarter of the offsets, except those near a contradiction, to bound the memory. */
   #dropOldOffsets(): void {
     this.isWhole = false;
     this.#copies.clear();
@@ -338,7 +398,7 @@ export class PartitionLog {
   }
 }
 
-type Found = Pick<Contradiction, 'event' | 'text' | 'isAbsence' | 'violates'> & {
+type Mismatch = Pick<Contradiction, 'event' | 'text' | 'isAbsence' | 'violates'> & {
   readonly offset: number;
 };
 

@@ -4,8 +4,8 @@ import type { ParsedBatch } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { acknowledgement, type Contradiction, offsetsText, rangeText, type TimelineEvent } from './events.ts';
 import { PartitionLog } from './partition-log.ts';
-import { batchesOf, isValid, servedRecords, shortRecord } from './records.ts';
-import { type Comparison, outcomeOf, type Reading, type Request, Scope } from './scope.ts';
+import { batchesOf, isValidBatch, servedRecords, shortRecord } from './records.ts';
+import { type Comparison, outcomeEventOf, type Reading, type Request, Scope } from './scope.ts';
 import { sequenceOf } from './sent-records.ts';
 import type { Removals, TopicState } from './topic-state.ts';
 import { producerOf, type Transactions, unknownTransaction } from './transactions.ts';
@@ -28,7 +28,7 @@ export class PartitionScope extends Scope {
   readonly inSyncAfterMs = new Set<number>();
   /** It has acknowledged records that no correct producer sends. */
   hasInvalidBatch = false;
-  /** A response has lacked a record before others that it had. No replica that lags does that. */
+  /** A Fetch response has skipped a record and served later ones. No replica that lags does that. */
   hasSkippedRecords = false;
   readonly #removals: readonly Removals[];
   readonly #mostOffsets: number;
@@ -57,7 +57,7 @@ export class PartitionScope extends Scope {
     return this.#removals.some(({ byUncleanElection }) => byUncleanElection);
   }
 
-  /** The topic is being deleted. */
+  /** Forgets the records and leaders of the partition, because its topic is being deleted. */
   reset(): void {
     this.log = this.#newLog();
     for (const map of [this.#batches, this.#views]) map.clear();
@@ -65,12 +65,18 @@ export class PartitionScope extends Scope {
     this.#latest = undefined;
   }
 
+  /**
+   * Records the replicas, leader and ISR that a node has described. A change becomes an event, and a second
+   * leader in one epoch a contradiction.
+   */
   described(reading: Reading, { leaderId, leaderEpoch, isrNodes, replicaNodes }: Tree): void {
     this.replicas = replicaNodes as number[];
     this.fewestReplicas = Math.min(this.fewestReplicas ?? Infinity, this.replicas.length);
     if (reading.lastFaultMs !== undefined && (isrNodes as number[]).length >= this.replicas.length)
       this.inSyncAfterMs.add(reading.lastFaultMs);
-    const [leader, epoch] = [Number(leaderId), Number(leaderEpoch ?? -1)];
+
+    const leader = Number(leaderId);
+    const epoch = Number(leaderEpoch ?? -1);
     const isr = (isrNodes as number[]).toSorted((a, b) => a - b).join(', ');
     const inEpoch = epoch < 0 ? '' : `, epoch ${epoch}`;
     const state = `${inEpoch}, ISR [${isr}]`;
@@ -80,12 +86,14 @@ export class PartitionScope extends Scope {
       text: view,
       caption: leader < 0 ? 'no leader' : `names ${leader}`,
     } as const;
+
     const before = this.#newest;
     const isKnown = view === before?.view || view === this.#views.get(reading.node);
     this.#views.set(reading.node, view);
     const isStill = view === before?.view && reading.hasRestarted(leader, before.event.atMs);
     if (isKnown && !isStill) return void this.mention(reading, named);
     if (before && epoch < before.epoch && leader >= 0) return void this.add(reading, named);
+
     const source = reading.node === leader ? '' : ` (says node ${reading.node})`;
     const role = `leader${inEpoch}`;
     const isSameTerm = before?.event.node === leader && before.event.role === role;
@@ -98,12 +106,14 @@ export class PartitionScope extends Scope {
     };
     const event = this.add(reading, { ...(leader < 0 ? named : led), kind: 'role' });
     this.#newest = { view, epoch, event };
+
     if (epoch >= 0 && leader >= 0 && before?.event.role === role && !isSameTerm) {
       const text = `is the second leader in epoch ${epoch}${source}`;
       this.contradict({ event, earlier: before.event, text, about: reading.api, onlyFor: 'GUA-023' });
     }
   }
 
+  /** Records the batches of a Produce request, or the offset of a DeleteRecords request, when it is sent. */
   sending({ api, sentMs }: Request, asked: Tree): void {
     if (api === 'DeleteRecords')
       this.log.deletedBelow = Math.max(
@@ -115,12 +125,17 @@ export class PartitionScope extends Scope {
     for (const batch of batches) this.log.sent.add(batch, sentMs);
   }
 
+  /**
+   * Records a successful Produce as an event, and passes its records to the log, which must keep them after
+   * acks=-1.
+   */
   acknowledged(reading: Reading, asked: Tree, row: Tree, writer: Transactions | undefined): void {
     const batches = this.#sent.get(asked) ?? [];
     const first = Number(row.baseOffset);
     const records = batches.flatMap((each) => each.records).map((each, at) => shortRecord(each, first + at));
-    this.hasInvalidBatch ||= !batches.every(isValid) || (reading.version >= 3 && batches.length !== 1);
-    if (records.length === 0 || first < 0) return void this.add(reading, outcomeOf(reading, 0));
+    this.hasInvalidBatch ||= !batches.every(isValidBatch) || (reading.version >= 3 && batches.length !== 1);
+    if (records.length === 0 || first < 0) return void this.add(reading, outcomeEventOf(reading, 0));
+
     const batch = batches[0]!;
     const transaction = batch.transactional
       ? (writer?.of(reading, producerOf(batch)) ?? unknownTransaction())
@@ -134,19 +149,25 @@ export class PartitionScope extends Scope {
     ].join('');
     const words = remark === '' ? plain : { text: `${plain.text}${remark}`, caption: plain.caption };
     const event = this.add(reading, { kind: 'write', ...words });
+
     if (this.topic.mayConcernDeleted(reading)) return;
     const isRequired = isDurable && !this.log.sent.isAmbiguous(batch);
-    this.topic.has(reading, 1);
+    this.topic.requirePartitions(reading, 1);
     const stored = { event, offset: first, value: records[0]!.value };
     if (isRequired && this.#isRetryElsewhere(sequenceOf(batch), stored)) return;
     for (const record of records)
       this.log.acknowledged({ ...record, event, sentMs: reading.sentMs, transaction }, isRequired);
   }
 
+  /**
+   * Records a successful Fetch as an event. For a consumer's Fetch it also compares the records, the gaps and
+   * the end with the log.
+   */
   served(reading: Reading, asked: Tree, row: Tree): void {
     const { isolationLevel } = reading.request;
     const follower = followerOf(reading.request);
-    const [from, end] = [Number(asked.fetchOffset), Number(row.highWatermark)];
+    const from = Number(asked.fetchOffset);
+    const end = Number(row.highWatermark);
     const records = servedRecords(row);
     const range = records.length > 0 && ([records[0]!.offset, records.at(-1)!.offset] as const);
     const what = range ? offsetsText(...range) : `nothing from offset ${from}`;
@@ -156,12 +177,14 @@ export class PartitionScope extends Scope {
       text: `serves ${what}${follower < 0 ? '' : ` to follower ${follower}`}, high watermark ${end}${stable}`,
       caption: range ? `read ${rangeText(...range)}` : `end ${end}`,
     });
+
     if (follower >= 0 || this.topic.mayConcernDeleted(reading)) return;
     const { log } = this;
     this.lastRead = event;
     log.highWatermark = end;
     if (Number(row.logStartOffset) >= 0) log.startOffset = Number(row.logStartOffset);
     if (isolationLevel === 1) log.lastStableOffset = Number(row.lastStableOffset);
+
     let next = from;
     for (const record of records.filter(({ offset }) => offset >= from)) {
       if (record.offset > next && !log.mayHaveGaps) {
@@ -170,14 +193,20 @@ export class PartitionScope extends Scope {
       }
       next = Math.max(next, record.offset + 1);
       log.served(reading, record, event);
+      // A record that is served withdraws the contradiction of its absence.
       if (this.contradictions.length > 0)
         this.contradictions = this.contradictions.filter(
           ({ isAbsence, offset, value }) => !isAbsence || offset !== record.offset || value !== record.value,
         );
     }
+
     if (end >= 0) log.lacks(reading, event, range ? Math.max(end, next) : end);
   }
 
+  /**
+   * Records the result of ListOffsets, and a contradiction if the latest offset has gone back or excludes
+   * settled records.
+   */
   listed(reading: Reading, { timestamp }: Tree, { offset, oldStyleOffsets }: Tree): void {
     const found = Number((oldStyleOffsets as bigint[] | undefined)?.[0] ?? offset);
     const isStable = reading.request.isolationLevel === 1;
@@ -187,9 +216,11 @@ export class PartitionScope extends Scope {
       ? `returns ${found} as the ${name} offset`
       : `returns offset ${found} for timestamp ${timestamp}`;
     const event = this.add(reading, { kind: 'other', text, caption: `offset ${found}` });
+
     if (timestamp === -2n) this.log.startOffset = found;
     if (timestamp !== -1n || isStable || found < 0) return;
     this.log.lacks(reading, event, found);
+
     const before = this.#latest;
     if (!before || found >= before.offset) this.#latest = { offset: found, event };
     else if (before.event.atMs < reading.sentMs)
@@ -201,17 +232,25 @@ export class PartitionScope extends Scope {
       });
   }
 
+  /**
+   * Records an error or a missing response. OFFSET_OUT_OF_RANGE also shows the absence of the fetched offset.
+   */
   refused(reading: Reading, { fetchOffset }: Tree, errorCode: number): void {
-    const event = this.add(reading, outcomeOf(reading, errorCode));
+    const event = this.add(reading, outcomeEventOf(reading, errorCode));
     if (errorCode === OFFSET_OUT_OF_RANGE && fetchOffset !== undefined && !this.log.mayHaveGaps)
       this.log.lacks(reading, event, Number(fetchOffset), Number(fetchOffset) + 1);
   }
 
+  /** Returns the log's table of the values seen at each offset. */
   comparison(contradiction: Contradiction | undefined): Comparison {
     return this.log.comparison(contradiction);
   }
 
-  /** The records of a retry are required once, at their first offsets. Only a read shows whether they were stored twice. */
+  /**
+   * Remembers the offset of an idempotent batch, and returns whether it was acknowledged at another one
+   * before, which is recorded as a contradiction. The records of a retry are required once, at their first
+   * offsets. Only a read shows whether they were stored twice.
+   */
   #isRetryElsewhere(
     sequence: string | undefined,
     stored: { event: TimelineEvent; offset: number; value: string },

@@ -25,8 +25,10 @@ const comparedBytes = 1_024;
 export const batchesOf = (records: Value | undefined): readonly ParsedBatch[] =>
   records instanceof Uint8Array ? readBatches(records).batches : [];
 
-/** Whether a producer could have sent it. What a broker stores for any other is not specified. */
-export const isValid = ({
+/**
+ * Whether a correct producer could have sent the batch. What a broker stores for any other is not specified.
+ */
+export const isValidBatch = ({
   error,
   crcValid,
   control,
@@ -49,7 +51,10 @@ export const shortRecord = ({ key, value, timestamp }: ParsedRecord, offset: num
   timestamp: Number(timestamp),
 });
 
-/** A long or binary value is shown by its beginning and a checksum. */
+/**
+ * Returns a short quoted text that identifies a key or value. A long or binary value is shown by its
+ * beginning and a checksum.
+ */
 export function valueText(whole: Uint8Array | null): string {
   if (whole === null) return 'null';
   const value = withoutSuffix(whole);

@@ -46,7 +46,8 @@ export interface Comparison {
   readonly rows: readonly (readonly [key: string, sightings: readonly Sighting[]])[];
 }
 
-export type Said = Omit<TimelineEvent, 'atMs' | 'node' | 'frames'> & { readonly node?: number };
+/** An event without the fields that its exchange supplies. */
+export type EventContent = Omit<TimelineEvent, 'atMs' | 'node' | 'frames'> & { readonly node?: number };
 
 const mostEvents = 4_000;
 const mostContradictions = 20;
@@ -71,36 +72,45 @@ export abstract class Scope {
     this.name = name;
   }
 
+  /** Returns the table of acknowledged and returned values that explains the contradiction. */
   abstract comparison(contradiction: Contradiction | undefined): Comparison;
 
   get events(): TimelineEvent[] {
     return [...new Set([...this.#beforeContradiction, ...this.#events])].sort(byTime);
   }
 
-  add(reading: Reading, said: Said): TimelineEvent {
+  /** Creates an event for an exchange, and adds it to the timeline of this scope. */
+  add(reading: Reading, said: EventContent): TimelineEvent {
     const event = this.mention(reading, said);
     if (this.#events.push(event) > mostEvents) this.#thinOut();
     return event;
   }
 
-  /** An event that says nothing new. It is shown only if a check fails on it. */
-  mention({ atMs, node, frames, events }: Reading, said: Said): TimelineEvent {
+  /**
+   * Creates an event for an exchange without adding it to the timeline. It is shown only if a check fails on
+   * it.
+   */
+  mention({ atMs, node, frames, events }: Reading, said: EventContent): TimelineEvent {
     const event = { atMs, node, frames, ...said };
     events.push({ scope: this, event });
     return event;
   }
 
-  /** Also one that was withdrawn. */
+  /** Returns the first contradiction that this event has shown, even if it was withdrawn later. */
   contradictionIn(event: TimelineEvent): Contradiction | undefined {
     return this.#byEvent.get(event);
   }
 
+  /**
+   * Records a contradiction, up to a limit of similar ones. The first violation of each kind is always kept.
+   */
   contradict(contradiction: Contradiction): void {
     const { about, isAbsence, event, violates, isLoss } = contradiction;
-    if (violates && !this.violations.some((each) => each.violates === violates && (each.isLoss || !isLoss)))
-      this.violations.push(contradiction);
+    const coversIt = (each: Contradiction): boolean => each.violates === violates && (each.isLoss || !isLoss);
+    if (violates && !this.violations.some(coversIt)) this.violations.push(contradiction);
     // It was reported before the log was read.
     if (isLoss) return;
+
     if (!this.#byEvent.has(event)) this.#byEvent.set(event, contradiction);
     const similar = this.contradictions.filter(
       (each) => each.about === about && each.isAbsence === isAbsence && each.event.node === event.node,
@@ -111,6 +121,7 @@ export abstract class Scope {
     this.contradictions.push(contradiction);
   }
 
+  /** Condenses the older half of the events, and drops the oldest of them, to bound the memory. */
   #thinOut(): void {
     const old = condensed(this.#events.splice(0, mostEvents / 2), new Set(this.#beforeContradiction));
     const roles = old.filter(({ kind }) => kind === 'role').slice(-mostEvents / 8);
@@ -120,8 +131,11 @@ export abstract class Scope {
 }
 
 /** The event of a response of which only the error code matters, or of a missing response. */
-export function outcomeOf({ api, response, frames }: Reading, errorCode: Value | undefined): Said {
-  const refusal = (text: string, caption: string): Said => ({ kind: 'refusal', text, caption });
+export function outcomeEventOf(
+  { api, response, frames }: Reading,
+  errorCode: Value | undefined,
+): EventContent {
+  const refusal = (text: string, caption: string): EventContent => ({ kind: 'refusal', text, caption });
   const { what } = frames.at(-1)!;
   if (what === 'closed') return refusal(`closes the connection instead of answering ${api}`, 'closed');
   if (what === 'timeout') return refusal(`has not answered ${api}`, 'no answer');

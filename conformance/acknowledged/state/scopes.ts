@@ -16,7 +16,7 @@ import { CoordinatedScope } from './coordinated-scope.ts';
 import { Disturbances } from './disturbances.ts';
 import { entryOf } from './entries.ts';
 import { followerOf, type PartitionScope } from './partition-scope.ts';
-import { outcomeOf, type Reading, type Request, type Scope } from './scope.ts';
+import { outcomeEventOf, type Reading, type Request, type Scope } from './scope.ts';
 import { listsAllTopics, Topics } from './topics.ts';
 import { producerOf, unknownTransaction } from './transactions.ts';
 
@@ -64,22 +64,31 @@ export class Scopes {
     ];
   }
 
-  /** A request may take effect from now on, whether or not a response follows. */
+  /**
+   * Decodes a request, and tells the scopes that it concerns. It may take effect from now on, whether or not
+   * a response follows.
+   */
   sent(frame: TranscriptFrame): void {
     const sent = decodedRequest(frame);
     if (!sent) return;
     this.#requests.set(frame, sent);
+
     const { api, request } = sent;
     const isOfNode = apisOfNodes.has(api) && (request.brokerId ?? request.voterId) !== noNode;
     this.hasPlayedNode ||= isOfNode || (api === 'Fetch' && followerOf(request) >= 0);
+
     this.topics.sending(sent);
-    if (api === 'Produce' || api === 'DeleteRecords') this.#sendToPartitions(sent);
-    else if (api === 'OffsetCommit' || api === 'TxnOffsetCommit') this.#sendCommits(sent);
-    else if (api === 'WriteTxnMarkers') this.#sendMarkers(sent);
-    else if (api === 'EndTxn') this.#transactional(request.transactionalId).transactions.ending(sent);
-    else for (const group of this.#deletedBy(sent)) group.deleting();
+    if (api === 'Produce' || api === 'DeleteRecords') this.#noteSentEntries(sent);
+    else if (api === 'OffsetCommit' || api === 'TxnOffsetCommit') this.#noteSentCommits(sent);
+    else if (api === 'WriteTxnMarkers') this.#noteSentMarkers(sent);
+    else if (api === 'EndTxn') this.#transactionalScope(request.transactionalId).transactions.ending(sent);
+    else for (const group of this.#groupsDeletedBy(sent)) group.deleting();
   }
 
+  /**
+   * Decodes the response to a request that `sent` has seen, applies it to its scopes, and returns the
+   * exchange.
+   */
   read(frames: readonly TranscriptFrame[], calls: readonly ControlCall[]): Reading | undefined {
     const sent = frames[0] && this.#requests.get(frames[0]);
     if (!sent || frames.length < 2) return undefined;
@@ -87,10 +96,11 @@ export class Scopes {
     const { api, request } = reading;
     this.topics.read(reading);
     this.disturbances.read(reading);
-    if (reading.response) for (const group of this.#deletedBy(sent)) group.deleted();
+    if (reading.response) for (const group of this.#groupsDeletedBy(sent)) group.deleted();
+
     if (api === 'Metadata' || api === 'DescribeTopicPartitions') this.#readLeaders(reading);
     else if (api === 'FindCoordinator') this.#readCoordinators(reading);
-    else if (api === 'OffsetFetch') this.#readCommitted(reading);
+    else if (api === 'OffsetFetch') this.#readFetchedOffsets(reading);
     else if (api === 'OffsetCommit' || api === 'TxnOffsetCommit') this.#readCommits(reading);
     else if (api !== 'Produce' && (request.groupId || transactionalIdOf(request)))
       this.#readCoordinated(reading);
@@ -106,7 +116,8 @@ export class Scopes {
     return scratch.read(frames, []);
   }
 
-  #sendToPartitions(sent: Request): void {
+  /** Passes each entry of a Produce or DeleteRecords request to its partition. */
+  #noteSentEntries(sent: Request): void {
     const named = new Set<string>();
     for (const part of this.#rowsIn(sent.request)) {
       const scope = this.#partition(part);
@@ -117,14 +128,17 @@ export class Scopes {
     }
   }
 
-  #deletedBy({ api, request }: Request): CoordinatedScope[] {
-    if (api === 'OffsetDelete') return [this.#group(request.groupId)];
+  #groupsDeletedBy({ api, request }: Request): CoordinatedScope[] {
+    if (api === 'OffsetDelete') return [this.#groupScope(request.groupId)];
     return api === 'DeleteGroups'
-      ? (request.groupsNames as readonly string[]).map((id) => this.#group(id))
+      ? (request.groupsNames as readonly string[]).map((id) => this.#groupScope(id))
       : [];
   }
 
-  #sendMarkers({ request }: Request): void {
+  /**
+   * Marks the outcomes of transactions as unknown in the partitions to which the case sends WriteTxnMarkers.
+   */
+  #noteSentMarkers({ request }: Request): void {
     for (const { name, partitionIndexes } of rowsOf(request.markers).flatMap(({ topics }) =>
       rowsOf(topics),
     )) {
@@ -134,9 +148,9 @@ export class Scopes {
     }
   }
 
-  #sendCommits(sent: Request): void {
+  #noteSentCommits(sent: Request): void {
     const { api, version, request } = sent;
-    const group = this.#group(request.groupId);
+    const group = this.#groupScope(request.groupId);
     // Old versions store the offset in ZooKeeper, or choose when it expires.
     if (api === 'OffsetCommit') group.mayExpire ||= version < 2 || Number(request.retentionTimeMs) >= 0;
     const transaction = api === 'TxnOffsetCommit' ? unknownTransaction() : undefined;
@@ -144,6 +158,9 @@ export class Scopes {
       group.offsetOf(topic, index).sending(sent, Number(row.committedOffset), transaction);
   }
 
+  /**
+   * Passes the metadata of each partition, or the error of its topic, to its scope and to the disturbances.
+   */
   #readLeaders(reading: Reading): void {
     const topics = rowsOf(reading.response?.topics).filter(
       ({ name }) => !listsAllTopics(reading) || this.topics.states.has(String(name)),
@@ -156,40 +173,45 @@ export class Scopes {
     }
     for (const { name, errorCode } of topics.filter((each) => each.errorCode))
       for (const scope of this.topics.partitionsOf(String(name)))
-        scope.add(reading, outcomeOf(reading, errorCode));
+        scope.add(reading, outcomeEventOf(reading, errorCode));
   }
 
+  /**
+   * Passes each partition's part of a response, such as one to Produce, Fetch or ListOffsets, to its scope.
+   */
   #readPartitions(reading: Reading): void {
     const { api, request, response } = reading;
     for (const [asked, row] of this.#pairsIn(reading)) {
       const scope = this.#partition(asked);
       const errorCode = Number(row?.errorCode || response?.errorCode || 0);
-      const writer = request.transactionalId ? this.#transactional(request.transactionalId) : undefined;
+      const writer = request.transactionalId ? this.#transactionalScope(request.transactionalId) : undefined;
       if (writer) scope.related.add(writer);
       if (!row || errorCode !== 0) scope.refused(reading, asked.row, errorCode);
       else if (api === 'Produce') scope.acknowledged(reading, asked.row, row, writer?.transactions);
       else if (api === 'Fetch') scope.served(reading, asked.row, row);
       else if (api === 'ListOffsets') scope.listed(reading, asked.row, row);
-      else scope.add(reading, { ...outcomeOf(reading, 0), text: `answers ${api}${resultText(row)}` });
+      else scope.add(reading, { ...outcomeEventOf(reading, 0), text: `answers ${api}${resultText(row)}` });
     }
   }
 
+  /** Passes each result of FindCoordinator to its group or transactional id, and to the disturbances. */
   #readCoordinators(reading: Reading): void {
     const { request, response } = reading;
     const batch = rowsOf(response?.coordinators);
     for (const { key, errorCode, nodeId } of batch.length > 0 ? batch : [{ ...request, ...response }]) {
-      const scope = request.keyType === 1 ? this.#transactional(key) : this.#group(key);
+      const scope = request.keyType === 1 ? this.#transactionalScope(key) : this.#groupScope(key);
       const isFound = response && !errorCode;
       if (isFound) scope.located(reading, Number(nodeId));
-      else scope.add(reading, outcomeOf(reading, errorCode));
+      else scope.add(reading, outcomeEventOf(reading, errorCode));
       if (isFound) this.disturbances.located(reading, scope, 'coordinator', Number(nodeId));
     }
   }
 
+  /** Passes each acknowledgement or error of OffsetCommit and TxnOffsetCommit to the group. */
   #readCommits(reading: Reading): void {
     const { groupId, transactionalId } = reading.request;
-    const scope = this.#group(groupId);
-    const writer = transactionalId ? this.#transactional(transactionalId) : undefined;
+    const scope = this.#groupScope(groupId);
+    const writer = transactionalId ? this.#transactionalScope(transactionalId) : undefined;
     if (writer) scope.related.add(writer);
     for (const [{ name, row: asked }, row] of this.#pairsIn(reading)) {
       if (row?.errorCode === 0)
@@ -199,31 +221,36 @@ export class Scopes {
           Number(asked.committedOffset),
           writer?.transactions.of(reading, producerOf(reading.request)),
         );
-      else scope.add(reading, outcomeOf(reading, row?.errorCode));
+      else scope.add(reading, outcomeEventOf(reading, row?.errorCode));
     }
   }
 
-  #readCommitted(reading: Reading): void {
+  /** Passes each offset or error of OffsetFetch to its group. */
+  #readFetchedOffsets(reading: Reading): void {
     const { request, response } = reading;
     const batch = rowsOf((response ?? request).groups);
     for (const group of batch.length > 0 ? batch : [{ ...request, ...response }]) {
-      const scope = this.#group(group.groupId);
+      const scope = this.#groupScope(group.groupId);
       const rows = response && !group.errorCode ? this.#rowsIn(group) : [];
-      if (rows.length === 0) scope.add(reading, outcomeOf(reading, group.errorCode));
+      if (rows.length === 0) scope.add(reading, outcomeEventOf(reading, group.errorCode));
       for (const { name, row } of rows) {
-        if (row.errorCode) scope.add(reading, outcomeOf(reading, row.errorCode));
+        if (row.errorCode) scope.add(reading, outcomeEventOf(reading, row.errorCode));
         else scope.fetched(reading, name, Number(row.committedOffset));
       }
     }
   }
 
+  /**
+   * Passes any other response of a coordinator, such as one to JoinGroup or EndTxn, to its group or
+   * transactional id.
+   */
   #readCoordinated(reading: Reading): void {
     const { api, request, response } = reading;
     const id = transactionalIdOf(request);
-    const scope = id ? this.#transactional(id) : this.#group(request.groupId);
+    const scope = id ? this.#transactionalScope(id) : this.#groupScope(request.groupId);
     const errorCode = firstError(response);
     if (api === 'EndTxn' && response) scope.transactions.answered(reading);
-    if (!response || errorCode) scope.add(reading, outcomeOf(reading, errorCode));
+    if (!response || errorCode) scope.add(reading, outcomeEventOf(reading, errorCode));
     else if (api === 'JoinGroup') scope.joined(reading, Number(response.generationId));
     else if (api === 'ConsumerGroupHeartbeat') scope.heartbeat(reading, response);
     else if (api === 'InitProducerId') scope.initialized(reading, response);
@@ -240,6 +267,7 @@ export class Scopes {
     return this.#rowsIn(request).map((asked) => [asked, answered.get(asked.name)]);
   }
 
+  /** Returns the partition entries of a request or response, whatever its API calls them. */
   #rowsIn(message: Tree = {}): PartitionRow[] {
     return rowsOf(message.topics ?? message.topicData ?? message.responses).flatMap((each) => {
       const topic = this.topics.nameOf(each);
@@ -254,11 +282,11 @@ export class Scopes {
     return this.topics.partition(topic, index);
   }
 
-  #group(id: Value | undefined): CoordinatedScope {
+  #groupScope(id: Value | undefined): CoordinatedScope {
     return entryOf(this.#coordinated, `group ${id}`, () => new CoordinatedScope('group', String(id)));
   }
 
-  #transactional(id: Value | undefined): CoordinatedScope {
+  #transactionalScope(id: Value | undefined): CoordinatedScope {
     return entryOf(
       this.#coordinated,
       `transactional id ${id}`,
@@ -270,7 +298,7 @@ export class Scopes {
 const transactionalIdOf = (request: Tree): Value | undefined =>
   request.transactionalId || request.v3AndBelowTransactionalId;
 
-/** Of OffsetForLeaderEpoch and DeleteRecords. */
+/** Describes the result of OffsetForLeaderEpoch or DeleteRecords for a partition. Empty for other APIs. */
 function resultText({ leaderEpoch, endOffset, lowWatermark }: Tree): string {
   if (endOffset !== undefined) return `: epoch ${leaderEpoch} ends at offset ${endOffset}`;
   return lowWatermark === undefined ? '' : `: the log starts at offset ${lowWatermark}`;
@@ -286,12 +314,14 @@ export function firstError(message: Tree = {}): Value | undefined {
   );
 }
 
+/** Decodes a request frame. Returns `undefined` if it is unreadable, has no time or carries credentials. */
 function decodedRequest({ api, version = 0, atMs, bytes }: TranscriptFrame): Request | undefined {
   if (atMs === undefined || api === undefined || apisWithCredentials.has(api)) return undefined;
-  const request = bodyOf(() => decodeRequest(bytes));
+  const request = bodyIfDecodable(() => decodeRequest(bytes));
   return request && { api, version, sentMs: atMs, request };
 }
 
+/** Combines a request with its decoded response and the faults before it. */
 function withResponse(
   sent: Request,
   frames: readonly TranscriptFrame[],
@@ -307,7 +337,7 @@ function withResponse(
     node: node!,
     atMs: atMs!,
     lastFaultMs: calls.findLast((call) => call.atMs < atMs!)?.atMs,
-    response: bodyOf(() => decodeResponse(api, writtenVersion(sent, bytes), bytes)),
+    response: bodyIfDecodable(() => decodeResponse(api, writtenVersion(sent, bytes), bytes)),
     frames,
     hasRestarted: (id, sinceMs) =>
       calls.some(
@@ -321,7 +351,7 @@ function withResponse(
   };
 }
 
-function bodyOf(decode: () => { readonly body: Tree }): Tree | undefined {
+function bodyIfDecodable(decode: () => { readonly body: Tree }): Tree | undefined {
   try {
     return decode().body;
   } catch {

@@ -6,7 +6,10 @@
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { valueText } from './records.ts';
 
-/** The same for a batch of an idempotent producer and its retries. */
+/**
+ * Returns a key that a batch of an idempotent producer shares with its retries, or `undefined` for other
+ * batches.
+ */
 export const sequenceOf = ({ producerId, producerEpoch, baseSequence }: ParsedBatch): string | undefined =>
   producerId < 0n || baseSequence < 0 ? undefined : `${producerId} ${producerEpoch} ${baseSequence}`;
 
@@ -24,6 +27,7 @@ export class SentRecords {
     this.#mostEntries = mostEntries;
   }
 
+  /** Records the size, keys and values of a sent batch. */
   add(batch: ParsedBatch, sentMs: number): void {
     this.bytes += batch.bytes.length;
     this.#isFull ||=
@@ -38,25 +42,35 @@ export class SentRecords {
     }
   }
 
-  /** A broker takes another batch with the same sequence number for a retry, and acknowledges it without storing it. */
+  /**
+   * Whether the batch's sequence number was used for different records, or is not remembered. A broker takes
+   * such a batch for a retry, and acknowledges it without storing it.
+   */
   isAmbiguous(batch: ParsedBatch): boolean {
     const sequence = sequenceOf(batch);
     return sequence !== undefined && this.#batches.get(sequence) === undefined;
   }
 
+  /** Whether this value may have been sent. */
   hasValue(value: string): boolean {
     return this.#isFull || this.#counts.has(value);
   }
 
+  /**
+   * Returns how often the log may hold a value: as often as it was sent, with `knowsRetries` not counting
+   * idempotent retries. An unknown value has no limit.
+   */
   mostCopiesOf(value: string, knowsRetries: boolean): number {
     const counts = this.#isFull ? undefined : this.#counts.get(value);
     return (knowsRetries ? counts?.first : counts?.all) ?? Infinity;
   }
 
+  /** Whether a record with this key may have been sent after this time. */
   hasKeyAfter(key: string, ms: number): boolean {
     return this.#isFull || (this.#lastSentMs.get(key) ?? 0) > ms;
   }
 
+  /** Remembers the values of a sequence number, and returns whether it was sent with the same ones before. */
   #isRetry(sequence: string | undefined, values: readonly string[]): boolean {
     if (sequence === undefined) return false;
     const content = values.join();

@@ -21,6 +21,7 @@ export class Removals {
   /** Each age from which a setting has let retention delete records. */
   readonly agesMs: number[] = [];
 
+  /** Adds the removals that this setting permits. No later setting takes a permission back. */
   note(name: string, value: Value | undefined): void {
     this.byCompaction ||= name.endsWith('cleanup.policy') && String(value).includes('compact');
     this.byRetention ||= /^(log\.)?retention\.(ms|minutes|hours|bytes)$/.test(name) && value !== '-1';
@@ -35,6 +36,7 @@ export class Removals {
 export class TopicState {
   readonly name: string;
   readonly removals = new Removals();
+  /** The partitions that the cluster must have. Absent if it need not have the topic. */
   acknowledged: PartitionCount | undefined;
   /** What each node has said last. */
   readonly views = new Map<number, PartitionCount>();
@@ -61,11 +63,15 @@ export class TopicState {
     return this.#isDeleted;
   }
 
-  /** A paused node answers a request for the deleted topic after the name has been used again. */
+  /**
+   * Whether the request may be about a deleted topic of this name. A paused node answers a request for the
+   * deleted topic after the name has been used again.
+   */
   mayConcernDeleted({ sentMs }: Reading): boolean {
     return this.#isDeleted || (this.wasDeleted && sentMs <= this.#deletedAtMs);
   }
 
+  /** Records that a deletion is being sent, so that the topic is no longer required. */
   deleting(): void {
     this.#openDeletions++;
     this.#isDeleted = true;
@@ -74,23 +80,32 @@ export class TopicState {
     this.#mostDescribed = 0;
   }
 
+  /** Records the response that ends a deletion. */
   deleted({ atMs }: Reading): void {
     this.#openDeletions--;
     this.#deletedAtMs = atMs;
   }
 
+  /**
+   * Records an acknowledged creation. The topic is required from now on, unless a deletion overlaps the
+   * request.
+   */
   created(reading: Reading, count: number): void {
     if (this.#openDeletions === 0 && reading.sentMs > this.#deletedAtMs) this.#isDeleted = false;
-    if (!this.acknowledged) this.has(reading, count);
+    if (!this.acknowledged) this.requirePartitions(reading, count);
   }
 
-  /** The response shows that it has at least so many partitions. */
-  has(reading: Reading, count: number): void {
+  /** Raises the number of acknowledged partitions to `count`, unless the topic may be deleted. */
+  requirePartitions(reading: Reading, count: number): void {
     if (this.#isDeleted || count <= (this.acknowledged?.count ?? 0)) return;
     const text = `acknowledges the topic with ${partitionsText(count)}`;
     this.acknowledged = { count, event: eventOf(reading, text, 'created') };
   }
 
+  /**
+   * Records how many partitions a node has described, 0 for an unknown topic, and adjusts the acknowledged
+   * number.
+   */
   described(reading: Reading, count: number): void {
     const text =
       count === 0 ? 'does not know the topic' : `describes the topic with ${partitionsText(count)}`;
@@ -98,7 +113,7 @@ export class TopicState {
     if (count === 0 || this.#isDeleted) return;
     this.#mostDescribed = Math.max(this.#mostDescribed, count);
     // A node that lags may describe the deleted topic.
-    if (!this.wasDeleted) this.has(reading, count);
+    if (!this.wasDeleted) this.requirePartitions(reading, count);
     // Partitions that were never created are not lost.
     if (
       this.acknowledged &&

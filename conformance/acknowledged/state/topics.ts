@@ -18,7 +18,7 @@ const uncleanElection = 1;
 const endsDeletion: readonly unknown[] = [NONE, NOT_CONTROLLER, UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION];
 
 export class Topics {
-  /** Those that apply to all topics. */
+  /** The removals that are permitted in all topics. */
   readonly defaults = new Removals();
   /** By topic id. */
   readonly names = new Map<Value | undefined, string>();
@@ -27,10 +27,12 @@ export class Topics {
   /** How many offsets of a partition are remembered. Soaks and the rounds of faults write more, and lift the limit. */
   mostOffsets = 20_000;
 
+  /** Returns the name of the topic in an entry of a message, looking up its id if it has no name. */
   nameOf({ name, topic, topicName, topicId }: Tree): string {
     return String(name || topic || topicName || (this.names.get(topicId) ?? topicId));
   }
 
+  /** Returns the scope of a partition, creating it on first use. */
   partition(topic: string, index: number): PartitionScope {
     const partitions = entryOf(this.#partitions, topic, () => new Map<number, PartitionScope>());
     return entryOf(
@@ -44,9 +46,11 @@ export class Topics {
     return [...(this.#partitions.get(topic)?.values() ?? [])];
   }
 
+  /** Records the deletions, settings and unclean elections that a request asks for, when it is sent. */
   sending({ api, request }: Request): void {
     if (api === 'ElectLeaders' && request.electionType === uncleanElection)
       this.defaults.byUncleanElection = true;
+
     if (api === 'DeleteTopics') {
       const byName = (request.topicNames ?? []) as readonly string[];
       for (const name of [...byName, ...rowsOf(request.topics).map((each) => this.nameOf(each))]) {
@@ -54,22 +58,24 @@ export class Topics {
         for (const scope of this.partitionsOf(name)) scope.reset();
       }
     }
+
     if (api !== 'CreateTopics' && !api.endsWith('AlterConfigs')) return;
     for (const row of rowsOf(request.topics ?? request.resources)) {
       const isOfTopic = (row.resourceType ?? topicResource) === topicResource;
       const state = isOfTopic ? this.#state(String(row.name ?? row.resourceName)) : undefined;
       const configs = rowsOf(row.configs);
       for (const { name, value } of configs) (state?.removals ?? this.defaults).note(String(name), value);
-      if (state && api === 'CreateTopics' && !state.acknowledged)
+
+      if (!state) continue;
+      const isCreation = api === 'CreateTopics' && !state.acknowledged;
+      if (isCreation)
         state.createdWith = new Map(configs.map(({ name, value }) => [String(name), String(value)]));
-      if (state)
-        state.isFlushed =
-          api === 'CreateTopics' &&
-          !state.acknowledged &&
-          configs.some(({ name, value }) => name === 'flush.messages' && value === '1');
+      state.isFlushed =
+        isCreation && configs.some(({ name, value }) => name === 'flush.messages' && value === '1');
     }
   }
 
+  /** Records the topic ids in a response, and the topics that it describes, creates, extends or deletes. */
   read(reading: Reading): void {
     const { api, request, response } = reading;
     if (response === undefined || request.validateOnly) return;
@@ -83,16 +89,22 @@ export class Topics {
         if (endsDeletion.includes(row.errorCode)) this.states.get(this.nameOf(row))?.deleted(reading);
   }
 
+  /**
+   * Records the number of partitions of each topic for which CreateTopics or CreatePartitions has succeeded.
+   */
   #created(reading: Reading, results: readonly Tree[]): void {
     const asked = new Map(rowsOf(reading.request.topics).map((row) => [row.name, row]));
     for (const { name } of results.filter((row) => row.errorCode === NONE && asked.has(row.name))) {
       const { numPartitions, assignments, count } = asked.get(name)!;
       const state = this.#state(String(name));
-      if (reading.api === 'CreatePartitions') state.has(reading, Number(count));
+      if (reading.api === 'CreatePartitions') state.requirePartitions(reading, Number(count));
       else state.created(reading, Math.max(1, Number(numPartitions), rowsOf(assignments).length));
     }
   }
 
+  /**
+   * Records for each topic how many partitions a Metadata response lists, or that the node does not know it.
+   */
   #described(reading: Reading, topics: readonly Tree[]): void {
     const listed = new Map(topics.map((row) => [String(row.name), row]));
     for (const name of listsAllTopics(reading) ? this.states.keys() : listed.keys()) {
@@ -107,6 +119,6 @@ export class Topics {
   }
 }
 
-/** Such a response also has the topics of other cases. */
+/** Whether the request asks for all topics. Its response then also has the topics of other cases. */
 export const listsAllTopics = ({ api, version, request: { topics } }: Request): boolean =>
   topics === null || (rowsOf(topics).length === 0 && (api !== 'Metadata' || version === 0));

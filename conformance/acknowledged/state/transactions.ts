@@ -15,6 +15,7 @@ export interface Transaction {
 
 export const unknownTransaction = (): Transaction => ({ mayBeCommitted: true });
 
+/** Returns the producer id and epoch as one key. */
 export const producerOf = (of: { producerId?: unknown; producerEpoch?: unknown }): string =>
   `${of.producerId} ${of.producerEpoch}`;
 
@@ -26,7 +27,10 @@ export class Transactions {
   #ending: string | undefined;
   #endedAtMs = 0;
 
-  /** The transaction of a write that was acknowledged. */
+  /**
+   * Returns the transaction of an acknowledged write: the producer's open one, a new one, or one with an
+   * unknown outcome if the write overlaps an EndTxn.
+   */
   of({ sentMs }: Request, producer: string): Transaction {
     const overlaps =
       sentMs < this.#endedAtMs || [this.#ending, ...this.#unanswered.values()].includes(producer);
@@ -36,16 +40,22 @@ export class Transactions {
     return this.#open?.transaction ?? unknownTransaction();
   }
 
+  /** Records that an EndTxn is being sent. After a commit is sent, the open transaction may be visible. */
   ending({ request, sentMs }: Request): void {
     this.#ending = producerOf(request);
     this.#unanswered.set(sentMs, this.#ending);
     if (this.#open && request.committed) this.#open.transaction.mayBeCommitted = true;
   }
 
+  /** Records that an EndTxn has got a response, with or without an error. */
   answered({ sentMs }: Request): void {
     this.#unanswered.delete(sentMs);
   }
 
+  /**
+   * Closes the open transaction after a successful EndTxn. Its outcome is known only if the producer is the
+   * same.
+   */
   ended({ request }: Request, event: TimelineEvent): void {
     if (this.#open?.producer === producerOf(request))
       this.#open.transaction.end = { isCommit: request.committed === true, event };
