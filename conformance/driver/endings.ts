@@ -200,6 +200,7 @@ export function endingOf(error: unknown): Ending | undefined {
   return { kind: 'unexpected', diagnosis: 'undecodable', message };
 }
 
+/** Whether the error is a `CaseEnded` with this cause. */
 export const hasCause = (error: unknown, cause: Cause): boolean =>
   error instanceof CaseEnded && 'cause' in error.ending && error.ending.cause === cause;
 

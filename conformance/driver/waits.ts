@@ -25,13 +25,19 @@ export interface Awaited {
   readonly shown?: (value: never) => unknown;
 }
 
-/** A state that the requirement promises. The case need not declare the requirement. */
+/**
+ * Describes a state that the requirement promises, so that a wait which times out fails the requirement. The
+ * case need not declare it.
+ */
 export const promised = (promisedBy: RequirementId | OwnRequirementId, what: string): Awaited => ({
   promisedBy,
   what,
 });
 
-/** A state that the case needs and that no requirement promises. */
+/**
+ * Describes a state that the case needs and that no requirement promises. A wait which times out makes the
+ * case inconclusive.
+ */
 export const preparation = (what: string): Awaited => ({ what });
 
 export interface WaitLimits {
@@ -75,13 +81,19 @@ export interface Waiter {
     isDone: (value: Value) => boolean,
     options?: Dispensable<Value>,
   ): Promise<Value>;
-  /** Returns the last value after a timeout, for a check that must then fail. If none fails, the case is inconclusive. */
+  /**
+   * Reads until `isDone` accepts a value. Returns the last value after a timeout, for a check that must then
+   * fail. If none fails, the case is inconclusive.
+   */
   eventually<Value>(
     read: Read<Value>,
     isDone: (value: Value) => boolean,
     limits?: CheckedWait,
   ): Promise<Value>;
-  /** For a state that need not come: returns the last value after this time. */
+  /**
+   * Reads until `isDone` accepts a value or the time is over, and returns the last value. A timeout fails
+   * nothing.
+   */
   within<Value>(
     timeoutMs: number,
     read: Read<Value>,
@@ -93,7 +105,7 @@ export interface Waiter {
 const defaultIntervalMs = 100;
 
 export interface WaitClock {
-  /** Returns the time after the pause, if the clock is real and tells it. */
+  /** Pauses, and returns the time afterwards if the clock is real and tells it. */
   sleep(ms: number): Promise<{ readonly monotonicMs?: number }>;
   scaled(ms: number): number;
 }
@@ -103,7 +115,10 @@ export const clockOf = (subject: Subject, { scaled }: Pick<WaitClock, 'scaled'>)
   scaled,
 });
 
-/** The loop of all waits. */
+/**
+ * Reads and pauses until `isDone` accepts a value, or until the pauses and `spentMs` add up to the timeout.
+ * Returns the last value.
+ */
 export async function poll<Value>(
   sleep: (ms: number) => Promise<unknown>,
   read: Read<Value>,
@@ -160,7 +175,7 @@ export interface LateWait {
 
 export interface WaitWatcher {
   readonly lateMs: number;
-  /** Returns the function to call if the state does come. */
+  /** Reports a late wait, and returns the function to call if the state does come. */
   noteLate(wait: LateWait): () => void;
 }
 
@@ -191,12 +206,19 @@ export class CaseWaits implements Waiter {
     this.#clock = clock;
   }
 
-  /** `eventually` names no requirement, so any of the `declared` ones shortens it. */
+  /**
+   * Sets shorter limits for the waits whose requirements other cases have already violated. `eventually`
+   * names no requirement, so any of the `declared` ones shortens it.
+   */
   shorten(overdue: Overdue, declared: readonly string[]): void {
     this.#overdue = overdue;
     this.#declared = declared;
   }
 
+  /**
+   * Counts a check. If it has failed, earlier timeouts without a requirement are attributed to its
+   * requirement.
+   */
   noteCheck(requirement: string, passed: boolean): void {
     this.#checks++;
     if (!passed)
@@ -217,15 +239,18 @@ export class CaseWaits implements Waiter {
     const { isEnough = () => true, meaning, ...limits } = options;
     const isReached = (seen: Parameters<typeof isDone>[0] | undefined): boolean =>
       seen !== undefined && isDone(seen);
+
     if (this.#reported.has(awaited.promisedBy)) {
       await this.within(thresholds.reportedMs, read, isReached);
       return await this.waitFor(preparation(awaited.what), read, isEnough, limits);
     }
+
     const { value, timeout } = await this.#poll(read, isReached, limits, awaited);
     if (timeout === undefined) return value!;
     const { what, promisedBy } = awaited;
     if (!this.report || !promisedBy || value === undefined || !isEnough(value))
       endAfterTimeout(awaited, timeout);
+
     // The case no longer relies on the state, so a shortened wait explains none of its later failures.
     if (this.ended.at(-1)?.outcome === 'shortened') this.ended.pop();
     this.#reported.add(promisedBy);
@@ -251,6 +276,7 @@ export class CaseWaits implements Waiter {
   readonly within: Waiter['within'] = async (timeoutMs, read, isDone, limits = {}) =>
     (await poll(this.#clock.sleep, read, isDone, { ...limits, timeoutMs })).value;
 
+  /** Returns the shorter limit that applies to this wait, or infinity. */
   #shortenedMs(awaited: Awaited | undefined): number {
     const ids = awaited ? [awaited.promisedBy ?? ''] : this.#declared;
     const limits = ids.flatMap((id) => this.#overdue[id] ?? []);
@@ -277,15 +303,20 @@ export class CaseWaits implements Waiter {
     };
   }
 
-  /** `--timeout-scale` makes a limit longer, never shorter. */
+  /**
+   * Polls within the scaled or shortened limit, and records how the wait ended. Returns the last value, and
+   * after a timeout a text that describes it.
+   */
   async #poll<Value>(
     read: Read<Value>,
     isDone: (value: Value) => boolean,
     { timeoutMs: statedMs = thresholds.stateMs, ...limits }: WaitLimits,
     awaited?: Awaited,
   ): Promise<{ readonly value: Value; readonly timeout?: string }> {
+    // `--timeout-scale` makes a limit longer, never shorter.
     const longer = (ms: number): number => Math.max(ms, this.#clock.scaled(ms));
     const timeoutMs = longer(statedMs);
+
     let beganMs: number | undefined;
     let elapsedMs = 0;
     const sleep = async (ms: number): Promise<void> => {
@@ -297,6 +328,7 @@ export class CaseWaits implements Waiter {
       if (this.hasFailed && this.unchecked && elapsedMs >= longer(thresholds.afterFailureMs))
         throw new CaseEnded(this.unchecked);
     };
+
     // The requirement of a wait may depend on the last value.
     const isCut = (): boolean => elapsedMs < timeoutMs && elapsedMs >= longer(this.#shortenedMs(awaited));
     const spentMs = (): number =>
@@ -306,6 +338,7 @@ export class CaseWaits implements Waiter {
     const isReached = this.#watched(isDone, () => elapsedMs, awaited);
     const { value, timedOut } = await poll(sleep, read, isReached, { ...limits, timeoutMs, spentMs });
     this.describeOpen = undefined;
+
     const missed = isCut() ? 'shortened' : 'timed-out';
     const outcome = timedOut ? missed : 'reached';
     if (elapsedMs > 0)
@@ -316,6 +349,7 @@ export class CaseWaits implements Waiter {
         checksBefore: this.#checks,
       });
     if (!timedOut && awaited) this.reached.push({ ...awaited });
+
     if (!timedOut) return { value };
     const time =
       missed === 'timed-out'

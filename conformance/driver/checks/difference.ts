@@ -24,7 +24,7 @@ export interface Difference {
   readonly records?: RecordCounts;
 }
 
-/** If all are 0, the same records have other offsets or another order. */
+/** How two lists of records differ. If all are 0, the same records have other offsets or another order. */
 export interface RecordCounts {
   readonly missing: number;
   readonly extra: number;
@@ -50,7 +50,7 @@ interface Part {
   readonly expected: unknown;
 }
 
-const ofRecords: readonly unknown[] = ['log', 'cleaned-log', 'records'] satisfies Quantity[];
+const recordQuantities: readonly unknown[] = ['log', 'cleaned-log', 'records'] satisfies Quantity[];
 const replies: ReadonlyMap<unknown, string> = new Map([
   ['answer', 'answer'],
   ['frame', 'answer'],
@@ -58,10 +58,11 @@ const replies: ReadonlyMap<unknown, string> = new Map([
   ['timeout', 'timeout'],
 ]);
 
-/** `answer`, `closed` or `timeout`, of a reply or of its kind. */
+/** Maps a reply, or its kind, to `answer`, `closed` or `timeout`. Any other value gives `undefined`. */
 export const replyOf = (value: unknown): string | undefined =>
   replies.get(isObject(value) ? value.kind : value);
 
+/** Describes a failed comparison: the kind of value, the first part that differs, and both values there. */
 export function differenceOf(
   actual: unknown,
   { values, text, excluded }: Wanted,
@@ -71,13 +72,15 @@ export function differenceOf(
   const stated = compares ?? ([actual, values[0]].flat().some(isRecord) ? 'records' : undefined);
   const part = tellingPart(whole, stated);
   const kind = kindOf(part, stated);
+
   const textOf = (value: unknown): string =>
     (kind === 'error' && nameOfError(value)) || (kind === 'reply' && replyOf(value)) || show(value);
   const isWhole = part.keys.length === 0;
   const right = isWhole ? values : [part.expected];
   const isNamed = right.length > 0 && (kind === 'error' || kind === 'reply');
   const described = excluded === undefined ? text : `anything but ${textOf(excluded)}`;
-  const records = ofRecords.includes(kind) && recordCounts(listOf(part, whole, stated));
+  const records = recordQuantities.includes(kind) && recordCounts(listOf(part, whole, stated));
+
   return {
     kind,
     ...(!isWhole && { path: pathOf(part) }),
@@ -93,9 +96,10 @@ export function differenceOf(
 const isNumeric = (value: unknown): value is number | bigint =>
   Number.isFinite(value) || typeof value === 'bigint';
 
+/** Whether the value looks like a Kafka record: an object with an offset and a value. */
 const isRecord = (value: unknown): boolean => isObject(value) && 'offset' in value && 'value' in value;
 
-/** −1 says that there is none. */
+/** Whether the value, or its field `offset`, is a bigint of at least 0. The value −1 means no offset. */
 const hasOffset = (value: unknown): boolean =>
   isObject(value) ? hasOffset(value.offset) : typeof value === 'bigint' && value >= 0n;
 
@@ -109,19 +113,21 @@ function nameOfError(value: unknown): string | undefined {
 const pathOf = ({ keys }: Part): string =>
   keys.map((key, at) => (typeof key === 'number' ? `[${key}]` : at === 0 ? key : `.${key}`)).join('');
 
-const inner = ({ keys, actual, expected }: Part, key: string | number): Part => ({
+/** Descends to one field or element of both the actual and the expected value. */
+const childPart = ({ keys, actual, expected }: Part, key: string | number): Part => ({
   keys: [...keys, key],
   actual: (actual as Record<string, unknown>)[key],
   expected: (expected as Record<string, unknown>)[key],
 });
 
+/** Yields the innermost parts in which the two values differ, depth first. */
 function* differingParts(part: Part): Generator<Part> {
   const { actual, expected } = part;
   if (Array.isArray(actual) && Array.isArray(expected)) {
     for (let at = 0; at < Math.max(actual.length, expected.length); at++)
-      yield* differingParts(inner(part, at));
+      yield* differingParts(childPart(part, at));
   } else if (isObject(actual) && isObject(expected)) {
-    for (const key of Object.keys({ ...expected, ...actual })) yield* differingParts(inner(part, key));
+    for (const key of Object.keys({ ...expected, ...actual })) yield* differingParts(childPart(part, key));
   } else if (!same(actual, expected)) yield part;
 }
 
@@ -135,22 +141,28 @@ function tellingPart(whole: Part, stated: Compared | undefined): Part {
   return detail ?? whole;
 }
 
-/** For the name of a field that a check states, or that the compared object has. */
+/**
+ * Whether a field with this name holds cluster state, such as a leader, an epoch, an ISR or a group's
+ * members.
+ */
 export const isClusterField = (name = ''): boolean =>
   /^(leader(Id)?|(leader|partitionLeader|member|group)Epoch|currentLeader|isr(Nodes)?|offlineReplicas|brokers|nodeId|controllerId|members|generationId|groupState)$/.test(
     name,
   );
 
+/** Classifies a differing part by what the check states, by the name of its field, and by its values. */
 function kindOf({ keys, actual, expected }: Part, stated: Compared | undefined): Difference['kind'] {
   const field = keys.findLast((key) => typeof key === 'string') ?? '';
   const own = typeof stated === 'string' ? stated : stated?.[Number(keys[0])];
   const reply = replyOf(actual);
   if (reply !== undefined && (reply !== 'answer' || own === undefined)) return 'reply';
   if (own === 'lost-records') return own;
+
   const isCode =
     typeof actual === 'number' && (own === 'error' || /^(\w*[eE]rrorCodes?|codes?)$/.test(field));
   if (isCode || isNameOfError(actual) || (actual !== undefined && isNameOfError(expected))) return 'error';
   if (own !== undefined && own !== 'error') return own;
+
   if (isClusterField(field)) return 'cluster-state';
   if (/[tT]imestamp$|TimeMs$/.test(field)) return 'time';
   const isOffset = typeof actual === 'bigint' || (actual === undefined && hasOffset(expected));
@@ -159,14 +171,16 @@ function kindOf({ keys, actual, expected }: Part, stated: Compared | undefined):
 
 /** The records of which this part is one: the whole value, or the position that the check names. */
 const listOf = ({ keys: [position] }: Part, whole: Part, stated: Compared | undefined): Part =>
-  typeof stated === 'string' || position === undefined ? whole : inner(whole, position);
+  typeof stated === 'string' || position === undefined ? whole : childPart(whole, position);
 
+/** Counts the missing, extra, changed and repeated records between two lists, or two numbers of records. */
 function recordCounts({ actual, expected }: Part): RecordCounts | undefined {
   if (isNumeric(actual) && isNumeric(expected)) {
     const more = Number(actual) - Number(expected);
     if (!Number.isSafeInteger(more)) return undefined;
     return { missing: Math.max(0, -more), extra: Math.max(0, more), changed: 0 };
   }
+
   if (!Array.isArray(actual) || !Array.isArray(expected)) return undefined;
   const missing = countLacking(actual, expected, recordValue);
   const isPrefix = actual.length > 0 && same(actual, expected.slice(0, actual.length));
@@ -182,11 +196,13 @@ function recordCounts({ actual, expected }: Part): RecordCounts | undefined {
 
 const withoutOffset = (record: unknown): unknown => (isObject(record) ? { ...record, offset: 0 } : record);
 
+/** Returns the value of a record, or the whole record without its offset if it has no such field. */
 const recordValue = (record: unknown): unknown =>
   isObject(record) && 'value' in record ? record.value : withoutOffset(record);
 
+/** Counts the surplus copies of wanted records in the list, whatever their offsets. */
 function countRepeated(list: unknown[], wanted: unknown[]): number {
-  const keyOf = (record: unknown): string => JSON.stringify(withoutOffset(record), comparable);
+  const keyOf = (record: unknown): string => JSON.stringify(withoutOffset(record), canonicalReplacer);
   const keys = new Set(wanted.map(keyOf));
   const copies = list.filter((record) => keys.has(keyOf(record)));
   return countLacking(wanted, copies, withoutOffset);
@@ -196,7 +212,7 @@ function countRepeated(list: unknown[], wanted: unknown[]): number {
 function countLacking(list: unknown[], wanted: unknown[], partOf: (record: unknown) => unknown): number {
   const surplus = new Map<string, number>();
   const add = (record: unknown, amount: number): void => {
-    const key = JSON.stringify(partOf(record), comparable);
+    const key = JSON.stringify(partOf(record), canonicalReplacer);
     surplus.set(key, (surplus.get(key) ?? 0) + amount);
   };
   for (const record of list) add(record, 1);
@@ -205,7 +221,7 @@ function countLacking(list: unknown[], wanted: unknown[], partOf: (record: unkno
 }
 
 /** A replacer with which equal values have the same JSON. */
-function comparable(this: Record<string, unknown>, key: string): unknown {
+function canonicalReplacer(this: Record<string, unknown>, key: string): unknown {
   const value = this[key];
   if (value instanceof Uint8Array) return Buffer.from(value).toString('latin1');
   if (isObject(value)) return Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));

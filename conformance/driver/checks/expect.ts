@@ -11,6 +11,7 @@ import type { WithClause } from '../../../spec/requirements/clauses.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { Compared, Meaning } from './meaning.ts';
 
+/** Begins a check of `actual` under a requirement. A matcher of the result records the check. */
 export type Expect<Id = RequirementId> = (
   requirement: WithClause<Id>,
   actual: unknown,
@@ -31,10 +32,12 @@ export interface StoredRecord {
 /** The values of a partition by their offsets. */
 export type Log = ReadonlyMap<bigint, string | null>;
 
+/** The matchers for one actual value. Each records a check, and the case goes on after a failure. */
 export interface Expectation {
   equals(expected: unknown): Outcome;
-  /** Another value of the same type, or any value if `unexpected` is null. */
+  /** Passes for another value of the same type, or for any other value if `unexpected` is null. */
   notEquals(unexpected: unknown): Outcome;
+  /** Passes unless the value, or a part of it, is `undefined` or NaN. */
   isPresent(): Outcome;
   isAbsent(): Outcome;
   /** One of the values. `ambiguity` is the entry in `spec/ambiguities/` that permits more than one. */
@@ -46,7 +49,7 @@ export interface Expectation {
   containsRecords(records: readonly StoredRecord[]): Outcome;
   atLeast(bound: number | bigint): Outcome;
   atMost(bound: number | bigint): Outcome;
-  /** `because` describes the expected value; reports show it. */
+  /** Passes if the predicate accepts the value. `because` describes the expected value in reports. */
   holds(predicate: (actual: never) => boolean, because: string): Outcome;
   /** The reply is a closed connection. */
   isClosed(): Outcome;

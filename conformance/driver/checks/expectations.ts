@@ -50,7 +50,7 @@ interface ExpectOptions {
   readonly recentExchanges?: () => RecentExchanges;
 }
 
-/** Makes the `expect` of one case run. */
+/** Creates the `expect` of one run of a case. It throws for a requirement that the case does not declare. */
 export function makeExpect(
   declared: readonly RequirementId[],
   record: (observation: Observation) => void,
@@ -65,6 +65,7 @@ export function makeExpect(
   return Object.assign(expect, { undeclared });
 }
 
+/** Creates an `expect` that takes any requirement, and passes each comparison to `record`. */
 function expectAny(
   record: (observation: Observation) => void,
   { mayEqualUndefined = false, recentExchanges }: ExpectOptions,
@@ -72,6 +73,7 @@ function expectAny(
   return (named, actual, at, stated) => {
     const { requirement, clause } = splitClause<RequirementId>(named);
     const { compares, after = recentExchanges?.(), ...meaning } = meaningOf(stated);
+
     const compare: Compare = (passed, diagnosis, expected, more = {}) => {
       const { values = [], excluded, part = actual, shown = show(part), ambiguity, quantity } = more;
       const difference =
@@ -89,6 +91,7 @@ function expectAny(
         ...(difference &&
           (isEmpty(actual) || (actual === 0 && after?.[0]?.[0]?.api === 'Fetch')) && { isEmpty: true }),
       });
+
       return {
         passed,
         orStop: () => {
@@ -96,7 +99,8 @@ function expectAny(
         },
       };
     };
-    return expectation(actual, compare, mayEqualUndefined);
+
+    return matchersFor(actual, compare, mayEqualUndefined);
   };
 }
 
@@ -116,7 +120,10 @@ interface Comparison {
 /** Records one comparison. */
 type Compare = (passed: boolean, diagnosis: string, expected: string, more?: Comparison) => Outcome;
 
-function expectation(actual: unknown, compare: Compare, mayEqualUndefined: boolean): Expectation {
+/**
+ * Creates the matchers, such as `equals`, for one actual value. Each reports its result through `compare`.
+ */
+function matchersFor(actual: unknown, compare: Compare, mayEqualUndefined: boolean): Expectation {
   const comparable = (a: unknown, b: unknown): boolean =>
     (typeof a === 'number' || typeof a === 'bigint') && typeof a === typeof b;
   const among = (values: readonly unknown[]): boolean =>
@@ -130,6 +137,7 @@ function expectation(actual: unknown, compare: Compare, mayEqualUndefined: boole
     quantity: 'error',
     shown: showCode(actual),
   });
+
   const isReply = (kind: string, text: string): Outcome =>
     compare(typeof actual === 'object' && replyOf(actual) === kind, `is-${kind}`, text, {
       values: [kind],
@@ -141,6 +149,7 @@ function expectation(actual: unknown, compare: Compare, mayEqualUndefined: boole
       (side === 'least' ? (actual as number) >= bound : (actual as number) <= bound);
     return compare(holds, `at-${side}`, `at ${side} ${show(bound)}`, { values: [bound] });
   };
+
   return {
     equals: (expected) =>
       compare(among([expected]), 'equals', showBeside(actual, expected), { values: [expected] }),
@@ -163,9 +172,9 @@ function expectation(actual: unknown, compare: Compare, mayEqualUndefined: boole
         values,
         ambiguity,
       }),
-    isError: (name) => compare(isNamed(actual, [name]), 'is-error', name, ofErrors([name])),
+    isError: (name) => compare(isErrorAmong(actual, [name]), 'is-error', name, ofErrors([name])),
     isOneOfErrors: (names, ambiguity) =>
-      compare(isNamed(actual, names), 'is-one-of-errors', names.join(' or '), {
+      compare(isErrorAmong(actual, names), 'is-one-of-errors', names.join(' or '), {
         ...ofErrors(names),
         ambiguity,
       }),
@@ -192,17 +201,20 @@ function notAtTheirOffsets(
 
 const isMissing = (value: unknown): boolean => value === undefined || Number.isNaN(value);
 
+/** Whether the value holds nothing but `undefined`, null, empty strings and −1, at any depth. */
 const isEmpty = (value: unknown): boolean =>
   typeof value === 'object' && value !== null
     ? Object.values(value instanceof Map || value instanceof Set ? [...value] : value).every(isEmpty)
     : [undefined, null, '', -1, -1n].includes(value as never);
 
+/** Whether the value, or any part of it, is `undefined` or NaN. */
 function lacksValue(value: unknown): boolean {
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return isMissing(value);
   return (value instanceof Map || value instanceof Set ? [...value] : Object.values(value)).some(lacksValue);
 }
 
-function isNamed(code: unknown, names: readonly string[]): boolean {
+/** Whether the error code has one of these names. Throws for a name that no error has. */
+function isErrorAmong(code: unknown, names: readonly string[]): boolean {
   for (const name of names)
     if (!isErrorName(name)) throw new Error(`${name} is not the name of an error code`);
   const found = typeof code === 'number' ? errorName(code) : undefined;

@@ -106,7 +106,10 @@ export interface Meaning {
 
 export const sideIssue: Meaning = { isSideIssue: true };
 
-/** Throws for an unknown word, because the cases of users may have no types. */
+/**
+ * Turns the fourth argument of `expect` into a `Meaning`. It throws for an unknown word, because the cases of
+ * users may have no types.
+ */
 export function meaningOf(stated: Meaning | Compared = {}): Meaning {
   const meaning: Meaning = typeof stated === 'string' || 'length' in stated ? { compares: stated } : stated;
   for (const quantity of [meaning.compares].flat()) requireOneOf(quantities, quantity);

@@ -59,6 +59,7 @@ export interface Listener {
   readonly port: number;
   /** The requests that have arrived since the last call. Waits for a moment if there are none. */
   take(): Promise<NodeRequest[]>;
+  /** Sends the response to a request that `take` has returned. */
   answer(request: NodeRequest, body: Tree): Promise<void>;
   /** Closes the connection on which the request came. */
   hangUp(request: NodeRequest): Promise<void>;
@@ -133,6 +134,7 @@ export interface Client extends Waiter {
   leaderOf(topic: string, partition?: number): Promise<number>;
   /** The running broker that coordinates the group or transactional id; waits for one. */
   coordinatorOf(keyType: 'group' | 'transaction', id: string): Promise<number>;
+  /** Opens a port to which the nodes can connect, so that the case can play a peer. */
   listen(): Promise<Listener>;
   /** The versions that the subject advertises and the specification defines, or `undefined`. */
   versions(api: string): { readonly min: number; readonly max: number } | undefined;
@@ -140,8 +142,14 @@ export interface Client extends Waiter {
   advertised(api: string): { readonly min: number; readonly max: number } | undefined;
   /** The highest common version, at most `atMost`; ends the case as inapplicable when there is none. */
   version(api: string, atMost?: number): number;
+  /**
+   * Sends a typed request to the broker that serves it, and returns the response. A closed connection or a
+   * timeout ends the case.
+   */
   readonly call: Call;
+  /** Like `call`, without types. */
   request(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Tree>;
+  /** Like `request`, but returns a closed connection or a timeout as a value. */
   tryRequest(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Reply>;
   /** Creates the topic (CreateTopics, else auto-creation) and waits until every partition answers ListOffsets and every running broker knows it. */
   createTopic(name: string, options?: TopicOptions): Promise<CreatedTopic>;
@@ -151,10 +159,14 @@ export interface Client extends Waiter {
   readonly writesText: boolean;
   /** 1, or the only one that the subject allows. A CreateTopics that asks for 1 is sent with this one. */
   readonly replicationFactor: number;
-  /** Ends the case as inapplicable on a subject without DeleteTopics. */
+  /** Deletes the topic. It ends the case as inapplicable on a subject without DeleteTopics. */
   deleteTopic(name: string): Promise<void>;
+  /** Returns the topic's id, or the zero id if the subject has no topic ids. */
   topicId(name: string): Promise<string>;
-  /** One partition, one set of record bytes. `version` defaults to the highest common one at most 12 (by name). */
+  /**
+   * Produces record batches to one partition, and returns its result, which may be an error. `version`
+   * defaults to the highest common one up to 12, the last that names topics.
+   */
   produce(
     topic: string,
     partition: number,
@@ -171,6 +183,7 @@ export interface Client extends Waiter {
     records: Uint8Array,
     options?: ProduceOptions,
   ): Promise<ProduceResult>;
+  /** Fetches from one partition, and returns its result with the parsed batches, or with its error. */
   fetch(
     topic: string,
     partition: number,
@@ -197,17 +210,23 @@ export interface Client extends Waiter {
    * fails only the cases that are about it.
    */
   endOffset(topic: string, partition: number): Promise<bigint>;
+  /**
+   * Asks ListOffsets for the offset at a timestamp. The timestamp −1 means the latest, and −2 the earliest.
+   */
   listOffset(
     topic: string,
     partition: number,
     timestamp: bigint,
     options?: { isolationLevel?: number; version?: number; currentLeaderEpoch?: number },
   ): Promise<{ errorCode: number; offset: bigint; timestamp: bigint; leaderEpoch: number; partition: Tree }>;
+  /** Gets an id for an idempotent producer. The case is inconclusive if the broker refuses. */
   initProducerId(): Promise<{ producerId: bigint; producerEpoch: number }>;
   /** Checks that every broker answers ApiVersions, and one Metadata, on new connections; otherwise the case ends as `crash` or `timeout`. */
   expectAlive(): Promise<void>;
   /** A `virtual` clock is simulated: waiting takes no real time. */
   readonly clock: 'virtual' | 'real';
+  /** Lets time pass on the subject's clock. */
   sleep(ms: number): Promise<void>;
+  /** Reads the subject's clock. */
   now(): Promise<{ monotonicMs: number; wallMs: number }>;
 }

@@ -65,7 +65,7 @@ export class WireConnection implements Connection {
   readonly #transcript: Transcript;
   readonly #node: number;
   #handle: number;
-  /** Those before it was opened again. They stay open, so that a late response can be seen. */
+  /** The handles from before it was opened again. They stay open, so that a late response can be seen. */
   readonly #formerHandles: number[] = [];
   #isAbandoned = false;
   /** The subject has closed it, and the case knows. */
@@ -79,6 +79,7 @@ export class WireConnection implements Connection {
   readonly #stuck: StuckCoordinator | undefined;
   /** How long the broker wants no request after its last response. */
   #throttleMs = 0;
+  /** The requests whose responses have not been read, oldest first. */
   #waiting: Waiting[] = [];
   #correlation = 0;
   /** The correlation ids of Produce requests with acks=0. */
@@ -112,6 +113,9 @@ export class WireConnection implements Connection {
     return new WireConnection(session, transcript, node, connection, opening);
   }
 
+  /**
+   * Sends one request, and returns the body of its response. A closed connection or a timeout ends the case.
+   */
   async request(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Tree> {
     return (await this.exchange(api, version, body, options)).body;
   }
@@ -124,13 +128,14 @@ export class WireConnection implements Connection {
     });
     if (reply.kind === 'answer') return reply;
     this.#requireAdvertised(api, version);
-    if (reply.kind === 'closed') await this.#explainClose(api, version);
+    if (reply.kind === 'closed') await this.#endAfterClose(api, version);
     return unexpected(
       'no-answer',
       `${api} v${version} was not answered, though another connection was served meanwhile`,
     );
   }
 
+  /** Sends one request, and returns its response, the closed connection or the timeout. */
   async tryRequest(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Reply> {
     return await this.#ask(api, body, async (request) => {
       await this.send(api, version, request, options);
@@ -138,12 +143,16 @@ export class WireConnection implements Connection {
     });
   }
 
+  /**
+   * Encodes and sends a request after any throttle time, and returns its correlation id without a response.
+   */
   async send(api: string, version: number, wanted: Tree, options: RequestOptions = {}): Promise<number> {
     this.beforeSend?.(api, wanted);
     this.beforeEachSend?.({ api, version, body: wanted });
     const body = this.restrictions?.beforeSend(api, wanted) ?? wanted;
     if (this.#isAbandoned) await this.#reopen();
     if (this.#throttleMs > 0) await this.#awaitThrottle();
+
     const correlationId = options.correlationId ?? ++this.#correlation;
     const payload = encodeRequest(api, version, body, {
       correlationId,
@@ -152,6 +161,7 @@ export class WireConnection implements Connection {
     });
     const sent = this.#note('sent', 'frame', payload, { api, version });
     responsesOf(this.#transcript)?.sent({ api, version, body, sent });
+
     // A Produce with acks=0 is never answered; waiting for it would shift every later answer by one.
     const isAnswered = !(api === 'Produce' && body.acks === 0);
     if (isAnswered) this.#waiting.push({ correlationId, api, version, body, sent });
@@ -161,6 +171,7 @@ export class WireConnection implements Connection {
     return correlationId;
   }
 
+  /** Reads and decodes the response to the oldest unanswered request. Any other frame ends the case. */
   async receive(timeoutMs?: number): Promise<Reply> {
     const waiting = this.#waiting[0];
     const frame = await this.#nextFrame(timeoutMs, waiting);
@@ -170,7 +181,7 @@ export class WireConnection implements Connection {
     if (!waiting)
       return unexpected('unasked-answer', 'a frame arrived though no request was waiting for one');
     this.#waiting.shift();
-    const reply = this.#decoded(waiting, frame.noted);
+    const reply = this.#decodeAndCheck(waiting, frame.noted);
     this.#noteUsable();
     return reply;
   }
@@ -196,7 +207,9 @@ export class WireConnection implements Connection {
     await this.#write(framed(payload));
   }
 
-  /** Also removes the oldest request from the waiting ones, since the frame is its response. */
+  /**
+   * Returns the next frame without decoding it, and counts it as the response to the oldest waiting request.
+   */
   async receiveFrame(timeoutMs?: number): Promise<Frame> {
     const frame = await this.#nextFrame(timeoutMs, this.#waiting[0]);
     if (frame.kind !== 'frame') return frame;
@@ -210,6 +223,7 @@ export class WireConnection implements Connection {
       await this.#session.subject.call('wire.close', { connection });
   }
 
+  /** Makes the next request open a new connection, unless a response is read before. */
   abandon(): void {
     this.#isAbandoned = true;
   }
@@ -220,11 +234,12 @@ export class WireConnection implements Connection {
     const written = write && (await this.tryRequest(write[0], write[1], write[2] as Tree));
     if (written && written.kind !== 'answer') return written;
 
-    const reply = await this.#unthrottled(api, body, ask);
+    const reply = await this.#askUntilUnthrottled(api, body, ask);
     if (reply.kind === 'answer') this.#stuck?.note(api, body, reply.body);
     return reply;
   }
 
+  /** Replaces an abandoned connection with a new one, and forgets its unanswered requests. */
   async #reopen(): Promise<void> {
     // A new connection would lack the login that the case has made itself.
     if (this.#opening.listener) throw new CaseEnded({ kind: 'stopped' });
@@ -239,11 +254,13 @@ export class WireConnection implements Connection {
     this.#noteUsable();
   }
 
+  /** Marks the connection as neither abandoned nor lacking a response. */
   #noteUsable(): void {
     this.#isAbandoned = false;
     this.#session.missing?.connections.delete(this);
   }
 
+  /** Records in the session that a response is overdue, with a way to see later whether it has arrived. */
   #noteTimeout(): void {
     const { subject, missing } = this.#session;
     const poll = { connection: this.#handle, timeoutMs: 0 };
@@ -255,7 +272,7 @@ export class WireConnection implements Connection {
   }
 
   /** Whether it has the login of the run, so that no case expects a refusal on it. */
-  get #isUsual(): boolean {
+  get #hasLoginOfRun(): boolean {
     return this.#opening.account === undefined && this.#opening.listener === undefined;
   }
 
@@ -265,8 +282,8 @@ export class WireConnection implements Connection {
     await perform(this.#session.subject, 'time.advance', { ms });
   }
 
-  /** Asks again for what a quota has held back. */
-  async #unthrottled(
+  /** Sends the request, and repeats the parts that a quota has held back. Returns the joined response. */
+  async #askUntilUnthrottled(
     api: string,
     body: Tree,
     ask: (request: Tree) => Promise<Reply>,
@@ -276,7 +293,7 @@ export class WireConnection implements Connection {
     if (reply.kind !== 'answer' || this.#throttleMs === 0 || repetitions === mostRepetitions) return reply;
     const repetition = repetitionOf(api, body, reply.body);
     if (!repetition) return reply;
-    const second = await this.#unthrottled(api, repetition.request, ask, repetitions + 1);
+    const second = await this.#askUntilUnthrottled(api, repetition.request, ask, repetitions + 1);
     return second.kind === 'answer' ? { ...second, body: repetition.join(second.body) } : second;
   }
 
@@ -285,10 +302,12 @@ export class WireConnection implements Connection {
     await perform(this.#session.subject, 'wire.send', { connection: this.#handle, bytes: toBase64(bytes) });
   }
 
+  /** Whether the frame answers a Produce with acks=0. */
   #isOfAcksZero(frame: Uint8Array): boolean {
     return this.#withoutAcks.has(correlationIdOf(frame));
   }
 
+  /** Waits for the next frame, the end of the connection or the timeout, and notes it in the transcript. */
   async #nextFrame(timeoutMs: number | undefined, waiting: Waiting | undefined): Promise<NotedFrame> {
     const awaitsClose = this.#expectsNoResponse && timeoutMs === undefined && waiting === undefined;
     const answer = await (awaitsClose ? this.#receiveClose() : this.#receiveNext(timeoutMs));
@@ -306,6 +325,10 @@ export class WireConnection implements Connection {
     return { kind: 'frame', frame, noted: this.#note('received', 'frame', frame, waiting) };
   }
 
+  /**
+   * Waits for a frame within the scaled timeout. The default timeout is granted twice if the node answers on
+   * another connection. If a shortened limit expires, it ends the work with `cutShort`.
+   */
   async #receiveNext(timeoutMs?: number): Promise<Received> {
     const { deadlines, subject, missing } = this.#session;
     const wait = timeoutMs === undefined ? deadlines.answerMs : deadlines.scaled(timeoutMs);
@@ -319,8 +342,9 @@ export class WireConnection implements Connection {
   }
 
   /**
-   * Requests of a connection are handled in order. So the response to a further request shows that the broker has
-   * handled the last one and left the connection open. Like other probes, that request is not in the transcript.
+   * Finds out whether the broker closes the connection after a Produce with acks=0. Requests of a connection
+   * are handled in order. So the response to a further request shows that the broker has handled the last one
+   * and left the connection open. Like other probes, that request is not in the transcript.
    */
   async #receiveClose(): Promise<Received> {
     const early = await this.#receiveNext(closingMs);
@@ -332,7 +356,10 @@ export class WireConnection implements Connection {
     return isAnswered ? await this.#receiveNext(closingMs) : next;
   }
 
-  /** An invalid frame length is an error of the subject, not of the adapter. */
+  /**
+   * Waits once for a frame. An invalid frame length ends the case as an error of the subject, not of the
+   * adapter.
+   */
   async #receiveWithin(subject: Subject, timeoutMs: number): Promise<Received> {
     try {
       return await perform(subject, 'wire.receive', { connection: this.#handle, timeoutMs });
@@ -362,15 +389,24 @@ export class WireConnection implements Connection {
     return timeoutMs === undefined && !isOneAway ? reply : await this.receive(timeoutMs);
   }
 
-  /** A broker need not answer a version that a case has chosen without looking at ApiVersions. */
+  /**
+   * Ends the case as inapplicable if the broker does not advertise this version. A broker need not answer a
+   * version that a case has chosen without looking at ApiVersions.
+   */
   #requireAdvertised(api: string, version: number): void {
     const { advertised, nodes } = this.#session;
     const { min = 0, max = -1 } = advertised.get(api) ?? {};
-    if ((version < min || version > max) && this.#isUsual && nodes.some(({ id }) => id === this.#node))
+    const isAdvertised = version >= min && version <= max;
+    const isBroker = nodes.some(({ id }) => id === this.#node);
+    if (!isAdvertised && this.#hasLoginOfRun && isBroker)
       throw new CaseEnded({ kind: 'inapplicable', reason: `the subject does not offer ${api} v${version}` });
   }
 
-  async #explainClose(api: string, version: number): Promise<never> {
+  /**
+   * Ends the case after a closed connection: as `gone` if the node fails a probe, and otherwise as
+   * `unexpected`.
+   */
+  async #endAfterClose(api: string, version: number): Promise<never> {
     const liveness = await probe(this.#session, this.#node);
     if (!liveness.alive) {
       const message = `the connection was closed after ${api} v${version}, and ${liveness.message}`;
@@ -379,7 +415,11 @@ export class WireConnection implements Connection {
     return unexpected('closed', `the connection was closed instead of answering ${api} v${version}`);
   }
 
-  #decoded(waiting: Waiting, received: TranscriptFrame): Reply {
+  /**
+   * Decodes a response, and passes it to the checks that apply in all cases. A wrong correlation id or an
+   * unreadable frame ends the case.
+   */
+  #decodeAndCheck(waiting: Waiting, received: TranscriptFrame): Reply {
     const frame = received.bytes;
     const { api, version, correlationId } = waiting;
     const found = correlationIdOf(frame);
@@ -389,29 +429,33 @@ export class WireConnection implements Connection {
         `${api} v${version} waited for correlation id ${correlationId} and got ${found}`,
       );
     }
-    const decoded = this.#read(waiting, frame);
+
+    const decoded = this.#decodeOrEndCase(waiting, frame);
     if (api.endsWith('DelegationToken'))
       for (const { hmac } of [decoded.body, ...rowsOf(decoded.body.tokens)])
         if (hmac instanceof Uint8Array) keepSecret(hmac);
-    if (this.#isUsual) this.#throttleMs = this.restrictions?.afterResponse(waiting, decoded.body) ?? 0;
+    if (this.#hasLoginOfRun) this.#throttleMs = this.restrictions?.afterResponse(waiting, decoded.body) ?? 0;
+
     const trailingBytes = frame.byteLength - decoded.end;
     // A single byte could also be a tagged-field count too many at the end, which most clients ignore.
     if (trailingBytes > 1 && api !== 'ApiVersions' && fittingHeaderText(api, version, frame))
-      unreadable(waiting, frame, `it has ${unreadText(trailingBytes)}`);
+      endAsUndecodable(waiting, frame, `it has ${unreadText(trailingBytes)}`);
     const hidden = this.#session.hiddenBrokers;
     if (hidden) refuseHiddenAddresses(`${api} v${version}`, decoded.body, hidden);
+
     responsesOf(this.#transcript)?.received(waiting, received, decoded.body, trailingBytes);
     return { kind: 'answer', header: decoded.header, body: decoded.body, frame, trailingBytes };
   }
 
-  #read(waiting: Waiting, frame: Uint8Array): DecodedFrame {
+  #decodeOrEndCase(waiting: Waiting, frame: Uint8Array): DecodedFrame {
     try {
       return decodeResponse(waiting.api, writtenVersion(waiting, frame), frame);
     } catch (error) {
-      return unreadable(waiting, frame, error instanceof Error ? error.message : String(error));
+      return endAsUndecodable(waiting, frame, error instanceof Error ? error.message : String(error));
     }
   }
 
+  /** Adds a frame or an event to the transcript and the journal, and returns its entry. */
   #note(
     direction: 'sent' | 'received',
     what: 'frame' | 'bytes' | 'closed' | 'timeout',
@@ -431,13 +475,14 @@ export class WireConnection implements Connection {
       ...(request?.sent && { answers: request.sent.ordinal }),
       ...(this.#opening.listener && { isBeforeLogin: true }),
     });
+
     if (direction === 'sent') journal?.sent(frame);
     if (request?.sent) journal?.exchanged(request.sent, frame);
     return frame;
   }
 }
 
-function unreadable({ api, version }: Waiting, frame: Uint8Array, why: string): never {
+function endAsUndecodable({ api, version }: Waiting, frame: Uint8Array, why: string): never {
   const header = fittingHeaderText(api, version, frame);
   return unexpected('undecodable', `the response to ${api} v${version} cannot be read: ${why}${header}`);
 }

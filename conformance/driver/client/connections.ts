@@ -36,6 +36,10 @@ export class Connections {
     return (runningNodes(this.#session)[0] ?? this.#session.nodes[0]!).id;
   }
 
+  /**
+   * Opens a new connection to the node. If that fails for a node that the cluster does not have, the case is
+   * inconclusive.
+   */
   async open(node: number, opening = this.#opening): Promise<WireConnection> {
     const connection = await WireConnection.open(this.#session, this.#transcript, node, opening).catch(
       (error: unknown) => {
@@ -50,12 +54,14 @@ export class Connections {
         });
       },
     );
+
     connection.restrictions = this.restrictions;
     connection.beforeEachSend = this.beforeEachSend;
     this.#open.add(connection);
     return connection;
   }
 
+  /** Returns the shared connection to the node, and opens one if there is none or it was closed. */
   async shared(node = this.firstRunning): Promise<WireConnection> {
     const known = this.#shared.get(node);
     if (known && !(await known).isClosed) return await known;
@@ -65,16 +71,19 @@ export class Connections {
     return await opening;
   }
 
+  /** Closes and forgets the shared connection to the node. */
   async drop(node = this.firstRunning): Promise<void> {
     const known = this.#shared.get(node);
     this.#shared.delete(node);
     await (await known)?.close();
   }
 
+  /** Forgets the shared connections without closing them, so that the next requests open new ones. */
   forget(): void {
     this.#shared.clear();
   }
 
+  /** Reads the responses to JoinGroup and SyncGroup that have already arrived. */
   async pollRebalances(): Promise<void> {
     for (const connection of this.#open)
       if (connection.awaitedApi === 'JoinGroup' || connection.awaitedApi === 'SyncGroup')

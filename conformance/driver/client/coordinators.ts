@@ -51,35 +51,46 @@ export class Coordinators {
       if (errorCode === 0 && !this.#session.isStopped?.(nodeId as number))
         return this.#session.nodes.find(({ id }) => id === nodeId)?.id;
       if (errorCode !== 0 && !coordinatorErrors.has(errorCode)) return undefined;
-    } while (await this.#waited(`${keyType} ${key}`));
+    } while (await this.#backOff(`${keyType} ${key}`));
     return undefined;
   }
 
+  /**
+   * Sends a request to the coordinator of one id, and again while that coordinator is loading or has moved.
+   */
   async toCoordinator(keyType: KeyType, key: string, body: Tree, exchange: Exchange): Promise<Reply> {
     for (;;) {
       const reply = await exchange(await this.#nodeOf(keyType, key), body);
-      if (reply.kind !== 'answer' || !(await this.#repeats(keyType, key, reply.body))) return reply;
+      if (reply.kind !== 'answer' || !(await this.#shouldRepeat(keyType, key, reply.body))) return reply;
     }
   }
 
+  /**
+   * Divides a request about several ids among their coordinators, repeats the entries that get a coordinator
+   * error, and joins the rows in the order of the request.
+   */
   async toCoordinators(batch: Batch, body: Tree, exchange: Exchange): Promise<Reply> {
     const { keyType, asked, answered } = batch;
     const entries: readonly Value[] = rowsOf(body[asked]);
     const rows: Tree[] = [];
     const replies: Answered[] = [];
-    for (const queue = await this.#divided(keyType, entries); queue.length > 0; ) {
+
+    for (const queue = await this.#groupByCoordinator(keyType, entries); queue.length > 0; ) {
       const [node, part] = queue.shift()!;
       const reply = await exchange(node, { ...body, [asked]: part });
       if (reply.kind !== 'answer') return reply;
       replies.push(reply);
+
       const again = new Set<Value>();
       for (const row of rowsOf(reply.body[answered])) {
         const entry = part.find((each) => keyOf(each) === keyOf(row));
-        if (entry !== undefined && (await this.#repeats(keyType, String(keyOf(row)), row))) again.add(entry);
+        if (entry !== undefined && (await this.#shouldRepeat(keyType, String(keyOf(row)), row)))
+          again.add(entry);
         else rows.push(row);
       }
-      if (again.size > 0) queue.push(...(await this.#divided(keyType, [...again])));
+      if (again.size > 0) queue.push(...(await this.#groupByCoordinator(keyType, [...again])));
     }
+
     const [first, ...others] = replies;
     if (!first) return await exchange(undefined, body);
     if (others.length === 0) return first;
@@ -96,24 +107,28 @@ export class Coordinators {
       while (
         reply.kind === 'answer' &&
         coordinatorErrors.has(reply.body.errorCode) &&
-        (await this.#waited(listsKey))
+        (await this.#backOff(listsKey))
       )
         reply = await exchange(id, body);
       if (reply.kind !== 'answer' || reply.body.errorCode !== 0) return reply;
       replies.push(reply);
     }
+
     const [first] = replies;
     if (!first) return await exchange(undefined, body);
     const rows = replies.flatMap((reply) => rowsOf(reply.body[answered]));
     return { ...first, body: { ...first.body, [answered]: rows } };
   }
 
-  /** After a node was stopped or started, any coordinator may be another one. */
+  /** Forgets the known coordinators and the counted attempts, because a node was stopped or started. */
   forget(): void {
     this.#known.clear();
     this.#waits.clear();
   }
 
+  /**
+   * Returns the cached coordinator, or finds it. On one broker it returns `undefined` until an error occurs.
+   */
   async #nodeOf(keyType: KeyType, key: string): Promise<number | undefined> {
     const name = `${keyType} ${key}`;
     if (this.#session.nodes.length === 1 && !this.#waits.has(name)) return undefined;
@@ -122,7 +137,10 @@ export class Coordinators {
     return node;
   }
 
-  async #divided(keyType: KeyType, entries: readonly Value[]): Promise<[number | undefined, Value[]][]> {
+  async #groupByCoordinator(
+    keyType: KeyType,
+    entries: readonly Value[],
+  ): Promise<[number | undefined, Value[]][]> {
     const parts = new Map<number | undefined, Value[]>();
     for (const entry of entries) {
       const found = await this.#nodeOf(keyType, String(keyOf(entry)));
@@ -135,15 +153,15 @@ export class Coordinators {
   }
 
   /** Whether the request has to be sent again after this response. Waits before it says so. */
-  async #repeats(keyType: KeyType, key: string, answer: Tree): Promise<boolean> {
+  async #shouldRepeat(keyType: KeyType, key: string, answer: Tree): Promise<boolean> {
     const name = `${keyType} ${key}`;
     if (!hasError(answer, coordinatorErrors)) return false;
     this.#known.delete(name);
-    return await this.#waited(name);
+    return await this.#backOff(name);
   }
 
-  /** Waits for a moment, unless the attempts for this name are used up. */
-  async #waited(name: string): Promise<boolean> {
+  /** Waits for a moment and returns true, or returns false if the attempts for this name are used up. */
+  async #backOff(name: string): Promise<boolean> {
     const waits = this.#waits.get(name) ?? 0;
     if (waits === mostAttempts) return false;
     this.#waits.set(name, waits + 1);

@@ -32,8 +32,9 @@ export function produceBody(version: number, asked: ProduceAsked): RequestOf<'Pr
   };
 }
 
+/** Extracts the result of the only partition from a Produce response. */
 export function readProduce(body: Tree): ProduceResult {
-  const partition = only(body.responses, 'partitionResponses', 'Produce');
+  const partition = onlyPartition(body.responses, 'partitionResponses', 'Produce');
   return {
     errorCode: partition.errorCode as number,
     baseOffset: partition.baseOffset as bigint,
@@ -72,6 +73,7 @@ export function fetchBody(version: number, asked: FetchAsked): RequestOf<'Fetch'
     ...(version >= 12 ? { lastFetchedEpoch: asked.lastFetchedEpoch ?? -1 } : {}),
   };
   const partitions = [partition];
+
   return {
     ...(version <= 14 ? { replicaId: -1 } : {}),
     maxWaitMs: asked.maxWaitMs ?? 500,
@@ -85,10 +87,11 @@ export function fetchBody(version: number, asked: FetchAsked): RequestOf<'Fetch'
   };
 }
 
+/** Extracts the result of the only partition from a Fetch response, and parses its batches. */
 export function readFetch(body: Tree): FetchResult {
   const topLevel = (body.errorCode ?? 0) as number;
   if (topLevel !== 0) return emptyFetch(topLevel, body);
-  const partition = only(body.responses, 'partitions', 'Fetch');
+  const partition = onlyPartition(body.responses, 'partitions', 'Fetch');
   const records = (partition.records ?? new Uint8Array(0)) as Uint8Array;
   return {
     errorCode: partition.errorCode as number,
@@ -97,13 +100,13 @@ export function readFetch(body: Tree): FetchResult {
     logStartOffset: (partition.logStartOffset ?? -1n) as bigint,
     records,
     // The last batch may be incomplete because of the byte limit; clients ignore it.
-    batches: readable(records),
+    batches: parseBatchesOrEndCase(records),
     partition,
     response: body,
   };
 }
 
-function readable(records: Uint8Array): readonly ParsedBatch[] {
+function parseBatchesOrEndCase(records: Uint8Array): readonly ParsedBatch[] {
   try {
     return parseBatches(records, { tolerant: true });
   } catch (error) {
@@ -141,11 +144,12 @@ export function listOffsetsBody(version: number, asked: OffsetAsked): RequestOf<
   };
 }
 
+/** Extracts the result of the only partition from a ListOffsets response. */
 export function readListOffset(
   body: Tree,
   version: number,
 ): { errorCode: number; offset: bigint; timestamp: bigint; leaderEpoch: number; partition: Tree } {
-  const partition = only(body.topics, 'partitions', 'ListOffsets');
+  const partition = onlyPartition(body.topics, 'partitions', 'ListOffsets');
   const oldStyle = version === 0 ? (partition.oldStyleOffsets as readonly bigint[])[0] : undefined;
   return {
     errorCode: partition.errorCode as number,
@@ -156,8 +160,8 @@ export function readListOffset(
   };
 }
 
-/** The requested partition in the response. */
-function only(topics: Tree[string] | undefined, partitionsField: string, api: string): Tree {
+/** Returns the first partition of the first topic of a response, and ends the case if there is none. */
+function onlyPartition(topics: Tree[string] | undefined, partitionsField: string, api: string): Tree {
   const [topic] = (topics ?? []) as readonly Tree[];
   const [partition] = (topic?.[partitionsField] ?? []) as readonly Tree[];
   return partition ?? unexpected('missing-partition', `the ${api} response lacks the requested partition`);

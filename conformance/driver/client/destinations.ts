@@ -32,6 +32,7 @@ export type Destination =
   | { readonly kind: 'all'; readonly answered: string }
   | { readonly kind: 'leader'; readonly partitions: readonly NamedPartition[] };
 
+/** Returns the value if it is an array, and otherwise an empty one. */
 export const rowsOf = (value: Value | undefined): readonly Tree[] => (Array.isArray(value) ? value : []);
 
 /** The id in an entry of a batch, or in a row of its response. */
@@ -41,14 +42,16 @@ export const keyOf = (entry: Value): Value | undefined =>
 const anyBroker: Destination = { kind: 'any' };
 const topicResource = 2;
 
-const coordinator =
+/** Creates the rule that sends a request to the coordinator of the id in this field. */
+const toCoordinator =
   (keyType: KeyType, field: string) =>
   (body: Tree): Destination => {
     const key = body[field];
     return typeof key === 'string' ? { kind: 'coordinator', keyType, key } : anyBroker;
   };
 
-const batch = (keyType: KeyType, asked: string, answered: string) => (): Destination => ({
+/** Creates the rule that divides a request about several ids among their coordinators. */
+const toCoordinators = (keyType: KeyType, asked: string, answered: string) => (): Destination => ({
   kind: 'coordinators',
   keyType,
   asked,
@@ -69,63 +72,68 @@ function partitionsIn(topics: readonly Tree[]): NamedPartition[] {
   });
 }
 
-const leaderOf = (topics: readonly Tree[]): Destination => ({
+/** Returns the destination for a request about the partitions of these topics: their leader. */
+const toLeader = (topics: readonly Tree[]): Destination => ({
   kind: 'leader',
   partitions: partitionsIn(topics),
 });
-const leaderOfTopics = (body: Tree): Destination => leaderOf(rowsOf(body.topics));
-const ofGroup = coordinator('group', 'groupId');
-const ofTransaction = coordinator('transaction', 'transactionalId');
-const controller = (): Destination => ({ kind: 'controller' });
+const toLeaderOfTopics = (body: Tree): Destination => toLeader(rowsOf(body.topics));
+const toGroupCoordinator = toCoordinator('group', 'groupId');
+const toTransactionCoordinator = toCoordinator('transaction', 'transactionalId');
+const toController = (): Destination => ({ kind: 'controller' });
 
-/** Brokers learn of a changed setting at different times. A case that waits for it needs the broker that applies it. */
+/**
+ * Routes DescribeConfigs for a topic to the leader of its partition 0, and any other to any broker. Brokers
+ * learn of a changed setting at different times. A case that waits for it needs the broker that applies it.
+ */
 function describingBroker(body: Tree): Destination {
   const [first] = rowsOf(body.resources);
   if (first?.resourceType !== topicResource) return anyBroker;
-  return leaderOf([{ name: first.resourceName ?? '', partitions: [0] }]);
+  return toLeader([{ name: first.resourceName ?? '', partitions: [0] }]);
 }
 
 const destinations: Readonly<Record<string, (body: Tree) => Destination>> = {
-  Produce: (body) => leaderOf(rowsOf(body.topicData)),
-  Fetch: leaderOfTopics,
-  ListOffsets: leaderOfTopics,
-  OffsetForLeaderEpoch: leaderOfTopics,
-  DeleteRecords: leaderOfTopics,
-  DescribeProducers: leaderOfTopics,
-  WriteTxnMarkers: (body) => leaderOf(rowsOf(body.markers).flatMap(({ topics }) => rowsOf(topics))),
+  Produce: (body) => toLeader(rowsOf(body.topicData)),
+  Fetch: toLeaderOfTopics,
+  ListOffsets: toLeaderOfTopics,
+  OffsetForLeaderEpoch: toLeaderOfTopics,
+  DeleteRecords: toLeaderOfTopics,
+  DescribeProducers: toLeaderOfTopics,
+  WriteTxnMarkers: (body) => toLeader(rowsOf(body.markers).flatMap(({ topics }) => rowsOf(topics))),
   DescribeConfigs: describingBroker,
 
-  JoinGroup: ofGroup,
-  SyncGroup: ofGroup,
-  Heartbeat: ofGroup,
-  LeaveGroup: ofGroup,
-  ConsumerGroupHeartbeat: ofGroup,
-  OffsetCommit: ofGroup,
-  OffsetDelete: ofGroup,
-  TxnOffsetCommit: ofGroup,
-  OffsetFetch: (body) => (body.groups ? batch('group', 'groups', 'groups')() : ofGroup(body)),
-  DescribeGroups: batch('group', 'groups', 'groups'),
-  ConsumerGroupDescribe: batch('group', 'groupIds', 'groups'),
-  DeleteGroups: batch('group', 'groupsNames', 'results'),
+  JoinGroup: toGroupCoordinator,
+  SyncGroup: toGroupCoordinator,
+  Heartbeat: toGroupCoordinator,
+  LeaveGroup: toGroupCoordinator,
+  ConsumerGroupHeartbeat: toGroupCoordinator,
+  OffsetCommit: toGroupCoordinator,
+  OffsetDelete: toGroupCoordinator,
+  TxnOffsetCommit: toGroupCoordinator,
+  OffsetFetch: (body) =>
+    body.groups ? toCoordinators('group', 'groups', 'groups')() : toGroupCoordinator(body),
+  DescribeGroups: toCoordinators('group', 'groups', 'groups'),
+  ConsumerGroupDescribe: toCoordinators('group', 'groupIds', 'groups'),
+  DeleteGroups: toCoordinators('group', 'groupsNames', 'results'),
   ListGroups: () => ({ kind: 'all', answered: 'groups' }),
 
-  InitProducerId: ofTransaction,
+  InitProducerId: toTransactionCoordinator,
   AddPartitionsToTxn: (body) =>
     body.transactions
-      ? batch('transaction', 'transactions', 'resultsByTransaction')()
-      : coordinator('transaction', 'v3AndBelowTransactionalId')(body),
-  AddOffsetsToTxn: ofTransaction,
-  EndTxn: ofTransaction,
-  DescribeTransactions: batch('transaction', 'transactionalIds', 'transactionStates'),
+      ? toCoordinators('transaction', 'transactions', 'resultsByTransaction')()
+      : toCoordinator('transaction', 'v3AndBelowTransactionalId')(body),
+  AddOffsetsToTxn: toTransactionCoordinator,
+  EndTxn: toTransactionCoordinator,
+  DescribeTransactions: toCoordinators('transaction', 'transactionalIds', 'transactionStates'),
   ListTransactions: () => ({ kind: 'all', answered: 'transactionStates' }),
 
-  CreateTopics: controller,
-  DeleteTopics: controller,
-  CreatePartitions: controller,
-  ElectLeaders: controller,
-  AlterUserScramCredentials: controller,
-  AlterPartitionReassignments: controller,
-  ListPartitionReassignments: controller,
+  CreateTopics: toController,
+  DeleteTopics: toController,
+  CreatePartitions: toController,
+  ElectLeaders: toController,
+  AlterUserScramCredentials: toController,
+  AlterPartitionReassignments: toController,
+  ListPartitionReassignments: toController,
 };
 
 export const destinationOf = (api: string, body: Tree): Destination => destinations[api]?.(body) ?? anyBroker;

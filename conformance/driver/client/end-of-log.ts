@@ -7,9 +7,14 @@ import type { Client } from './client.ts';
 
 /** A read ends the case after this many consecutive empty responses below the end. */
 const maxEmptyResponses = 10;
-const [latest, earliest] = [-1n, -2n];
+const latest = -1n;
+const earliest = -2n;
 const maxWaitMs = 500;
 
+/**
+ * Returns the end of the log for consumers. It asks ListOffsets and Fetch, and where they differ, the records
+ * decide. If both return an error, the case ends.
+ */
 export async function agreedEnd(client: Client, topic: string, partition: number): Promise<bigint> {
   const { offset: listed, errorCode: listError } = await client.listOffset(topic, partition, latest);
   let fetched = await client.fetch(topic, partition, listed, { maxWaitMs: 0 });
@@ -18,6 +23,7 @@ export async function agreedEnd(client: Client, topic: string, partition: number
     const { offset: start } = await client.listOffset(topic, partition, earliest);
     fetched = await client.fetch(topic, partition, start > 0n ? start : 0n, { maxWaitMs: 0 });
   }
+
   const { errorCode, highWatermark } = fetched;
   if (errorCode !== NONE && listError !== NONE) {
     const [ofList, ofFetch] = [listError, errorCode].map((code) => errorName(code) ?? `error ${code}`);
@@ -26,6 +32,7 @@ export async function agreedEnd(client: Client, topic: string, partition: number
   if (listError !== NONE) return highWatermark;
   if (errorCode !== NONE || highWatermark === listed || highWatermark < 0n) return listed;
   if (isOutside) return highWatermark;
+
   const [lower, higher] = listed < highWatermark ? [listed, highWatermark] : [highWatermark, listed];
   const atLower = await client.fetch(topic, partition, lower, { maxWaitMs });
   if (atLower.errorCode !== NONE || atLower.batches.length > 0) return higher;
@@ -35,6 +42,9 @@ export async function agreedEnd(client: Client, topic: string, partition: number
   return before.batches.some((batch) => lastOffset(batch) >= lower) ? higher : lower;
 }
 
+/**
+ * Fetches all batches from an offset to the end of the log. An error, or a read that is stuck, ends the case.
+ */
 export async function readToEnd(
   client: Client,
   topic: string,
@@ -52,17 +62,20 @@ export async function readToEnd(
         `Fetch at offset ${next} is answered with ${errorName(errorCode) ?? `error ${errorCode}`}`,
         errorCode === OFFSET_OUT_OF_RANGE ? 'records' : undefined,
       );
+
     batches.push(...result.batches);
     const last = result.batches.at(-1);
     if (last && lastOffset(last) < next)
       unexpected('no-progress', `Fetch at offset ${next} returned batches that end before it`);
     if (last) next = lastOffset(last) + 1n;
+
     // Records beyond the high watermark show that it is not the end.
     const isConsistent = next <= highWatermark && lastStableOffset <= highWatermark;
     if (next >= highWatermark && (isConsistent || !last)) return batches;
     emptyResponses = last ? 0 : emptyResponses + 1;
     // max_wait_ms can pass before a slow disk has answered; consumers fetch again too.
     if (emptyResponses < maxEmptyResponses) continue;
+
     if ((await client.listOffset(topic, partition, latest)).offset === next && next === lastStableOffset)
       return batches;
     const message = `Fetch at ${next} is below the high watermark but empty`;

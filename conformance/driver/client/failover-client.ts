@@ -41,7 +41,7 @@ export abstract class FailoverClient {
   /** The brokers that are neither stopped nor paused. */
   abstract get running(): number[];
 
-  /** One request to one broker. */
+  /** Sends one request to one broker, and returns its response; `undefined` if there is none. */
   async ask<Name extends Api>(
     node: number,
     api: Name,
@@ -57,7 +57,7 @@ export abstract class FailoverClient {
     return (await this.#bodyOf(reply, connection, timeoutMs)) as ResponseOf<Name> | undefined;
   }
 
-  /** One request to a running broker. It stays the same broker until a wait has to read again. */
+  /** Sends one request to a running broker. It stays the same broker until a wait has to read again. */
   async askAny<Name extends Api>(
     api: Name,
     version: number,
@@ -68,7 +68,7 @@ export abstract class FailoverClient {
     return node === undefined ? undefined : await this.ask(node, api, version, body);
   }
 
-  /** One request in the highest common version up to `atMost`, to this broker or else to any. */
+  /** Sends one request in the highest common version up to `atMost`, to this broker or else to any. */
   async call<Name extends Api>(
     node: number | undefined,
     api: Name,
@@ -87,7 +87,7 @@ export abstract class FailoverClient {
     return this.running.find((node) => response?.errorCode === NONE && node === response.nodeId);
   }
 
-  /** A connection of the caller's own. */
+  /** Opens a connection for the caller's own use; `undefined` if the node cannot be reached. */
   async connect(node: number): Promise<Connection | undefined> {
     try {
       return await this.client.connect(node);
@@ -129,12 +129,15 @@ export abstract class FailoverClient {
     return last;
   }
 
-  /** For a value that need not come: returns `undefined` after this time. */
+  /** Reads until there is a value, and returns `undefined` after this time. A timeout fails nothing. */
   async within<Value>(timeoutMs: number, read: Read<Value>): Promise<Value | undefined> {
     return await this.lastWithin(timeoutMs, read, (value) => value !== undefined);
   }
 
-  /** For a state that need not come: returns the last value after this time. */
+  /**
+   * Reads until `isDone` accepts a value or the time is over, and returns the last value. A timeout fails
+   * nothing.
+   */
   async lastWithin<Value>(
     timeoutMs: number,
     read: () => Promise<Value>,
@@ -144,7 +147,10 @@ export abstract class FailoverClient {
     return await this.client.within(timeoutMs, next, isDone, limits);
   }
 
-  /** For a feature that the subject may lack. A retriable error does not say that it is missing, and gets more time. */
+  /**
+   * Waits briefly for the first result of a feature that the subject may lack; `undefined` if none comes.
+   * After a retriable error it waits longer, because that error does not say that the feature is missing.
+   */
   async firstUse<Value>(read: Read<Value>): Promise<Value | undefined> {
     const value = await this.within(thresholds.settleMs, read);
     const isStarting = protocolRetriableErrors.has(firstErrorOf(this.#lastBody ?? {}));
@@ -159,6 +165,7 @@ export abstract class FailoverClient {
     }
   }
 
+  /** Makes `askAny` use the next running broker. */
   protected nextBroker(): void {
     this.#turn += 1;
   }
@@ -180,6 +187,10 @@ export abstract class FailoverClient {
     return [next, { timeoutMs, intervalMs, spentMs: () => this.#waitedMs - pauses * intervalMs }];
   }
 
+  /**
+   * Returns the body of a response. Without one it closes the connection, and counts a timeout as waiting
+   * time.
+   */
   async #bodyOf(reply: Reply, connection: Connection, timeoutMs: number): Promise<Tree | undefined> {
     this.#lastBody = reply.kind === 'answer' ? reply.body : undefined;
     if (reply.kind === 'answer') return reply.body;

@@ -74,7 +74,7 @@ export class KafkaClient implements Client {
   readonly #connections: Connections;
   readonly #router: Router;
   readonly #listeners: Listener[] = [];
-  readonly #ofAccounts: KafkaClient[] = [];
+  readonly #accountClients: KafkaClient[] = [];
   readonly #topics: CaseTopics;
   #repeatedReads = 0;
   /** Set for a case that looks for its partitions in the files of the first broker. */
@@ -115,18 +115,25 @@ export class KafkaClient implements Client {
     return this.#session.limits?.replicationFactor ?? 1;
   }
 
-  /** A client with connections of its own. It shares the router, because the account may not be allowed to find leaders. */
+  /**
+   * Creates a client whose connections are logged in as the account. It shares the router, because the
+   * account may not be allowed to find leaders.
+   */
   loggedInAs(account: string): KafkaClient {
     const client = new KafkaClient(this.#session, this.#transcript, { client: this, account });
-    this.#ofAccounts.push(client);
+    this.#accountClients.push(client);
     return client;
   }
 
+  /** Opens a connection to a secured listener, without a SASL login. */
   async connectTo(listener: ListenerChoice, node = this.#router.usualNode): Promise<Connection> {
     return await this.#connections.open(node, { listener });
   }
 
-  /** For requests that any broker takes in KRaft mode, and only the controller in ZooKeeper mode. */
+  /**
+   * Sends a request to the controller if only it takes such requests, as in ZooKeeper mode, or else to any
+   * broker.
+   */
   async requestToController(api: string, version: number, body: Tree): Promise<Tree> {
     return await (await this.#connections.shared(await this.administrator())).request(api, version, body);
   }
@@ -148,7 +155,7 @@ export class KafkaClient implements Client {
     });
     return (
       leader ??
-      (await this.#withoutFailover('GUA-013', `a leader of ${topic}-${partition}`, topic, partition))
+      (await this.#endWithoutFailover('GUA-013', `a leader of ${topic}-${partition}`, topic, partition))
     );
   }
 
@@ -156,8 +163,8 @@ export class KafkaClient implements Client {
     const node = await this.#router.coordinators.find(keyType, id);
     if (node !== undefined) return node;
     return await (keyType === 'group'
-      ? this.#withoutFailover('GUA-029', 'a group coordinator', '__consumer_offsets')
-      : this.#withoutFailover('GUA-013', 'a transaction coordinator', '__transaction_state'));
+      ? this.#endWithoutFailover('GUA-029', 'a group coordinator', '__consumer_offsets')
+      : this.#endWithoutFailover('GUA-013', 'a transaction coordinator', '__transaction_state'));
   }
 
   /** The only node that serves requests about topics, if there is such a node. */
@@ -185,6 +192,10 @@ export class KafkaClient implements Client {
     return highestVersion({ advertised, release, common: (name) => this.versions(name) }, api, atMost);
   }
 
+  /**
+   * Sends a request to the broker that serves it, and returns the response. FindCoordinator, and Metadata for
+   * the case's own topics, are repeated while a coordinator or a leader is starting.
+   */
   async request(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Tree> {
     const send = async (): Promise<Tree> => {
       const reply = await this.#router.route(api, body, async (node, part) => {
@@ -192,15 +203,18 @@ export class KafkaClient implements Client {
       });
       return (reply as Answered).body;
     };
-    if (api === 'FindCoordinator') return await this.#settled(send, startingCoordinatorErrors);
+    if (api === 'FindCoordinator') return await this.#readUntilSettled(send, startingCoordinatorErrors);
 
     // A topic that Metadata itself creates has no leader at first, and cases check that.
     const named = api === 'Metadata' ? rowsOf(body.topics) : [];
     const describesOwnTopics = named.length > 0 && named.every(({ name }) => this.hasCreated(String(name)));
-    return await (describesOwnTopics ? this.#settled(send, electionErrors) : send());
+    return await (describesOwnTopics ? this.#readUntilSettled(send, electionErrors) : send());
   }
 
-  /** Replaces the shared connection after a close or a timeout, because a late response would be taken for the next one. */
+  /**
+   * Like `request`, but returns a closed connection or a timeout as a value. It then replaces the shared
+   * connection, because a late response would be taken for the next one.
+   */
   async tryRequest(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Reply> {
     return await this.#router.route(api, body, async (node, part) => {
       const reply = await (await this.#connections.shared(node)).tryRequest(api, version, part, options);
@@ -241,16 +255,19 @@ export class KafkaClient implements Client {
     records: Uint8Array | null,
     options: ProduceOptions = {},
   ): Promise<ProduceResult> {
-    const version = options.version ?? this.#byNameIfPossible('Produce');
+    const version = options.version ?? this.#versionWithTopicNames('Produce');
     const id = version >= 13 ? await this.topicId(topic) : '';
     const body = produceBody(version, { topic, id, partition, records, ...options });
     if (options.acks !== 0)
       return readProduce(await (options.connection ?? this).call('Produce', version, body));
-    const connection = options.connection ?? (await this.#leading(topic, partition));
+    const connection = options.connection ?? (await this.#connectionToLeader(topic, partition));
     await connection.send('Produce', version, body);
     return { errorCode: 0, baseOffset: -1n, logAppendTimeMs: -1n, logStartOffset: -1n, partition: {} };
   }
 
+  /**
+   * Produces records, again while the partition has no leader. Any other error makes the case inconclusive.
+   */
   async store(
     topic: string,
     partition: number,
@@ -272,14 +289,17 @@ export class KafkaClient implements Client {
     offset: bigint,
     options: FetchOptions = {},
   ): Promise<FetchResult> {
-    const version = options.version ?? this.#byNameIfPossible('Fetch');
+    const version = options.version ?? this.#versionWithTopicNames('Fetch');
     const id = version >= 13 ? await this.topicId(topic) : '';
     const body = fetchBody(version, { topic, id, partition, offset, ...options });
     const timeoutMs = 15_000 + (options.maxWaitMs ?? 0);
     const response = await (options.connection?.call('Fetch', version, body, { timeoutMs }) ??
-      this.#settled(() => this.call('Fetch', version, body, { timeoutMs }), electionErrors));
+      this.#readUntilSettled(() => this.call('Fetch', version, body, { timeoutMs }), electionErrors));
+
     // Some brokers read nothing without a time to wait. `fetch/ends-agree` reports that; other cases go on as a consumer would.
-    if (options.maxWaitMs === 0 && !options.isOnce && !response.errorCode && response.responses.length === 0)
+    const isEmptyWithoutWait =
+      options.maxWaitMs === 0 && !response.errorCode && response.responses.length === 0;
+    if (isEmptyWithoutWait && !options.isOnce)
       return await this.fetch(topic, partition, offset, { ...options, maxWaitMs: shortWaitMs });
     return readFetch(response);
   }
@@ -300,7 +320,10 @@ export class KafkaClient implements Client {
   ): Promise<OffsetAnswer> {
     const version = options.version ?? this.version('ListOffsets');
     const body = listOffsetsBody(version, { topic, partition, timestamp, ...options });
-    const response = await this.#settled(() => this.call('ListOffsets', version, body), electionErrors);
+    const response = await this.#readUntilSettled(
+      () => this.call('ListOffsets', version, body),
+      electionErrors,
+    );
     return readListOffset(response, version);
   }
 
@@ -320,7 +343,10 @@ export class KafkaClient implements Client {
     });
   }
 
-  /** Uses new connections, because the broker may have closed the shared one. */
+  /**
+   * Ends the case unless all running brokers answer ApiVersions, and one answers Metadata. It uses new
+   * connections, because the broker may have closed the shared one.
+   */
   async expectAlive(): Promise<void> {
     const node = this.#connections.firstRunning;
     // Where the case left no node running, the first one counts.
@@ -329,6 +355,7 @@ export class KafkaClient implements Client {
     if (!liveness.alive) {
       throw new CaseEnded(goneEnding(liveness, `at the end of the case ${liveness.message}`));
     }
+
     const range = this.#session.common('Metadata');
     if (!range) return;
     const connection = await WireConnection.open(this.#session, this.#transcript, node);
@@ -355,7 +382,7 @@ export class KafkaClient implements Client {
   forgetConnections(): void {
     this.#connections.forget();
     this.#router.forget();
-    for (const client of this.#ofAccounts) client.forgetConnections();
+    for (const client of this.#accountClients) client.forgetConnections();
   }
 
   /** Reads the responses that have arrived for requests which the case believes to wait in a rebalance. */
@@ -366,12 +393,12 @@ export class KafkaClient implements Client {
   /** Closes all connections of the case. */
   async dispose(): Promise<void> {
     for (const listener of this.#listeners.splice(0)) await listener.close();
-    for (const client of this.#ofAccounts) await client.dispose();
+    for (const client of this.#accountClients) await client.dispose();
     await this.#connections.closeAll();
   }
 
   /** Repeats a read while it gets one of these errors, unless the case may have caused them on purpose. */
-  async #settled<Response extends Tree>(
+  async #readUntilSettled<Response extends Tree>(
     read: () => Promise<Response>,
     errors: RetriableErrors,
   ): Promise<Response> {
@@ -385,11 +412,18 @@ export class KafkaClient implements Client {
     }
   }
 
+  /**
+   * Runs work that compares offsets itself, so that a wrong offset in its responses explains no later
+   * failure.
+   */
   async #crossChecking<Result>(work: () => Promise<Result>): Promise<Result> {
     return await (responsesOf(this.#transcript)?.crossChecking(work) ?? work());
   }
 
-  /** No client sends the zero id. The case starts again, with the versions that name topics. */
+  /**
+   * Starts the case again, with the versions that name topics, if the request has the zero id of a subject
+   * that lacks topic ids. No client sends that id.
+   */
   #requireTopicIds({ api, version, body }: Sent): void {
     if (!responsesOf(this.#transcript)?.lacksTopicIds || !hasZeroTopicId(api, version, body)) return;
     const reason = `${api} v${version} needs a topic id, and Metadata returns the zero id`;
@@ -398,17 +432,19 @@ export class KafkaClient implements Client {
     this.preconditions.startAgain(reason);
   }
 
-  /** Versions from 13 on name topics by id. */
-  #byNameIfPossible(api: 'Produce' | 'Fetch'): number {
+  /**
+   * Returns the highest version that names topics, or else the lowest one. Versions from 13 on use topic ids.
+   */
+  #versionWithTopicNames(api: 'Produce' | 'Fetch'): number {
     return this.version(api, Math.max(12, this.versions(api)?.min ?? 0));
   }
 
-  async #leading(topic: string, partition: number): Promise<WireConnection> {
+  async #connectionToLeader(topic: string, partition: number): Promise<WireConnection> {
     return await this.#connections.shared(await this.#router.leaderOf([{ topic, partition, isId: false }]));
   }
 
   /** Ends the case after a leader or coordinator has not come. It fails only if Metadata shows that a failover was promised. */
-  async #withoutFailover(
+  async #endWithoutFailover(
     requirement: RequirementId,
     what: string,
     topic: string,

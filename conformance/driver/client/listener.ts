@@ -22,7 +22,10 @@ const pauseMs = 20;
 
 const highestVersion = (api: string): number => versionsOf(messageOf(`${api}Request`).validVersions).at(-1)!;
 
-/** A played peer repeats the versions of a real node, but must not offer one that the runner cannot decode. */
+/**
+ * Lowers the versions in an ApiVersions response to those that the runner can decode. A played peer repeats
+ * the versions of a real node, which may be newer.
+ */
 function withKnownVersions(response: Tree): Tree {
   const apiKeys = rowsOf(response.apiKeys).map((entry) => {
     const api = apiNameOf(Number(entry.apiKey));
@@ -57,6 +60,9 @@ export class CaseListener implements Listener {
     return new CaseListener(subject, transcript, await perform(subject, 'wire.listen', {}));
   }
 
+  /**
+   * Returns the requests that have arrived, and accepts a new connection. It waits briefly if there are none.
+   */
   async take(): Promise<NodeRequest[]> {
     const requests: NodeRequest[] = [];
     for (const connection of this.#connections) requests.push(...(await this.#arrivedOn(connection)));
@@ -84,6 +90,7 @@ export class CaseListener implements Listener {
     this.#connections.clear();
   }
 
+  /** Reads and decodes the requests that have already arrived on the connection. */
   async #arrivedOn(connection: number): Promise<NodeRequest[]> {
     const requests: NodeRequest[] = [];
     for (;;) {
@@ -99,13 +106,17 @@ export class CaseListener implements Listener {
     }
   }
 
-  /** Returns whether the request was one. The response has version 0, as KIP-511 requires. */
+  /**
+   * Answers an ApiVersions request of an unknown version with UNSUPPORTED_VERSION, and returns whether the
+   * request was one. The response has version 0, as KIP-511 requires.
+   */
   async #rejectNewerApiVersions(connection: number, bytes: Uint8Array): Promise<boolean> {
     const { apiKey } = messageOf('ApiVersionsRequest');
     const maxVersion = highestVersion('ApiVersions');
     const header = Buffer.from(bytes.subarray(0, 8));
     if (header.length < 8 || header.readInt16BE(0) !== apiKey || header.readInt16BE(2) <= maxVersion)
       return false;
+
     await this.answer(
       {
         connection,

@@ -1,7 +1,7 @@
 /** What the connections of a case share with its examples (runner/execution/examples.ts). */
 
 export interface BrokenConnection {
-  /** Its next request opens it again, unless a response is read before. */
+  /** Makes the next request open the connection again, unless a response is read before. */
   abandon(): void;
 }
 

@@ -18,7 +18,7 @@ export const leaderErrors: ReadonlySet<unknown> = new Set([
   code.UNKNOWN_TOPIC_ID,
 ]);
 
-/** Also: the leader or the ISR is changing. The records may have been appended. */
+/** `leaderErrors`, and the errors of a changing leader or ISR. The records may have been appended. */
 export const partitionErrors: ReadonlySet<unknown> = new Set([
   ...leaderErrors,
   code.REQUEST_TIMED_OUT,
@@ -38,25 +38,25 @@ export const startingCoordinatorErrors: ReadonlySet<unknown> = new Set([
   code.COORDINATOR_NOT_AVAILABLE,
 ]);
 
-/** Also: the coordinator has moved. */
+/** `startingCoordinatorErrors`, and the error of a coordinator that has moved. */
 export const coordinatorErrors: ReadonlySet<unknown> = new Set([
   ...startingCoordinatorErrors,
   code.NOT_COORDINATOR,
 ]);
 
-/** Also: the coordinator is still completing the previous transaction. */
+/** `coordinatorErrors`, and the error of a coordinator that is still completing the previous transaction. */
 export const busyCoordinatorErrors: ReadonlySet<unknown> = new Set([
   ...coordinatorErrors,
   code.CONCURRENT_TRANSACTIONS,
 ]);
 
-/** Also: the coordinator does not know a new topic yet. */
+/** `busyCoordinatorErrors`, and the error of a coordinator that does not know a new topic yet. */
 export const transactionErrors: ReadonlySet<unknown> = new Set([
   ...busyCoordinatorErrors,
   code.UNKNOWN_TOPIC_OR_PARTITION,
 ]);
 
-/** Also: the coordinator could not replicate its write in time. */
+/** `transactionErrors`, and the error of a coordinator that could not replicate its write in time. */
 export const coordinatorFailoverErrors: ReadonlySet<unknown> = new Set([
   ...transactionErrors,
   code.REQUEST_TIMED_OUT,
@@ -67,6 +67,7 @@ export const protocolRetriableErrors: RetriableErrors = {
   has: (errorCode) => errorRow(errorCode as number)?.retriable ?? false,
 };
 
+/** Whether the protocol marks the error with this name as retriable. */
 export const isRetriableName = (name = ''): boolean =>
   isErrorName(name) && protocolRetriableErrors.has(errorCodes[name]);
 

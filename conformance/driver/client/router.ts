@@ -24,9 +24,10 @@ import { KeptLeaders } from './kept-leaders.ts';
 
 const notLeader: ReadonlySet<unknown> = new Set([NOT_LEADER_OR_FOLLOWER]);
 const notController: ReadonlySet<unknown> = new Set([NOT_CONTROLLER]);
-const spread = 'the case needs partitions with one leader, and the subject has put them on several brokers';
+const spreadReason =
+  'the case needs partitions with one leader, and the subject has put them on several brokers';
 
-const isOfSession = ({ sessionId = 0, sessionEpoch = -1 }: Tree): boolean =>
+const usesFetchSession = ({ sessionId = 0, sessionEpoch = -1 }: Tree): boolean =>
   sessionId !== 0 || sessionEpoch !== -1;
 
 export class Router {
@@ -50,6 +51,7 @@ export class Router {
     this.coordinators = new Coordinators(session, connections);
   }
 
+  /** Sends the request through `exchange` to the broker or brokers that serve it, and returns the reply. */
   async route(api: string, body: Tree, exchange: Exchange): Promise<Reply> {
     const destination = destinationOf(api, body);
     switch (destination.kind) {
@@ -58,7 +60,7 @@ export class Router {
       case 'controller':
         return await this.#toController(body, exchange);
       case 'leader':
-        return isOfSession(body)
+        return usesFetchSession(body)
           ? await exchange(await this.#sessionNode(destination.partitions), body)
           : await this.#toLeader(destination.partitions, body, exchange);
       case 'coordinator':
@@ -70,7 +72,10 @@ export class Router {
     }
   }
 
-  /** A broker that gives no id to an idempotent producer fails only the case of GUA-098. */
+  /**
+   * Sends InitProducerId to one running broker after the other while they return NOT_COORDINATOR. So a broker
+   * that gives no id to an idempotent producer fails only the case of GUA-098.
+   */
   async #toIssuer(body: Tree, exchange: Exchange): Promise<Reply> {
     let reply = await exchange(undefined, body);
     for (const { id } of runningNodes(this.#session).slice(1))
@@ -95,14 +100,17 @@ export class Router {
   /** The running broker that leads those of the partitions that have a leader; `undefined` on one broker. */
   async leaderOf(partitions: readonly NamedPartition[]): Promise<number | undefined> {
     if (this.#session.nodes.length === 1 || partitions.length === 0) return undefined;
-    const named = this.#byName(partitions);
+    const named = this.#withTopicNames(partitions);
     const found = await this.#leadersOf(named);
     const [first, ...others] = new Set(found.filter((leader) => leader !== undefined));
     if (others.length === 0 || named.some(({ topic }) => this.placedByCase.has(topic))) return first;
-    return untestable('declined', spread);
+    return untestable('declined', spreadReason);
   }
 
-  /** After a node was stopped or started, leaders, coordinators and fetch sessions may be elsewhere. */
+  /**
+   * Forgets the leaders, the coordinators and the node of fetch sessions, because a node was stopped or
+   * started.
+   */
   forget(): void {
     this.coordinators.forget();
     this.#keptLeaders.forget();
@@ -122,7 +130,7 @@ export class Router {
         'the case reads the files of the first broker, and the subject has put its topic on another',
       );
     if (this.#topicsInSessions.has(topic) && leaders.some((leader) => leader !== this.#nodeOfSessions))
-      untestable('declined', spread);
+      untestable('declined', spreadReason);
   }
 
   /** The broker of connections for which the case names none: the leader of its first topic, or else the first that runs. */
@@ -135,21 +143,27 @@ export class Router {
   requireOn(node: number, api: string, body: Tree): void {
     const destination = destinationOf(api, body);
     if (destination.kind !== 'leader' || api === 'DescribeConfigs') return;
-    for (const { topic, partition } of this.#byName(destination.partitions))
-      if ((this.#firstLeaders.get(topic)?.[partition] ?? node) !== node) untestable('declined', spread);
+    for (const { topic, partition } of this.#withTopicNames(destination.partitions))
+      if ((this.#firstLeaders.get(topic)?.[partition] ?? node) !== node) untestable('declined', spreadReason);
   }
 
-  /** A fetch session exists on one broker, and most of its requests name no partition. */
+  /**
+   * Chooses the broker for a Fetch in a session, and ends the case if another one leads its partitions. A
+   * session exists on one broker, and most of its requests name no partition.
+   */
   async #sessionNode(partitions: readonly NamedPartition[]): Promise<number> {
     const leader = await this.leaderOf(partitions);
-    const named = this.#byName(partitions);
+    const named = this.#withTopicNames(partitions);
     if (named.some(({ topic }) => this.placedByCase.has(topic))) this.#nodeOfSessions = leader;
     const node = this.#nodeOfSessions ?? this.usualNode;
     this.#nodeOfSessions = node;
     for (const { topic } of named) this.#topicsInSessions.add(topic);
-    return (leader ?? node) === node ? node : untestable('declined', spread);
+    return (leader ?? node) === node ? node : untestable('declined', spreadReason);
   }
 
+  /**
+   * Looks up the running leader of each partition, and prefers the leaders that Metadata has named before.
+   */
   async #leadersOf(named: readonly NamedPartition[]): Promise<readonly (number | undefined)[]> {
     const read = async (): Promise<(number | undefined)[]> =>
       await runningLeadersOf(this.#session, await this.#connections.shared(), named);
@@ -158,13 +172,18 @@ export class Router {
     return await (isPlacedByCase ? read() : this.#keptLeaders.find(named, read));
   }
 
-  #byName(partitions: readonly NamedPartition[]): NamedPartition[] {
+  /** Replaces the known topic ids with the names of their topics. */
+  #withTopicNames(partitions: readonly NamedPartition[]): NamedPartition[] {
     const names = new Map([...this.topicIds].map(([name, id]) => [id, name]));
     return partitions.map((each) =>
       each.isId && names.has(each.topic) ? { ...each, isId: false, topic: names.get(each.topic)! } : each,
     );
   }
 
+  /**
+   * Sends an administrative request, and after NOT_CONTROLLER once more to the controller that Metadata
+   * names.
+   */
   async #toController(body: Tree, exchange: Exchange): Promise<Reply> {
     const node = await this.administrator();
     const reply = await exchange(node, body);
@@ -175,7 +194,9 @@ export class Router {
     return isOther ? await exchange(next, body) : reply;
   }
 
-  /** Sends the request a second time if the leader has changed between Metadata and the request. */
+  /**
+   * Sends the request to the leader, and a second time if the leader of its only partition has just changed.
+   */
   async #toLeader(partitions: readonly NamedPartition[], body: Tree, exchange: Exchange): Promise<Reply> {
     const leader = await this.leaderOf(partitions);
     const reply = await exchange(leader, body);

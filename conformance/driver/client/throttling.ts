@@ -19,7 +19,9 @@ export interface Repetition {
   join(second: Tree): Tree;
 }
 
-/** A row of a request or response names its topic by name or, in DeleteTopics, by id. */
+/**
+ * Whether an entry of a request and a row of its response have the same topic name or, in DeleteTopics, id.
+ */
 const isSameTopic = (asked: Value, row: Tree): boolean =>
   typeof asked === 'string'
     ? asked === row.name
@@ -27,6 +29,10 @@ const isSameTopic = (asked: Value, row: Tree): boolean =>
       ? (asked as Tree).name === row.name
       : (asked as Tree).topicId === row.topicId;
 
+/**
+ * Returns the part of a request that a quota has held back, and how to join both responses; `undefined` if
+ * nothing has to be repeated.
+ */
 export function repetitionOf(api: string, request: Tree, response: Tree): Repetition | undefined {
   if (api === 'Fetch') {
     // A throttled Fetch has no topics. One in a session cannot be repeated: it has used its epoch.
@@ -35,10 +41,12 @@ export function repetitionOf(api: string, request: Tree, response: Tree): Repeti
       ? { request, join: (second) => second }
       : undefined;
   }
+
   const field = resultFields[api];
   if (field === undefined) return undefined;
   const refused = rowsOf(response[field]).filter(({ errorCode }) => errorCode === quotaExceeded);
   if (refused.length === 0) return undefined;
+
   const list = request.topicNames ? 'topicNames' : 'topics';
   const again = rowsOf(request[list]).filter((asked) => refused.some((row) => isSameTopic(asked, row)));
   return {

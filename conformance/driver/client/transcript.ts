@@ -38,14 +38,15 @@ const recentCount = 12;
 /** The frames of one case. */
 export class Transcript {
   #frames: TranscriptFrame[] = [];
-  #held = 0;
+  #heldBytes = 0;
   #count = 0;
 
+  /** Appends a frame with the next ordinal and returns it. Above 4 MiB the oldest frames are dropped. */
   note(frame: Omit<TranscriptFrame, 'ordinal'>): TranscriptFrame {
     this.#frames.push({ ...frame, ordinal: this.#count++ });
-    this.#held += frame.bytes.byteLength;
-    while (this.#held > budgetBytes && this.#frames.length > 2)
-      this.#held -= this.#frames.shift()!.bytes.byteLength;
+    this.#heldBytes += frame.bytes.byteLength;
+    while (this.#heldBytes > budgetBytes && this.#frames.length > 2)
+      this.#heldBytes -= this.#frames.shift()!.bytes.byteLength;
     return this.#frames.at(-1)!;
   }
 
@@ -58,6 +59,9 @@ export class Transcript {
     return this.#frames;
   }
 
+  /**
+   * Returns the last 12 responses with their requests, newest first. Without any, it returns the last frame.
+   */
   recent(): RecentExchanges {
     const exchanges: TranscriptFrame[][] = [];
     for (let at = this.#frames.length - 1; at >= 0 && exchanges.length < recentCount; at--) {
@@ -67,7 +71,10 @@ export class Transcript {
     return exchanges.length > 0 ? exchanges : [this.#frames.slice(-1)];
   }
 
-  /** A response to raw bytes belongs to the last ones on its connection. */
+  /**
+   * Finds the request that a frame answers. A response to raw bytes belongs to the last ones on its
+   * connection.
+   */
   #requestOf({ answers, ordinal, connection }: TranscriptFrame): TranscriptFrame | undefined {
     if (answers !== undefined) return this.#frames[answers - this.#frames[0]!.ordinal];
     return this.#frames.findLast(

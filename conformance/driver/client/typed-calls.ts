@@ -42,6 +42,7 @@ export function highestVersion(
   throw new CaseEnded({ kind: 'inapplicable', reason });
 }
 
+/** Wraps an untyped request function as a `Call`, which asks `versionOf` if it is given no version. */
 export function typedCall(request: Request, versionOf: (api: string) => number): Call {
   const call = async (api: string, ...rest: Rest): Promise<Tree> => {
     const withVersion = typeof rest[0] === 'number' ? rest : [versionOf(api), ...rest];

@@ -111,13 +111,13 @@ export class ZooKeeper {
     return error === 'OK' ? [...(fields.children as readonly string[])].sort() : [];
   }
 
-  /** Makes all changes or none. */
+  /** Makes all changes atomically, and ends the case if ZooKeeper refuses them. */
   async change(...changes: readonly ZnodeChange[]): Promise<void> {
     const failed = await this.tryChange(...changes);
     if (failed !== undefined) unexpected('zookeeper', `${JSON.stringify(changes)} returned ${failed}`);
   }
 
-  /** The same; returns the name of the error, or `undefined` if the changes were made. */
+  /** Makes all changes or none. Returns the name of the error, or `undefined` if the changes were made. */
   async tryChange(...changes: readonly ZnodeChange[]): Promise<string | undefined> {
     this.#ownsZnodes ||= changes.some((change) => 'create' in change && change.isEphemeral === true);
     const parts = changes.map(requestOf);
@@ -132,17 +132,23 @@ export class ZooKeeper {
     await this.#connection.close();
   }
 
+  /** Sends the request after all earlier ones have been answered, and returns its reply. */
   async #ask(request: ZkRequest): Promise<ZkReply> {
     const reply = this.#last.then(async () => await this.#exchange(request));
     this.#last = reply.catch(() => undefined);
     return await reply;
   }
 
+  /**
+   * Sends a request and returns its reply, skipping watch events. After a closed connection it repeats a read
+   * in a new session, unless this client owns ephemeral znodes.
+   */
   async #exchange(request: ZkRequest): Promise<ZkReply> {
     await this.#connection.sendFrame(encodeZkRequest(++this.#xid, request));
     for (;;) {
       const answer = await this.#connection.receiveFrame(answerTimeoutMs);
-      if (answer.kind === 'closed' && !this.#ownsZnodes && request.op.startsWith('get')) {
+      const mayRepeat = !this.#ownsZnodes && request.op.startsWith('get');
+      if (answer.kind === 'closed' && mayRepeat) {
         this.#connection = await openSession(this.#place);
         return await this.#exchange(request);
       }

@@ -21,7 +21,7 @@ export function shown(value: unknown): string {
   return json.length > shownLength ? `${json.slice(0, shownLength)}… (${json.length} characters)` : json;
 }
 
-/** The answer with its type. */
+/** Validates an adapter's answer against the schema of its operation, and returns it with its type. */
 export function checkedAnswer<Name extends LibraryOperationName>(
   operation: Name,
   answer: unknown,
@@ -38,6 +38,7 @@ export function requireForm(operation: string, ok: Shape<unknown>, answer: unkno
     throw new AdapterFault(`${source} answered ${operation} with ${shown(answer)}: ${fault}`);
 }
 
+/** Says what is wrong with the form of an answer; `undefined` if it is valid. */
 function answerFault(ok: Shape<unknown>, answer: unknown): string | undefined {
   const kinds = { ok: ok.schema, error, unsupported };
   const [kind, ...others] = Object.keys(kinds).filter(

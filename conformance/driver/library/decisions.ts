@@ -7,6 +7,10 @@
 import { operation } from './operation.ts';
 import { anyOf, flag, int64, list, object, oneOf, orNull, type Shape, text, uuid, whole } from './shapes.ts';
 
+/**
+ * Describes an operation that takes a configuration, a state and an input, and returns a state and a
+ * response.
+ */
 const decision = <Config, State, Input, Response>(
   does: string,
   parts: {

@@ -15,6 +15,7 @@ export interface LibrarySubject {
   readonly operations: ReadonlySet<LibraryOperationName>;
   /** The features that its adapter has named. */
   readonly features?: readonly string[];
+  /** Performs one operation, and returns the library's answer. */
   call<Name extends LibraryOperationName>(
     operation: Name,
     args: LibraryArgs<Name>,

@@ -16,19 +16,22 @@ export interface BatchHeader {
 }
 
 const at = { length: 8, magic: 16, flags: 22, delta: 23, producer: 43, epoch: 51, sequence: 53, count: 57 };
-const [transactionalFlag, controlFlag] = [0x10, 0x20];
+const transactionalFlag = 0x10;
+const controlFlag = 0x20;
 
 /** The complete batches of format 2 at the beginning, and whether nothing follows them. */
 export function batchHeaders(records: Value | undefined): { headers: BatchHeader[]; isWhole: boolean } {
   const bytes = records instanceof Uint8Array ? records : new Uint8Array(0);
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const headers: BatchHeader[] = [];
+
   let start = 0;
   while (start + headerBytes <= bytes.length && bytes[start + at.magic] === 2) {
     const size = at.length + 4 + view.getInt32(start + at.length);
     if (size < headerBytes || start + size > bytes.length) break;
     const producerId = view.getBigInt64(start + at.producer);
-    const [epoch, sequence] = [view.getInt16(start + at.epoch), view.getInt32(start + at.sequence)];
+    const epoch = view.getInt16(start + at.epoch);
+    const sequence = view.getInt32(start + at.sequence);
     headers.push({
       baseOffset: Number(view.getBigInt64(start)),
       span: view.getInt32(start + at.delta) + 1,
@@ -41,5 +44,6 @@ export function batchHeaders(records: Value | undefined): { headers: BatchHeader
     });
     start += size;
   }
+
   return { headers, isWhole: start === bytes.length };
 }

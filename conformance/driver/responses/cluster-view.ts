@@ -38,18 +38,22 @@ export class ClusterView {
     this.#report = report;
   }
 
+  /** Returns the name of a row's topic, which it looks up if the row has only an id. */
   nameOf({ name, topic, topicId }: Tree): string | undefined {
     return (name ?? topic ?? this.#names.get(topicId)) as string | undefined;
   }
 
-  /** A case that is about topic ids has relied on the zero id once it names a topic by it. */
+  /** Reports an earlier zero topic id as misleading if this request names a topic by it. */
   sent({ api, body }: SentRequest): void {
     const isById = ({ name, topicId }: Tree): boolean =>
       topicId === zeroTopicId && (!name || api === 'Metadata');
     if (this.#zeroId && rowsOf(body.topics).some(isById)) this.#report({ ...this.#zeroId, reach: 'data' });
   }
 
-  /** `isSteady`: the case has changed neither the brokers nor the replicas, and has deleted no topic. */
+  /**
+   * Checks a response to Metadata or FindCoordinator, and remembers the topics of CreateTopics. `isSteady`
+   * means that the case has changed neither the brokers nor the replicas, and has deleted no topic.
+   */
   check(exchange: Exchange, isSteady: boolean): void {
     const { api, body, response } = exchange;
     if (api === 'Metadata' && !response.errorCode) this.#checkMetadata(exchange, isSteady);
@@ -64,17 +68,22 @@ export class ClusterView {
     }
   }
 
-  /** A leader may learn its epoch later than another broker, so only its own Metadata counts. */
+  /**
+   * Reports the leader epoch of the last Metadata as wrong if the same node has now refused it. A leader may
+   * learn its epoch later than another broker, so only its own Metadata counts.
+   */
   epochRefused({ api, sent }: Exchange, partition: string, epoch: Value | undefined, error: string): void {
     const wrong = this.#epochs.get(partition);
     if (wrong && wrong.actual === epoch && wrong.exchange.sent.node === sent.node)
       this.#report({ ...wrong, expected: `an epoch that ${api} does not refuse with ${error}` });
   }
 
+  /** Remembers the name for a topic's id, or reports the zero id. */
   #noteId(exchange: Exchange, topic: Tree): void {
     const { name, topicId } = topic;
     if (topicId !== zeroTopicId) return void (topicId && this.#names.set(topicId, String(name)));
     this.lacksTopicIds ||= exchange.api === 'Metadata';
+
     this.#zeroId = {
       exchange,
       rule: 'TOP-020',
@@ -90,6 +99,10 @@ export class ClusterView {
     this.#report(this.#zeroId);
   }
 
+  /**
+   * Checks the brokers, topics, cluster id and controller id of a Metadata response, and remembers the
+   * brokers.
+   */
   #checkMetadata(exchange: Exchange, isSteady: boolean): void {
     const { response } = exchange;
     const wrong = reporterOf(this.#report, exchange, response, stall);
@@ -100,18 +113,21 @@ export class ClusterView {
     // A broker that is still fenced lists none.
     if (brokers.length === 0 && isSteady) wrong('META-017', 'brokers', 'a broker', { needsFailure: true });
     for (const broker of brokers) this.#checkAddress(exchange, broker, 'META-017');
+
     for (const topic of rowsOf(response.topics).filter(({ errorCode }) => errorCode === 0)) {
       this.#noteId(exchange, topic);
       // A list of all topics also has those of other cases, which may have been created by invalid requests.
       const isOwn = rowsOf(exchange.body.topics).length > 0 || this.#created.has(topic.name);
       if (isSteady && isOwn) this.#checkTopic(exchange, topic, ids);
     }
+
     if (response.clusterId === '') wrong('META-014', 'clusterId', 'an id', { ...detail, needsFailure: true });
     const { controllerId = -1 } = response;
     if (controllerId !== -1 && !ids.includes(controllerId))
       wrong('META-013', 'controllerId', `-1 or one of ${show(ids)}`, { reach: 'value', needsFailure: true });
   }
 
+  /** Checks a topic's id, partition numbers and replicas in Metadata, and remembers its leader epochs. */
   #checkTopic(exchange: Exchange, topic: Tree, brokers: readonly (Value | undefined)[]): void {
     const partitions = rowsOf(topic.partitions);
     const ofTopic = reporterOf(this.#report, exchange, topic, stall);
@@ -120,6 +136,7 @@ export class ClusterView {
     const ids = [topic.topicId, created?.topicId];
     if (ids.every((id) => id && id !== zeroTopicId) && !sameValue(ids[0]!, ids[1]!))
       ofTopic('TOP-020', 'topicId', `${show(ids[1])}, as in CreateTopics`);
+
     const seen = new Set<Value | undefined>();
     for (const row of partitions) {
       const wrong = reporterOf(this.#report, exchange, row, stall);
@@ -129,6 +146,7 @@ export class ClusterView {
       seen.add(index);
       if (row.errorCode !== 0) continue;
       this.#checkReplicas(exchange, row, brokers);
+
       const epoch = { exchange, field: 'leaderEpoch', actual: row.leaderEpoch, expected: '' };
       this.#epochs.set(`${topic.name}-${index}`, {
         ...epoch,
@@ -139,6 +157,9 @@ export class ClusterView {
     }
   }
 
+  /**
+   * Checks that a partition's leader is a listed broker and in the ISR, and that the ISR has only replicas.
+   */
   #checkReplicas(exchange: Exchange, row: Tree, brokers: readonly (Value | undefined)[]): void {
     const wrong = reporterOf(this.#report, exchange, row, stall);
     const { leaderId } = row;
@@ -157,6 +178,10 @@ export class ClusterView {
       wrong('TOP-007', 'isrNodes', `a list with the leader ${leaderId}`, race);
   }
 
+  /**
+   * Checks that FindCoordinator names a valid address and, in a steady cluster, a broker as Metadata lists
+   * it.
+   */
   #checkCoordinator(exchange: Exchange, row: Tree, isSteady: boolean): void {
     this.#checkAddress(exchange, row, 'TOP-026.1');
     if (!isSteady) return;
@@ -167,6 +192,7 @@ export class ClusterView {
     this.#compareCoordinator(exchange, row);
   }
 
+  /** Reports a coordinator whose host or port differs from that in the last Metadata. */
   #compareCoordinator(exchange: Exchange, row: Tree): void {
     const wrong = reporterOf(this.#report, exchange, row, { ...ofFailure, reach: 'value' });
     const listed = this.#brokers.find(
@@ -176,13 +202,17 @@ export class ClusterView {
       wrong('TOP-026.1', field, `${show(listed![field])}, as in Metadata`);
   }
 
+  /** Checks that a FindCoordinator result with an error has the node −1, an empty host and the port −1. */
   #checkNoCoordinator(exchange: Exchange, row: Tree): void {
     const wrong = reporterOf(this.#report, exchange, row, detail);
     for (const [field, value] of Object.entries({ nodeId: -1, host: '', port: -1 }))
       if (row[field] !== value) wrong('WIRE-021', field, `${show(value)} with an error`);
   }
 
-  /** The runner connects by id, so a wrong address misleads no case. */
+  /**
+   * Reports a negative node id, an empty host or a port below 1. The runner connects by id, so a wrong
+   * address misleads no case.
+   */
   #checkAddress(exchange: Exchange, row: Tree, rule: 'META-017' | 'TOP-026.1'): void {
     const wrong = reporterOf(this.#report, exchange, row, { ...detail, consequence: 'stall' });
     if (Number(row.nodeId) < 0) wrong(rule, 'nodeId', 'the id of a broker', { reach: 'state' });

@@ -44,6 +44,10 @@ export class CoordinatedState {
     this.#view = view;
   }
 
+  /**
+   * Remembers the new members, assignments and offset commits of a request, for the checks of later
+   * responses.
+   */
   sent({ api, body, sent }: SentRequest): void {
     if (api === 'JoinGroup' && !body.memberId) this.#newcomers.set(body.groupId, sent.ordinal);
     if (api === 'LeaveGroup' || api === 'DeleteGroups') this.#joined.clear();
@@ -58,6 +62,9 @@ export class CoordinatedState {
     }
   }
 
+  /**
+   * Compares a response with earlier ones about the same transaction, member, assignment or committed offset.
+   */
   check(exchange: Exchange): void {
     const { api, body, response } = exchange;
     this.#checkNextTransaction(exchange);
@@ -69,15 +76,20 @@ export class CoordinatedState {
         if (row.errorCode === 0) this.#checkCommitted(exchange, partition, row);
   }
 
-  /** A refusal does not show that an earlier response was wrong. Only TXN-050 is about both together. */
+  /**
+   * Reports a producer id or epoch from EndTxn that the same node refuses right afterwards. A refusal does
+   * not show that an earlier response was wrong. Only TXN-050 is about both together.
+   */
   #checkNextTransaction(exchange: Exchange): void {
     const { api, body, response } = exchange;
     const id = body.transactionalId ?? body.v3AndBelowTransactionalId;
     if (!id) return;
+
     const code = firstErrorOf(response);
     const ended = this.#ended.get(id);
     if (!code && api === 'EndTxn') this.#ended.set(id, exchange);
     else if (!code) this.#ended.delete(id);
+
     if (!code || !ended || !followsAtOnce(exchange, ended)) return;
     const error = errorName(Number(code)) ?? '';
     const wrong = reporterOf(this.#report, ended, ended.response, { ...ofFailure, reach: 'data' });
@@ -88,13 +100,16 @@ export class CoordinatedState {
     }
   }
 
-  /** A member that has just joined stays in the group when another one joins. */
+  /**
+   * Remembers joins, and reports a member that has just joined but is unknown after another one has joined.
+   */
   #checkMembership(exchange: Exchange): void {
     const { api, body, response } = exchange;
     const mayExpire =
       Math.min(Number(body.sessionTimeoutMs), Number(body.rebalanceTimeoutMs ?? Infinity)) <= atOnceMs;
     if (api === 'JoinGroup' && response.errorCode === 0 && !body.groupInstanceId && !mayExpire)
       this.#joined.set(`${body.groupId} ${response.memberId}`, exchange);
+
     const joined = this.#joined.get(`${body.groupId} ${body.memberId}`);
     if (api !== 'Heartbeat' || response.errorCode !== UNKNOWN_MEMBER_ID || body.groupInstanceId) return;
     if (!joined || !followsAtOnce(exchange, joined)) return;
@@ -103,6 +118,7 @@ export class CoordinatedState {
     reporterOf(this.#report, exchange, response, ofFailure)('GRP-007.2', 'errorCode', expected);
   }
 
+  /** Checks that SyncGroup returns an assignment that the group's leader has sent for this member. */
   #checkAssignment(exchange: Exchange): void {
     const { body, response } = exchange;
     const assigned = this.#assignments.get(`${body.groupId} ${body.generationId} ${body.memberId}`);
@@ -110,6 +126,9 @@ export class CoordinatedState {
       reporterOf(this.#report, exchange, response, ofFailure)('GRP-015', 'assignment', 'that of the leader');
   }
 
+  /**
+   * Checks that OffsetFetch returns −1 or an offset that was committed, with its metadata and leader epoch.
+   */
   #checkCommitted(exchange: Exchange, partition: string, row: Tree): void {
     const wrong = reporterOf(this.#report, exchange, row, ofCommit);
     const commits = this.#commits.get(partition) ?? new Map<Value | undefined, Tree[]>();
@@ -118,6 +137,7 @@ export class CoordinatedState {
       return void (commits.size === 0
         ? wrong('GOF-002.1', 'committedOffset', '-1, as nothing was committed')
         : wrong('GOF-004.1', 'committedOffset', 'an offset that was committed'));
+
     const rule = sent ? 'GOF-004.1' : 'GOF-002.1';
     const ofValue = { consequence: 'detail', reach: 'value' } as const;
     const rows = [...(sent ?? []), ...(row.committedOffset === -1n ? [{} as Tree] : [])];
@@ -128,6 +148,7 @@ export class CoordinatedState {
       wrong(rule, 'committedLeaderEpoch', show(epochs.at(-1)), ofValue);
   }
 
+  /** Yields each partition's row in a message, with the key `group topic-partition`. */
   *#partitionsIn(groupId: Value | undefined, { topics }: Tree): Generator<readonly [string, Tree]> {
     for (const topic of rowsOf(topics)) {
       const name = this.#view.nameOf(topic);
@@ -137,6 +158,9 @@ export class CoordinatedState {
   }
 }
 
+/**
+ * Whether a request went to the same node after the earlier response, and was answered within a second of it.
+ */
 const followsAtOnce = ({ sent, received }: Exchange, earlier: Exchange): boolean =>
   sent.node === earlier.sent.node &&
   sent.ordinal > earlier.received.ordinal &&

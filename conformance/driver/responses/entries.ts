@@ -64,6 +64,7 @@ interface WrongEntry extends Pick<WrongResponse, 'field' | 'actual' | 'expected'
   readonly isMisnamed: boolean;
 }
 
+/** Reports the entries of a request that its response lacks or has under another name. */
 export function checkEntries(exchange: Exchange, report: Report): void {
   // The test kit fetches again with a wait, as a consumer would.
   const isRepeated = exchange.body.maxWaitMs === 0 && rowsOf(exchange.response.responses).length === 0;
@@ -74,13 +75,14 @@ export function checkEntries(exchange: Exchange, report: Report): void {
     report({ exchange, rule: 'RSP-001', field, actual, expected, ...effect });
 }
 
-/** The first one of each list. */
+/** Returns the first missing or misnamed entry of each list in the response. */
 export function wrongEntries(messages: Messages): WrongEntry[] {
   const { api, body, response } = messages;
   if (mayOmitEntries(messages)) return [];
   return (nestings[api] ?? []).flatMap((levels) => [...wrongInLevel(levels, body, response)]);
 }
 
+/** Whether the response need not repeat the names of its request, as in an incremental Fetch. */
 function mayOmitEntries({ api, body, response }: Messages): boolean {
   // A response without any broker has that as its fault.
   if (api === 'Metadata' && rowsOf(response.brokers).length === 0) return true;
@@ -93,17 +95,23 @@ function mayOmitEntries({ api, body, response }: Messages): boolean {
   return Number(body.sessionEpoch) > 0 || (isEmpty && !!response.throttleTimeMs);
 }
 
+/**
+ * Yields the first requested entry that one list of the response lacks, and does the same in nested lists.
+ */
 function* wrongInLevel(
   [level, ...inner]: readonly Level[],
   asked: Tree,
   answered: Tree,
 ): Generator<WrongEntry> {
   if (!level || answered.errorCode || answered[level[1]] === undefined) return;
-  const [wanted, rows] = [rowsOf(asked[level[0]]), rowsOf(answered[level[1]])];
+
+  const wanted = rowsOf(asked[level[0]]);
+  const rows = rowsOf(answered[level[1]]);
   const field = names.find((name) => rows[0]?.[name] !== undefined) ?? '';
   const nameOf = (entry: Value): Value | undefined =>
     typeof entry === 'object' ? [field, ...names].map((name) => (entry as Tree)[name]).find(isGiven) : entry;
   const byName = new Map(rows.map((row) => [row[field], row]));
+
   for (const entry of wanted) {
     const name = nameOf(entry);
     const row = byName.get(name);
@@ -111,6 +119,7 @@ function* wrongInLevel(
     // A topic that the request has without partitions needs no entry.
     const isEmpty = inner.length === 1 && rowsOf(entry[inner[0]![0]]).length === 0;
     if (row || name === undefined || isEmpty) continue;
+
     const requested = new Set(wanted.map(nameOf));
     const other = rows.find((each) => !requested.has(each[field])) ?? (rows.length > byName.size && rows[0]);
     const found = other

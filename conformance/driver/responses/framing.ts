@@ -7,7 +7,9 @@ import { decodeMessage } from '../../wire/codec.ts';
 import { headerVersion } from '../../wire/request.ts';
 import { WireError } from '../../wire/wire-error.ts';
 
-/** The end of a sentence about the frame; empty if the other header does not fit either. */
+/**
+ * Returns a clause that says that the frame would fit with the other header version; empty if it would not.
+ */
 export function fittingHeaderText(api: string, version: number, frame: Uint8Array): string {
   try {
     const own = headerVersion(api, 'Response', version);

@@ -12,6 +12,7 @@ const addressesIn = (row: Tree, path: string): (readonly [path: string, row: Tre
         rowsOf(value).flatMap((each, at) => addressesIn(each, `${path}${key}[${at}].`)),
       );
 
+/** Ends the case with a violation of META-036 if the response has the port of a broker behind the proxy. */
 export function refuseHiddenAddresses(request: string, response: Tree, hidden: readonly NodeAddress[]): void {
   for (const [path, { host, port }] of addressesIn(response, '')) {
     // The runner starts these brokers on this machine, so a port identifies one under any host name.

@@ -26,7 +26,9 @@ interface Claim extends Bounds {
 const mostClaims = 50;
 
 export class LogEnd implements Bounds {
+  /** The lower bound of the end: the number of records that are acknowledged and visible. */
   least = 0;
+  /** The upper bound of the end: the offsets that all sent batches and possible markers can take. */
   most = 0;
   /** The node that has acknowledged the records. Other replicas may lag. */
   leader: number | undefined;
@@ -44,7 +46,10 @@ export class LogEnd implements Bounds {
   readonly #within = new Map<string, Bounds>();
   readonly #sides = { low: new Set<string>(), high: new Set<string>() };
 
-  /** Returns the number of offsets that the request may take. */
+  /**
+   * Raises the upper bound for batches that are being sent, and returns the number of offsets that they may
+   * take.
+   */
   sending(headers: readonly BatchHeader[], isWhole: boolean): number {
     const spans = headers.map(({ span, recordCount }) => Math.max(span, recordCount, 0));
     const count = isWhole ? spans.reduce((sum, each) => sum + each, 0) : Number.POSITIVE_INFINITY;
@@ -58,18 +63,24 @@ export class LogEnd implements Bounds {
     return this.transactional.size > 0;
   }
 
+  /** Notes that the producer has an open transaction in this partition. */
   beginning(producerId: Value | undefined, atMs = 0): void {
     if (!this.transactional.has(producerId)) this.transactional.set(producerId, new Set());
     if (!this.#open.has(producerId)) this.#open.set(producerId, atMs);
   }
 
-  /** Each of these transactions may now get its marker. */
+  /**
+   * Closes the open transactions that `mayEnd` accepts, and raises the upper bound by one marker for each.
+   */
   ending(mayEnd: (producerId: Value | undefined, beganMs: number) => boolean): void {
     for (const [producerId, beganMs] of this.#open)
       if (mayEnd(producerId, beganMs) && this.#open.delete(producerId)) this.most++;
   }
 
-  /** Returns false for a batch that was sent several times, because any of these requests may have stored it. */
+  /**
+   * Raises the lower bound for an acknowledged batch that consumers can see. Returns false for a batch that
+   * was sent several times, because any of these requests may have stored it.
+   */
   acknowledged({ identity, span, recordCount }: BatchHeader, isVisible: boolean): boolean {
     if (identity !== undefined && this.#acknowledged.has(identity)) return false;
     if (identity !== undefined) this.#acknowledged.add(identity);
@@ -77,13 +88,15 @@ export class LogEnd implements Bounds {
     return (this.#sent.get(identity) ?? 1) === 1;
   }
 
-  /** A batch was acknowledged at the right offset. */
+  /** Remembers the offsets of a batch with several records that was acknowledged at the right offset. */
   placed(baseOffset: number, { span, recordCount }: BatchHeader): void {
     if (span > 1 && span === recordCount && this.#batches.length < mostClaims)
       this.#batches.push({ least: baseOffset, most: baseOffset + span - 1 });
   }
 
-  /** Returns whether the value is within its bounds. */
+  /**
+   * Records what one field of a response says about the end, and returns whether that is within its bounds.
+   */
   claim(claim: Claim): boolean {
     const { field, value, least, most, wrong } = claim;
     const isWithin = least <= value && value <= most;
@@ -94,23 +107,34 @@ export class LogEnd implements Bounds {
     return isWithin;
   }
 
+  /**
+   * The first response that puts the end inside a batch, or else the fields that alone disagree about the
+   * end.
+   */
   get wrongResponses(): WrongResponse[] {
     const [inside] = this.#endsInsideBatches;
     return inside ? [inside] : this.#loneFields;
   }
 
-  /** A wrong base offset that another field confirms. The number of transaction markers is not known exactly. */
+  /**
+   * Says whether batches overlap or leave a gap, as a wrong base offset shows that another field confirms.
+   */
   get contradiction(): LogContradiction | undefined {
     const isOfLog = (side: ReadonlySet<string>): boolean => side.has('baseOffset') && side.size > 1;
     if (isOfLog(this.#sides.low) || this.#endsInsideBatches.length > 0) return 'overlap';
+    // The number of transaction markers is not known exactly.
     return isOfLog(this.#sides.high) && !this.hasTransactions ? 'gap' : undefined;
   }
 
+  /**
+   * The responses that put the end inside an acknowledged batch, if base offsets show that the log is wrong.
+   */
   get #endsInsideBatches(): WrongResponse[] {
     // The high watermark and the latest offset can both be wrong while the log is right.
     const { low } = this.#sides;
     const isOfLog =
       low.has('baseOffset') && (low.size > 1 || this.#loneFields.every((each) => each.needsFailure));
+
     return this.#outside.flatMap(({ field, value, least, wrong }) => {
       const batch = this.#batches.find((each) => each.least < value && value <= each.most);
       if (!batch || value >= least || !isOfLog) return [];
@@ -130,6 +154,7 @@ export class LogEnd implements Bounds {
     });
   }
 
+  /** The responses with a field that is out of bounds while no other field errs on the same side. */
   get #loneFields(): WrongResponse[] {
     return this.#outside.flatMap(({ field, value, least, most, wrong }) => {
       const isLow = value < least;
@@ -139,6 +164,7 @@ export class LogEnd implements Bounds {
       // Earlier acknowledgements contradict a low base offset, but only another field could show that the log is right.
       const mayMislead = isConfirmed || (isLow && field === 'baseOffset');
       if (!mayMislead || this.#sides[isLow ? 'low' : 'high'].size > 1) return [];
+
       const bound = least === most ? `${least}` : isLow ? `at least ${least}` : `at most ${most}`;
       return [
         {

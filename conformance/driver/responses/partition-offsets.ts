@@ -32,7 +32,8 @@ interface Asked {
 const ofOffsets = { consequence: 'offset', reach: 'data' } as const;
 /** Before this time, no transaction ends without a request. */
 const shortestTimeoutMs = 500;
-const [latest, earliest] = [-1n, -2n];
+const latest = -1n;
+const earliest = -2n;
 
 export class PartitionOffsets {
   readonly #report: Report;
@@ -51,20 +52,28 @@ export class PartitionOffsets {
     this.#hasOneBroker = hasOneBroker;
   }
 
+  /** The responses that are wrong about the end of a partition. */
   get wrongEnds(): WrongResponse[] {
     return [...this.#ends.values()].flatMap((end) => end.wrongResponses);
   }
 
-  /** Wrong offsets come first, because the records at them cannot be compared. */
+  /**
+   * The ways in which the logs contradict what was acknowledged. Wrong offsets come first, because the
+   * records at them cannot be compared.
+   */
   get contradictions(): LogContradiction[] {
     const ofEnds = [...this.#ends.values()].flatMap((end) => end.contradiction ?? []);
     return [...new Set([...ofEnds, ...this.#bytes.contradictions])];
   }
 
+  /** Begins to track a topic that is about to be created. */
   creating(topic: string): void {
     this.#topics.add(topic);
   }
 
+  /**
+   * Updates the bounds of the partitions' ends for a request, and remembers its partitions for the response.
+   */
   sent({ api, body, sent }: SentRequest): void {
     if (api === 'AddPartitionsToTxn')
       for (const { name, partitions } of rowsOf(body.v3AndBelowTopics))
@@ -72,6 +81,7 @@ export class PartitionOffsets {
           this.#endOf(`${name}-${index}`).beginning(body.v3AndBelowProducerId, sent.atMs);
     if (api === 'EndTxn' || api === 'InitProducerId')
       for (const end of this.#ends.values()) end.ending((id) => api !== 'EndTxn' || id === body.producerId);
+
     if (!['Produce', 'Fetch', 'ListOffsets'].includes(api) || !isOfClient(body)) return;
     const asked = new Map<string, Asked | undefined>();
     for (const [partition, row] of this.#partitionsIn(body)) {
@@ -90,7 +100,10 @@ export class PartitionOffsets {
     this.#asked.set(sent, asked);
   }
 
-  /** `isSteady`: nothing but the requests of clients has changed the partitions. */
+  /**
+   * Checks the offsets of each tracked partition in a response. `isSteady` means that nothing but the
+   * requests of clients has changed the partitions.
+   */
   check(exchange: Exchange, isSteady: boolean): void {
     const all = this.#asked.get(exchange.sent);
     if (!all || exchange.response.errorCode) return;
@@ -107,15 +120,18 @@ export class PartitionOffsets {
     }
   }
 
+  /** Checks the base offset and log start offset of an acknowledged batch, and remembers the batch. */
   #checkProduced(exchange: Exchange, asked: Asked, row: Tree, isSteady: boolean): void {
     const { end, count, partition } = asked;
     const { headers } = batchHeaders(asked.row.records);
     if (headers.length !== 1 || !(count > 0 && Number.isFinite(count))) return;
+
     const value = Number(row.baseOffset);
     const { node } = exchange.sent;
     end.leader = (end.leader ?? node) === node ? node : -1;
     const isNew = end.acknowledged(headers[0]!, exchange.body.acks === -1 || this.#hasOneBroker);
     end.transactional.get(headers[0]!.producerId)?.add(row.baseOffset);
+
     const wrong = {
       exchange,
       rule: 'PRD-007.1',
@@ -142,19 +158,26 @@ export class PartitionOffsets {
       if (isRight) end.placed(value, headers[0]!);
       if (isRight) this.#bytes.acknowledged(partition, value, asked.row.records as Uint8Array);
     }
+
     this.#checkStart(exchange, asked, row, 'PRD-020.2', isSteady);
   }
 
+  /**
+   * Checks a fetched partition's high watermark, last stable offset, log start offset, record bytes and
+   * aborted transactions.
+   */
   #checkFetched(exchange: Exchange, asked: Asked, row: Tree, isSteady: boolean): void {
     const { end, partition } = asked;
     const wrong = reporterOf(this.#report, exchange, row, ofOffsets);
-    const [highWatermark, stable] = [Number(row.highWatermark), Number(row.lastStableOffset)];
+    const highWatermark = Number(row.highWatermark);
+    const stable = Number(row.lastStableOffset);
     const last = batchHeaders(row.records).headers.at(-1);
     const servedEnd = last ? last.baseOffset + last.span : 0;
     // Only a consumer with read_committed depends on the last stable offset.
     const ofStable = exchange.body.isolationLevel === 1 ? ofOffsets : detail;
     const about = { exchange, rule: 'FET-009.1', partition } as const;
     const bounds = this.#boundsOf(exchange, asked);
+
     if (highWatermark < 0) wrong('FET-009.1', 'highWatermark', 'an offset', { partition });
     else if (stable < 0) wrong('FET-009.1', 'lastStableOffset', 'an offset', { partition, ...ofStable });
     else if (stable > highWatermark) {
@@ -164,24 +187,31 @@ export class PartitionOffsets {
         wrong('FET-009.1', 'highWatermark', `at least lastStableOffset, ${stable}`, more);
       else wrong('FET-009.1', 'lastStableOffset', `at most highWatermark, ${highWatermark}`, more);
     }
+
     this.#checkStart(exchange, asked, row, 'FET-009.1', isSteady);
     for (const changed of this.#bytes.changedIn(partition, row.records, isSteady))
       this.#report({ ...changed, exchange });
+
     if (!isSteady) return;
     this.#checkAborted(exchange, asked, row);
     if (last && servedEnd >= bounds.least) end.claim({ field: 'records', value: servedEnd, ...bounds });
     if (last) this.#refuteStarts(exchange, asked);
+
     const ofEnd = { ...about, ...ofOffsets, needsFailure: end.hasTransactions };
-    if (
+    const isHighWatermarkWrong =
       highWatermark < 0 ||
-      !end.claim({ field: 'highWatermark', value: highWatermark, ...bounds, wrong: ofEnd })
-    ) {
+      !end.claim({ field: 'highWatermark', value: highWatermark, ...bounds, wrong: ofEnd });
+    if (isHighWatermarkWrong) {
       if (stable !== highWatermark && stable >= bounds.least && stable <= bounds.most)
         end.claim({ field: 'lastStableOffset', value: stable, ...bounds });
     } else if (stable >= 0 && !end.hasTransactions)
       end.claim({ field: 'lastStableOffset', value: stable, ...bounds, wrong: { ...about, ...ofStable } });
   }
 
+  /**
+   * Checks that Fetch lists aborted transactions if its records have one, and lists only transactions that
+   * exist.
+   */
   #checkAborted(exchange: Exchange, { end, partition }: Asked, row: Tree): void {
     const effect = { consequence: 'records', reach: 'data', needsFailure: true } as const;
     const listed = rowsOf(row.abortedTransactions);
@@ -200,10 +230,13 @@ export class PartitionOffsets {
     }
   }
 
+  /** Checks the offset and timestamp that ListOffsets returns for the end, the start or a time. */
   #checkListed(exchange: Exchange, asked: Asked, row: Tree, isSteady: boolean): void {
     const { end, partition } = asked;
     const wrong = reporterOf(this.#report, exchange, row, ofOffsets);
-    const [timestamp, value] = [asked.row.timestamp as bigint, Number(row.offset)];
+    const timestamp = asked.row.timestamp as bigint;
+    const value = Number(row.offset);
+
     if (timestamp === latest || timestamp === earliest) {
       const rule = timestamp === latest ? 'LOF-001.1' : 'LOF-002.1';
       if (row.timestamp !== -1n) wrong(rule, 'timestamp', '-1', detail);
@@ -220,6 +253,7 @@ export class PartitionOffsets {
       else wrong('LOF-008.1', 'timestamp', `at least ${timestamp}`, { consequence: 'state' });
   }
 
+  /** Checks that a log start offset lies between 0 and the end, and remembers it for `#refuteStarts`. */
   #checkStart(
     exchange: Exchange,
     asked: Asked,
@@ -231,6 +265,7 @@ export class PartitionOffsets {
     const field = exchange.api === 'ListOffsets' ? 'offset' : 'logStartOffset';
     const actual = row[field] as bigint | undefined;
     if (actual === undefined || actual === 0n) return;
+
     // A consumer that begins at the earliest offset skips the records below it.
     const effect = field === 'offset' ? ({ consequence: 'lost', reach: 'data' } as const) : detail;
     const wrong = { exchange, rule, field, actual, partition, ...effect, expected: 'an offset' };
@@ -238,12 +273,15 @@ export class PartitionOffsets {
     if (!isSteady) return;
     if (actual > end.most)
       this.#report({ ...wrong, ...(field === 'offset' && ofOffsets), expected: `at most ${end.most}` });
+
     const place = `${partition} ${exchange.sent.node}`;
     const open = this.#starts.get(place) ?? new Map<string, WrongResponse>();
     if (open.get(exchange.api)?.actual !== actual) this.#starts.set(place, open.set(exchange.api, wrong));
   }
 
-  /** The node has served records at the offset of this Fetch, so its log has not started above it. */
+  /**
+   * Reports the node's earlier log start offsets that lie above an offset at which it has now served records.
+   */
   #refuteStarts(exchange: Exchange, { partition, row }: Asked): void {
     for (const wrong of this.#starts.get(`${partition} ${exchange.sent.node}`)?.values() ?? []) {
       const { received } = wrong.exchange;
@@ -257,15 +295,18 @@ export class PartitionOffsets {
     }
   }
 
+  /** Returns the bounds of the end for this response. A node other than the leader may lag, down to 0. */
   #boundsOf({ sent }: Exchange, { end, least }: Asked): { least: number; most: number } {
     return { least: sent.node === end.leader ? least : 0, most: end.most };
   }
 
+  /** Returns the `LogEnd` of the partition, which it creates at the first use. */
   #endOf(partition: string): LogEnd {
     if (!this.#ends.has(partition)) this.#ends.set(partition, new LogEnd());
     return this.#ends.get(partition)!;
   }
 
+  /** Yields the rows of tracked partitions in a request or response, each with its name `topic-partition`. */
   *#partitionsIn(message: Tree): Generator<readonly [partition: string, row: Tree]> {
     for (const topic of rowsOf(message.topics ?? message.topicData ?? message.responses)) {
       const name = this.#view.nameOf(topic);
@@ -288,7 +329,9 @@ function hasAbortedRecords(records: Value | undefined): boolean {
   return false;
 }
 
+/** Whether a request comes from a client, and not from a replica. */
 export const isOfClient = ({ replicaId = -1, replicaState }: Tree): boolean =>
   replicaId === -1 && ((replicaState as Tree | undefined)?.replicaId ?? -1) === -1;
 
+/** Whether the first batch is missing or has a wrong checksum. */
 const isCorrupt = (records: Uint8Array): boolean => !parseBatches(records, { tolerant: true })[0]?.crcValid;

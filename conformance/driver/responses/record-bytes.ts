@@ -16,7 +16,9 @@ type Change = Pick<WrongResponse, 'actual' | 'expected'>;
 const mostKeptBytes = 1_048_576;
 const shownBytes = 8;
 
-const [lengthAt, crcAt, headerBytes] = [8, 17, 61];
+const lengthAt = 8;
+const crcAt = 17;
+const headerBytes = 61;
 
 export class RecordBytes {
   /** In the order in which they were first seen. */
@@ -28,17 +30,23 @@ export class RecordBytes {
   readonly #withText = new Set<string>();
   #keptBytes = 0;
 
+  /** Remembers the checksums of batches that are being sent. */
   sending(records: Value | undefined): void {
     if (this.#keptBytes > mostKeptBytes) return;
     for (const batch of batchesIn(records)) this.#sentCrcs.add(batch.readInt32BE(crcAt));
   }
 
+  /** Keeps an acknowledged batch for a later comparison, up to about 1 MiB in all. */
   acknowledged(partition: string, baseOffset: number, bytes: Uint8Array): void {
     if (this.#keptBytes > mostKeptBytes) return;
     this.#keptBytes += bytes.length;
     this.#batches.set(`${partition} ${baseOffset}`, bytes);
   }
 
+  /**
+   * Compares fetched batches with the acknowledged ones. Once for each partition, it returns a finding for
+   * bytes that the broker has converted to text.
+   */
   changedIn(
     partition: string,
     records: Value | undefined,
@@ -50,7 +58,10 @@ export class RecordBytes {
     return [{ ...wrongLog, ...change, rule: 'BAT-001.2', field: 'records', isText: true, partition }];
   }
 
-  /** Returns the conversions to text. */
+  /**
+   * Compares a fetched batch with the one acknowledged at its offset, and adds the differences to
+   * `contradictions`. Returns the conversions to text.
+   */
   #compare(partition: string, batch: Buffer, isSteady: boolean): Change[] {
     const place = `${partition} ${batch.readBigInt64BE(0)}`;
     const sent = this.#batches.get(place);
@@ -64,16 +75,17 @@ export class RecordBytes {
       const record = written?.records[Number(served.offset - fetched.baseOffset)];
       const names = record ? differencesOf(record, served, fetched.timestampType === 'CreateTime') : [];
       for (const name of names) this.contradictions.add(name);
-      return changesOf(record, served);
+      return textConversionsIn(record, served);
     });
   }
 }
 
-/** The whole batches of format 2. Their length counts the bytes that follow it. */
+/** Yields the complete batches of format 2. */
 function* batchesIn(records: Value | undefined): Generator<Buffer> {
   if (!(records instanceof Uint8Array)) return;
   let rest = Buffer.from(records.buffer, records.byteOffset, records.length);
   while (rest.length >= headerBytes && rest[crcAt - 1] === 2) {
+    // The length counts the bytes that follow it.
     const size = lengthAt + 4 + rest.readInt32BE(lengthAt);
     if (size < headerBytes || size > rest.length) return;
     yield rest.subarray(0, size);
@@ -81,7 +93,7 @@ function* batchesIn(records: Value | undefined): Generator<Buffer> {
   }
 }
 
-/** With other bytes and another timestamp it is another record, and not a changed one. */
+/** Names the ways in which a served record differs from the sent one. */
 function differencesOf(sent: ParsedRecord, served: ParsedRecord, hasOwnTime: boolean): LogContradiction[] {
   const namesOf = ({ headers }: ParsedRecord): string => JSON.stringify(headers.map(({ key }) => key));
   const ofHeaders: (LogContradiction | undefined)[] =
@@ -94,21 +106,29 @@ function differencesOf(sent: ParsedRecord, served: ParsedRecord, hasOwnTime: boo
     ...ofHeaders,
   ].filter((name) => name !== undefined);
   if (!hasOwnTime || sent.timestamp === served.timestamp) return names;
+  // With other bytes and another timestamp it is another record, and not a changed one.
   return names.includes('bytes') ? [] : [...names, 'timestamps'];
 }
 
+/**
+ * Returns `nulls` if one value is null and the other empty, `bytes` for any other difference, or `undefined`.
+ */
 function differenceOf(sent: Uint8Array | null, served: Uint8Array | null): LogContradiction | undefined {
   if (sent && served ? Buffer.compare(sent, served) === 0 : sent === served) return undefined;
   return sent?.length || served?.length ? 'bytes' : 'nulls';
 }
 
-const changesOf = (sent: ParsedRecord | undefined, served: ParsedRecord): Change[] => [
-  ...changeOf('value', sent?.value, served.value),
-  ...changeOf('key', sent?.key, served.key),
-  ...served.headers.flatMap(({ value }, at) => changeOf('header value', sent?.headers[at]?.value, value)),
+/** Describes those of a record's value, key and header values that were converted to text. */
+const textConversionsIn = (sent: ParsedRecord | undefined, served: ParsedRecord): Change[] => [
+  ...textConversionOf('value', sent?.value, served.value),
+  ...textConversionOf('key', sent?.key, served.key),
+  ...served.headers.flatMap(({ value }, at) =>
+    textConversionOf('header value', sent?.headers[at]?.value, value),
+  ),
 ];
 
-function changeOf(name: string, sent?: Uint8Array | null, served?: Uint8Array | null): Change[] {
+/** Shows the first differing bytes in hex if the served bytes are the sent ones converted to text. */
+function textConversionOf(name: string, sent?: Uint8Array | null, served?: Uint8Array | null): Change[] {
   if (!sent || !served || Buffer.compare(sent, served) === 0 || !isTextOf(sent, served)) return [];
   const from = Math.max(
     0,
@@ -128,8 +148,10 @@ function changeOf(name: string, sent?: Uint8Array | null, served?: Uint8Array | 
 function isTextOf(sent: Uint8Array, served: Uint8Array): boolean {
   if (Buffer.from(Buffer.from(sent).toString()).equals(served)) return true;
   if (!isLabelled(sent) || isLabelled(served)) return false;
-  const [label, text] = [labelOf(sent), labelOf(served)];
+  const label = labelOf(sent);
+  const text = labelOf(served);
   return text.startsWith(label) && /^[^\w-]{0,8}$/.test(text.slice(label.length));
 }
 
+/** Whether the bytes end in the binary suffix of a label. */
 const isLabelled = (bytes: Uint8Array): boolean => withoutSuffix(bytes) !== bytes;

@@ -38,6 +38,7 @@ const apisOfClients: ReadonlySet<string> = new Set([
 ]);
 const mostFindings = 200;
 
+/** Whether the API only describes or lists the state of the cluster. Fetch and OffsetFetch do not count. */
 export const isReading = (api: string): boolean => readingApis.test(api);
 
 export class ResponseChecks {
@@ -66,7 +67,7 @@ export class ResponseChecks {
     this.#hasFault = hasFault;
   }
 
-  /** In the order of their responses. */
+  /** The wrong responses so far, in the order in which they were received. */
   get found(): WrongResponse[] {
     for (const wrong of this.#offsets.wrongEnds) this.#add({ ...wrong, isAfterFault: false });
     return [...this.#found.values()].sort(
@@ -78,6 +79,7 @@ export class ResponseChecks {
     return this.#offsets.contradictions;
   }
 
+  /** The APIs whose first responses were all errors. */
   get refusals(): Refusal[] {
     return [...this.#refusals.values()].flatMap((each) => each ?? []);
   }
@@ -91,12 +93,15 @@ export class ResponseChecks {
     return this.#view.lacksTopicIds;
   }
 
-  /** The topic is about to be created, so its partitions begin at offset 0. */
+  /** Begins to track a topic that is about to be created, so that its partitions begin at offset 0. */
   creating(topic: string): void {
     this.#offsets.creating(topic);
   }
 
-  /** A wrong offset in the responses to this work does not mislead the case. */
+  /**
+   * Runs the work, and marks its responses so that a wrong offset in them does not count as misleading the
+   * case.
+   */
   async crossChecking<Result>(work: () => Promise<Result>): Promise<Result> {
     this.#crossChecks++;
     try {
@@ -106,10 +111,12 @@ export class ResponseChecks {
     }
   }
 
+  /** Notes that the case has sent raw bytes, after which the cluster no longer counts as steady. */
   sentBytes(): void {
     this.#hasOtherRequests = true;
   }
 
+  /** Shows a request to all checkers, and notes whether it ends the steady state. */
   sent(request: SentRequest): void {
     if (isAboutProbeTopic(request)) return;
     const { api, body } = request;
@@ -119,6 +126,7 @@ export class ResponseChecks {
     if (this.isSteady) this.#coordinated.sent(request);
   }
 
+  /** Runs all checks on a response, and collects their findings. */
   received(request: SentRequest, received: TranscriptFrame, response: Tree, trailingBytes: number): void {
     if (isAboutProbeTopic(request)) return;
     const exchange: Exchange = { ...request, response, received };
@@ -139,6 +147,7 @@ export class ResponseChecks {
     return !this.#hasOtherRequests && !this.#hasFault();
   }
 
+  /** Tracks the errors that an API returns until its first success. */
   #noteRefusal({ api, response, sent, received }: Exchange): void {
     const known = this.#refusals.get(api);
     if (this.#refusals.has(api) && (!known || known.until !== undefined)) return;
@@ -149,6 +158,9 @@ export class ResponseChecks {
       this.#refusals.set(api, { api, error, frames: [sent, received], from: received.ordinal });
   }
 
+  /**
+   * Reports bytes after the last field of a response, as a wrong header version if the other one would fit.
+   */
   #addTrailing(exchange: Exchange, count: number): void {
     const { api, version, received } = exchange;
     const header = fittingHeaderText(api, version, received.bytes);
@@ -163,7 +175,7 @@ export class ResponseChecks {
     });
   }
 
-  /** Keeps the first response with each wrong value. */
+  /** Stores a finding, unless one with the same API, field and value is stored already. */
   #add(wrong: WrongResponse): void {
     const { api, sent, received } = wrong.exchange;
     const isUnused = wrong.partition !== undefined && this.#crossChecked.has(received);
@@ -185,5 +197,6 @@ export class CheckedTranscript extends Transcript {
   }
 }
 
+/** Returns the response checks of a case's transcript; `undefined` for a plain transcript. */
 export const responsesOf = (transcript: Transcript): ResponseChecks | undefined =>
   transcript instanceof CheckedTranscript ? transcript.responses : undefined;

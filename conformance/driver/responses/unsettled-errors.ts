@@ -30,10 +30,14 @@ export class UnsettledErrors {
   #open: FailedRequest[] = [];
   #final: FailedRequest | undefined;
 
+  /** The first request whose retriable error no repetition has settled. */
   get first(): FailedRequest | undefined {
     return this.#final ?? this.#open[0];
   }
 
+  /**
+   * Settles the error of a request that this one repeats, and remembers a retriable error in this response.
+   */
   note({ api, body, sent, response }: Exchange): void {
     if (this.#final) return;
     this.#open = this.#open.filter((each) => each.api !== api || !sameValue(each.body, body));

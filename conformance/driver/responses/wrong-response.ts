@@ -60,7 +60,7 @@ export interface WrongResponse {
 
 export type Report = (wrong: WrongResponse) => void;
 
-/** Reports the fields of one row of a response. */
+/** Creates a function that reports a wrong field of this row of a response. */
 export const reporterOf =
   (
     report: Report,

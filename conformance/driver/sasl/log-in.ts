@@ -32,10 +32,11 @@ export type LoginFailure =
 /** A lifetime of 0 means that the session does not end. */
 export type LoginOutcome = { readonly kind: 'accepted'; readonly sessionLifetimeMs: number } | LoginFailure;
 
-type Round =
+type ServerReply =
   | { readonly kind: 'message'; readonly bytes: Uint8Array; readonly sessionLifetimeMs: number }
   | LoginFailure;
 
+/** Sends SaslHandshake and then the mechanism's messages, and returns whether the login was accepted. */
 export async function logIn(
   connection: LoginConnection,
   mechanism: Mechanism,
@@ -48,32 +49,36 @@ export async function logIn(
   const errorCode = handshake.body.errorCode as number;
   if (errorCode !== 0)
     return { kind: 'refused', errorCode, message: null, mechanisms: handshake.body.mechanisms as string[] };
+
   const received: Uint8Array[] = [];
   for (let sessionLifetimeMs = 0; ; ) {
     const step = mechanism.next(received);
     if (step.kind === 'done') return { kind: 'accepted', sessionLifetimeMs };
     if (step.kind === 'invalid') return step;
-    const round =
+
+    const serverReply =
       handshakeVersion === 0
-        ? await withoutHeader(connection, step.message)
-        : await inRequest(connection, authenticateVersion, step.message);
-    if (round.kind !== 'message') return round;
-    received.push(round.bytes);
-    sessionLifetimeMs = round.sessionLifetimeMs;
+        ? await exchangeBareFrame(connection, step.message)
+        : await exchangeInRequest(connection, authenticateVersion, step.message);
+    if (serverReply.kind !== 'message') return serverReply;
+    received.push(serverReply.bytes);
+    sessionLifetimeMs = serverReply.sessionLifetimeMs;
   }
 }
 
-async function withoutHeader(connection: LoginConnection, message: Uint8Array): Promise<Round> {
+/** Sends a SASL message as a bare frame, as after SaslHandshake v0, and returns the server's reply. */
+async function exchangeBareFrame(connection: LoginConnection, message: Uint8Array): Promise<ServerReply> {
   await connection.sendFrame(message);
   const reply = await connection.receiveFrame();
   return reply.kind === 'frame' ? { kind: 'message', bytes: reply.frame, sessionLifetimeMs: 0 } : reply;
 }
 
-async function inRequest(
+/** Sends a SASL message in SaslAuthenticate, and returns the server's reply. */
+async function exchangeInRequest(
   connection: LoginConnection,
   version: number,
   authBytes: Uint8Array,
-): Promise<Round> {
+): Promise<ServerReply> {
   const reply = await connection.tryRequest('SaslAuthenticate', version, { authBytes });
   if (reply.kind !== 'answer') return reply;
   const { errorCode, errorMessage, sessionLifetimeMs = 0 } = reply.body;

@@ -9,7 +9,7 @@ export type MechanismStep =
   /** The message of the server is malformed, or does not prove that the server knows the password. */
   | { readonly kind: 'invalid'; readonly reason: string };
 
-/** It keeps no state, so it can be used for several logins. */
+/** The client side of a SASL mechanism. It keeps no state, so it can be used for several logins. */
 export interface Mechanism {
   /** The name in SaslHandshake. */
   readonly name: string;

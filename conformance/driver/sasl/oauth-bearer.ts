@@ -21,7 +21,10 @@ export function unsecuredToken(claims: Readonly<Record<string, unknown>>): strin
   return `${parts.join('.')}.`;
 }
 
-/** A server refuses a token with a message that is not empty. The client acknowledges it, and then gets the error. */
+/**
+ * Creates the OAUTHBEARER mechanism for a token. A server refuses a token with a message that is not empty.
+ * The client acknowledges it, and then gets the error.
+ */
 export const oauthBearer = (token: string, options?: BearerOptions): Mechanism => ({
   name: 'OAUTHBEARER',
   next: ([first, second]) => {

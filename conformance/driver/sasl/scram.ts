@@ -47,6 +47,7 @@ export const saltedPassword = (
 ): Uint8Array =>
   new Uint8Array(pbkdf2Sync(password, salt, iterations, hashes[name].bytes, hashes[name].hash));
 
+/** Builds the client's first message without its GS2 header. */
 function firstWithoutHeader({ user, nonce, extensions = {} }: ScramLogin): string {
   const more = Object.entries(extensions).map(([key, value]) => `,${key}=${value}`);
   return `n=${saslName(user)},r=${nonce}${more.join('')}`;
@@ -55,7 +56,7 @@ function firstWithoutHeader({ user, nonce, extensions = {} }: ScramLogin): strin
 export const scramFirst = (login: ScramLogin): Uint8Array =>
   utf8(gs2Header(login.authzid) + firstWithoutHeader(login));
 
-/** `undefined` if the message is malformed. */
+/** Parses the server's first message; `undefined` if it is malformed or asks for too many iterations. */
 export function parseServerFirst(message: Uint8Array): ServerFirst | undefined {
   const text = textOf(message);
   const [, nonce, salt, iterations] = /^r=([^,]+),s=([A-Za-z0-9+/=]*),i=([1-9]\d*)(?:,|$)/.exec(text) ?? [];

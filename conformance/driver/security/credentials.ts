@@ -16,6 +16,7 @@ const star = 0x2a;
 /** A bearer token, a SCRAM proof or signature, and the password of PLAIN. The rest of a message shows what was wrong with it. */
 const inSaslMessage = /(?<=auth=Bearer )[!-~]+|(?<=(?:^|,)[pv]=)[^,]+|(?<=^[^\0]*\0[^\0]+\0)[^\0]+$/gi;
 
+/** Returns a copy of the frame in which credentials and known secrets are overwritten with `*`. */
 export function withoutCredentials(frame: TranscriptFrame): TranscriptFrame {
   const { api, isBeforeLogin } = frame;
   const mayHave = api === undefined ? isBeforeLogin === true : apisWithCredentials.has(api);
@@ -36,6 +37,7 @@ function hideInSaslMessage(message: Uint8Array): void {
     message.fill(star, index, index + found.length);
 }
 
+/** Decodes the frame into a flat list of its fields with their positions; empty if it cannot be decoded. */
 function fieldsOf({ api, version, direction, bytes }: TranscriptFrame): TraceNode[] {
   if (api === undefined || version === undefined || bytes.byteLength === 0) return [];
   const leaves = (nodes: readonly TraceNode[]): TraceNode[] =>

@@ -9,11 +9,11 @@ import type { Tree, Value } from '../../wire/tree.ts';
 import { rowsOf } from '../client/destinations.ts';
 
 export interface Ownership {
-  /** Of a topic, group or client id. */
+  /** Whether the topic, group or client id belongs to the run. */
   isOwnName(name: string): boolean;
-  /** By user name or principal. */
+  /** Whether the user name or principal is that of an account of the case. */
   isOwnUser(name: string): boolean;
-  /** By node id; the empty name means all brokers. */
+  /** Whether the name is the id of a broker. The empty name means all brokers. */
   isBroker(name: string): boolean;
   maySetScram(name: string, mechanism: number): boolean;
 }
@@ -70,14 +70,20 @@ const harmlessApis: ReadonlySet<string> = new Set<ApiName>([
   'OffsetCommit',
 ]);
 
-const [topicResource, brokerResource, groupResource] = [2, 4, 32];
+const topicResource = 2;
+const brokerResource = 4;
+const groupResource = 32;
 const canBeTopic = (name: string): boolean => /^[\w.-]{1,249}$/.test(name) && !/^\.\.?$/.test(name);
 const textIn = (value: Value | undefined): string => (typeof value === 'string' ? value : '');
 
-/** What it would change, such as `the topic orders`. */
+/**
+ * Names what the request would change that the run does not own, such as `the topic orders`; `undefined` if
+ * there is nothing.
+ */
 export function foreignChangeIn(api: string, body: Tree, own: Ownership): string | undefined {
   if (harmlessApis.has(api) || body.validateOnly === true) return undefined;
-  const ofNames = (kind: string, names: readonly (Value | undefined)[]): string | undefined => {
+
+  const firstForeign = (kind: string, names: readonly (Value | undefined)[]): string | undefined => {
     const found = names.map(textIn).find((name) => canBeTopic(name) && !own.isOwnName(name));
     return found && `the ${kind} ${found}`;
   };
@@ -85,41 +91,43 @@ export function foreignChangeIn(api: string, body: Tree, own: Ownership): string
     own.isOwnName(textIn(name)) || own.isOwnUser(textIn(name));
   const isOwnAcl = (principal: Value | undefined, name: Value | undefined): boolean =>
     isOwn(principal) || isOwn(textIn(principal).replace(/^User:/, '')) || own.isOwnName(textIn(name));
+
   switch (api) {
     case 'DeleteTopics':
     case 'DeleteRecords':
     case 'CreatePartitions':
     case 'AlterPartitionReassignments':
-      return ofNames('topic', [...rowsOf(body.topicNames), ...rowsOf(body.topics).map(({ name }) => name)]);
+      return firstForeign('topic', [
+        ...rowsOf(body.topicNames),
+        ...rowsOf(body.topics).map(({ name }) => name),
+      ]);
     case 'AlterReplicaLogDirs':
     case 'WriteTxnMarkers': {
       const topics = rowsOf(body.dirs ?? body.markers).flatMap((each) => rowsOf(each.topics));
-      return ofNames(
+      return firstForeign(
         'topic',
         topics.map(({ name }) => name),
       );
     }
     case 'ElectLeaders':
       if (body.topicPartitions === null) return 'the leaders of all topics';
-      return ofNames(
+      return firstForeign(
         'topic',
         rowsOf(body.topicPartitions).map(({ topic }) => topic),
       );
     case 'DeleteGroups':
     case 'OffsetDelete':
-      return ofNames('group', [...rowsOf(body.groupsNames), body.groupId]);
+      return firstForeign('group', [...rowsOf(body.groupsNames), body.groupId]);
     case 'AlterConfigs':
     case 'IncrementalAlterConfigs': {
-      if (
-        rowsOf(body.resources).some(
-          (each) => each.resourceType === brokerResource && own.isBroker(textIn(each.resourceName)),
-        )
-      )
-        return 'the settings of a broker';
+      const changesBroker = rowsOf(body.resources).some(
+        (each) => each.resourceType === brokerResource && own.isBroker(textIn(each.resourceName)),
+      );
+      if (changesBroker) return 'the settings of a broker';
       const named = rowsOf(body.resources).filter(
         ({ resourceType }) => resourceType === topicResource || resourceType === groupResource,
       );
-      return ofNames(
+      return firstForeign(
         'settings of',
         named.map(({ resourceName }) => resourceName),
       );
@@ -131,7 +139,7 @@ export function foreignChangeIn(api: string, body: Tree, own: Ownership): string
         ? undefined
         : 'the ACLs of other users';
     case 'DeleteAcls':
-      return rowsOf(body.filters).every(isWithin) ? undefined : 'the ACLs of other users';
+      return rowsOf(body.filters).every(matchesOnlyOwnAcls) ? undefined : 'the ACLs of other users';
     case 'AlterClientQuotas':
       return rowsOf(body.entries).every(({ entity }) =>
         rowsOf(entity).some(({ entityName }) => isOwn(entityName)),
@@ -161,8 +169,11 @@ export function foreignChangeIn(api: string, body: Tree, own: Ownership): string
       return `the cluster with ${api}`;
   }
 
-  /** The pattern type 2, "match", also finds the wildcard and shorter prefixes. */
-  function isWithin({ principalFilter, resourceNameFilter, patternTypeFilter }: Tree): boolean {
+  /**
+   * Whether an ACL filter matches only ACLs of the run. The pattern type 2, "match", also finds the wildcard
+   * and shorter prefixes.
+   */
+  function matchesOnlyOwnAcls({ principalFilter, resourceNameFilter, patternTypeFilter }: Tree): boolean {
     return isOwnAcl(principalFilter, patternTypeFilter === 2 ? undefined : resourceNameFilter);
   }
 }

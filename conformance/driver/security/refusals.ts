@@ -54,6 +54,7 @@ interface Found {
 
 const nameFields = ['name', 'topic', 'topicName', 'resourceName', 'groupId', 'key', 'topicId'];
 
+/** Lists the rows with an error code at any depth, each with the name of its resource. */
 function failedRows(row: Tree, above?: Value): Found[] {
   const name = nameFields.map((field) => row[field]).find((each) => typeof each === 'string') ?? above;
   const code = Number(row.errorCode || row.partitionErrorCode);
@@ -68,8 +69,16 @@ export interface Sent {
   readonly body: Tree;
 }
 
-const refusal = (cause: UntestableCause, reason: string): Ending => ({ kind: 'untestable', cause, reason });
+const untestableEnding = (cause: UntestableCause, reason: string): Ending => ({
+  kind: 'untestable',
+  cause,
+  reason,
+});
 
+/**
+ * Returns an `untestable` ending if the response shows a missing permission or a policy of the cluster. A
+ * permission in `used` has worked before, and does not count as missing.
+ */
 export function refusalIn(
   { api, version, body: request }: Sent,
   response: Tree,
@@ -77,36 +86,43 @@ export function refusalIn(
 ): Ending | undefined {
   // These versions have no error code for a refusal.
   if (api === 'DescribeLogDirs' && version < 3 && rowsOf(response.results).length === 0)
-    return refusal(
+    return untestableEnding(
       'permission',
       `${lacks} Describe on the cluster, or the broker has no log directory: ${api} v${version} listed none`,
     );
+
   const found = failedRows(firstErrorOf(response) ? response : {}).find(
     ({ code }) => resources.has(code) || (code === policyViolation && withPolicy.test(api)),
   );
   if (!found) return undefined;
+
   const answered = `${api} answered ${errorName(found.code)}`;
   const resource = resources.get(found.code);
   if (resource === undefined)
-    return refusal(
+    return untestableEnding(
       'policy',
       `${policyForbids}: ${answered}${found.row.errorMessage ? ` (${harmless(String(found.row.errorMessage))})` : ''}`,
     );
+
   // Every account gets this for transactional records without a transactional id.
   if (resource === 'transactional id' && api === 'Produce' && (request.transactionalId ?? null) === null)
     return undefined;
   if (api === 'Fetch' && isOfReplica(request))
-    return refusal('permission', `${lacks} ClusterAction on the cluster: ${answered}`);
+    return untestableEnding('permission', `${lacks} ClusterAction on the cluster: ${answered}`);
   const permission = permissionFor(api, resource, namesIn(request)[resource] ?? found.name);
-  return used?.has(permission) ? undefined : refusal('permission', `${lacks} ${permission}: ${answered}`);
+  return used?.has(permission)
+    ? undefined
+    : untestableEnding('permission', `${lacks} ${permission}: ${answered}`);
 }
 
+/** Returns the group and the transactional id that a request names. `false` stands for no name. */
 const namesIn = (request: Tree): Partial<Record<Resource, Value | undefined>> => ({
   group: request.groupId,
   'transactional id': request.transactionalId ?? request.v3AndBelowTransactionalId ?? false,
   cluster: false,
 });
 
+/** Names the permission that the API needs, such as `Read on the topic "orders"`. */
 function permissionFor(api: string, resource: Resource, name: Value | undefined): string {
   const [, operation] = operations.find(([form, , only = resource]) => form.test(api) && only === resource)!;
   return `${operation} on the ${resource}${typeof name === 'string' ? ` "${name.slice(0, 250)}"` : ''}`;

@@ -10,34 +10,40 @@ import type { KafkaClient } from '../client/kafka-client.ts';
 import { runningNodes, type Session } from '../subject/session.ts';
 import type { Removal } from './security-changes.ts';
 
-const [mostQuestions, pauseMs] = [100, 50];
-const [byName, byDefault] = [0, 1];
+const mostAttempts = 100;
+const pauseMs = 50;
+const byName = 0;
+const byDefault = 1;
 
 /** The request that describes what a removal has removed, and whether its response still has it. */
-interface Question extends Removal {
+interface RemovalCheck extends Removal {
   isListed(response: Tree): boolean;
 }
 
+/** Removes the case's ACLs, quotas and SCRAM credentials, and waits until no broker describes them. */
 export async function removeSecurityChanges(session: Session, client: KafkaClient): Promise<void> {
   const removals = client.restrictions.changes.removals.filter(({ api }) => client.versions(api));
   if (removals.length === 0) return;
+
   client.forgetConnections();
-  const questions: Question[] = [];
+  const checks: RemovalCheck[] = [];
   for (const removal of removals) {
     const { api, body } = removal;
-    const question = questionAfter(removal, await client.requestToController(api, client.version(api), body));
-    if (question && client.versions(question.api)) questions.push(question);
+    const check = checkAfter(removal, await client.requestToController(api, client.version(api), body));
+    if (check && client.versions(check.api)) checks.push(check);
   }
+
   for (const { id } of runningNodes(session)) {
     const connection = await client.connect(id);
     let asked = 0;
-    for (const { api, body, isListed } of questions)
-      while (isListed(await connection.request(api, client.version(api), body)) && ++asked < mostQuestions)
+    for (const { api, body, isListed } of checks)
+      while (isListed(await connection.request(api, client.version(api), body)) && ++asked < mostAttempts)
         await client.sleep(pauseMs);
   }
 }
 
-function questionAfter({ api, body }: Removal, response: Tree): Question | undefined {
+/** Returns the request that shows whether a broker still has what was removed; `undefined` if nothing was. */
+function checkAfter({ api, body }: Removal, response: Tree): RemovalCheck | undefined {
   if (api === 'DeleteAcls') {
     // Brokers learn of the deletions in order, so the last one is enough.
     const last = rowsOf(response.filterResults).findLastIndex((row) => rowsOf(row.matchingAcls).length > 0);
@@ -48,11 +54,12 @@ function questionAfter({ api, body }: Removal, response: Tree): Question | undef
   }
   if (rowsOf(response.entries ?? response.results)[0]?.errorCode !== 0) return undefined;
   return api === 'AlterClientQuotas'
-    ? aboutQuota(rowsOf(body.entries)[0]!)
-    : aboutCredential(rowsOf(body.deletions)[0]!);
+    ? quotaCheck(rowsOf(body.entries)[0]!)
+    : credentialCheck(rowsOf(body.deletions)[0]!);
 }
 
-function aboutQuota({ entity, ops }: Tree): Question {
+/** Builds the request that shows whether a removed quota is still listed. */
+function quotaCheck({ entity, ops }: Tree): RemovalCheck {
   const components = rowsOf(entity).map(({ entityType = '', entityName = null }) => ({
     entityType,
     matchType: entityName === null ? byDefault : byName,
@@ -67,7 +74,8 @@ function aboutQuota({ entity, ops }: Tree): Question {
   };
 }
 
-const aboutCredential = ({ name = '', mechanism }: Tree): Question => ({
+/** Builds the request that shows whether a deleted SCRAM credential is still listed. */
+const credentialCheck = ({ name = '', mechanism }: Tree): RemovalCheck => ({
   api: 'DescribeUserScramCredentials',
   body: { users: [{ name }] },
   isListed: ({ results }) =>

@@ -40,7 +40,10 @@ export class Restrictions {
     this.#session = session;
   }
 
-  /** A simulated broker has no operator, and a case that has set a quota wants to see the throttling. */
+  /**
+   * Whether the client waits out throttling on behalf of the case. A simulated broker has no operator, and a
+   * case that has set a quota wants to see the throttling.
+   */
   get hidesThrottling(): boolean {
     return this.#hasOperator && !this.changes.hasQuotas;
   }
@@ -67,12 +70,15 @@ export class Restrictions {
     return { kind: 'untestable', cause: 'permission', reason };
   }
 
-  /** The case may change ACLs and quotas of this account. */
+  /** Allows the case to change the ACLs and quotas of this account. */
   addUser(account: Account, isScramSettable: boolean): void {
     this.#users.push({ account, isScramSettable });
   }
 
-  /** Returns the request to send. Where a case asks for one replica, any number will do. */
+  /**
+   * Ends the case if the request would change something foreign, and otherwise notes its effects. Returns the
+   * request to send, in which the subject's only replication factor replaces a factor of 1.
+   */
   beforeSend(api: string, body: Tree): Tree {
     const { subject, limits: { replicationFactor } = {} } = this.#session;
     const foreign = subject.capabilities.has('lifecycle')
@@ -83,11 +89,13 @@ export class Restrictions {
         'declined',
         `the case would change ${foreign}, and ktck does that only on a cluster that it has started`,
       );
+
     this.changes.note(api, body);
     if (api === 'CreateAcls' || api === 'DeleteAcls') this.#used.clear();
     if (api === 'Produce' && (this.hasUnaskedReplicas || (replicationFactor ?? 1) > 1))
       this.#isAheadOfReplicas ||=
         body.acks === 0 || body.acks === 1 || Number(body.timeoutMs) < replicationMs;
+
     if (api !== 'CreateTopics' || replicationFactor === undefined) return body;
     const isAny = (topic: Tree): boolean =>
       topic.replicationFactor === 1 && rowsOf(topic.assignments).length === 0;
@@ -97,7 +105,10 @@ export class Restrictions {
     };
   }
 
-  /** Returns how long the connection must be silent. */
+  /**
+   * Ends the case if a permission or a policy has refused the request, and returns how many milliseconds of
+   * throttling the connection must wait out.
+   */
   afterResponse(sent: Sent, response: Tree): number {
     const { api } = sent;
     if (!this.#hasOperator) return 0;
@@ -114,10 +125,12 @@ export class Restrictions {
     return throttleMs;
   }
 
+  /** Whether the subject is real and not simulated, so that an operator may have restricted it. */
   get #hasOperator(): boolean {
     return this.#session.subject.clock === 'real';
   }
 
+  /** The predicates that say which names and accounts the case may change. */
   get #ownership(): Ownership {
     const { limits, existingTopic, nodes } = this.#session;
     const userOf = (name: string) =>

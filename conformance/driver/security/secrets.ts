@@ -56,9 +56,13 @@ function spellingsOf(character: string): string {
   return `(?:${spellings.flat().join('|')})`;
 }
 
-/** The hash depends only on the last four characters, because older ones are shifted out. */
+/**
+ * Adds one character to a rolling hash. The hash depends only on the last four characters, because older ones
+ * are shifted out.
+ */
 const nextHash = (hash: number, code: number): number => ((hash << 5) ^ code) & (beginnings.length - 1);
 
+/** Adds spellings of a secret to those that are searched for. */
 function keepForms(...added: readonly string[]): void {
   for (const form of added) {
     let hash = 0;
@@ -68,6 +72,7 @@ function keepForms(...added: readonly string[]): void {
   }
 }
 
+/** Whether the text may contain a spelling of a secret. It is a quick test that misses none in `forms`. */
 function mayHaveForm(text: string): boolean {
   let hash = 0;
   for (let at = 0; at < text.length; at++) {
@@ -77,6 +82,7 @@ function mayHaveForm(text: string): boolean {
   return false;
 }
 
+/** Registers the spellings of a secret with the escapes of JSON, URLs, XML and properties files. */
 function keepEscaped(secret: string): void {
   if (/^[A-Za-z0-9]*$/.test(secret) || escapedForms.has(secret)) return;
   if (secret.length <= longestEscaped)
@@ -84,6 +90,7 @@ function keepEscaped(secret: string): void {
   else keepForms(JSON.stringify(secret).slice(1, -1), encodeURIComponent(Buffer.from(secret).toString()));
 }
 
+/** Registers a secret in all its encodings, so that `withoutSecrets` hides it. */
 export function keepSecret(secret: string | Uint8Array): void {
   if (secret.length < shortest) return;
   const bytes = Buffer.from(secret);
@@ -98,6 +105,7 @@ export function keepSecret(secret: string | Uint8Array): void {
 
 const isLetterOrDigit = (character = ''): boolean => /[A-Za-z0-9]/.test(character);
 
+/** Replaces each character of the registered secrets with `*`. */
 export function withoutSecrets(text: string): string {
   const stars = (found: string, at: number): string => {
     const isInWord = isLetterOrDigit(text[at - 1]) || isLetterOrDigit(text[at + found.length]);
@@ -111,7 +119,7 @@ export function withoutSecrets(text: string): string {
   return hidden;
 }
 
-/** The same array if it has no secret. */
+/** Like `withoutSecrets` for bytes. It returns the same array if that has no secret. */
 export function bytesWithoutSecrets(bytes: Uint8Array): Uint8Array {
   if (forms.size === 0) return bytes;
   const text = latin1(bytes);

@@ -24,6 +24,7 @@ export class SecurityChanges {
     return this.#quotas.size > 0;
   }
 
+  /** Remembers the ACLs, quotas and SCRAM credentials that a request sets. */
   note(api: string, body: Tree): void {
     const keep = (rows: Map<string, Tree>, row: Tree): void => void rows.set(JSON.stringify(row), row);
     if (api === 'CreateAcls')
@@ -37,7 +38,10 @@ export class SecurityChanges {
         keep(this.#quotas, { entity, ops: [{ key, value: 0, remove: true }] });
   }
 
-  /** A request may name an entity or user only once, so each quota and credential has its own. */
+  /**
+   * The requests that undo all noted changes. A request may name an entity or user only once, so each quota
+   * and credential has its own.
+   */
   get removals(): Removal[] {
     const filters = [...this.#acls.values()];
     return [
@@ -54,6 +58,7 @@ export class SecurityChanges {
   }
 }
 
+/** Whether an ACL has no code for "unknown", "any" or "match", so that as a filter it matches only itself. */
 const isDefinite = ({
   resourceType,
   resourcePatternType = literal,
@@ -63,6 +68,7 @@ const isDefinite = ({
   [resourceType, operation, permissionType].every((code) => Number(code) > any) &&
   (resourcePatternType === literal || resourcePatternType === prefixed);
 
+/** Builds the DeleteAcls filter for exactly this ACL. */
 const filterFor = (acl: Tree): Tree => ({
   resourceTypeFilter: acl.resourceType!,
   resourceNameFilter: acl.resourceName ?? '',

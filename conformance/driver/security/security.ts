@@ -51,11 +51,11 @@ export class CaseSecurity implements Security {
   }
 
   async user(mechanism?: MechanismName): Promise<Account> {
-    return await this.#take('user', mechanism);
+    return await this.#takeAccount('user', mechanism);
   }
 
   async administrator(mechanism?: MechanismName): Promise<Account> {
-    return await this.#take('administrator', mechanism);
+    return await this.#takeAccount('administrator', mechanism);
   }
 
   as({ name }: Account): Client {
@@ -80,7 +80,8 @@ export class CaseSecurity implements Security {
     return scram({ name, user, password: password!, nonce: `ktckClientNonce${++this.#nonces}` });
   }
 
-  async #take(role: 'user' | 'administrator', mechanism: MechanismName | undefined): Promise<Account> {
+  /** Gets an account from the subject. If it lacks the wanted SCRAM mechanism, it is given a credential. */
+  async #takeAccount(role: 'user' | 'administrator', mechanism: MechanismName | undefined): Promise<Account> {
     const { account, isScramSettable } = await perform(this.#session.subject, 'account.take', {
       role,
       except: role === 'user' ? [...this.#taken] : [],
@@ -119,6 +120,7 @@ export class CaseSecurity implements Security {
       });
   }
 
+  /** Tries to log in at the node until it is no longer refused, for a limited time. */
   async #untilAccepted(account: Account, mechanism: ScramName, node: number): Promise<void> {
     const tryLogIn = async (): Promise<string> => {
       const connection = await this.connect({ node });

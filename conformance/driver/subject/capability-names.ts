@@ -10,8 +10,10 @@ const byControlName = {
 
 export type ControlName = keyof typeof byControlName;
 
+/** Translates a name under `control`, such as `kill`, into its capability. Other names stay. */
 export const capabilityNamed = (name: Capability | ControlName): Capability =>
   Object.hasOwn(byControlName, name) ? byControlName[name as ControlName] : (name as Capability);
 
+/** Returns the name that the capability has in subject files and messages. */
 export const nameOfCapability = (capability: string): string =>
   Object.entries(byControlName).find(([, each]) => each === capability)?.[0] ?? capability;

@@ -27,6 +27,10 @@ export interface Cluster {
   hasKnownBug(id: KnownBugId): boolean;
   /** Stops a node. `bySignal` says whether a signal ended the process. A kill with `powerLoss` also takes unsynced data. */
   stop(node: number, how: 'clean' | 'kill', powerLoss?: PowerLoss): Promise<{ bySignal: boolean }>;
+  /**
+   * Starts a stopped node, with `config` added to its configuration. It waits until a broker answers, unless
+   * the cluster may lack a majority.
+   */
   start(node: number, config?: Readonly<Record<string, string>>): Promise<void>;
   /** Stops and starts the node, and waits until it answers. `between` can read and change the files of the stopped node. */
   restart(node: number, how: 'clean' | 'kill', between?: (disk: NodeDisk) => Promise<void>): Promise<void>;

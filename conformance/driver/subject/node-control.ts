@@ -18,6 +18,7 @@ import { goneEnding, probe, runningNodes, type Session } from './session.ts';
 export function makeCluster(session: Session, forgetConnections: () => void): Cluster {
   const { subject, controllers = [], zookeeper, remoteTier } = session;
   const disk = (node: number, directory?: number): NodeDisk => nodeDisk(session, node, directory);
+
   const stop: Cluster['stop'] = async (node, how, powerLoss) => {
     if (powerLoss && !subject.capabilities.has('powerLoss'))
       untestable('capability', 'the subject offers no powerLoss');
@@ -25,6 +26,7 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
       endIfIneffective,
     );
     forgetConnections();
+
     if (how === 'kill' && !answer.bySignal) {
       throw new CaseEnded({
         kind: 'inconclusive',
@@ -35,6 +37,7 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
     if (how === 'clean' && answer.bySignal) throw new CaseEnded(await afterHungStop(session, node));
     return answer;
   };
+
   const start: Cluster['start'] = async (node, config) => {
     await perform(subject, 'node.start', config ? { node, config: { ...config } } : { node }).catch(
       endIfIneffective,
@@ -43,6 +46,7 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
     const isBroker = !controllers.includes(node) && node !== zookeeper;
     if (isBroker && !mayLackQuorum(session)) await waitUntilAnswering(session, node);
   };
+
   return {
     nodes: session.nodes.map((node) => node.id),
     controllers,
@@ -82,12 +86,16 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
   };
 }
 
-/** A node may rightly wait for others that are away, and on a slow machine no stop ends in time. So another node is stopped, or this one again. */
+/**
+ * Decides how a case ends after a clean stop has hung. It starts the node, and stops another one or this one
+ * again. Only if that stop ends in time is the result a timeout: on a slow machine none does.
+ */
 async function afterHungStop(session: Session, node: number): Promise<Ending> {
   const { subject, nodes, controllers = [], zookeeper = node, isStopped } = session;
   const message = `node ${node} took too long to stop cleanly and was killed`;
   const undecided: Ending = { kind: 'inconclusive', cause: 'not-reached', reason: message };
   const others = [...nodes.map(({ id }) => id), ...controllers, zookeeper].filter((id) => id !== node);
+  // A node may rightly wait for others that are away.
   if (session.mayBeCutOff?.() || others.some((id) => isStopped?.(id))) return undecided;
   const control = nodes.find(({ id }) => id !== node)?.id ?? node;
   await perform(subject, 'node.start', { node });
@@ -99,12 +107,16 @@ async function afterHungStop(session: Session, node: number): Promise<Ending> {
 
 const ineffective: readonly string[] = ['STILL_ANSWERS', 'ANSWERS_AGAIN', 'STILL_HAS_DATA'];
 
+/** Ends the case as inconclusive if the error says that a fault had no effect, and otherwise rethrows it. */
 function endIfIneffective(error: unknown): never {
   if (!(error instanceof OperationFailed) || !ineffective.includes(error.error.code)) throw error;
   throw new CaseEnded({ kind: 'inconclusive', cause: 'not-reached', reason: error.error.message });
 }
 
-/** Brokers that keep the metadata themselves need not answer while half of them are away. */
+/**
+ * Whether the brokers may keep the metadata themselves and at least half of them are away. They need not
+ * answer then.
+ */
 function mayLackQuorum(session: Session): boolean {
   const { nodes, controllers = [], zookeeper } = session;
   return (
@@ -112,6 +124,7 @@ function mayLackQuorum(session: Session): boolean {
   );
 }
 
+/** Cuts a node off from all others or reconnects it, by `node.isolate` or else link by link. */
 async function isolate(session: Session, node: number, isCut: boolean): Promise<void> {
   const { subject, nodes, controllers = [], zookeeper } = session;
   if (subject.capabilities.has('isolate'))

@@ -355,6 +355,7 @@ export interface Subject {
   readonly mostBrokers?: number;
   /** With the capability `config`: why the subject cannot be given this broker configuration, or `undefined`. */
   readonly configFault?: (name: string) => string | undefined;
+  /** Performs one operation, and returns its result, its error, or that it is unsupported. */
   call<Name extends OperationName>(operation: Name, args: Operations[Name]['args']): Promise<Answer<Name>>;
   /** The subject's standard error output since the last call, at most 64 KiB. */
   diagnostics(): string;
@@ -364,6 +365,7 @@ export interface Subject {
   readonly virtualMs?: () => number;
   /** The nodes and services of the running cluster, for `--hold` and `--keep-data`. */
   readonly describeNodes?: () => NodeDescription[];
+  /** Stops what the adapter has started, and closes its connections. */
   stop(): Promise<void>;
   /** Opens another subject of the same kind, whose cluster runs at the same time. Absent if only one cluster is possible. */
   readonly openAnother?: () => Promise<Subject>;

@@ -93,6 +93,7 @@ export function defineLibrary(definition: LibraryDefinition): PlugIn {
     unknownOption('features', Object.fromEntries(features.map((each) => [each, true])), libraryFeatures) ??
     unknownOperation('operations', operations, Object.keys(libraryOperations));
   if (unknown !== undefined) throw new TypeError(unknown);
+
   const call = async <Name extends LibraryOperationName>(
     operation: Name,
     args: LibraryArgs<Name>,
@@ -106,6 +107,7 @@ export function defineLibrary(definition: LibraryDefinition): PlugIn {
       return { error: { code: error.code, message: error.message } };
     }
   };
+
   return {
     adapterVersion,
     scheme: name,

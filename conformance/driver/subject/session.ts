@@ -1,8 +1,8 @@
 /**
- * A running cluster of the subject, as the judge found it: who listens where, and which versions both ends speak.
+ * A running cluster of the subject, as the runner found it: its nodes, and the versions that both ends support.
  *
  * Shape   made once per cluster by `openSession`; shared by every case that runs on it.
- * Errors  no answer to the opening ApiVersions is `SubjectUnavailable`: there is nobody to judge.
+ * Errors  no answer to the opening ApiVersions is `SubjectUnavailable`.
  * Source  KIP-35, KIP-511: ApiVersions v0 is understood by every broker since 0.10.
  */
 
@@ -83,6 +83,7 @@ export async function openSession(
 ): Promise<Session> {
   const first = nodes[0];
   if (!first) throw new SubjectUnavailable(`${subject.name} has no nodes.`);
+
   const body = await openingApiVersions(subject, first, deadlines);
   const advertised = new Map<string, VersionRange>();
   for (const entry of body.apiKeys as readonly Tree[]) {
@@ -91,6 +92,7 @@ export async function openSession(
     // Some brokers list the APIs that they lack, with the versions −1 to −1.
     if (range.max >= 0) advertised.set(apiNameOf(key) ?? String(key), range);
   }
+
   const common = (api: string): VersionRange | undefined => usableRange(advertised, api, release, unserved);
   return {
     subject,
@@ -121,6 +123,10 @@ export const flexibleApiVersions = [
 export const oldestApiVersions = (served: VersionRange | undefined): Request =>
   (served?.min ?? 0) < 3 ? ['ApiVersions', served?.min ?? 0, {}] : flexibleApiVersions;
 
+/**
+ * Asks a node for ApiVersions v0, and for v3 if that response is unreadable. A failure is
+ * `SubjectUnavailable`.
+ */
 async function openingApiVersions(subject: Subject, node: NodeAddress, deadlines: Deadlines): Promise<Tree> {
   const where = `${subject.name} at ${node.host}:${node.port}`;
   const ask = async (request: Request): Promise<Tree> =>
@@ -138,6 +144,7 @@ async function openingApiVersions(subject: Subject, node: NodeAddress, deadlines
   }
 }
 
+/** Decodes the opening ApiVersions response, and throws if it is missing or has an error. */
 function versionsIn(reply: Uint8Array | 'closed' | 'timeout', version: number, where: string): Tree {
   const request = `ApiVersions v${version}`;
   if (reply === 'closed') throw new SubjectUnavailable(`${where} closed the connection on ${request}.`);
@@ -153,6 +160,7 @@ function versionsIn(reply: Uint8Array | 'closed' | 'timeout', version: number, w
   throw new SubjectUnavailable(`${where} answered ${request} with ${error}.`);
 }
 
+/** Sends one request on a new connection, and returns the undecoded response, `closed` or `timeout`. */
 export async function askOnce(
   subject: Subject,
   node: number,
@@ -183,7 +191,7 @@ export function framed(payload: Uint8Array): Uint8Array {
 export const runningNodes = ({ nodes, isStopped }: Session): NodeAddress[] =>
   nodes.filter(({ id }) => !isStopped?.(id));
 
-/** How a subject looks when it is asked whether it still lives. */
+/** The result of a probe. */
 export type Liveness = { readonly alive: true } | Gone;
 
 interface Gone {
@@ -223,7 +231,7 @@ export async function probe(session: Session, node: number): Promise<Liveness> {
 export async function probeAll(session: Session): Promise<Liveness> {
   const { controllers = [], isStopped, subject } = session;
   for (const controller of controllers.filter((id) => !isStopped?.(id))) {
-    const ended = await endOf(subject, controller);
+    const ended = await processExitOf(subject, controller);
     if (ended !== undefined) return ended;
   }
   const found = await Promise.all(runningNodes(session).map(async ({ id }) => await probe(session, id)));
@@ -252,12 +260,13 @@ export async function outage(session: Session): Promise<string | undefined> {
   return undefined;
 }
 
+/** Says that the node no longer answers the API, and quotes its last output. */
 export function outageText({ subject }: Session, node: number, api: string): string {
   const printed = lastOutputOf(subject, node);
   return `the cluster has stopped serving: node ${node} no longer answers ${api}${printed ? `, and has printed "${printed}"` : ''}`;
 }
 
-/** Why a node that the runner has not stopped is not there any more; see `absenceOf`. */
+/** Finds a broker that is gone although the runner has not stopped it; see `absenceOf`. */
 export async function absence(session: Session): Promise<Gone | undefined> {
   const found = await Promise.all(
     runningNodes(session).map(async ({ id }) => await absenceOf(session, id).catch(() => undefined)),
@@ -265,9 +274,12 @@ export async function absence(session: Session): Promise<Gone | undefined> {
   return found.find((gone) => gone !== undefined);
 }
 
-/** Why nobody is there any more: the process has ended, or nobody listens. What is there and answers nonsense, or nothing, is there. */
+/**
+ * Says why a node is gone: its process has ended, or it accepts no connection. Returns `undefined` for any
+ * other node, even a silent one.
+ */
 async function absenceOf({ subject }: Session, node: number): Promise<Gone | undefined> {
-  const ended = await endOf(subject, node);
+  const ended = await processExitOf(subject, node);
   if (ended !== undefined) return ended;
   try {
     const { connection } = await perform(subject, 'wire.open', { node });
@@ -282,8 +294,8 @@ async function absenceOf({ subject }: Session, node: number): Promise<Gone | und
   }
 }
 
-/** How its process ended, where the adapter can say so. */
-async function endOf(subject: Subject, node: number): Promise<Gone | undefined> {
+/** Says how the node's process has ended; `undefined` if it runs or the adapter cannot tell. */
+async function processExitOf(subject: Subject, node: number): Promise<Gone | undefined> {
   const alive = await subject.call('node.alive', { node });
   if (!('ok' in alive) || alive.ok.alive) return undefined;
   const { exit } = alive.ok;
@@ -291,10 +303,12 @@ async function endOf(subject: Subject, node: number): Promise<Gone | undefined> 
   return { alive: false, how: 'crash', message, node, exit };
 }
 
+/** Checks once that the node's process runs and answers ApiVersions on a new connection. */
 async function probeOnce(session: Session, node: number): Promise<Liveness | 'closed'> {
   const { subject, deadlines } = session;
-  const ended = await endOf(subject, node);
+  const ended = await processExitOf(subject, node);
   if (ended !== undefined) return ended;
+
   try {
     const answer = await askOnce(subject, node, deadlines.probeMs);
     if (answer === 'timeout') {

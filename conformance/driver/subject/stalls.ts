@@ -30,9 +30,12 @@ const plainRequests: Readonly<Record<string, (name: string, version: number, ses
 type Symptom = 'timeout' | 'closed';
 type Kind = Pick<TranscriptFrame, 'api' | 'version'>;
 
+/** Formats an API with its version, such as `Metadata v12`. */
 const kindOf = ({ api, version }: Kind): string => `${api} v${version}`;
 
-/** For `Session.answered`. */
+/**
+ * Lists the APIs of `plainRequests`, with their versions, that these frames answer. See `Session.answered`.
+ */
 export const answeredKinds = (frames: readonly TranscriptFrame[]): string[] =>
   frames
     .filter(
@@ -47,6 +50,7 @@ export async function stallOf(
   newName: () => string,
 ): Promise<Ending | undefined> {
   if (!session.hasServed) return undefined;
+
   const answered = [...(session.answered ?? []), ...answeredKinds(frames)];
   const last = (what: string): TranscriptFrame | undefined =>
     frames.findLast((frame) => frame.what === what && answered.includes(kindOf(frame)));
@@ -55,8 +59,11 @@ export async function stallOf(
     version,
     plainRequests[api]!(newName(), version, session),
   ];
-  const [hung, closed] = [last('timeout'), last('closed')];
+
+  const hung = last('timeout');
+  const closed = last('closed');
   if (hung) return await endingAt(session, plain(hung), 'timeout');
+
   if (!frames.some(({ what }) => what === 'closed')) return undefined;
   const suspect = closed ?? answeredMetadata(session, answered);
   if (!suspect) return undefined;
@@ -67,12 +74,14 @@ export async function stallOf(
   return await endingAt(session, ['Metadata', request[1], { topics: [{ name: newName() }] }], 'closed');
 }
 
+/** Returns the highest version of Metadata that the cluster has answered. */
 function answeredMetadata(session: Session, answered: readonly string[]): Kind | undefined {
   const length = (session.common('Metadata')?.max ?? -1) + 1;
   const kinds = Array.from({ length }, (_, version) => ({ api: 'Metadata', version }));
   return kinds.findLast((kind) => answered.includes(kindOf(kind)));
 }
 
+/** Sends the request to each running broker, and returns a `gone` ending if one shows the symptom. */
 async function endingAt(session: Session, stalledAt: Request, symptom: Symptom): Promise<Ending | undefined> {
   const message = await stallAt(session, stalledAt, [symptom]);
   const how = symptom === 'closed' ? 'crash' : 'timeout';
@@ -94,7 +103,10 @@ export async function stallAt(
   return undefined;
 }
 
-/** One closed connection shows nothing: a proxy closes it if the broker that it has chosen is down. */
+/**
+ * Sends the request on new connections, and returns whether it times out or is always closed; `undefined` if
+ * neither. One closed connection shows nothing: a proxy closes it if the broker that it has chosen is down.
+ */
 async function symptomOf(
   { subject, deadlines }: Session,
   node: number,

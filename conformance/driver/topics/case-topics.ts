@@ -37,6 +37,10 @@ export class CaseTopics {
     this.#router = router;
   }
 
+  /**
+   * Creates a topic and waits until it is served. While the subject places it on the wrong brokers, it is
+   * deleted and created again; if that does not help, the case is untestable.
+   */
   async create(name: string, options: TopicOptions): Promise<CreatedTopic> {
     for (let attempt = 1; ; attempt++) {
       const created = await this.#createOnce(name, options);
@@ -47,13 +51,19 @@ export class CaseTopics {
     }
   }
 
-  /** Whether the topic was deleted, and is gone from Metadata. The cases of DeleteTopics report a failure. */
+  /**
+   * Deletes the topic, and returns whether it is gone from Metadata. The cases of DeleteTopics report a
+   * failure.
+   */
   async #discard(name: string): Promise<boolean> {
     if (!(await deleteTopic(this.#session, this.#client, name))) return false;
     return await this.#untilEverywhere(name, 'unknown');
   }
 
-  /** `undefined` if the topic is not as the case needs it, because the subject has chosen its brokers. */
+  /**
+   * Creates the topic and waits until it is served. Returns `undefined` if it is not as the case needs it,
+   * because the subject has chosen its brokers.
+   */
   async #createOnce(name: string, options: TopicOptions): Promise<CreatedTopic | undefined> {
     const isFirst = this.#created.size + this.#deleted.size === 0;
     // A broker that still has the deleted topic would answer for it as if it were the new one.
@@ -63,16 +73,21 @@ export class CaseTopics {
       isFirst && session.roles?.topic === name
         ? { topicId: zeroTopicId, accepted: session.roles.accepted }
         : await createTopic(session, this.#client, name, options);
+
     const { topicId, accepted = {}, described = [] } = created;
     this.#created.add(name);
     this.#router.topicIds.set(name, topicId);
     if (name === this.#session.existingTopic?.name) await requireEmpty(this.#client, name);
     if (options.replicas) this.#router.placedByCase.add(name);
+
     // Settings can name brokers, which had other roles when the topic was created.
-    if (Object.entries(options.configs ?? {}).some(([key, value]) => (accepted[key] ?? value) !== value))
-      return undefined;
+    const hasStaleSettings = Object.entries(options.configs ?? {}).some(
+      ([key, value]) => (accepted[key] ?? value) !== value,
+    );
+    if (hasStaleSettings) return undefined;
     if (isOnOneNode(session, options)) await this.#untilEverywhere(name, 'known');
     else if (!(await this.#untilPlaced({ ...options, ...created, name, isFirst }))) return undefined;
+
     // The first broker may not have known the topic when it was asked for the id.
     if (topicId === zeroTopicId) this.#router.topicIds.delete(name);
     const settings = await settingsInEffect(this.#client, name, options.configs ?? {}, accepted, described);

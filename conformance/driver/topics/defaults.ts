@@ -2,7 +2,7 @@
  * What the topics of the cases are like where a case says nothing. The operator of a broker may have changed Kafka's defaults; cases
  * count on Kafka's, so these are then set on every topic.
  *
- * Shape   `defaultsToSay` asks once for each cluster, by a CreateTopics that only validates (KIP-525), and returns what must be set.
+ * Shape   `defaultsToSet` asks once for each cluster, by a CreateTopics that only validates (KIP-525), and returns what must be set.
  *         What a case itself configures on its cluster stays. A subject that creates the topic all the same has it deleted again.
  * Errors  for a subject that does not return the configuration of a topic nothing is set. A value that it does not accept is left out,
  *         unless the cases cannot do without it.
@@ -56,33 +56,39 @@ const invalidConfig = 40;
 const known = new WeakMap<object, Configs>();
 
 /** The configurations to be set on a topic, so that it is as Kafka's defaults have it. */
-export async function defaultsToSay(session: Session, connection: Requester): Promise<Configs> {
+export async function defaultsToSet(session: Session, connection: Requester): Promise<Configs> {
   const { capabilities, clock } = session.subject;
   // A simulated broker has no operator.
   if (clock === 'virtual' && capabilities.has('config')) return {};
-  const found = known.get(session.advertised) ?? (await differing(session, connection));
+  const found = known.get(session.advertised) ?? (await findChangedDefaults(session, connection));
   known.set(session.advertised, found);
   return found;
 }
 
-/** What earlier cases on the cluster have found out. */
+/** Returns the cached result of `defaultsToSet` for the cluster, if a case has asked for it. */
 export const foundDefaults = ({ advertised }: Session): Configs | undefined => known.get(advertised);
 
-/** Sets it for a session that repeats a recorded one. */
+/** Fills the cache of `defaultsToSet`, for a session that repeats a recorded one. */
 export const rememberDefaults = ({ advertised }: Session, found: Configs): void =>
   void known.set(advertised, found);
 
-/** `log.retention.hours`, `.minutes` and `.ms` are one setting in three units. */
+/** Removes the time unit from a name: `log.retention.hours`, `.minutes` and `.ms` are one setting. */
 export const settingWithoutUnit = (name: string): string => name.replace(/\.(ms|minutes|hours)$/, '');
 
-async function differing(session: Session, connection: Requester): Promise<Configs> {
+/**
+ * Returns Kafka's default for each topic setting whose default differs on this cluster. It leaves out the
+ * dispensable ones that the subject refuses.
+ */
+async function findChangedDefaults(session: Session, connection: Requester): Promise<Configs> {
   const range = session.common('CreateTopics');
   if (!range || range.max < configsSince) return {};
+
   const validated = async (configs: Configs): Promise<Tree | undefined> =>
     await validate(session, connection, Math.min(range.max, 7), configs).catch((error: unknown) => {
       if (hasCause(error, 'policy')) return { errorCode: invalidConfig };
       throw error;
     });
+
   const result = await validated({});
   const rows = (result?.configs ?? []) as readonly Tree[];
   const values = new Map(rows.map(({ name, value }) => [name, value]));
@@ -97,6 +103,7 @@ async function differing(session: Session, connection: Requester): Promise<Confi
     }
     return found;
   };
+
   const must = differingOf(needed);
   const may = differingOf(wanted);
   if (Object.keys(may).length === 0) return must;
@@ -107,15 +114,17 @@ async function differing(session: Session, connection: Requester): Promise<Confi
   return accepted;
 }
 
-/** The answer to a CreateTopics that must not create anything. */
+/**
+ * Sends a CreateTopics with `validateOnly` for the probe topic with these settings, and returns its result.
+ */
 async function validate(
   session: Session,
   connection: Requester,
   version: number,
-  said: Configs,
+  settings: Configs,
 ): Promise<Tree | undefined> {
   const name = `${prefixOf(session.limits)}${probeTopicSuffix}`;
-  const configs = Object.entries(said).map(([key, value]) => ({ name: key, value }));
+  const configs = Object.entries(settings).map(([key, value]) => ({ name: key, value }));
   const body = await connection.call('CreateTopics', version, {
     topics: [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs }],
     timeoutMs: 30_000,

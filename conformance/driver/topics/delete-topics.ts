@@ -18,6 +18,7 @@ import { thresholds } from '../thresholds.ts';
 const timeoutMs = 30_000;
 const retryBackoffMs = 250;
 
+/** Whether the error code of DeleteTopics means that the topic does not exist now. */
 const isAbsent = (errorCode: number | undefined): boolean =>
   errorCode === NONE || errorCode === UNKNOWN_TOPIC_OR_PARTITION || errorCode === INVALID_TOPIC_EXCEPTION;
 
@@ -44,7 +45,7 @@ export async function deleteTopic(session: Session, client: Client, name: string
   }
 }
 
-/** The error code for each name in the response. */
+/** Sends one DeleteTopics request, and returns the error code for each name. */
 async function errorsOfDeletion(
   session: Session,
   connection: Requester,

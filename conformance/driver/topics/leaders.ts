@@ -60,6 +60,7 @@ export async function isFailoverOverdue(
     (node) => node !== undefined && session.isStopped?.(node),
   );
   if (lost === undefined || others.length > 0 || isControllerLost) return false;
+
   const [found] = await describeTopics(session, connection, [topic]);
   return (found?.partitions ?? []).some(
     ({ partitionIndex, leaderId, replicaNodes, isrNodes }) =>
@@ -80,7 +81,10 @@ export const leaderOf = async (
 ): Promise<number | undefined> =>
   (await leadersOf(session, connection, [{ topic, partition, isId: false }]))[0];
 
-/** Topics that are known only by id are looked up in the list of all topics. */
+/**
+ * Returns the leader of each partition, from one Metadata request. Topics that are known only by id are
+ * looked up in the list of all topics.
+ */
 async function leadersOf(
   session: Session,
   connection: Requester,

@@ -21,7 +21,11 @@ export interface NewTopic extends TopicOptions, Creation {
   readonly isFirst: boolean;
 }
 
-/** Returns the number of replicas, or `undefined` if they are on the wrong brokers. */
+/**
+ * Compares a new topic's partitions and replicas with those that the case asked for, and starts the case
+ * again or ends it where needed. Returns the number of replicas, or `undefined` if they are on the wrong
+ * brokers.
+ */
 export async function requirePlacement(
   session: Session,
   client: Client,
@@ -36,6 +40,7 @@ export async function requirePlacement(
     (found) => found.length >= partitions,
   );
   if (rows.length === 0) return 0;
+
   const placed = rows.map(({ leaderId, replicaNodes }) => {
     // The preferred leader may be down.
     const isAsAsked = replicaNodes.join() === wanted?.join();
@@ -45,6 +50,7 @@ export async function requirePlacement(
   });
   const first = placed[0]!;
   const hasFactor = wanted === undefined || wanted.length === first.length;
+
   if (isAssigned && (rows.length !== partitions || !hasFactor)) {
     preconditions.learn({ ignoresAssignments: true });
     preconditions.startAgain(elsewhere);
@@ -53,12 +59,14 @@ export async function requirePlacement(
     const reason = `${noTopic}: it has fewer partitions than CreateTopics asked for`;
     throw new CaseEnded({ kind: 'inconclusive', cause: 'no-topic', reason });
   }
+
   if (wanted === undefined || placed.every((ids) => ids.join() === wanted.join())) return first.length;
   if (!hasFactor)
     untestable(
       'declined',
       `the case needs another replication factor than ${first.length}, which the subject chose`,
     );
+
   const nodes = reordered(
     session.nodes.map(({ id }) => id),
     wanted,
@@ -71,7 +79,10 @@ export async function requirePlacement(
   return hasRoles ? first.length : undefined;
 }
 
-/** Each broker of `found` takes the place of the corresponding one of `wanted`. */
+/**
+ * Reorders the nodes so that each broker of `found` takes the place of the corresponding one of `wanted`;
+ * `undefined` if one of them is unknown.
+ */
 function reordered(
   nodes: readonly number[],
   wanted: readonly number[],

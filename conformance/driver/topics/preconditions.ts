@@ -52,11 +52,13 @@ export class Preconditions {
     this.learnt = { ...known };
   }
 
+  /** Records facts about the cluster, for this case and for later ones. */
   learn(facts: Learnt): void {
     Object.assign(this.learnt, facts);
     Object.assign(this.#ofCluster, facts);
   }
 
+  /** Records that the subject ignores small segment sizes, and starts the case again. */
   useLargeSegments(): never {
     this.learn({ hasLargeSegments: true });
     return this.startAgain(

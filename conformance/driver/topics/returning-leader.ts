@@ -11,7 +11,10 @@ import { describeTopics } from './leaders.ts';
 const returnMs = 10_000;
 const timeoutMs = 3_000;
 
-/** Returns whether the node leads those partitions of the topics whose preferred leader it is. */
+/**
+ * Requests preferred elections until the node leads those partitions of the topics whose preferred leader it
+ * is. Returns whether that has happened in time.
+ */
 export async function returnLeadership(
   session: Session,
   client: Client,
@@ -25,6 +28,7 @@ export async function returnLeadership(
       await client.tryRequest('ElectLeaders', version, { topicPartitions, timeoutMs }, { timeoutMs });
     return topicPartitions.length === 0;
   };
+
   try {
     return await client.within(returnMs, elect, (leads) => leads || version === undefined, {
       intervalMs: 200,
@@ -36,7 +40,9 @@ export async function returnLeadership(
   }
 }
 
-/** According to the first broker that names another leader. */
+/**
+ * Lists the partitions that prefer the node and have another leader, as the first broker with any sees them.
+ */
 async function ledElsewhere(
   session: Session,
   client: Client,
@@ -47,6 +53,7 @@ async function ledElsewhere(
     const connection = await client.connect(id);
     const described = await describeTopics(session, connection, null);
     await connection.close();
+
     const found = described
       .map(({ name, partitions }) => ({
         topic: name ?? '',

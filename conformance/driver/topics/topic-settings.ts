@@ -34,7 +34,7 @@ export function settingsToTry({ configs = {}, optionalConfigs }: TopicOptions): 
   );
 }
 
-/** Brokers normalize numbers, lists and case. */
+/** Brings the value of a setting into a canonical form, because brokers normalize numbers, lists and case. */
 const normalized = (value: string): string =>
   value
     .split(',')
@@ -44,6 +44,7 @@ const normalized = (value: string): string =>
     .sort()
     .join();
 
+/** Returns the names of the settings that are described with another value. */
 const differing = (configs: Configs, described: readonly Tree[]): string[] =>
   Object.keys(configs).filter((key) =>
     described.some(
@@ -64,6 +65,7 @@ async function ignoredSettings(
 ): Promise<string[]> {
   const suspected = created.length > 0 ? differing(configs, created) : Object.keys(configs);
   if (suspected.length === 0 || !client.versions('DescribeConfigs')) return differing(configs, created);
+
   const resources = [{ resourceType: 2, resourceName: topic, configurationKeys: suspected }];
   try {
     const reply = await client.tryRequest(
@@ -90,15 +92,12 @@ export async function settingsInEffect(
 ): Promise<string[]> {
   const { preconditions } = client;
   const ignored = await ignoredSettings(client, topic, accepted, created);
+
   for (const [name, value] of Object.entries(needed)) {
     const isRefused = !(name in accepted) && !isDefault(name, value);
     if (!isRefused && !ignored.includes(name)) continue;
-    if (
-      name.endsWith('segment.bytes') &&
-      Number(value) < regularSegmentBytes &&
-      !preconditions.learnt.hasLargeSegments
-    )
-      preconditions.useLargeSegments();
+    const isSmallSegmentSize = name.endsWith('segment.bytes') && Number(value) < regularSegmentBytes;
+    if (isSmallSegmentSize && !preconditions.learnt.hasLargeSegments) preconditions.useLargeSegments();
     preconditions.unmetSettings.push({ name, isRefused });
   }
   return Object.keys(accepted).filter((name) => !ignored.includes(name));

@@ -8,7 +8,7 @@ import type { Connection, TopicOptions } from '../client/client.ts';
 import { deadlinesOf } from '../deadlines.ts';
 import type { Capability, NodeAddress, Subject } from '../subject/operations.ts';
 import type { Session } from '../subject/session.ts';
-import { defaultsToSay } from './defaults.ts';
+import { defaultsToSet } from './defaults.ts';
 import { leaderOf } from './leaders.ts';
 import { createTopic } from './topics.ts';
 
@@ -113,7 +113,7 @@ test('asks again while the controller changes', async () => {
 
 test('overrides a changed default of the broker, unless the case sets the value', async () => {
   const changed = created(['compression.type', 'lz4'], ['cleanup.policy', 'delete'], ['own.kind', '5']);
-  expect(await defaultsToSay(sessionWith(1), fixedConnection(() => changed).connection)).toEqual({
+  expect(await defaultsToSet(sessionWith(1), fixedConnection(() => changed).connection)).toEqual({
     'compression.type': 'producer',
   });
   const [topic] = await topicsAsked(sessionWith(1), changed, { configs: { 'compression.type': 'gzip' } });
@@ -125,7 +125,7 @@ test('overrides a default that makes the broker reject records with old timestam
     ['message.timestamp.before.max.ms', '86400000'],
     ['message.timestamp.difference.max.ms', '9223372036854775807'],
   );
-  expect(await defaultsToSay(sessionWith(1), fixedConnection(() => bounded).connection)).toEqual({
+  expect(await defaultsToSet(sessionWith(1), fixedConnection(() => bounded).connection)).toEqual({
     'message.timestamp.before.max.ms': '9223372036854775807',
   });
 });
@@ -134,7 +134,7 @@ test('keeps what the case configured on its broker, in any unit', async () => {
   const session = { ...sessionWith(1, ['wire', 'config']), config: { 'log.roll.hours': '1' } };
   const started = { ...session, subject: { ...session.subject, clock: 'real' as const } };
   const changed = created(['segment.ms', '3600000'], ['preallocate', 'true']);
-  expect(await defaultsToSay(started, fixedConnection(() => changed).connection)).toEqual({
+  expect(await defaultsToSet(started, fixedConnection(() => changed).connection)).toEqual({
     preallocate: 'false',
   });
 });
@@ -145,7 +145,7 @@ test('leaves out a default that the broker refuses, if cases can do without it',
   const { connection } = fixedConnection(({ body }) =>
     JSON.stringify(body.topics).includes('segment.ms') ? refusal : changed,
   );
-  expect(await defaultsToSay(sessionWith(1), connection)).toEqual({
+  expect(await defaultsToSet(sessionWith(1), connection)).toEqual({
     'retention.ms': '604800000',
     preallocate: 'false',
   });
@@ -153,7 +153,7 @@ test('leaves out a default that the broker refuses, if cases can do without it',
 
 test('deletes the topic if the broker creates it despite validate_only', async () => {
   const { connection, asked } = fixedConnection(() => created());
-  await defaultsToSay(sessionWith(1), connection);
+  await defaultsToSet(sessionWith(1), connection);
   const [validated, deleted] = asked;
   const name = (validated!.body.topics as readonly Tree[])[0]!.name;
   expect(validated!.body.validateOnly).toBe(true);
@@ -163,14 +163,14 @@ test('deletes the topic if the broker creates it despite validate_only', async (
 test('keeps the defaults of simulated brokers, and of brokers that do not return them', async () => {
   const changed = created(['compression.type', 'lz4']);
   expect(
-    await defaultsToSay(sessionWith(1, ['wire', 'config']), fixedConnection(() => changed).connection),
+    await defaultsToSet(sessionWith(1, ['wire', 'config']), fixedConnection(() => changed).connection),
   ).toEqual({});
   const silent: Tree = { topics: [{ errorCode: 0, configs: null }] };
-  expect(await defaultsToSay(sessionWith(1), fixedConnection(() => silent).connection)).toEqual({});
+  expect(await defaultsToSet(sessionWith(1), fixedConnection(() => silent).connection)).toEqual({});
 });
 
 test('keeps a topic that existed before the request with validate_only', async () => {
   const { connection, asked } = fixedConnection(() => ({ topics: [{ errorCode: 36, configs: null }] }));
-  expect(await defaultsToSay(sessionWith(1), connection)).toEqual({});
+  expect(await defaultsToSet(sessionWith(1), connection)).toEqual({});
   expect(asked.map(({ api }) => api)).toEqual(['CreateTopics']);
 });

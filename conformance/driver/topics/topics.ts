@@ -19,7 +19,7 @@ import { needsTopicIds, onlyRemovedVersions, versionUpTo } from '../subject/rang
 import type { Session } from '../subject/session.ts';
 import { runningNodes } from '../subject/session.ts';
 import { thresholds } from '../thresholds.ts';
-import { defaultsToSay } from './defaults.ts';
+import { defaultsToSet } from './defaults.ts';
 import { assignedTo } from './leaders.ts';
 import { isDefault, settingsToTry } from './topic-settings.ts';
 
@@ -55,6 +55,7 @@ export async function createTopic(
       kind: 'inapplicable',
       reason: 'the subject offers neither CreateTopics nor Produce',
     });
+
   try {
     if (name === session.existingTopic?.name) return { topicId: await topicIdOf(session, connection, name) };
     return await create(session, connection, name, options);
@@ -68,6 +69,7 @@ export async function createTopic(
       const reason = `${ending.reason}; limits.${key} in a subject file may help`;
       throw new CaseEnded({ kind: 'untestable', cause: 'evidence', reason, refusedTopic: name });
     }
+
     if (ending.kind !== 'unexpected') throw error;
     throw new CaseEnded({
       kind: 'inconclusive',
@@ -90,6 +92,7 @@ const withMessage = (code: number, message: unknown): string =>
 export const isOnOneNode = (session: Session, options: TopicOptions): boolean =>
   options.replicas === undefined && session.nodes.length < 2;
 
+/** Creates the topic, waits for its leaders on a single node, and looks up its id. */
 async function create(
   session: Session,
   connection: Requester,
@@ -107,6 +110,10 @@ async function create(
   return { ...created, topicId: created.topicId ?? (await topicIdOf(session, connection, name)) };
 }
 
+/**
+ * Creates the topic with the first of these sets of settings that the subject accepts. Without CreateTopics
+ * it lets Metadata create the topic.
+ */
 async function createWithAcceptedSettings(
   session: Session,
   connection: Requester,
@@ -122,6 +129,7 @@ async function createWithAcceptedSettings(
     });
     return topicId === undefined ? {} : { topicId };
   }
+
   try {
     const created = await createByRequest(session, connection, Math.min(range.max, 7), name, {
       ...options,
@@ -134,6 +142,10 @@ async function createWithAcceptedSettings(
   }
 }
 
+/**
+ * Creates the topic with CreateTopics. It repeats the request after a transient error, and without the manual
+ * assignment if that is refused. Any other error ends the case.
+ */
 async function createByRequest(
   session: Session,
   connection: Requester,
@@ -141,9 +153,10 @@ async function createByRequest(
   name: string,
   options: TopicOptions,
 ): Promise<Partial<Creation>> {
-  const defaults = options.subjectDefaults ? {} : await defaultsToSay(session, connection);
-  const said = { ...defaults, ...options.configs };
-  const configs = Object.entries(said).map(([key, value]) => ({ name: key, value }));
+  const defaults = options.subjectDefaults ? {} : await defaultsToSet(session, connection);
+  const settings = { ...defaults, ...options.configs };
+  const configs = Object.entries(settings).map(([key, value]) => ({ name: key, value }));
+
   const [, ...others] = session.nodes;
   const first = session.nodes.slice(0, session.limits?.replicationFactor ?? 1).map(({ id }) => id);
   const partitions = options.partitions ?? 1;
@@ -153,21 +166,23 @@ async function createByRequest(
     assignments: [],
   };
   const brokers = options.replicas ?? (others.length > 0 ? first : undefined);
-  let placed = brokers !== undefined && !session.learnt?.ignoresAssignments;
+  let usesAssignment = brokers !== undefined && !session.learnt?.ignoresAssignments;
+
   for (let attempt = 0; ; attempt++) {
-    const where = placed ? assignedTo(brokers!, partitions) : anywhere;
+    const where = usesAssignment ? assignedTo(brokers!, partitions) : anywhere;
     const topics = [{ name, configs, ...where }];
     const body = await connection
       .call('CreateTopics', version, { topics, timeoutMs })
       .catch((error: unknown) => {
         // A policy may forbid assignments, and allow the topic without one.
-        if (placed && isPolicyRefusal(error)) return undefined;
+        if (usesAssignment && isPolicyRefusal(error)) return undefined;
         throw error;
       });
     if (body === undefined) {
-      placed = false;
+      usesAssignment = false;
       continue;
     }
+
     const result = body.topics[0];
     const code = result?.errorCode;
     if (result?.errorCode === 0) {
@@ -175,9 +190,10 @@ async function createByRequest(
       return {
         ...(topicId && topicId !== zeroTopicId && { topicId }),
         described: described ?? [],
-        isAssigned: placed,
+        isAssigned: usesAssignment,
       };
     }
+
     if ((code === notController || code === topicAlreadyExists) && attempt < 50) {
       await perform(session.subject, 'time.advance', { ms: 100 });
       continue;
@@ -186,21 +202,19 @@ async function createByRequest(
     const named = errorName(code);
     const refusal = withMessage(code, result?.errorMessage);
     // After REQUEST_TIMED_OUT the topic may exist.
-    if (placed && named !== 'REQUEST_TIMED_OUT') {
-      placed = false; // Some brokers reject manual assignments, each with its own error.
+    if (usesAssignment && named !== 'REQUEST_TIMED_OUT') {
+      usesAssignment = false; // Some brokers reject manual assignments, each with its own error.
       continue;
     }
+
     if (named === 'INVALID_REPLICATION_FACTOR') await requireRunningBrokers(session, connection, refusal);
     if (options.replicas && (named === 'INVALID_REPLICATION_FACTOR' || named === 'INVALID_REQUEST'))
       untestable(
         'declined',
         `the subject refuses to put a topic on the brokers that the case has chosen: ${refusal}`,
       );
-    if (
-      named === 'INVALID_REPLICATION_FACTOR' &&
-      session.nodes.length > 1 &&
-      !session.limits?.replicationFactor
-    )
+    const mayNeedOtherFactor = session.nodes.length > 1 && !session.limits?.replicationFactor;
+    if (named === 'INVALID_REPLICATION_FACTOR' && mayNeedOtherFactor)
       unexpected(
         'not-created',
         `${refusal}; if the cluster needs a value other than 1, state it as limits.replicationFactor`,
@@ -208,13 +222,17 @@ async function createByRequest(
     if (configs.length > 0 && named === 'INVALID_CONFIG') {
       untestable(
         'setting',
-        `the subject refuses the topic configuration ${JSON.stringify(said)}: ${refusal}`,
+        `the subject refuses the topic configuration ${JSON.stringify(settings)}: ${refusal}`,
       );
     }
     unexpected('not-created', refusal);
   }
 }
 
+/**
+ * Lets Metadata create the topic, and returns its id if it has one. The case is untestable if it needs more
+ * than a default topic, or if none appears.
+ */
 async function createByMetadata(
   session: Session,
   connection: Requester,
@@ -226,10 +244,12 @@ async function createByMetadata(
   const cannot = removed ?? 'without CreateTopics a topic cannot be given partitions or a configuration';
   const hasDefaults = Object.entries(configs).every(([key, value]) => isDefault(key, value));
   if ((partitions !== 1 && !mayHaveMore) || !hasDefaults || replicas) untestable('declined', cannot);
+
   const range = session.common('Metadata');
   if (!range || range.max < 1)
     untestable('declined', 'the subject offers neither CreateTopics nor a Metadata that creates topics');
   const version = versionUpTo(range, 12);
+
   for (let attempt = 0; attempt < 100; attempt++) {
     const body = await connection.call('Metadata', version, {
       topics: [{ name }],
@@ -242,6 +262,7 @@ async function createByMetadata(
     }
     await perform(session.subject, 'time.advance', { ms: 50 });
   }
+
   return untestable(
     'declined',
     removed ?? 'the subject has no CreateTopics and did not create the topic on Metadata',
@@ -262,6 +283,7 @@ async function waitUntilLed(
     partitionIndex,
     timestamp: -1n,
   }));
+
   let last: unknown;
   for (let attempt = 0; attempt < thresholds.recoveryMs / 100; attempt++) {
     const body = await connection.call('ListOffsets', version, {
@@ -273,6 +295,7 @@ async function waitUntilLed(
     if (last === undefined && rows.length === partitions) return;
     await perform(session.subject, 'time.advance', { ms: Math.min(20 + attempt * 5, 100) });
   }
+
   const named = typeof last === 'number' ? errorText(last) : 'ListOffsets lacks a partition';
   throw new CaseEnded({
     kind: 'inconclusive',
@@ -301,7 +324,10 @@ export const hasZeroTopicId = (api: string, version: number, body: Tree): boolea
     .flatMap(({ topics, topicData }) => rowsOf(topics ?? topicData))
     .some(({ topicId }) => topicId === zeroTopicId);
 
-/** A controller refuses replicas while it has fenced brokers for late heartbeats. That says nothing about what it supports. */
+/**
+ * Ends the case with `not-created` if Metadata lists fewer brokers than are running. A controller refuses
+ * replicas while it has fenced brokers for late heartbeats. That says nothing about what it supports.
+ */
 async function requireRunningBrokers(
   session: Session,
   connection: Requester,
