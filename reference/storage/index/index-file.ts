@@ -19,7 +19,7 @@ export class IndexFile {
   /** The number of valid entries at the beginning of the file. */
   #writtenCount = 0;
   /** Invalid bytes follow them: preallocated zeros, or entries that a truncation has removed. */
-  #hasForeignTail = false;
+  #hasInvalidTail = false;
   #unsynced = false;
 
   constructor(disk: Disk, path: string, entryBytes: number) {
@@ -33,22 +33,23 @@ export class IndexFile {
   }
 
   /**
-   * The whole entries of the file; the count is length ÷ entry size, trusted. A missing file holds nothing.
+   * Reads the file, and returns the bytes of its whole entries without validating them. A missing file has
+   * none.
    */
   load(): Uint8Array {
     if (!this.#disk.exists(this.#path)) return new Uint8Array(0);
     const whole = readWholeFile(this.#disk, this.#path);
     this.#writtenCount = Math.floor(whole.length / this.entryBytes);
     const bytes = whole.subarray(0, this.#writtenCount * this.entryBytes);
-    this.#hasForeignTail = bytes.length !== whole.length;
+    this.#hasInvalidTail = bytes.length !== whole.length;
     return bytes;
   }
 
-  /** Entries from `count` on are no longer part of the index, or never were. */
+  /** Notes that only the first `count` entries of the file are valid. The next `write` cuts off the rest. */
   truncated(count: number): void {
     if (count >= this.#writtenCount) return;
     this.#writtenCount = count;
-    this.#hasForeignTail = true;
+    this.#hasInvalidTail = true;
   }
 
   /**
@@ -57,15 +58,15 @@ export class IndexFile {
    */
   write(count: number, encode: (from: number) => Uint8Array): void {
     const isMissing = this.#writtenCount === 0 && !this.#disk.exists(this.#path);
-    if (count === this.#writtenCount && !this.#hasForeignTail && !isMissing) return;
+    if (count === this.#writtenCount && !this.#hasInvalidTail && !isMissing) return;
     const file = this.#disk.open(this.#path, 'create');
-    if (this.#hasForeignTail) file.truncate(this.#writtenCount * this.entryBytes);
+    if (this.#hasInvalidTail) file.truncate(this.#writtenCount * this.entryBytes);
     if (count > this.#writtenCount) {
       file.write(this.#writtenCount * this.entryBytes, [encode(this.#writtenCount)]);
     }
     file.close();
     this.#writtenCount = count;
-    this.#hasForeignTail = false;
+    this.#hasInvalidTail = false;
     this.#unsynced = true;
   }
 
@@ -77,7 +78,7 @@ export class IndexFile {
     this.#unsynced = false;
   }
 
-  /** The segment's files were renamed, this one among them. */
+  /** Sets the path after the file was renamed. */
   moved(path: string): void {
     this.#path = path;
   }

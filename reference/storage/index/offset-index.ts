@@ -23,7 +23,10 @@ export interface OffsetPosition {
   readonly position: number;
 }
 
-/** @requirement IDX-001 IDX-002 IDX-006 LOG-007 */
+/**
+ * The sparse index of a segment from offsets to file positions. Both columns strictly increase.
+ * @requirement IDX-001 IDX-002 IDX-006 LOG-007
+ */
 export class OffsetIndex {
   readonly baseOffset: Offset;
   readonly file: IndexFile;
@@ -56,6 +59,7 @@ export class OffsetIndex {
     return { offset: offset(this.baseOffset + this.#offsets[at]!), position: this.#positions[at]! };
   }
 
+  /** Adds an entry in memory for the batch that ends with the offset `last` and begins at `position`. */
   append(last: Offset, position: number): void {
     this.#load();
     const relative = last - this.baseOffset;
@@ -77,7 +81,9 @@ export class OffsetIndex {
     return at < 0 ? { offset: this.baseOffset, position: 0 } : this.entry(at);
   }
 
-  /** As `lookup`, the position alone, without an object. */
+  /**
+   * The position of the greatest entry with offset ≤ target, or 0. Unlike `lookup`, it allocates no object.
+   */
   lookupPosition(target: Offset): number {
     this.#load();
     const at = this.#search(target - this.baseOffset);
@@ -106,11 +112,11 @@ export class OffsetIndex {
   isSane(logSizeBytes: number): boolean {
     this.#load();
     for (let at = 0; at < this.#count; at++) {
-      const isAfter = at === 0 || this.#offsets[at]! > this.#offsets[at - 1]!;
-      const isBehind = at === 0 || this.#positions[at]! > this.#positions[at - 1]!;
+      const offsetIncreases = at === 0 || this.#offsets[at]! > this.#offsets[at - 1]!;
+      const positionIncreases = at === 0 || this.#positions[at]! > this.#positions[at - 1]!;
       const isInside =
         this.#offsets[at]! >= 0 && this.#positions[at]! >= 0 && this.#positions[at]! < logSizeBytes;
-      if (!isAfter || !isBehind || !isInside) return false;
+      if (!offsetIncreases || !positionIncreases || !isInside) return false;
     }
     return true;
   }
@@ -120,15 +126,18 @@ export class OffsetIndex {
     if (this.#loaded) this.file.write(this.#count, (from) => this.#encode(from));
   }
 
+  /** Reads the entries from the file, unless they are loaded already. */
   #load(): void {
     if (this.#loaded) return;
     this.#loaded = true;
+
     const bytes = this.file.load();
     const view = new DataView(bytes.buffer);
     let count = bytes.length / ENTRY_BYTES;
     // A preallocated file ends in zeros. No real entry is (0, 0), because the first batch never gets one.
     while (count > 0 && view.getInt32((count - 1) * 8) === 0 && view.getInt32((count - 1) * 8 + 4) === 0)
       count--;
+
     this.#offsets = new Int32Array(count);
     this.#positions = new Int32Array(count);
     for (let at = 0; at < count; at++) {
@@ -139,6 +148,7 @@ export class OffsetIndex {
     this.file.truncated(count);
   }
 
+  /** Encodes the entries from number `from` on in the format of the file. */
   #encode(from: number): Uint8Array {
     const bytes = new Uint8Array((this.#count - from) * ENTRY_BYTES);
     const view = new DataView(bytes.buffer);

@@ -19,7 +19,10 @@ export interface TimestampOffset {
   readonly offset: Offset;
 }
 
-/** @requirement IDX-003 IDX-006 LOG-007 */
+/**
+ * The sparse index of a segment from timestamps to offsets. Neither column decreases.
+ * @requirement IDX-003 IDX-006 LOG-007
+ */
 export class TimeIndex {
   readonly baseOffset: Offset;
   readonly file: IndexFile;
@@ -42,7 +45,10 @@ export class TimeIndex {
     return this.#count;
   }
 
-  /** One entry stays free for the roll, which adds the segment's largest timestamp. */
+  /**
+   * Whether the index has room for at most one more entry. One entry stays free for the roll, which adds the
+   * segment's largest timestamp.
+   */
   get isFull(): boolean {
     return this.#loaded && this.#count >= this.#maxEntries - 1;
   }
@@ -115,14 +121,17 @@ export class TimeIndex {
     if (this.#loaded) this.file.write(this.#count, (from) => this.#encode(from));
   }
 
+  /** Reads the entries from the file, unless they are loaded already. */
   #load(): void {
     if (this.#loaded) return;
     this.#loaded = true;
+
     const bytes = this.file.load();
     const view = new DataView(bytes.buffer);
     let count = bytes.length / ENTRY_BYTES;
     // A preallocated file ends in zeros; a real (0, 0) at the end says no more than the empty index does.
-    while (count > 0 && isZero(bytes, (count - 1) * ENTRY_BYTES)) count--;
+    while (count > 0 && isZeroEntry(bytes, (count - 1) * ENTRY_BYTES)) count--;
+
     this.#timestamps = new Float64Array(count);
     this.#offsets = new Int32Array(count);
     for (let at = 0; at < count; at++) {
@@ -133,6 +142,7 @@ export class TimeIndex {
     this.file.truncated(count);
   }
 
+  /** Encodes the entries from number `from` on in the format of the file. */
   #encode(from: number): Uint8Array {
     const bytes = new Uint8Array((this.#count - from) * ENTRY_BYTES);
     const view = new DataView(bytes.buffer);
@@ -144,7 +154,7 @@ export class TimeIndex {
   }
 }
 
-function isZero(bytes: Uint8Array, at: number): boolean {
+function isZeroEntry(bytes: Uint8Array, at: number): boolean {
   for (let each = at; each < at + ENTRY_BYTES; each++) if (bytes[each] !== 0) return false;
   return true;
 }

@@ -14,7 +14,10 @@ import type { ReadResult } from './log-results.ts';
 import { floorSegment } from './read-region.ts';
 import type { LogSegment } from './segment.ts';
 
-/** Those that overlap the offsets from `from` to the end of the region, in the order of their markers. */
+/**
+ * Returns the aborted transactions that overlap the offsets from `from` to the end of the region, in the
+ * order of their markers.
+ */
 export function abortedIn(
   segments: readonly LogSegment[],
   from: Offset,
@@ -22,16 +25,18 @@ export function abortedIn(
   upperBoundOffset: Offset,
 ): readonly AbortedTransaction[] {
   if (region === undefined) return [];
+
   const at = floorSegment(segments, offset(Math.max(from, firstBatchOffset)));
   const segment = segments[at]!;
-  const bound = offsetBehind(segment, region.position + region.length) ?? segments[at + 1]?.baseOffset;
+  const bound = upperBoundOffsetAt(segment, region.position + region.length) ?? segments[at + 1]?.baseOffset;
   const upTo = Math.min(bound ?? upperBoundOffset, upperBoundOffset); // MARK-030
+
   const indexes = segments.slice(at).map((one) => one.txnIndex);
   return abortedBetween(indexes, from, upTo);
 }
 
 /** An upper bound for the offsets before this position, from the sparse index; `undefined` if it has none. */
-function offsetBehind({ offsetIndex }: LogSegment, position: number): Offset | undefined {
+function upperBoundOffsetAt({ offsetIndex }: LogSegment, position: number): Offset | undefined {
   let low = 0;
   let high = offsetIndex.count;
   while (low < high) {

@@ -34,20 +34,25 @@ export function appendFetched(
   now: Now,
 ): LogError | undefined {
   const first = acrossStart(state, records);
-  const sound = validPrefixBytes(records, first ?? state.logEndOffset, epoch, state.ports.digest); // RAS-021
-  if (typeof sound !== 'number') return sound;
-  if (sound === 0) return undefined;
+  const validBytes = validPrefixBytes(records, first ?? state.logEndOffset, epoch, state.ports.digest); // RAS-021
+  if (typeof validBytes !== 'number') return validBytes;
+  if (validBytes === 0) return undefined;
+
   if (first !== undefined) {
     restartAt(state, state.logStartOffset, now, offset(first)); // REP-006: a later segment could not hold the batch.
     state.logEndOffset = offset(first);
   }
-  const refused = appendFollower(state, records.subarray(0, sound), now);
+
+  const refused = appendFollower(state, records.subarray(0, validBytes), now);
   if (state.logEndOffset < state.logStartOffset) state.logEndOffset = state.logStartOffset; // The append was refused.
   if (first !== undefined) state.epochs.truncateFromStart(state.logStartOffset); // CKP-006
   return refused;
 }
 
-/** After DeleteRecords an empty log may start inside a batch. It then gets the whole batch, whose base offset is returned. */
+/**
+ * Returns the base offset of the first batch if the log is empty and starts inside that batch. This happens
+ * after DeleteRecords, and the log then gets the whole batch.
+ */
 function acrossStart({ logStartOffset, logEndOffset }: LogState, records: Uint8Array): number | undefined {
   if (logStartOffset !== logEndOffset || batchesIn(records).positions.length === 0) return undefined;
   const first = baseOffset(records, 0);
@@ -67,14 +72,17 @@ function validPrefixBytes(
 ): number | LogError {
   const { positions, end: endOfBatches, corrupt } = batchesIn(records);
   if (corrupt) return damaged(endOfBatches);
+
   let next = end;
   for (const at of positions) {
     const size = sizeInBytes(records, at);
     const isNew = magic(records, at) === 2;
     // REP-005: it was read after the leader had changed, and may not follow what comes before it.
     if (isNew && partitionLeaderEpoch(records, at) > epoch) return at;
+
     const isSound = isNew ? isIntact(records, at, size, digest) : isIntactLegacy(records, at, size);
     if (!isSound) return damaged(at);
+
     const first = baseOffset(records, at);
     const last = isNew ? lastOffset(records, at) : first;
     if (first < next || last < first || last >= Number.MAX_SAFE_INTEGER) {

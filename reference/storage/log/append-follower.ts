@@ -30,12 +30,14 @@ import { activeSegment, type LogState } from './log-state.ts';
 export function appendFollower(state: LogState, slice: Uint8Array, now: Now): LogError | undefined {
   for (const at of batchesIn(slice).positions) {
     const bytes = slice.subarray(at, at + sizeInBytes(slice, at));
-    const refused = magic(bytes, 0) < 2 ? appendOld(state, bytes, now) : appendBatch(state, bytes, now); // REP-022
+    const refused =
+      magic(bytes, 0) < 2 ? appendLegacyMessage(state, bytes, now) : appendBatch(state, bytes, now); // REP-022
     if (refused !== undefined) return refused;
   }
   return undefined;
 }
 
+/** Appends one batch of format 2 with its own offsets and leader epoch, and rolls first if needed. */
 function appendBatch(state: LogState, bytes: Uint8Array, now: Now): LogError | undefined {
   const batch = {
     bytes,
@@ -48,8 +50,11 @@ function appendBatch(state: LogState, bytes: Uint8Array, now: Now): LogError | u
   return refused;
 }
 
-/** A message of format 0 or 1 has no producer and no epoch, and only the offset of its last record. */
-function appendOld(state: LogState, bytes: Uint8Array, now: Now): LogError | undefined {
+/**
+ * Appends one message of format 0 or 1. It has no producer and no epoch, and only the offset of its last
+ * record.
+ */
+function appendLegacyMessage(state: LogState, bytes: Uint8Array, now: Now): LogError | undefined {
   const last = offset(baseOffset(bytes, 0));
   assert(last >= state.logEndOffset, 'a message ends behind all others');
   // LOG-006: a segment that begins with this message must be able to hold its last offset.

@@ -14,7 +14,7 @@ import { appendBatches } from './append.ts';
 import { type AppendInfo, type LogError, logError } from './log-results.ts';
 import type { LogState } from './log-state.ts';
 
-/** Appends one marker, or refuses it. */
+/** Appends a transaction marker, unless its producer epoch or coordinator epoch is stale. */
 export function appendMarker(
   state: LogState,
   marker: MarkerRequest,

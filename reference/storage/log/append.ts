@@ -21,7 +21,8 @@ import { flushAll, roll, writeMetadata } from './roll.ts';
 import { type AssignedBatch, assignTrusted } from './trusted-batches.ts';
 
 /**
- * Validates, assigns offsets (patching `records` in place), rolls, writes.
+ * Appends records as leader: validates them, assigns offsets (patching `records` in place), rolls if needed,
+ * and writes. A duplicate is not written, and gets the offsets of the original batch.
  */
 export function appendBatches(
   state: LogState,
@@ -29,6 +30,7 @@ export function appendBatches(
   context: AppendContext,
 ): AppendInfo | LogError {
   if (context.origin !== 'client') return appendTrusted(state, records, context);
+
   const { leaderEpoch, now } = context;
   const validate = isOldSet(records) ? convertOldMessages : validateClientBatch; // OLD-001
   const batch = validate(records, {
@@ -42,18 +44,20 @@ export function appendBatches(
   });
   if ('error' in batch) return batch;
   if (lacksProducers(state) && producerId(batch.bytes, 0) >= 0) return unknownProducers(state);
+
   const refused = prepare(state, batch, leaderEpoch, now);
   if (refused !== undefined) return refused;
   const verdict = state.transactions.producers.check(batch.bytes, 0);
   if (verdict === undefined) return write(state, batch, now);
   if ('error' in verdict) return logError(verdict.error, verdict.reason); // PRD-021: the producer state is unchanged.
   const { firstOffset, lastOffset, timestampMs } = verdict.duplicate; // IDM-001, IDM-016, ACK-003
-  return appended(state, { firstOffset, lastOffset, maxTimestampMs: timestampMs }, timestampMs, true, 0);
+  return appendInfoOf(state, { firstOffset, lastOffset, maxTimestampMs: timestampMs }, timestampMs, true, 0);
 }
 
 /**
- * The steps before the producer's sequence is checked: compares the batch with segment.bytes, updates the leader epoch cache, and
- * rolls. Their effects remain if the batch is rejected later.
+ * Prepares the log for a batch: checks it against segment.bytes, writes partition.metadata, begins its leader
+ * epoch, and rolls if needed. This precedes the check of the producer's sequence, and the effects remain if
+ * the batch is rejected later.
  */
 export function prepare(
   state: LogState,
@@ -69,8 +73,10 @@ export function prepare(
     const reason = `a batch of ${bytes.length} bytes exceeds segment.bytes, ${config.segmentBytes}`;
     return logError(errorCodes.RECORD_LIST_TOO_LARGE, reason); // PRD-018
   }
+
   writeMetadata(state); // LOG-003: before the first batch.
   if (epoch >= 0 && epoch !== epochs.cache.latest?.epoch) epochs.begin(epoch, batch.firstOffset);
+
   const beginsSegment = activeSegment(state).baseOffset === batch.firstOffset;
   if (!beginsSegment && activeSegment(state).shouldRoll(config, batch, now.wallMs))
     roll(state, batch.firstOffset, now);
@@ -80,7 +86,10 @@ export function prepare(
 /** A batch with its offsets. `logAppendTimeMs` is the broker's clock under LogAppendTime. */
 type PlacedBatch = AssignedBatch & { readonly logAppendTimeMs?: number };
 
-/** Writes a batch at the end of the log. Compaction may have left a gap before it. */
+/**
+ * Writes a batch at the end of the log, and updates the producer state, the transaction index and the log end
+ * offset. Compaction may have left a gap before the batch.
+ */
 export function write(state: LogState, batch: PlacedBatch, now: Now): AppendInfo {
   const { bytes, firstOffset, lastOffset } = batch;
   assert(firstOffset >= state.logEndOffset && lastOffset >= firstOffset, 'a batch begins behind all others'); // LOG-002
@@ -88,10 +97,10 @@ export function write(state: LogState, batch: PlacedBatch, now: Now): AppendInfo
   const aborted = state.transactions.note(bytes, 0, firstOffset);
   if (aborted !== undefined && activeSegment(state).txnIndex.append(aborted)) state.durability.filesCreated();
   advanceLogEnd(state, lastOffset, now);
-  return appended(state, batch, batch.logAppendTimeMs ?? -1, false, bytes.length);
+  return appendInfoOf(state, batch, batch.logAppendTimeMs ?? -1, false, bytes.length);
 }
 
-/** Advances the log end offset past `lastOffset`. */
+/** Advances the log end offset past `lastOffset`, and flushes if flush.messages is reached. */
 export function advanceLogEnd(state: LogState, lastOffset: Offset, now: Now): void {
   state.logEndOffset = offset(lastOffset + 1);
   state.logDir.changes += 1;
@@ -117,7 +126,7 @@ function appendTrusted(state: LogState, records: Uint8Array, context: AppendCont
   return info;
 }
 
-function appended(
+function appendInfoOf(
   { logStartOffset }: LogState,
   batch: Pick<AssignedBatch, 'firstOffset' | 'lastOffset' | 'maxTimestampMs'>,
   logAppendTimeMs: number,

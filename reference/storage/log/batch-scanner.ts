@@ -52,23 +52,28 @@ export class BatchScanner {
     this.corrupt = false;
   }
 
-  /** Steps to the next batch. */
+  /** Steps to the next batch, and returns false if no whole batch follows. */
   next(): boolean {
     const position = this.position + this.sizeBytes;
     const wanted = Math.min(header.BATCH_OVERHEAD_BYTES, this.#end - position);
     if (wanted < header.HEADER_UP_TO_MAGIC_BYTES) return false;
-    if (position < this.#chunkStart || position + wanted > this.#chunkEnd) this.#fill(position);
+    if (position < this.#chunkStart || position + wanted > this.#chunkEnd) this.#readChunk(position);
     if (position + wanted > this.#chunkEnd) return false;
+
     const at = position - this.#chunkStart;
     const size = batchSizeAt(this.chunk, at, at + (this.#end - position));
     if (size < 0) {
       this.corrupt = size === CORRUPT_BATCH;
       return false;
     }
-    return this.#take(at, position, size);
+    return this.#readHeader(at, position, size);
   }
 
-  #take(at: number, position: number, size: number): boolean {
+  /**
+   * Sets the scanner's fields from the header at `at` of the chunk. Returns false if the batch is too short
+   * for its format.
+   */
+  #readHeader(at: number, position: number, size: number): boolean {
     this.magic = header.magic(this.chunk, at);
     const shortest = this.magic === 2 ? header.BATCH_OVERHEAD_BYTES : LEGACY_TIMESTAMP_END;
     this.corrupt = size < shortest;
@@ -85,7 +90,7 @@ export class BatchScanner {
     return true;
   }
 
-  #fill(position: number): void {
+  #readChunk(position: number): void {
     const length = Math.min(CHUNK_BYTES, this.#end - position);
     const read = this.#file!.read(
       position,

@@ -32,25 +32,27 @@ export function readRows(disk: Disk, path: string, fields: number): string[][] {
 
 type Rows = readonly (readonly (string | number)[])[];
 
+/** Formats rows as the text of a checkpoint file. */
 export function rowsText(rows: Rows): string {
   const lines = [VERSION, String(rows.length), ...rows.map((row) => row.join(' '))];
   return `${lines.join('\n')}\n`;
 }
 
+/** Replaces a checkpoint file atomically and durably. */
 export function writeRows(disk: Disk, directory: string, name: string, rows: Rows): void {
   replaceFile(disk, directory, name, rowsText(rows));
 }
 
-/** Which partition an entry is about. */
+/** The key of a partition in the result of `readOffsets`. */
 export const partitionKey = (topic: string, partition: number): string => `${topic}-${partition}`;
 
-/** Offsets by `partitionKey`. */
+/** Reads a checkpoint of offsets into a map by `partitionKey`. The map is empty if a number is invalid. */
 export function readOffsets(disk: Disk, path: string): Map<string, Offset> {
   const rows = readRows(disk, path, 3);
   const isNumeric = rows.every(([, partition, at]) => isInt32(partition!) && isInt64(at!));
   if (!isNumeric) return new Map();
   // OURS: Kafka can represent such an offset. Guessing another one could truncate a whole log.
-  if (!rows.every(([, , at]) => isCountable(at!)))
+  if (!rows.every(([, , at]) => isSafeInteger(at!)))
     throw new DiskFault('EIO', path, 'the checkpoint has an offset that is too large for this broker');
   return new Map(
     rows.map(([topic, partition, at]) => [partitionKey(topic!, Number(partition)), offset(Number(at))]),
@@ -61,9 +63,9 @@ const GREATEST_INT32 = 2 ** 31 - 1;
 const GREATEST_INT64 = 2n ** 63n - 1n;
 const isWholeNumber = (text: string): boolean => /^\d{1,40}$/.test(text);
 
-/** A number that Kafka reads into 32 bits. */
+/** Whether the text is a non-negative integer that Kafka can read into 32 bits. */
 export const isInt32 = (text: string): boolean => isWholeNumber(text) && Number(text) <= GREATEST_INT32;
 const isInt64 = (text: string): boolean => isWholeNumber(text) && BigInt(text) <= GREATEST_INT64;
-/** A number that a JavaScript number represents exactly. */
-export const isCountable = (text: string): boolean =>
+/** Whether the text is a non-negative integer that a JavaScript number represents exactly. */
+export const isSafeInteger = (text: string): boolean =>
   isWholeNumber(text) && Number.isSafeInteger(Number(text));

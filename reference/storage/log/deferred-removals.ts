@@ -9,14 +9,14 @@
  */
 import type { MonotonicMs } from '../../core/base/ids.ts';
 
-interface Deferred {
+interface PendingRemoval {
   readonly dueAt: MonotonicMs;
   readonly remove: () => void;
 }
 
 /** The pending removals of one log directory. */
 export class DeferredRemovals {
-  readonly #waiting = new Map<object, Deferred[]>();
+  readonly #waiting = new Map<object, PendingRemoval[]>();
   /** The earliest deadline, cached because it is read after every turn; `'unknown'` if it must be computed again. */
   #next: MonotonicMs | undefined | 'unknown';
 
@@ -28,25 +28,25 @@ export class DeferredRemovals {
     this.#next = 'unknown';
   }
 
-  /** The owner's directory is gone or renamed: its files are no longer where they were. */
+  /** Drops the pending removals of an owner whose directory is gone or renamed. */
   forget(owner: object): void {
     if (this.#waiting.delete(owner)) this.#next = 'unknown';
   }
 
   /** When the next removal is due; `undefined` when nothing waits. */
   nextDeadline(): MonotonicMs | undefined {
-    if (this.#next === 'unknown') this.#next = this.#earliest();
+    if (this.#next === 'unknown') this.#next = this.#earliestDeadline();
     return this.#next;
   }
 
-  /** Removes what is due. */
+  /** Runs the removals that are due. */
   runDue(now: MonotonicMs): void {
     const next = this.nextDeadline();
     if (next === undefined || next > now) return;
     this.#next = 'unknown';
-    const due: Deferred[] = [];
+    const due: PendingRemoval[] = [];
     for (const [owner, own] of this.#waiting) {
-      const later: Deferred[] = [];
+      const later: PendingRemoval[] = [];
       for (const one of own) (one.dueAt <= now ? due : later).push(one);
       if (later.length === 0) this.#waiting.delete(owner);
       else this.#waiting.set(owner, later);
@@ -54,7 +54,7 @@ export class DeferredRemovals {
     for (const { remove } of due) remove();
   }
 
-  #earliest(): MonotonicMs | undefined {
+  #earliestDeadline(): MonotonicMs | undefined {
     let earliest: MonotonicMs | undefined;
     for (const own of this.#waiting.values()) {
       for (const { dueAt } of own) if (earliest === undefined || dueAt < earliest) earliest = dueAt;

@@ -12,16 +12,19 @@ export class DeferredWrites {
     return this.#waiting.size === 0;
   }
 
+  /** Queues a write, which replaces the pending write of the same owner. */
   add(owner: object, write: () => void): void {
     this.#waiting.set(owner, write);
   }
 
-  /** The owner's directory is gone or renamed, or everything in it was written. */
+  /**
+   * Drops the pending write of an owner whose directory is gone or renamed, or whose files were all written.
+   */
   forget(owner: object): void {
     this.#waiting.delete(owner);
   }
 
-  /** Writes the files of one owner. */
+  /** Runs the oldest pending write, if there is one. */
   next(): void {
     for (const [owner, write] of this.#waiting) {
       this.#waiting.delete(owner);

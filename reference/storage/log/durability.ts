@@ -50,7 +50,7 @@ export class Durability {
     return this.#lastFlushMs;
   }
 
-  /** Called after the files of a segment were created. */
+  /** Notes that files of a segment were created, so that the next flush also syncs the directories. */
   filesCreated(): void {
     this.#isAsFound = false;
     this.#namesUnsynced = true;
@@ -68,24 +68,29 @@ export class Durability {
     if (this.#recoveryPoint > logEndOffset) this.#recoveryPoint = logEndOffset;
   }
 
-  /** These segments left the log and need no flush. */
+  /** Excludes segments that have left the log from the next flush. */
   forget(gone: readonly LogSegment[]): void {
     this.#isAsFound = false;
     this.#doubtful = this.#doubtful.filter((segment) => !gone.includes(segment));
   }
 
-  /** Makes everything up to the end of the active segment durable. @requirement RCV-001 */
+  /**
+   * Makes everything up to the end of the active segment durable, and moves the recovery point there.
+   * @requirement RCV-001
+   */
   flush(active: LogSegment, logEndOffset: Offset, nowMs: number): void {
     if (this.#isAsFound && logEndOffset === this.#recoveryPoint) {
       for (const { file } of [active.offsetIndex, active.timeIndex, active.txnIndex]) file.sync(); // A shutdown may add entries.
       return;
     }
+
     this.#isAsFound = false;
     for (const segment of this.#doubtful) segment.flush();
     this.#doubtful = [];
     active.flush();
     if (this.#namesUnsynced) for (const directory of this.#directories) this.#disk.syncDirectory(directory);
     this.#namesUnsynced = false;
+
     this.#recoveryPoint = logEndOffset;
     this.#lastFlushMs = nowMs;
   }

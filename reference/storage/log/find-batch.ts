@@ -32,19 +32,28 @@ export interface SearchedFile {
 export function findBatch(segment: SearchedFile, target: Offset, start: number): BatchPosition | undefined {
   const found = scanFor(segment, target, start);
   // A wrong index entry must not hide records (IDX-005).
-  const again = found === 'astray' ? scanFor(segment, target, 0) : found;
-  return again === 'astray' ? undefined : again;
+  const again = found === 'bad-start' ? scanFor(segment, target, 0) : found;
+  return again === 'bad-start' ? undefined : again;
 }
 
-function scanFor(segment: SearchedFile, target: Offset, start: number): BatchPosition | 'astray' | undefined {
+/**
+ * Scans from `start` for the first batch that ends at or after the target. Returns `'bad-start'` if the bytes
+ * show that `start` comes from a wrong index entry.
+ */
+function scanFor(
+  segment: SearchedFile,
+  target: Offset,
+  start: number,
+): BatchPosition | 'bad-start' | undefined {
   batchScanner.open(segment.file, start, segment.sizeBytes);
   let isFirst = true;
   while (batchScanner.next()) {
     const { position, sizeBytes, baseOffset, lastOffset } = batchScanner;
-    if (isFirst && start > 0 && (baseOffset > target || baseOffset < segment.baseOffset)) return 'astray';
+    const isUnexpected = baseOffset > target || baseOffset < segment.baseOffset;
+    if (isFirst && start > 0 && isUnexpected) return 'bad-start';
     // FET-016: the batch that holds the offset, wherever in it the offset lies.
     if (lastOffset >= target) return { position, sizeBytes, baseOffset };
     isFirst = false;
   }
-  return start > 0 && (isFirst || batchScanner.corrupt) ? 'astray' : undefined;
+  return start > 0 && (isFirst || batchScanner.corrupt) ? 'bad-start' : undefined;
 }

@@ -12,7 +12,7 @@
 import { assert } from '../../core/base/assert.ts';
 import { type LeaderEpoch, leaderEpoch, NO_LEADER_EPOCH, type Offset, offset } from '../../core/base/ids.ts';
 import type { Disk } from '../../core/ports/disk.ts';
-import { isCountable, isInt32, readRows, writeRows } from './checkpoint-file.ts';
+import { isInt32, isSafeInteger, readRows, writeRows } from './checkpoint-file.ts';
 import type { EpochEndOffset } from './log-results.ts';
 
 export const LEADER_EPOCHS = 'leader-epoch-checkpoint';
@@ -48,7 +48,10 @@ export class LeaderEpochCache {
     return this.#entries.findLast((entry) => entry.startOffset <= at)?.epoch;
   }
 
-  /** Begins an epoch. Entries with a later epoch or a later start offset were never committed, and are removed. */
+  /**
+   * Begins an epoch, and returns whether the cache has changed. Entries with a later epoch or a later start
+   * offset were never committed, and are removed.
+   */
   assign(epoch: LeaderEpoch, startOffset: Offset): boolean {
     assert(epoch >= 0 && startOffset >= 0, 'an epoch that begins has a number and an offset');
     const { latest } = this;
@@ -61,20 +64,24 @@ export class LeaderEpochCache {
   /** Removes the epochs that begin at or above the new log end offset. */
   truncateFromEnd(endOffset: Offset): boolean {
     const kept = this.#entries.filter((entry) => entry.startOffset < endOffset);
-    return this.#replace(kept);
+    return this.#keepOnly(kept);
   }
 
   /** Removes the epochs below the new log start offset. The last one that began at or before it now begins there. */
   truncateFromStart(startOffset: Offset): boolean {
     const straddling = this.#entries.findLast((entry) => entry.startOffset <= startOffset);
     if (straddling === undefined || straddling.startOffset === startOffset) {
-      return this.#replace(this.#entries.filter((entry) => entry.startOffset >= startOffset));
+      return this.#keepOnly(this.#entries.filter((entry) => entry.startOffset >= startOffset));
     }
     const later = this.#entries.filter((entry) => entry.startOffset > startOffset);
     this.#entries = [{ epoch: straddling.epoch, startOffset }, ...later];
     return true;
   }
 
+  /**
+   * Returns the largest known epoch up to the requested one, and the offset at which it ends. The latest
+   * epoch ends at the log end offset. An epoch above it, or −1, gives (−1, −1).
+   */
   endOffsetFor(requested: LeaderEpoch, logEndOffset: Offset): EpochEndOffset {
     if (requested === this.latest?.epoch && requested >= 0) {
       return { leaderEpoch: requested, endOffset: logEndOffset }; // OLE-003
@@ -88,7 +95,8 @@ export class LeaderEpochCache {
     return { leaderEpoch: known?.epoch ?? requested, endOffset: next.startOffset };
   }
 
-  #replace(entries: EpochEntry[]): boolean {
+  /** Replaces the entries with a subset of them, and returns whether any was removed. */
+  #keepOnly(entries: EpochEntry[]): boolean {
     if (entries.length === this.#entries.length) return false;
     this.#entries = entries;
     return true;
@@ -101,7 +109,7 @@ export class LeaderEpochCache {
 export function readLeaderEpochs(disk: Disk, directory: string): LeaderEpochCache {
   const rows = readRows(disk, `${directory}/${LEADER_EPOCHS}`, 2);
   const cache = new LeaderEpochCache();
-  const isNumeric = rows.every(([epoch, start]) => isInt32(epoch!) && isCountable(start!));
+  const isNumeric = rows.every(([epoch, start]) => isInt32(epoch!) && isSafeInteger(start!));
   if (!isNumeric) return cache; // CKP-003: rebuilt from batches.
   for (const [epoch, start] of rows) cache.assign(leaderEpoch(Number(epoch)), offset(Number(start)));
   return cache;
@@ -133,8 +141,9 @@ export class LeaderEpochStore {
     this.#written = written;
   }
 
+  /** Whether the file has the same entries as the cache. */
   get isWritten(): boolean {
-    return isSame(this.cache.entries, this.#written);
+    return areEntriesEqual(this.cache.entries, this.#written);
   }
 
   /** Writes the file, unless it is up to date. */
@@ -144,7 +153,7 @@ export class LeaderEpochStore {
     this.#written = this.cache.entries;
   }
 
-  /** Ignores an epoch that is older than the latest one. */
+  /** Records that an epoch begins at `start`, unless it is older than the latest epoch. */
   begin(epoch: LeaderEpoch, start: Offset): undefined {
     const { latest } = this.cache;
     if (latest !== undefined && epoch < latest.epoch) return;
@@ -163,13 +172,16 @@ export class LeaderEpochStore {
     if (this.cache.truncateFromEnd(end)) this.changed();
   }
 
-  /** Called after the log start offset has advanced. */
+  /**
+   * Removes the epochs that end at or below a new log start offset, and moves the start of the next one
+   * there.
+   */
   truncateFromStart(start: Offset): undefined {
     if (this.cache.truncateFromStart(start)) this.changed();
   }
 }
 
-const isSame = (some: readonly EpochEntry[], others: readonly EpochEntry[]): boolean =>
+const areEntriesEqual = (some: readonly EpochEntry[], others: readonly EpochEntry[]): boolean =>
   some === others ||
   (some.length === others.length &&
     some.every(({ epoch, startOffset }, at) => {

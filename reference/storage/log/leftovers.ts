@@ -15,18 +15,24 @@ interface NamedFile extends SegmentFileName {
   readonly name: string;
 }
 
+/**
+ * Removes `.deleted` and `.cleaned` files, and swaps in the `.swap` files of a replacement that was complete.
+ * Those of an incomplete replacement are removed.
+ */
 export function completeReplacements(disk: Disk, directory: string): void {
-  for (const name of namesIn(disk, directory)) {
+  for (const name of fileNamesIn(disk, directory)) {
     if (name.endsWith('.deleted')) disk.remove(`${directory}/${name}`); // RCV-004: the deletion was interrupted after the rename.
   }
-  const cleaned = filesIn(disk, directory).filter((file) => file.stage === 'cleaned');
+
+  const cleaned = segmentFilesIn(disk, directory).filter((file) => file.stage === 'cleaned');
   const firstCleaned = Math.min(...cleaned.map((file) => file.base));
-  for (const file of filesIn(disk, directory)) {
+  for (const file of segmentFilesIn(disk, directory)) {
     // RCV-004: files are renamed to .swap from the highest base offset down, so a remaining .cleaned file invalidates the swap.
     const isVoid = file.stage === 'cleaned' || (file.stage === 'swap' && file.base >= firstCleaned);
     if (isVoid) disk.remove(`${directory}/${file.name}`);
   }
-  const swapped = filesIn(disk, directory).filter((file) => file.stage === 'swap');
+
+  const swapped = segmentFilesIn(disk, directory).filter((file) => file.stage === 'swap');
   if (swapped.length > 0) finishSwap(disk, directory, swapped);
 }
 
@@ -34,18 +40,21 @@ export function completeReplacements(disk: Disk, directory: string): void {
 function finishSwap(disk: Disk, directory: string, swapped: readonly NamedFile[]): void {
   const logs = swapped.filter((file) => file.suffix === 'log');
   const start = Math.min(...logs.map((file) => file.base));
-  const end = Math.max(...logs.map((file) => endOfLog(disk, `${directory}/${file.name}`, file.base)));
-  for (const name of namesIn(disk, directory)) {
+  const end = Math.max(...logs.map((file) => endOffsetOfFile(disk, `${directory}/${file.name}`, file.base)));
+
+  for (const name of fileNamesIn(disk, directory)) {
     const base = parseSegmentFile(name)?.base ?? snapshotOffset(name);
     const isReplaced = base !== undefined && base >= start && base < end && !name.endsWith('.swap');
     if (isReplaced) disk.remove(`${directory}/${name}`);
   }
+
   for (const { name } of swapped)
     disk.rename(`${directory}/${name}`, `${directory}/${name.slice(0, -'.swap'.length)}`);
   disk.syncDirectory(directory);
 }
 
-function endOfLog(disk: Disk, path: string, base: Offset): number {
+/** Scans a log file, and returns the offset after its last batch, or `base` if it has none. */
+function endOffsetOfFile(disk: Disk, path: string, base: Offset): number {
   const file = disk.open(path, 'read');
   let end: number = base;
   batchScanner.open(file, 0, file.size());
@@ -56,25 +65,25 @@ function endOfLog(disk: Disk, path: string, base: Offset): number {
 
 /** Removes the indexes that have no log file. */
 export function removeOrphanIndexes(disk: Disk, directory: string): void {
-  const files = filesIn(disk, directory).filter((file) => file.stage === '');
+  const files = segmentFilesIn(disk, directory).filter((file) => file.stage === '');
   const logs = new Set<number>(files.filter((file) => file.suffix === 'log').map((file) => file.base));
   for (const file of files) if (!logs.has(file.base)) disk.remove(`${directory}/${file.name}`); // RCV-005
 }
 
 /** The base offsets of the live segments, ascending. */
 export function segmentBases(disk: Disk, directory: string): Offset[] {
-  return filesIn(disk, directory)
+  return segmentFilesIn(disk, directory)
     .filter((file) => file.stage === '' && file.suffix === 'log')
     .map((file) => file.base)
     .sort((a, b) => a - b);
 }
 
-function namesIn(disk: Disk, directory: string): string[] {
+function fileNamesIn(disk: Disk, directory: string): string[] {
   return disk.list(directory).flatMap((entry) => (entry.directory ? [] : [entry.name]));
 }
 
-function filesIn(disk: Disk, directory: string): NamedFile[] {
-  return namesIn(disk, directory).flatMap((name) => {
+function segmentFilesIn(disk: Disk, directory: string): NamedFile[] {
+  return fileNamesIn(disk, directory).flatMap((name) => {
     const parsed = parseSegmentFile(name);
     return parsed === undefined ? [] : [{ ...parsed, name }];
   });

@@ -63,20 +63,28 @@ export interface LoadedLog {
   readonly lostSnapshotOffset: Offset | undefined;
 }
 
+/**
+ * Opens the files of a log, repairs the damage of a crash, and rebuilds its leader epochs and producer state.
+ */
 export function loadLog(options: LoadOptions): LoadedLog {
   const { ports, directory } = options;
   completeReplacements(ports.disk, directory);
   removeOrphanIndexes(ports.disk, directory);
+
   const cached = readLeaderEpochs(ports.disk, directory);
   const writtenEpochs = cached.entries;
   const loaded = loadSegments(options, cached);
-  const { segments, recovered, logStartOffset, logEndOffset, isDurable } = restartIfBelow(options, loaded);
+  const { segments, recovered, logStartOffset, logEndOffset, isDurable } = restartIfEndIsBelowStart(
+    options,
+    loaded,
+  );
 
   cached.truncateFromEnd(logEndOffset);
   const isTrusted = options.clean && !options.config.tiered; // A segment cannot be copied without its epochs.
   const epochs = isTrusted ? cached : learnMissingEpochs(cached, segments, logStartOffset);
   epochs.truncateFromStart(logStartOffset);
   epochs.truncateFromEnd(logEndOffset); // Drops epochs without records.
+
   const logDir = { disk: ports.disk, directory, digest: ports.digest };
   removeStraySnapshots(
     logDir,
@@ -91,6 +99,7 @@ export function loadLog(options: LoadOptions): LoadedLog {
     nowMs: options.now.wallMs,
     producerIdExpirationMs: options.producerIdExpirationMs ?? Number.POSITIVE_INFINITY,
   });
+
   const { baseOffset } = segments[0]!;
   const isSnapshotLost = baseOffset > logStartOffset && storedSnapshot(logDir, baseOffset) === undefined; // TIR-060
   // CKP-004
@@ -126,12 +135,14 @@ function loadSegments(options: LoadOptions, epochs: LeaderEpochCache): LoadedSeg
   const bases = segmentBases(ports.disk, directory);
   const isWhole = options.clean && bases.length > 0 && !bases.some((base) => lacksIndex(options, base));
   const segments = bases.map((base) => openSegment(options, base));
-  if (segments.length === 0) segments.push(newSegment(options, options.logStartOffset)); // RCV-013
+  if (segments.length === 0) segments.push(createSegment(options, options.logStartOffset)); // RCV-013
+
   const recovered = new Set<LogSegment>();
   const { sizeBytes } = segments.at(-1)!;
   const resumed = options.clean ? resumeClean(segments) : undefined;
   const isDurable = isWhole && resumed !== undefined && sizeBytes === segments.at(-1)!.sizeBytes;
-  const logEndOffset = resumed ?? recover(segments, options, epochs, recovered);
+  const logEndOffset = resumed ?? recoverSegments(segments, options, epochs, recovered);
+
   const firstKept = options.config.tiered ? 0 : segments[0]!.baseOffset; // TIR-039: earlier segments may be remote.
   const logStartOffset = offset(Math.max(options.logStartOffset, firstKept));
   return { segments, recovered, logStartOffset, logEndOffset, isDurable };
@@ -142,6 +153,7 @@ const lacksIndex = ({ ports, directory }: LoadOptions, base: Offset): boolean =>
     (suffix) => !ports.disk.exists(`${directory}/${segmentFile(base, suffix)}`),
   );
 
+/** Opens an existing segment, and rebuilds its indexes if an index file is missing. */
 function openSegment(options: LoadOptions, base: Offset): LogSegment {
   const { ports, directory, config, now } = options;
   const isIncomplete = lacksIndex(options, base);
@@ -157,31 +169,40 @@ function openSegment(options: LoadOptions, base: Offset): LogSegment {
   return segment;
 }
 
-function newSegment({ ports, directory, config, now }: LoadOptions, base: Offset): LogSegment {
+function createSegment({ ports, directory, config, now }: LoadOptions, base: Offset): LogSegment {
   const rollJitterMs = rollJitter(config, ports.random);
   return LogSegment.create(ports.disk, directory, base, { config, nowMs: now.wallMs, rollJitterMs });
 }
 
-/** Keeps segments of the same age from rolling all at once. */
+/**
+ * Draws the milliseconds by which a segment rolls early, so that segments of the same age do not all roll at
+ * once.
+ */
 export function rollJitter(config: LogConfig, random: Random): number {
   const boundMs = Math.min(config.segmentJitterMs, config.segmentMs, 0x7fffffff);
   return boundMs > 0 ? random.draw('segment-jitter', boundMs) : 0; // LOG-016
 }
 
 /**
- * Resumes after a clean shutdown. OURS: bytes after the last whole batch are truncated here too, because they would precede the
- * next append. Returns `undefined` if there are batches that the segment cannot hold, which need recovery.
+ * Prepares the active segment for appends after a clean shutdown, and returns the log end offset. Returns
+ * `undefined` if there are batches that the segment cannot hold, which need recovery.
  */
 function resumeClean(segments: readonly LogSegment[]): Offset | undefined {
   const active = segments.at(-1)!;
   const { endOffset, endPosition } = active.resume();
   if (endPosition === active.sizeBytes) return endOffset;
   if (active.isOverflowedAt(endPosition)) return undefined; // RCV-024
+  // OURS: bytes after the last whole batch are truncated here too, because they would precede the next
+  // append.
   active.truncateFile(endPosition);
   return endOffset;
 }
 
-function recover(
+/**
+ * Validates the segments from the recovery point on, cuts the log at the first invalid batch, and returns the
+ * log end offset. It updates `segments` and `epochs`, and adds each validated segment to `recovered`.
+ */
+function recoverSegments(
   segments: LogSegment[],
   options: LoadOptions,
   epochs: LeaderEpochCache,
@@ -189,6 +210,7 @@ function recover(
 ): Offset {
   const containing = segments.findLastIndex((segment) => segment.baseOffset <= options.recoveryPoint);
   const from = containing < 0 ? 0 : containing; // RCV-012: earlier data was flushed and is trusted.
+
   // RCV-001: everything up to the first bad byte stays.
   let end: Offset = segments[from]!.baseOffset;
   for (let at = from; at < segments.length; at++) {
@@ -204,21 +226,25 @@ function recover(
         if (isNewer) epochs.assign(leaderEpoch(batch.leaderEpoch), batch.baseOffset);
       },
     );
+
     if (overflow !== undefined) {
       segments.splice(at, 1, ...splitInTwo(options, segment, overflow)); // RCV-024
       at--; // Both are recovered as if they had always been two.
       continue;
     }
+
     recovered.add(segment);
     end = endOffset;
     if (truncated) {
       for (const later of segments.splice(at + 1)) later.remove(); // RCV-003
     }
   }
+
   for (const segment of segments.slice(from)) segment.becomeInactive();
   return end;
 }
 
+/** Splits a segment before the batch that overflows its relative offsets, and opens both parts. */
 function splitInTwo(
   options: LoadOptions,
   segment: LogSegment,
@@ -229,11 +255,14 @@ function splitInTwo(
   return bases.map((base) => openSegment(options, base));
 }
 
-/** A log that ends below its start offset has no visible records, so it restarts empty at that offset. */
-function restartIfBelow(options: LoadOptions, loaded: LoadedSegments): LoadedSegments {
+/**
+ * Replaces all segments with an empty one at the log start offset if the log ends below that offset. Such a
+ * log has no visible records.
+ */
+function restartIfEndIsBelowStart(options: LoadOptions, loaded: LoadedSegments): LoadedSegments {
   if (loaded.logEndOffset >= loaded.logStartOffset) return loaded; // RCV-023
   for (const segment of loaded.segments) segment.remove();
-  const segments = [newSegment(options, options.logStartOffset)];
+  const segments = [createSegment(options, options.logStartOffset)];
   const { logStartOffset } = options;
   return { segments, recovered: new Set(), logStartOffset, logEndOffset: logStartOffset, isDurable: false };
 }

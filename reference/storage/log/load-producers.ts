@@ -52,8 +52,8 @@ export interface LoadedProducers {
 }
 
 /**
- * Rebuilds the transaction indexes of recovered segments, and invalid ones. A transaction that ends in such a segment may have
- * begun earlier, so the replay starts no later than the segment.
+ * Rebuilds the producer state at the log end offset from a snapshot and the batches after it. It also
+ * rebuilds the transaction indexes of recovered segments, and invalid ones.
  * @requirement IDM-007
  */
 export function loadProducers(logDir: SnapshotDirectory, log: LogOfProducers): LoadedProducers {
@@ -61,18 +61,23 @@ export function loadProducers(logDir: SnapshotDirectory, log: LogOfProducers): L
   // MARK-018, MARK-020, ACK-005
   const doubted = new Set(segments.filter((one) => recovered.has(one) || !one.txnIndex.isSane()));
   for (const segment of doubted) segment.txnIndex.clear();
+
+  // A transaction that ends in such a segment may have begun earlier, so the replay starts no later than the
+  // segment.
   const [firstDoubted] = doubted;
   const atMost = firstDoubted?.baseOffset ?? logEndOffset;
   removeSnapshotsUpTo(logDir, logStartOffset); // IDM-020
   const producers = new ProducerStateManager();
   producers.reload(log.atFirstSegment ?? []);
   const from = loadNewestSnapshot(logDir, producers, atMost) ?? offset(Math.min(logStartOffset, atMost));
+
   const transactions = new PartitionTransactions(producers);
   for (const [at, segment] of segments.entries()) {
     const next = segments[at + 1];
     if (next !== undefined && next.baseOffset <= from) continue; // The snapshot covers the segment.
     replay(segment, transactions, from, doubted.has(segment));
   }
+
   producers.expire(log.nowMs, log.producerIdExpirationMs); // IDM-009
   return logStartOffset < logEndOffset
     ? { transactions, lastSnapshotOffset: from }
@@ -100,7 +105,8 @@ export function removeStraySnapshots(
 }
 
 /**
- * Without records above it, a snapshot would keep producers whose records were all deleted.
+ * Removes the snapshots at or below `end`. At the log start offset, a snapshot would keep producers whose
+ * records were all deleted.
  */
 function removeSnapshotsUpTo({ disk, directory }: SnapshotDirectory, end: Offset): void {
   for (const at of snapshotsIn(disk, directory))
@@ -112,6 +118,10 @@ export function removeAllSnapshots(logDir: SnapshotDirectory): void {
   logDir.disk.syncDirectory(logDir.directory);
 }
 
+/**
+ * Writes the producer state to the snapshot file for the offset `upTo`, and syncs the file if `durable` is
+ * set.
+ */
 export function writeSnapshot(
   logDir: SnapshotDirectory,
   producers: ProducerStateManager,
@@ -134,6 +144,7 @@ export function writeSnapshotFile(
   const path = `${directory}/${snapshotName(at)}`;
   const found = disk.exists(path) ? readWholeFile(disk, path) : undefined;
   const isSame = found?.length === bytes.length && found.every((byte, index) => byte === bytes[index]);
+
   const file = disk.open(path, 'create');
   try {
     if (!isSame) {
@@ -147,7 +158,7 @@ export function writeSnapshotFile(
   disk.syncDirectory(directory);
 }
 
-/** `undefined` if the file is missing or damaged. */
+/** Returns the bytes of the snapshot file at an offset, or `undefined` if the file is missing or damaged. */
 export function storedSnapshot(
   { disk, directory, digest }: SnapshotDirectory,
   at: Offset,
@@ -165,6 +176,7 @@ export function snapshotAt(
 ): Uint8Array {
   const stored = storedSnapshot(logDir, at);
   if (stored !== undefined) return stored;
+
   const producers = new ProducerStateManager();
   const from = loadNewestSnapshot(logDir, producers, at) ?? offset(0);
   const transactions = new PartitionTransactions(producers);
@@ -172,6 +184,10 @@ export function snapshotAt(
   return encodeSnapshot(producers.entries(), logDir.digest);
 }
 
+/**
+ * Loads the newest valid snapshot at or below `atMost` into `producers`, and returns its offset. It removes
+ * the damaged snapshots that it meets.
+ */
 function loadNewestSnapshot(
   logDir: SnapshotDirectory,
   producers: ProducerStateManager,
@@ -191,11 +207,16 @@ function loadNewestSnapshot(
   return undefined;
 }
 
+/** The offsets of the snapshot files, ascending. */
 function snapshotsIn(disk: Disk, directory: string): Offset[] {
   const offsets = disk.list(directory).flatMap(({ name }) => snapshotOffset(name) ?? []);
   return offsets.sort((a, b) => a - b);
 }
 
+/**
+ * Applies the batches of a segment from the offset `from` on to the producer state. With `indexing`, it also
+ * adds the aborted transactions to the segment's index.
+ */
 function replay(
   segment: LogSegment,
   transactions: PartitionTransactions,
@@ -204,6 +225,7 @@ function replay(
 ): void {
   const start = from > segment.baseOffset ? (segment.find(from)?.position ?? segment.sizeBytes) : 0;
   let next: number = segment.baseOffset;
+
   batchScanner.open(segment.file, start, segment.sizeBytes);
   // Headers below the recovery point were not validated, so an invalid one ends the replay.
   while (batchScanner.next() && segment.canFollow(next, batchScanner)) {

@@ -41,7 +41,7 @@ export interface LocalStart {
   readonly producerSnapshot: Uint8Array;
 }
 
-const snapshotsOf = ({ ports, directory }: LogState): SnapshotDirectory => ({
+const snapshotDirectoryOf = ({ ports, directory }: LogState): SnapshotDirectory => ({
   disk: ports.disk,
   directory,
   digest: ports.digest,
@@ -51,7 +51,7 @@ const snapshotsOf = ({ ports, directory }: LogState): SnapshotDirectory => ({
 export const producerSnapshotAt = (state: LogState, baseOffset: Offset): Uint8Array | LogError =>
   lacksProducers(state)
     ? unknownProducers(state)
-    : snapshotAt(snapshotsOf(state), state.segments, baseOffset);
+    : snapshotAt(snapshotDirectoryOf(state), state.segments, baseOffset);
 
 /**
  * Restores the lost snapshot, and rebuilds what was derived without it: later snapshots and transaction indexes. The file is
@@ -59,8 +59,9 @@ export const producerSnapshotAt = (state: LogState, baseOffset: Offset): Uint8Ar
  */
 export function restoreProducers(state: LogState, at: Offset, snapshot: Uint8Array, now: Now): undefined {
   if (!lacksProducers(state) || at !== state.lostSnapshotOffset) return;
+
   const { segments, logStartOffset, logEndOffset } = state;
-  const logDir = snapshotsOf(state);
+  const logDir = snapshotDirectoryOf(state);
   removeAllSnapshots(logDir);
   const loaded = loadProducers(logDir, {
     segments,
@@ -71,9 +72,11 @@ export function restoreProducers(state: LogState, at: Offset, snapshot: Uint8Arr
     producerIdExpirationMs: Number.POSITIVE_INFINITY, // The next tick removes them.
     atFirstSegment: decodeSnapshot(snapshot, logDir.digest),
   });
+
   for (const segment of segments) segment.flush();
   logDir.disk.syncDirectory(state.directory);
   writeSnapshotFile(logDir, at, snapshot);
+
   state.transactions = loaded.transactions;
   state.lastSnapshotOffset = at;
   state.lostSnapshotOffset = undefined;
@@ -89,25 +92,32 @@ export function applyLocalRetention(state: LogState, now: Now): number {
     retentionBytes: config.localRetentionBytes, // TIR-010
   };
   const expired = expiredSegments(state, limits, now.wallMs);
+
   const dispensableEndOffset = Math.max(state.highestCopiedOffset + 1, state.logStartOffset); // TIR-008
   const dispensable = segments.findLastIndex(({ baseOffset }) => baseOffset <= dispensableEndOffset);
   const count = Math.min(expired, Math.max(dispensable, 0));
+
   // TIR-011: only a closed segment can be copied.
   if (expired === segments.length && count === expired - 1) roll(state, state.logEndOffset, now);
-  for (let deleted = 0; deleted < count; deleted++) deleteOldest(state, now);
+  for (let deleted = 0; deleted < count; deleted++) deleteOldestLocalSegment(state, now);
   return count;
 }
 
-/** One at a time, each after a sync of the directory: a power failure must not leave a gap between local segments. */
-function deleteOldest(state: LogState, now: Now): void {
+/**
+ * Deletes the oldest local segment, once the producer snapshot at its end and the leader epochs are durable.
+ * The directory is synced before each deletion, because a power failure must not leave a gap between local
+ * segments.
+ */
+function deleteOldestLocalSegment(state: LogState, now: Now): void {
   const { baseOffset } = state.segments[1]!;
   // No replay can rebuild this snapshot, and recovery finds no epochs in deleted segments.
   writeSnapshotFile(
-    snapshotsOf(state),
+    snapshotDirectoryOf(state),
     baseOffset,
-    snapshotAt(snapshotsOf(state), state.segments, baseOffset),
+    snapshotAt(snapshotDirectoryOf(state), state.segments, baseOffset),
   );
   state.epochs.write();
+
   state.durability.raiseRecoveryPoint(baseOffset);
   const gone = state.segments.splice(0, 1);
   retire(state, gone, now);
@@ -124,13 +134,16 @@ export function restartAtLocalStart(state: LogState, start: LocalStart, now: Now
   assert(logStartOffset <= localLogStartOffset, 'the local start is not below the log start');
   if (decodeSnapshot(producerSnapshot, state.ports.digest) === undefined)
     return logError(errorCodes.CORRUPT_MESSAGE, `the producer snapshot at ${localLogStartOffset} is damaged`);
+
   restartAt(state, logStartOffset, now);
   if (localLogStartOffset === logStartOffset) return undefined;
-  writeSnapshotFile(snapshotsOf(state), localLogStartOffset, producerSnapshot); // TIR-044
+
+  writeSnapshotFile(snapshotDirectoryOf(state), localLogStartOffset, producerSnapshot); // TIR-044
   for (const { epoch, startOffset } of start.epochs) state.epochs.begin(epoch, startOffset);
   state.epochs.truncateFromStart(logStartOffset);
   state.epochs.truncateFromEnd(localLogStartOffset);
   state.epochs.write();
+
   beginSegmentsAt(state, localLogStartOffset, now);
   endAt(state, localLogStartOffset, [], now);
   return undefined;

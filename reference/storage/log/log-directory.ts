@@ -56,24 +56,29 @@ export class LogDirectory {
     });
   }
 
-  /** @requirement DIR-005 */
+  /**
+   * Runs `work`, unless the directory is offline. A `DiskFault` takes the directory offline; this call and
+   * all later ones then return KAFKA_STORAGE_ERROR.
+   * @requirement DIR-005
+   */
   guard<T>(work: () => T): T | LogError {
-    if (this.#failure !== undefined) return this.#refusal(this.#failure);
+    if (this.#failure !== undefined) return this.#offlineError(this.#failure);
     try {
       return work();
     } catch (fault) {
       if (!(fault instanceof DiskFault)) throw fault;
       this.changes += 1;
       this.#failure = fault; // RCV-011, DIR-018
-      return this.#refusal(fault);
+      return this.#offlineError(fault);
     }
   }
 
+  /** The path of an entry of this directory. */
   at(name: string): string {
     return `${this.path}/${name}`;
   }
 
-  #refusal(fault: DiskFault): LogError {
+  #offlineError(fault: DiskFault): LogError {
     return logError(
       errorCodes.KAFKA_STORAGE_ERROR,
       `the log directory ${this.path} is offline: ${fault.message}`,

@@ -28,7 +28,7 @@ export function isLogError(result: object): result is LogError {
   return 'error' in result;
 }
 
-/** A refusal without record errors. */
+/** Creates a `LogError` without record errors. */
 export function logError(error: number, reason: string): LogError {
   return { error, reason, message: null, recordErrors: [] };
 }

@@ -30,6 +30,7 @@ export function raiseLogStart(state: LogState, to: Offset): LogError | undefined
     return logError(errorCodes.OFFSET_OUT_OF_RANGE, reason); // DRC-004
   }
   if (to <= state.logStartOffset) return undefined; // RET-007, DRC-003
+
   state.logStartOffset = to;
   state.logDir.changes += 1;
   if (state.config.tiered) state.logDir.hasMovedLogStart = true; // TIR-059
@@ -38,7 +39,11 @@ export function raiseLogStart(state: LogState, to: Offset): LogError | undefined
   return undefined;
 }
 
-/** With tiered storage turned on or off, the log begins at its first local record. @requirement TIR-018 */
+/**
+ * If `next` turns tiered storage on or off, moves the log start offset to the first local record, and forgets
+ * which offsets were copied.
+ * @requirement TIR-018
+ */
 export function switchTiers(state: LogState, next: LogConfig): void {
   if (state.config.tiered === next.tiered) return;
   const { segments, logStartOffset } = state;
@@ -53,6 +58,7 @@ export function applyRetention(state: LogState, now: Now): number {
   // TIR-017: without copying, local segments expire like those of any log, but not before the remote ones.
   const hasRemoteOnly = localStartOf(state) > state.logStartOffset;
   if (config.tiered && (!config.remoteCopyDisabled || hasRemoteOnly)) return applyLocalRetention(state, now);
+
   const limits = {
     byAge: config.delete,
     retentionMs: config.retentionMs,
@@ -60,11 +66,13 @@ export function applyRetention(state: LogState, now: Now): number {
   };
   const count = expiredSegments(state, limits, now.wallMs);
   if (count === 0) return 0;
+
   if (count === segments.length) {
     roll(state, state.logEndOffset, now); // RET-006: the active segment may be deleted too.
     // OURS: the new segment is durable before the old ones are deleted. A directory without segments would restart at offset 0.
     flushAll(state, now.wallMs);
   }
+
   const refused = raiseLogStart(state, segments[count]!.baseOffset);
   assert(refused === undefined, 'retention ends at the high watermark');
   if (config.tiered) state.epochs.write(); // After a crash only the epochs show that these offsets are not remote.

@@ -34,9 +34,11 @@ export interface LogState {
   readonly durability: Durability;
   config: LogConfig;
   metadataWritten: boolean;
+  /** Between operations, `logStartOffset` ≤ `highWatermark` ≤ `logEndOffset`. */
   logStartOffset: Offset;
   highWatermark: Offset;
   logEndOffset: Offset;
+  /** The offset up to which the producer state needs no new snapshot. */
   lastSnapshotOffset: Offset;
   /** Set if a tiered log was opened without a valid producer snapshot at its local start offset. */
   lostSnapshotOffset: Offset | undefined;
@@ -51,6 +53,7 @@ export function logState(options: OpenLog, directory: string, loaded: LoadedLog)
   const { recoveryPoint, segments, logStartOffset, logEndOffset } = loaded;
   const { ports, logDir, topicId, config } = options;
   const localStart = localStartOf({ config, segments, logStartOffset });
+
   return {
     ports,
     logDir,
@@ -83,12 +86,18 @@ export function localStartOf(log: Pick<LogState, 'config' | 'segments' | 'logSta
   return log.config.tiered && baseOffset > log.logStartOffset ? baseOffset : log.logStartOffset;
 }
 
-/** Producers and transactions that began in the remote tier are not known, until their snapshot is restored from there. */
+/**
+ * Whether the producer snapshot at the local start offset is lost. Producers and transactions that began in
+ * the remote tier are then unknown, until the snapshot is restored from there.
+ */
 export const lacksProducers = (state: LogState): boolean =>
   state.lostSnapshotOffset === state.segments[0]!.baseOffset &&
   state.lostSnapshotOffset > state.logStartOffset;
 
-/** A retriable error. @requirement TIR-060 */
+/**
+ * The retriable error for a log whose producer state is being restored from the remote tier.
+ * @requirement TIR-060
+ */
 export const unknownProducers = ({ topicPartition }: LogState): LogError =>
   logError(
     errorCodes.REPLICA_NOT_AVAILABLE,

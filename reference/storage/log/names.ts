@@ -22,7 +22,7 @@ export const LOCK = '.lock';
 const FOREIGN_DIRECTORIES = new Set([REMOTE_INDEX_CACHE, '__cluster_metadata-0']);
 const LONGEST_NAME = 255;
 
-/** `%020d.log` and its siblings. */
+/** The name of a segment's file: the base offset in 20 digits, and the suffix. */
 export const segmentFile = (base: Offset, suffix: SegmentSuffix): string =>
   `${String(base).padStart(20, '0')}.${suffix}`; // LOG-001
 
@@ -48,8 +48,8 @@ export type DirectoryKind =
   | { readonly kind: 'unknown' };
 
 /**
- * What a directory inside a log directory is. The name of a partition is split at its last dash: topics have
- * dashes too.
+ * Classifies a directory inside a log directory by its name. The name of a partition is split at its last
+ * dash, because topics have dashes too.
  */
 export function directoryKind(name: string): DirectoryKind {
   if (FOREIGN_DIRECTORIES.has(name)) return { kind: 'foreign' };
@@ -62,17 +62,22 @@ export function directoryKind(name: string): DirectoryKind {
 }
 
 /**
- * `<topic>-<partition>.<32 hex>-delete`, with the topic truncated to fit the file name limit.
+ * The directory name for a deleted replica: `<topic>-<partition>.<32 hex>-delete`, with the topic truncated
+ * to fit the file name limit.
  * @requirement LOG-009
  */
 export function deletedDirectory(topic: string, partition: number, uuidHex: string): string {
   return shortened(topic, `-${partition}.${uuidHex}-delete`);
 }
 
-/** The same for a replica that no topic owns. @requirement RCV-022 */
+/**
+ * The directory name for a replica that no topic owns: `<topic>-<partition>.<32 hex>-stray`.
+ * @requirement RCV-022
+ */
 export function strayDirectory(topic: string, partition: number, uuidHex: string): string {
   return shortened(topic, `-${partition}.${uuidHex}-stray`);
 }
 
+/** Joins topic and tail, and truncates the topic so that the name fits the file name limit. */
 const shortened = (topic: string, tail: string): string =>
   `${topic.slice(0, LONGEST_NAME - tail.length)}${tail}`; // LOG-011

@@ -75,8 +75,8 @@ export class PartitionLog {
     this.topic = options.topic;
     this.partition = options.partition;
     this.#state = state;
-    state.epochs.changed = () => this.#writeLater();
-    if (!state.metadataWritten || !state.epochs.isWritten) this.#writeLater();
+    state.epochs.changed = () => this.#deferSmallFiles();
+    if (!state.metadataWritten || !state.epochs.isWritten) this.#deferSmallFiles();
   }
 
   /** Opens the log in `<log dir>/<topic>-<partition>`, creating the directory if it does not exist. */
@@ -96,13 +96,16 @@ export class PartitionLog {
     return this.#state.topicId;
   }
 
-  /** A log without a topic id gets one: it was empty when its process ended, or its topic had none. */
+  /**
+   * Sets the topic id of a log that has none, and schedules the write of partition.metadata. Such a log was
+   * empty when its process ended, or its topic had no id.
+   */
   identify(topicId: string): void {
     assert(this.topicId === undefined, 'the topic id of a log never changes');
     this.#state.topicId = topicId;
     this.logDir.changes += 1;
     this.#state.metadataWritten = false; // LOG-003
-    this.#writeLater();
+    this.#deferSmallFiles();
   }
 
   get directory(): string {
@@ -121,7 +124,10 @@ export class PartitionLog {
     return this.#state.logStartOffset;
   }
 
-  /** Offsets from the log start up to this one are only in the remote tier. */
+  /**
+   * The first offset that can be read from the disk. Offsets from the log start up to this one are only in
+   * the remote tier.
+   */
   get localLogStartOffset(): Offset {
     return localStartOf(this.#state);
   }
@@ -143,13 +149,16 @@ export class PartitionLog {
     return this.#state.highWatermark;
   }
 
-  /** Every transaction below it is decided: none is open or has a marker that could still be lost. */
+  /**
+   * The offset below which every transaction is decided: none is open or has a marker that could still be
+   * lost.
+   */
   get lastStableOffset(): Offset {
     const { transactions, highWatermark, logStartOffset } = this.#state;
     return transactions.lastStableOffset(highWatermark, logStartOffset);
   }
 
-  /** Everything below is on stable storage. */
+  /** The offset below which all records are on stable storage. */
   get recoveryPoint(): Offset {
     return this.#state.durability.recoveryPoint;
   }
@@ -169,7 +178,10 @@ export class PartitionLog {
       : NO_LEADER_EPOCH;
   }
 
-  /** Ascending, from the log start on: also those of remote offsets. Each change creates a new array. */
+  /**
+   * The leader epochs from the log start on, ascending, including those of remote offsets. Each change
+   * creates a new array.
+   */
   get epochs(): readonly EpochEntry[] {
     return this.#state.epochs.cache.entries;
   }
@@ -194,7 +206,7 @@ export class PartitionLog {
   }
 
   /**
-   * Becoming leader: notes that `epoch` starts at the log end offset (KAFKA-7415).
+   * Records that `epoch` starts at the log end offset, when this replica becomes leader (KAFKA-7415).
    * @requirement LOF-009 OLE-003
    */
   assignEpochStartOffset(epoch: LeaderEpoch): LogError | undefined {
@@ -242,7 +254,10 @@ export class PartitionLog {
     return this.logDir.guard(() => abortedIn(this.segments, from, read, upperBoundOffset));
   }
 
-  /** Batches of another log, with the offsets and epochs they have; one that is cut off at the end is left out. */
+  /**
+   * Appends batches of another log with the offsets and epochs that they have. A batch that is cut off at the
+   * end is left out.
+   */
   appendAsFollower(slice: Uint8Array, now: Now): LogError | undefined {
     return this.logDir.guard(() => appendFollower(this.#state, slice, now));
   }
@@ -252,7 +267,7 @@ export class PartitionLog {
     return this.logDir.guard(() => appendFetched(this.#state, records, leaderEpoch, now));
   }
 
-  /** The log ends at `target` at most. Tell the manager afterwards: `LogManager.truncated`. */
+  /** Removes the batches that have offsets at or above `target`. Call `LogManager.truncated` afterwards. */
   truncateTo(target: Offset, now: Now): LogError | undefined {
     return this.logDir.guard(() => truncateTo(this.#state, target, now));
   }
@@ -270,19 +285,25 @@ export class PartitionLog {
     return this.logDir.guard(() => restartAtLocalStart(this.#state, start, now));
   }
 
-  /** The epochs of remote offsets, which the log had lost: they end where its own begin. */
+  /** Puts the lost leader epochs of remote offsets before the log's own epochs. */
   restoreEpochs(earlier: readonly EpochEntry[]): void {
     if (earlier.length === 0) return;
     this.#state.epochs.prepend(earlier);
     this.#state.epochs.truncateFromStart(this.logStartOffset);
   }
 
-  /** The snapshot at the local start offset is lost. Until it is restored, calls that need the producers return REPLICA_NOT_AVAILABLE. */
+  /**
+   * Whether the producer snapshot at the local start offset is lost. Until it is restored, calls that need
+   * the producers return REPLICA_NOT_AVAILABLE.
+   */
   get lacksProducers(): boolean {
     return lacksProducers(this.#state);
   }
 
-  /** Does nothing unless the log still lacks the snapshot at this offset. */
+  /**
+   * Rebuilds the producer state from a snapshot of the remote tier. It does nothing unless the log still
+   * lacks the snapshot at this offset.
+   */
   restoreProducers(at: Offset, snapshot: Uint8Array, now: Now): LogError | undefined {
     return this.logDir.guard(() => restoreProducers(this.#state, at, snapshot, now));
   }
@@ -293,7 +314,9 @@ export class PartitionLog {
   }
 
   /**
-   * Returns OFFSET_OUT_OF_RANGE outside [log start, log end], and OFFSET_MOVED_TO_TIERED_STORAGE for an offset that is only remote.
+   * Finds the file region that begins with the batch containing `from`, within the limits. Returns
+   * OFFSET_OUT_OF_RANGE outside [log start, log end], and OFFSET_MOVED_TO_TIERED_STORAGE for an offset that
+   * is only remote.
    * @requirement FET-001
    */
   read(from: Offset, limits: ReadLimits): ReadResult | LogError {
@@ -315,7 +338,7 @@ export class PartitionLog {
   /** First record with timestamp ≥ target at or after the log start; `undefined` when there is none. */
   offsetForTimestamp(target: Int64): TimestampedOffset | LogError | undefined {
     const { segments, ports } = this.#state;
-    return this.#lookup(() => findByTimestamp(segments, target, this.logStartOffset, ports.compression));
+    return this.#guardLookup(() => findByTimestamp(segments, target, this.logStartOffset, ports.compression));
   }
 
   /**
@@ -324,7 +347,7 @@ export class PartitionLog {
    */
   maxTimestampRecord(): TimestampedOffset | LogError | undefined {
     const { segments, ports } = this.#state;
-    return this.#lookup(() => findMaxTimestamp(segments, ports.compression));
+    return this.#guardLookup(() => findMaxTimestamp(segments, ports.compression));
   }
 
   /** The end of the largest known epoch that is not above the one asked for. */
@@ -332,7 +355,10 @@ export class PartitionLog {
     return this.#state.epochs.cache.endOffsetFor(requested, this.logEndOffset);
   }
 
-  /** Clamped to [local start, log end]. */
+  /**
+   * Sets the high watermark, clamped to [local start, log end], and settles the transactions that ended below
+   * it.
+   */
   updateHighWatermark(highWatermark: Offset): void {
     const { localLogStartOffset, logEndOffset } = this;
     this.#state.highWatermark = clamp(highWatermark, localLogStartOffset, logEndOffset); // CKP-005
@@ -367,12 +393,12 @@ export class PartitionLog {
     for (const segment of this.segments) segment.indexIntervalBytes = config.indexIntervalBytes;
   }
 
-  /** Everything below the log end offset is durable when this returns without error. */
+  /** Makes everything below the log end offset durable. */
   flush(): LogError | undefined {
     return this.logDir.guard(() => flushAll(this.#state, this.#state.durability.lastFlushMs));
   }
 
-  /** Of the local segments. @requirement TIR-052 */
+  /** The total size of the local segments. @requirement TIR-052 */
   sizeBytes(): number {
     return this.segments.reduce((sum, segment) => sum + segment.sizeBytes, 0);
   }
@@ -385,7 +411,7 @@ export class PartitionLog {
     });
   }
 
-  #writeLater(): void {
+  #deferSmallFiles(): void {
     this.logDir.writes.add(this, () => this.writeSmallFiles());
   }
 
@@ -397,7 +423,8 @@ export class PartitionLog {
   }
 
   /**
-   * Clean stop: everything durable, indexes trimmed, producers in a snapshot at the log end offset.
+   * Closes the log for a clean stop: trims the indexes, flushes everything, and writes a producer snapshot at
+   * the log end offset.
    * @requirement IDM-007 LOG-007
    */
   close(): LogError | undefined {
@@ -412,14 +439,20 @@ export class PartitionLog {
     });
   }
 
-  /** Closes all files. A file that a response is still sending is closed when it was sent. */
+  /**
+   * Closes all files without a flush, and drops the pending writes and removals. A file that a response is
+   * still sending is closed when it was sent.
+   */
   closeFiles(): void {
     this.logDir.removals.forget(this.#state);
     this.logDir.writes.forget(this);
     for (const segment of this.segments) segment.close();
   }
 
-  #lookup<T>(work: () => T): T | LogError {
+  /**
+   * Runs `work` inside the directory's guard, and returns CORRUPT_MESSAGE if a batch cannot be decompressed.
+   */
+  #guardLookup<T>(work: () => T): T | LogError {
     return this.logDir.guard(() => {
       try {
         return work();

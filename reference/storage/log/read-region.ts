@@ -13,7 +13,11 @@ import type { BatchPosition } from './find-batch.ts';
 import type { ReadLimits, ReadResult } from './log-results.ts';
 import type { LogSegment } from './segment.ts';
 
-/** @requirement FET-003 FET-006 */
+/**
+ * Returns the region of one segment that begins with the first batch ending at or after `from`, cut to the
+ * limits.
+ * @requirement FET-003 FET-006
+ */
 export function readRegion(
   segments: readonly LogSegment[],
   from: Offset,
@@ -27,16 +31,18 @@ export function readRegion(
     moreFollows: false,
   };
   if (from >= limits.upperBoundOffset) return nothing;
+
   // Compaction leaves gaps: if a segment has no batch at or after the offset, the search continues in the next one.
   for (let at = floorSegment(segments, from); at < segments.length; at++) {
     const segment = segments[at]!;
     const first = segment.find(from);
     if (first === undefined) continue; // CMP-009
+
     const isUnbounded = limits.upperBoundOffset >= logEndOffset;
-    const end = isUnbounded ? segment.sizeBytes : endBelow(segments, at, limits.upperBoundOffset);
+    const end = isUnbounded ? segment.sizeBytes : endPositionBelow(segments, at, limits.upperBoundOffset);
     const next = segments[at + 1];
     const moreFollows = next !== undefined && next.baseOffset < limits.upperBoundOffset; // FET-030
-    return { ...cut(segment, first, end, limits), moreFollows };
+    return { ...limitedRegion(segment, first, end, limits), moreFollows };
   }
   return nothing;
 }
@@ -57,14 +63,18 @@ export function floorSegment(segments: readonly LogSegment[], from: Offset): num
  * The position in a segment that must not be passed: its end, or the first batch that reaches the upper
  * bound.
  */
-function endBelow(segments: readonly LogSegment[], at: number, upperBoundOffset: Offset): number {
+function endPositionBelow(segments: readonly LogSegment[], at: number, upperBoundOffset: Offset): number {
   const segment = segments[at]!;
   const next = segments[at + 1];
   if (next !== undefined && next.baseOffset <= upperBoundOffset) return segment.sizeBytes;
   return segment.find(upperBoundOffset)?.position ?? segment.sizeBytes;
 }
 
-function cut(
+/**
+ * Pins the region that begins with the batch `first`, and ends at the byte limit or at `endPosition`,
+ * whichever comes first.
+ */
+function limitedRegion(
   segment: LogSegment,
   first: BatchPosition,
   endPosition: number,
@@ -73,11 +83,11 @@ function cut(
   const { position, sizeBytes, baseOffset } = first;
   const allowed = limits.minOneBatch ? Math.max(limits.maxBytes, sizeBytes) : limits.maxBytes;
   const length = Math.min(allowed, endPosition - position);
-  const about = {
+  const firstBatch = {
     firstBatchOffset: baseOffset as Offset,
     firstBatchIncomplete: length < sizeBytes,
   };
   return length <= 0
-    ? { ...about, region: undefined }
-    : { ...about, region: segment.region(position, length) };
+    ? { ...firstBatch, region: undefined }
+    : { ...firstBatch, region: segment.region(position, length) };
 }

@@ -13,7 +13,8 @@ import { LeaderEpochCache } from './leader-epoch-cache.ts';
 import type { LogSegment } from './segment.ts';
 
 /**
- * The cache, completed where records at or above the log start lie below its first entry.
+ * Returns a cache with the known epochs and the earlier ones, which it reads from the batches between the log
+ * start offset and the first known entry.
  * @requirement CKP-003
  */
 export function learnMissingEpochs(
@@ -23,6 +24,7 @@ export function learnMissingEpochs(
 ): LeaderEpochCache {
   const first = known.earliest?.startOffset ?? Number.POSITIVE_INFINITY;
   const learnt = new LeaderEpochCache();
+
   for (const segment of segments) {
     if (segment.baseOffset >= first) break;
     batchScanner.open(segment.file, 0, segment.sizeBytes);
@@ -32,6 +34,7 @@ export function learnMissingEpochs(
       if (isNewer && lastOffset >= logStartOffset) learnt.assign(leaderEpoch(epoch), offset(baseOffset));
     }
   }
+
   if (learnt.latest === undefined) return known;
   for (const { epoch, startOffset } of known.entries) {
     if (epoch > learnt.latest.epoch) learnt.assign(epoch, startOffset);

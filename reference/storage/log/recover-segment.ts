@@ -34,6 +34,9 @@ export interface RecoveredBatch {
 let buffer = new Uint8Array(64 * 1024);
 
 /**
+ * Validates every batch of a segment, rebuilds its indexes, and truncates the file at the first invalid
+ * batch. It calls `visit` for each valid batch, and stops without truncating at one that overflows the
+ * relative offsets.
  * @requirement RCV-001 RCV-034
  */
 export function recoverSegment(
@@ -45,21 +48,25 @@ export function recoverSegment(
   segment.forget();
   let validBytes = 0;
   let next: number = expectedOffset;
+
   batchScanner.open(segment.file, 0, segment.sizeBytes);
   while (batchScanner.next()) {
     const { position, sizeBytes, baseOffset, lastOffset, maxTimestampMs, leaderEpoch } = batchScanner;
     // RCV-009, LOG-002: a file with the wrong base offset, or a batch out of order, does not continue this log.
     const isInOrder = baseOffset >= next && lastOffset >= baseOffset && lastOffset < Number.MAX_SAFE_INTEGER;
     if (!isInOrder || !isSound(segment, position, sizeBytes, batchScanner.magic, digest)) break; // RCV-003
+
     if (lastOffset - segment.baseOffset > LARGEST_RELATIVE_OFFSET) {
       const overflow = { position, baseOffset: offset(baseOffset) };
       return { endOffset: offset(next), truncated: false, overflow }; // RCV-024
     }
+
     segment.noteBatch(position, sizeBytes, offset(lastOffset), maxTimestampMs); // IDX-004, IDX-005
     visit({ baseOffset: offset(baseOffset), leaderEpoch });
     validBytes = position + sizeBytes;
     next = lastOffset + 1;
   }
+
   // RCV-002, RCV-006, RCV-037: a torn or zero-filled tail is not a batch. OLD-027: neither is an unknown format.
   const truncated = validBytes < segment.sizeBytes;
   if (truncated) segment.truncateFile(validBytes);

@@ -33,17 +33,20 @@ export function mustRoll(view: RollView, config: LogConfig, nowMs: number): bool
   if (incoming.lastOffset - view.baseOffset > LARGEST_RELATIVE_OFFSET) return true; // LOG-006
   if (view.sizeBytes === 0) return false;
   if (view.sizeBytes > config.segmentBytes - incoming.sizeBytes) return true; // LOG-004
-  if (waitedMs(view, nowMs) > effectiveSegmentMs(config) - view.rollJitterMs) return true; // LOG-005
+  if (segmentAgeMs(view, nowMs) > effectiveSegmentMs(config) - view.rollJitterMs) return true; // LOG-005
   return view.indexesAreFull; // LOG-013, LOG-018
 }
 
 /** The age of the segment, by the timestamps of its records if they have any. */
-function waitedMs({ firstBatchTimestampMs, incoming, createdAtMs }: RollView, nowMs: number): number {
+function segmentAgeMs({ firstBatchTimestampMs, incoming, createdAtMs }: RollView, nowMs: number): number {
   // LOG-005
   return firstBatchTimestampMs >= 0 ? incoming.maxTimestampMs - firstBatchTimestampMs : nowMs - createdAtMs; // LOG-020
 }
 
-/** A compacted topic rolls in time for its oldest record to be cleaned. */
+/**
+ * Returns segment.ms, which for a compacted topic is capped at max.compaction.lag.ms, so that its oldest
+ * record is cleaned in time.
+ */
 function effectiveSegmentMs(config: LogConfig): number {
   return config.compact ? Math.min(config.maxCompactionLagMs, config.segmentMs) : config.segmentMs;
 }

@@ -30,7 +30,7 @@ export function roll(state: LogState, base: Offset, now: Now): void {
   state.durability.filesCreated();
 }
 
-/** Everything below the log end offset is durable when this returns. @requirement RCV-001 */
+/** Makes the leader epochs and all records below the log end offset durable. @requirement RCV-001 */
 export function flushAll(state: LogState, nowMs: number): undefined {
   state.epochs.write(); // Recovery does not look for epochs below the recovery point.
   state.durability.flush(activeSegment(state), state.logEndOffset, nowMs);
@@ -49,7 +49,11 @@ export function takeSnapshot(state: LogState, durable: boolean): boolean {
   return true;
 }
 
-/** partition.metadata, once; it is on the disk before the first batch. @requirement LOG-003 */
+/**
+ * Writes partition.metadata, unless it is written already or the topic id is unknown. The file must be on the
+ * disk before the first batch.
+ * @requirement LOG-003
+ */
 export function writeMetadata(state: LogState): undefined {
   if (state.metadataWritten || state.topicId === undefined) return;
   writeTopicId(state.ports.disk, state.directory, state.topicId);

@@ -11,8 +11,8 @@ import type { LogConfig } from '../../core/config/topic-config.ts';
 import type { Disk } from '../../core/ports/disk.ts';
 import { SEGMENT_SUFFIXES, type SegmentStage, type SegmentSuffix, segmentFile } from './names.ts';
 
-/** How a segment is made or opened. */
-export interface MadeSegment {
+/** The options for creating or opening a segment. */
+export interface SegmentOptions {
   readonly config: LogConfig;
   readonly nowMs: number;
   readonly rollJitterMs: number;
@@ -33,7 +33,7 @@ export class SegmentFiles {
     this.#stage = stage;
   }
 
-  /** '' for a live segment. */
+  /** The last extension of the file names, such as `cleaned`; '' for a live segment. */
   get stage(): SegmentStage {
     return this.#stage;
   }

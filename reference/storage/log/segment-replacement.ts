@@ -45,15 +45,19 @@ export function replace(
   assert(!old.includes(segments.at(-1)!), 'the active segment is never replaced');
   const fresh = [...cleaned].sort((a, b) => a.baseOffset - b.baseOffset);
   const replaced = old.filter((segment) => segments.includes(segment));
+
   for (const segment of fresh) segment.flush();
   for (const segment of fresh.toReversed()) segment.moveTo('swap'); // RCV-004
+
   const at = segments.findIndex((segment) => replaced.includes(segment));
   const kept = segments.filter((segment) => !replaced.includes(segment));
   kept.splice(at < 0 ? 0 : at, 0, ...fresh);
   segments.splice(0, segments.length, ...kept);
+
   retire(state, replaced, now);
   for (const segment of fresh) segment.moveTo('');
   ports.disk.syncDirectory(directory);
+
   const bases = new Set(fresh.map(({ baseOffset }) => baseOffset));
   removeSnapshots(
     state,

@@ -19,7 +19,7 @@ import { batchScanner } from './batch-scanner.ts';
 import { type BatchPosition, findBatch } from './find-batch.ts';
 import type { SegmentStage, SegmentSuffix } from './names.ts';
 import { mustRoll } from './roll-rule.ts';
-import { type MadeSegment, SegmentFiles } from './segment-files.ts';
+import { SegmentFiles, type SegmentOptions } from './segment-files.ts';
 
 /** The fields of an appended batch, so that its header is read once. */
 export interface AppendedBatch {
@@ -49,6 +49,7 @@ export class LogSegment {
   #indexesChecked: boolean;
   #firstBatchTimestampMs: number | undefined;
   #preallocated = false;
+  /** The number of regions that are not released yet. The log file stays open while it is above 0. */
   #pins = 0;
   #closing = false;
 
@@ -56,7 +57,7 @@ export class LogSegment {
     disk: Disk,
     directory: string,
     base: Offset,
-    made: MadeSegment & { readonly fresh: boolean },
+    made: SegmentOptions & { readonly fresh: boolean },
   ) {
     const { config, fresh, nowMs } = made;
     this.#files = new SegmentFiles(disk, directory, base, made.stage ?? '');
@@ -68,12 +69,14 @@ export class LogSegment {
     this.wasLoaded = !fresh;
     this.rollJitterMs = made.rollJitterMs;
     this.indexIntervalBytes = config.indexIntervalBytes;
+
     this.file = disk.open(this.path('log'), fresh ? 'create' : 'write');
     this.#sizeBytes = this.file.size();
     if (this.#sizeBytes > LARGEST_SEGMENT_BYTES) {
       this.file.close();
       throw new DiskFault('EFBIG', this.path('log'), 'segment is too large'); // OURS: Kafka does not start.
     }
+
     const { segmentIndexBytes } = config;
     this.offsetIndex = new OffsetIndex(disk, this.path('index'), base, segmentIndexBytes, fresh);
     this.timeIndex = new TimeIndex(disk, this.path('timeindex'), base, segmentIndexBytes, fresh);
@@ -81,13 +84,13 @@ export class LogSegment {
   }
 
   /** A new, empty segment; its files exist when this returns. */
-  static create(disk: Disk, directory: string, base: Offset, made: MadeSegment): LogSegment {
+  static create(disk: Disk, directory: string, base: Offset, made: SegmentOptions): LogSegment {
     // The transaction index of an earlier segment with this name does not apply to this one.
     const txnIndex = new SegmentFiles(disk, directory, base, made.stage ?? '').path('txnindex');
     if (disk.exists(txnIndex)) disk.remove(txnIndex);
     const segment = new LogSegment(disk, directory, base, { ...made, fresh: true });
     try {
-      segment.#begin(made.config);
+      segment.#initializeFiles(made.config);
     } catch (fault) {
       segment.close(); // Otherwise its file handle would leak.
       throw fault;
@@ -95,7 +98,11 @@ export class LogSegment {
     return segment;
   }
 
-  #begin(config: LogConfig): void {
+  /**
+   * Empties the log file, writes empty indexes, and preallocates the file of a live segment if the topic asks
+   * for it.
+   */
+  #initializeFiles(config: LogConfig): void {
     if (this.#sizeBytes > 0) this.truncateFile(0);
     this.offsetIndex.reset();
     this.timeIndex.reset();
@@ -108,12 +115,12 @@ export class LogSegment {
    * `PartitionLog.replaceSegments` swaps them in.
    * @requirement RCV-004
    */
-  static createCleaned(disk: Disk, directory: string, base: Offset, made: MadeSegment): LogSegment {
+  static createCleaned(disk: Disk, directory: string, base: Offset, made: SegmentOptions): LogSegment {
     return LogSegment.create(disk, directory, base, { ...made, stage: 'cleaned' });
   }
 
   /** Opens an existing segment. */
-  static open(disk: Disk, directory: string, base: Offset, made: MadeSegment): LogSegment {
+  static open(disk: Disk, directory: string, base: Offset, made: SegmentOptions): LogSegment {
     return new LogSegment(disk, directory, base, { ...made, fresh: false });
   }
 
@@ -121,7 +128,7 @@ export class LogSegment {
     return this.#sizeBytes;
   }
 
-  /** '' for a live segment. */
+  /** The last extension of the file names, such as `cleaned`; '' for a live segment. */
   get stage(): SegmentStage {
     return this.#files.stage;
   }
@@ -142,7 +149,10 @@ export class LogSegment {
     }
   }
 
-  /** What retention by time compares: the greatest timestamp, or when the file was written if no record has one. */
+  /**
+   * The time that retention compares: the greatest timestamp, or the file's modification time if no record
+   * has one.
+   */
   get largestTimestampMs(): number {
     return this.maxTimestampMs >= 0 ? this.maxTimestampMs : this.modifiedAtMs; // RET-014
   }
@@ -221,10 +231,7 @@ export class LogSegment {
     return mustRoll(view, config, nowMs);
   }
 
-  /**
-   * Writes one batch at the end. Index entries come before the batch is counted: an entry names the place
-   * where this append began.
-   */
+  /** Writes one batch at the end of the file, and updates the indexes. */
   append({ bytes, lastOffset, maxTimestampMs }: AppendedBatch): void {
     const position = this.#sizeBytes;
     this.file.write(position, [bytes]);
@@ -233,12 +240,16 @@ export class LogSegment {
     this.noteBatch(position, bytes.length, lastOffset, maxTimestampMs);
   }
 
-  /** Index entries and the greatest timestamp, for a batch that is in the file; recovery replays them one by one. */
+  /**
+   * Updates the greatest timestamp for a batch that is in the file, and adds index entries if the index
+   * interval has passed. Recovery calls it for each batch, too.
+   */
   noteBatch(position: number, sizeBytes: number, last: Offset, maxTimestampMs: number): void {
     if (maxTimestampMs > this.maxTimestampMs) {
       this.#maxTimestampMs = maxTimestampMs;
       this.#offsetOfMaxTimestamp = last;
     }
+    // The entries are added before the batch is counted, and name the position at which the batch begins.
     if (this.#bytesSinceLastEntry > this.indexIntervalBytes) {
       this.offsetIndex.append(last, position); // IDX-001, IDX-002, IDX-007
       this.timeIndex.maybeAppend(this.maxTimestampMs, this.#offsetOfMaxTimestamp); // IDX-003
@@ -266,7 +277,7 @@ export class LogSegment {
         if (!held) return;
         held = false;
         this.#pins--;
-        this.#closeIfDone();
+        this.#closeIfUnpinned();
       },
     };
   }
@@ -277,26 +288,33 @@ export class LogSegment {
    */
   resume(): { readonly endOffset: Offset; readonly endPosition: number } {
     this.checkIndexes();
-    const walked = this.#walkTail();
+    const walked = this.#scanTail();
     if (walked !== undefined && this.#indexesEndBefore(walked.endOffset)) return walked;
     this.rebuildIndexes(); // The last entry pointed at no batch, or not at the one it names.
-    return this.#walkTail() ?? { endOffset: this.baseOffset, endPosition: 0 };
+    return this.#scanTail() ?? { endOffset: this.baseOffset, endPosition: 0 };
   }
 
-  /** An index entry beyond the last record would conflict with the next append. */
+  /**
+   * Whether all entries of both indexes are below `endOffset`. An index entry beyond the last record would
+   * conflict with the next append.
+   */
   #indexesEndBefore(endOffset: Offset): boolean {
     const { offsetIndex, timeIndex } = this;
     const offsets = offsetIndex.count === 0 || offsetIndex.entry(offsetIndex.count - 1).offset < endOffset;
     return offsets && (timeIndex.count === 0 || timeIndex.last.offset < endOffset);
   }
 
-  /** From the batch of the last entry on; `undefined` when no batch is there. */
-  #walkTail(): { endOffset: Offset; endPosition: number } | undefined {
+  /**
+   * Scans the batches from the last index entry on, and returns where they end, or `undefined` if no batch is
+   * there. It updates the greatest timestamp and the bytes since that entry.
+   */
+  #scanTail(): { endOffset: Offset; endPosition: number } | undefined {
     const { count } = this.offsetIndex;
     const start = count === 0 ? 0 : this.offsetIndex.entry(count - 1).position;
     let end: number = this.baseOffset;
     let upTo: number | undefined;
     this.#bytesSinceLastEntry = 0;
+
     batchScanner.open(this.file, start, this.#sizeBytes);
     while (batchScanner.next() && this.canFollow(end, batchScanner)) {
       end = batchScanner.lastOffset + 1;
@@ -307,6 +325,7 @@ export class LogSegment {
         this.#offsetOfMaxTimestamp = offset(batchScanner.lastOffset);
       }
     }
+
     if (upTo === undefined) return undefined;
     return { endOffset: offset(end), endPosition: upTo };
   }
@@ -333,7 +352,10 @@ export class LogSegment {
     this.#sizeBytes = sizeBytes;
   }
 
-  /** Called when the segment stops growing: adds its largest timestamp to the time index. */
+  /**
+   * Finishes a segment that stops growing: adds its largest timestamp to the time index, writes the indexes,
+   * and trims a preallocated file.
+   */
   becomeInactive(): void {
     if (this.maxTimestampMs >= 0) this.timeIndex.maybeAppend(this.maxTimestampMs, this.#offsetOfMaxTimestamp);
     this.writeIndexes(); // LOG-007
@@ -363,7 +385,7 @@ export class LogSegment {
   /** Closes the file when no response sends from it. */
   close(): void {
     this.#closing = true;
-    this.#closeIfDone();
+    this.#closeIfUnpinned();
   }
 
   /** Renames all files, without effect on open readers. @requirement LOG-010 RCV-004 */
@@ -380,7 +402,8 @@ export class LogSegment {
     this.#files.remove();
   }
 
-  #closeIfDone(): void {
+  /** Closes the log file if `close` was called and no region is pinned. */
+  #closeIfUnpinned(): void {
     if (this.#closing && this.#pins === 0) this.file.close(); // RET-008
   }
 

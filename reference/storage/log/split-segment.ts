@@ -32,6 +32,7 @@ export function splitSegment(
   copy(disk, segment, 0, position, head.path('log'));
   copy(disk, segment, position, segment.sizeBytes, tail.path('log'));
   disk.syncDirectory(directory);
+
   for (const part of [tail, head]) part.moveTo('swap'); // RCV-004: from the highest base down.
   segment.remove();
   for (const part of [head, tail]) part.moveTo('');

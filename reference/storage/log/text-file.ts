@@ -13,6 +13,7 @@ import { readWholeFile } from '../../core/ports/whole-file.ts';
 /** A line for each of a million partitions. */
 const LARGEST_TEXT_BYTES = 64 * 1024 * 1024;
 
+/** Replaces a text file atomically and durably, by way of a temporary file. */
 export function replaceFile(disk: Disk, directory: string, name: string, text: string): void {
   const path = `${directory}/${name}`;
   const file = disk.open(`${path}.tmp`, 'create');

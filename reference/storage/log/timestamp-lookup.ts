@@ -21,7 +21,7 @@ import type { TimestampedOffset } from './log-results.ts';
 import type { LogSegment } from './segment.ts';
 
 /** Which record of a batch is wanted. */
-type Wanted = (record: StoredRecord) => boolean;
+type RecordPredicate = (record: StoredRecord) => boolean;
 
 /**
  * The first record, in the order of offsets, with timestamp ≥ target. A segment is skipped by its greatest
@@ -34,15 +34,15 @@ export function findByTimestamp(
   compression: Compression,
 ): TimestampedOffset | undefined {
   const targetMs = typeof target === 'number' ? target : Number.MAX_SAFE_INTEGER;
-  const isLate: Wanted = (record) => record.timestamp >= targetMs && record.timestamp >= target;
-  const wanted: Wanted = (record) => isLate(record) && record.offset >= startOffset; // LOF-008, IDX-008
+  const isLate: RecordPredicate = (record) => record.timestamp >= targetMs && record.timestamp >= target;
+  const wanted: RecordPredicate = (record) => isLate(record) && record.offset >= startOffset; // LOF-008, IDX-008
 
   // OURS: the greatest timestamp may be that of a removed record. Apache Kafka then searches no further.
   for (const segment of segments.filter((one) => one.maxTimestampMs >= targetMs)) {
     segment.checkIndexes();
     const hint = segment.timeIndex.lookup(targetMs).offset;
     const from = positionOf(segment, hint > startOffset ? hint : startOffset);
-    const found = findFrom(segment, from, targetMs, wanted, compression);
+    const found = findRecordFrom(segment, from, targetMs, wanted, compression);
     if (found !== undefined) return found; // LOF-003
   }
   return undefined; // LOF-004
@@ -62,10 +62,11 @@ export function findMaxTimestamp(
     if (segment.maxTimestampMs > (youngest?.maxTimestampMs ?? -Infinity)) youngest = segment;
   }
   if (youngest === undefined) return undefined;
+
   const { maxTimestampMs } = youngest;
   const from = positionOf(youngest, youngest.offsetOfMaxTimestamp);
-  const wanted: Wanted = ({ timestamp }) => timestamp >= maxTimestampMs;
-  return findFrom(youngest, from, maxTimestampMs, wanted, compression);
+  const wanted: RecordPredicate = ({ timestamp }) => timestamp >= maxTimestampMs;
+  return findRecordFrom(youngest, from, maxTimestampMs, wanted, compression);
 }
 
 /** The position of the batch with this offset. A wrong index entry does not change the result. */
@@ -73,11 +74,15 @@ function positionOf(segment: LogSegment, at: Offset): number {
   return segment.find(at)?.position ?? 0;
 }
 
-function findFrom(
+/**
+ * Returns the first wanted record from the file position `from` on. It skips batches whose greatest timestamp
+ * is below `atLeastMs`.
+ */
+function findRecordFrom(
   segment: LogSegment,
   from: number,
   atLeastMs: number,
-  wanted: Wanted,
+  wanted: RecordPredicate,
   compression: Compression,
 ): TimestampedOffset | undefined {
   batchScanner.open(segment.file, from, segment.sizeBytes);
@@ -87,6 +92,7 @@ function findFrom(
     const bytes = readBatch(segment.file, position, sizeBytes);
     const found = recordsIn(bytes, magic, compression).find(wanted);
     if (found === undefined) continue;
+
     return {
       timestamp: found.timestamp,
       offset: offset(found.offset),

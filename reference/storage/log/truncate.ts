@@ -24,6 +24,7 @@ export function truncateTo(state: LogState, target: Offset, now: Now): undefined
     state.epochs.truncateFromEnd(logEndOffset); // The leader may lack an epoch without records, too.
     return;
   }
+
   const at = segments.findLastIndex(({ baseOffset }) => baseOffset <= target);
   const last = segments[at];
   if (last === undefined) {
@@ -31,14 +32,17 @@ export function truncateTo(state: LogState, target: Offset, now: Now): undefined
     restartAt(state, state.config.tiered ? offset(Math.min(logStartOffset, target)) : target, now);
     return;
   }
+
   const cut = last.find(target);
   state.logStartOffset = offset(Math.min(logStartOffset, target));
   const end = offset(Math.max(state.logStartOffset, Math.min(target, cut?.baseOffset ?? target)));
   state.durability.lowerRecoveryPoint(end);
+
   const behind = segments.splice(at + 1).reverse();
   retire(state, behind, now);
   // Sync before the file is truncated, or a power failure could leave a gap between it and a later segment.
   if (behind.length > 0) state.ports.disk.syncDirectory(state.directory);
+
   last.truncateFile(cut?.position ?? last.sizeBytes);
   last.rebuildIndexes();
   last.flush();
@@ -46,8 +50,8 @@ export function truncateTo(state: LogState, target: Offset, now: Now): undefined
 }
 
 /**
- * The log is empty and begins at `start`. Its first segment may begin earlier, for a first batch that lies across
- * the start.
+ * Deletes all records, and lets the empty log begin at `start`. Its first segment may begin earlier, for a
+ * first batch that lies across the start.
  * @requirement REP-002
  */
 export function restartAt(state: LogState, start: Offset, now: Now, firstBase: Offset = start): undefined {
@@ -60,7 +64,7 @@ export function restartAt(state: LogState, start: Offset, now: Now, firstBase: O
   endAt(state, start, [], now);
 }
 
-/** One empty segment takes the place of all. */
+/** Replaces all segments with one empty segment at `base`. */
 export function beginSegmentsAt(state: LogState, base: Offset, now: Now): void {
   const { ports, config, segments, directory } = state;
   retire(state, segments.toReversed(), now);
@@ -80,12 +84,14 @@ export function endAt(state: LogState, end: Offset, changed: readonly LogSegment
   state.highestCopiedOffset = Math.min(state.highestCopiedOffset, end - 1);
   state.durability.lowerRecoveryPoint(end);
   state.durability.raiseRecoveryPoint(localStartOf(state));
+
   const logDir = { disk: ports.disk, directory, digest: ports.digest };
   const bases = segments.map(({ baseOffset }) => baseOffset);
   removeStraySnapshots(logDir, bases, end);
   ports.disk.syncDirectory(directory);
   state.epochs.truncateFromEnd(end); // LEC-002
   state.epochs.write(); // Recovery adds epochs to the file, and removes none that began before the end of the log.
+
   const loaded = loadProducers(logDir, {
     segments,
     recovered: new Set(changed), // Their transaction indexes are rebuilt.

@@ -20,6 +20,10 @@ export interface AssignedBatch {
   readonly maxTimestampMs: number;
 }
 
+/**
+ * Splits the bytes into batches, and patches consecutive offsets from `start` on and the leader epoch into
+ * them, without validation.
+ */
 export function assignTrusted(records: Uint8Array, start: Offset, leaderEpoch: LeaderEpoch): AssignedBatch[] {
   const { positions, end } = batchesIn(records);
   assert(end === records.length, 'batches of this node are whole');

@@ -8,7 +8,7 @@
 import { leaderEpoch, offset } from '../../core/base/ids.ts';
 import type { Digest } from '../../core/ports/codecs.ts';
 import { decodeSnapshot } from '../idempotence/producer-snapshot.ts';
-import { isCountable, isInt32 } from '../log/checkpoint-file.ts';
+import { isInt32, isSafeInteger } from '../log/checkpoint-file.ts';
 import type { EpochEntry } from '../log/leader-epoch-cache.ts';
 import type { LocalStart } from '../log/local-start.ts';
 import { epochAt } from './lineage.ts';
@@ -36,7 +36,7 @@ function parseEpochs(checkpoint: Uint8Array): EpochEntry[] | undefined {
   const entries: EpochEntry[] = [];
   for (const line of lines) {
     const [epoch = '', start = ''] = line.split(' ');
-    if (!isInt32(epoch) || !isCountable(start)) return undefined;
+    if (!isInt32(epoch) || !isSafeInteger(start)) return undefined;
     const entry = { epoch: leaderEpoch(Number(epoch)), startOffset: offset(Number(start)) };
     const last = entries.at(-1);
     if (last !== undefined && (entry.epoch <= last.epoch || entry.startOffset < last.startOffset))
