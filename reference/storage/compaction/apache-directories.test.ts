@@ -2,7 +2,7 @@
  * Goal    our cleaner makes of Apache Kafka's segments what Apache Kafka's cleaner made of them, byte for byte.
  * Method  directories that were stopped after a cleaning hold both: the new segments, and the old ones,
  *         renamed to `.deleted` and not yet removed. The old ones are put back in force, our cleaner cleans
- *         them at the time of that round (the horizon tells it), and the files are compared.
+ *         them at the time of that cleaning (the horizon tells it), and the files are compared.
  */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
@@ -31,7 +31,7 @@ interface Cleaned {
   readonly image: string;
   readonly topic: string;
   readonly retentionMs: number;
-  /** Bases of the segments as they were before the last round, and where its dirty part began. */
+  /** Bases of the segments as they were before the last cleaning, and where its dirty part began. */
   readonly before: readonly number[];
   readonly firstDirty: number;
   readonly after: readonly number[];
@@ -76,8 +76,8 @@ function contentOf(disk: SimDisk, path: string): Uint8Array {
   return bytes;
 }
 
-/** The youngest horizon was set by the last round. */
-function timeOfRound(segments: readonly Uint8Array[], retentionMs: number): number {
+/** The youngest horizon was set by the last cleaning. */
+function timeOfCleaning(segments: readonly Uint8Array[], retentionMs: number): number {
   let youngest = 0;
   for (const bytes of segments) {
     for (let at = 0; at < bytes.length; at += sizeInBytes(bytes, at)) {
@@ -87,7 +87,7 @@ function timeOfRound(segments: readonly Uint8Array[], retentionMs: number): numb
   return youngest - retentionMs;
 }
 
-/** Puts the segments from before the round back in force. */
+/** Puts the segments from before the cleaning back in force. */
 function putBack(disk: SimDisk, { topic, before, after, firstDirty }: Cleaned): void {
   for (const suffix of SUFFIXES) {
     for (const base of after) {
@@ -105,12 +105,12 @@ function putBack(disk: SimDisk, { topic, before, after, firstDirty }: Cleaned): 
   checkpoint.close();
 }
 
-test.each(last)('$image: the last round over $topic', (cleaned) => {
+test.each(last)('$image: the last cleaning over $topic', (cleaned) => {
   const { image, topic, retentionMs, after } = cleaned;
   const disk = newDisk();
   untar(readFileSync(new URL(`../../../spec/fixtures/data-dirs/${image}.tar.gz`, import.meta.url)), disk);
   const expected = after.map((base) => contentOf(disk, fileOf(topic, base, 'log')));
-  const wall = timeOfRound(expected, retentionMs);
+  const wall = timeOfCleaning(expected, retentionMs);
   const at = (ms: number): Now => ({ monotonicMs: monotonicMs(ms), wallMs: wallMs(wall) });
   putBack(disk, cleaned);
 

@@ -1,10 +1,10 @@
 /**
  * Cleans one batch: removes it, keeps it unchanged, rewrites it with fewer records, or keeps only its header.
  *
- * Shape   a `BatchFilter` is created for one round and gets the batches in the order of the log. It returns the bytes to write (a
+ * Shape   a `BatchFilter` is created for one cleaning and gets the batches in the order of the log. It returns the bytes to write (a
  *         view of its input if nothing changed), or `undefined` if the batch is removed.
  * Units   offsets count records; times are wall milliseconds.
- * Errors  `CannotClean` for corrupt bytes: it ends the round, and the log is marked as uncleanable.
+ * Errors  `CannotClean` for corrupt bytes: it ends the cleaning, and the log is marked as uncleanable.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/MemoryRecords.java#filterTo,
  *         core/src/main/scala/kafka/log/LogCleaner.scala#cleanInto, #shouldRetainRecord; KIP-534
  */
@@ -29,12 +29,12 @@ export interface LastOfProducer {
   readonly producerEpoch: number;
 }
 
-/** The parameters of one round of cleaning. */
-export interface RoundRules {
+/** The parameters of one cleaning. */
+export interface CleaningRules {
   readonly map: OffsetMap;
   /** The offset map covers the offsets below this one. */
   readonly mapEnd: number;
-  /** The first offset that the round does not clean. */
+  /** The first offset that the cleaning does not clean. */
   readonly upperEnd: number;
   readonly nowMs: number;
   readonly deleteRetentionMs: number;
@@ -49,13 +49,13 @@ const cursor = new RecordCursor();
 export class BatchFilter {
   /** Segments of the old formats keep their tombstones until they were clean for delete.retention.ms. */
   keepsLegacyTombstones = true;
-  readonly #rules: RoundRules;
+  readonly #rules: CleaningRules;
   readonly #ports: BatchPorts;
   readonly #legacyRules: LegacyRules;
   /** The indexes of the retained records of the current batch. */
   #kept = new Int32Array(256);
 
-  constructor(rules: RoundRules, ports: BatchPorts) {
+  constructor(rules: CleaningRules, ports: BatchPorts) {
     this.#rules = rules;
     this.#ports = ports;
     this.#legacyRules = {
@@ -75,17 +75,22 @@ export class BatchFilter {
     return cursor.valueLength >= 0 || keepsTombstones; // CMP-004, CMP-005
   }
 
-  /** The bytes to write to the new segment. @requirement CMP-016 */
+  /**
+   * Cleans one batch, and returns the bytes to write to the new segment, or `undefined` if the batch is
+   * removed.
+   * @requirement CMP-016
+   */
   filter(batch: BatchAt): Uint8Array | undefined {
     const { bytes, at, sizeBytes } = batch;
     if (header.magic(bytes, at) < 2) return filterLegacy(batch, this.#ports, this.#legacyRules);
     if (!isIntact(bytes, at, sizeBytes, this.#ports.digest)) {
       throw new CannotClean(`the batch at offset ${header.baseOffset(bytes, at)} has a wrong checksum`);
     }
+
     const isMarker = header.isControlBatch(bytes, at);
     const isVoid = this.#isVoid(batch, isMarker);
     const isDropped = isMarker ? isVoid && this.#isPastHorizon(bytes, at) : isVoid; // CMP-032
-    const kept = isDropped ? NOTHING : this.#choose(batch, isMarker);
+    const kept = isDropped ? NOTHING : this.#chooseRecords(batch, isMarker);
     if (kept.count > 0) return this.#rewritten(batch, kept, isMarker && isVoid);
     // CMP-007, CMP-008
     return this.#mustKeepHeader(bytes, at, isMarker) ? emptiedBatch(batch, this.#ports.digest) : undefined;
@@ -100,16 +105,18 @@ export class BatchFilter {
     return transactions.onMarker(id, last, markerKind({ bytes, at, sizeBytes }, this.#ports));
   }
 
+  /** Whether the batch has a delete horizon, and the cleaning began at or after it. */
   #isPastHorizon(bytes: Uint8Array, at: number): boolean {
     return header.hasDeleteHorizon(bytes, at) && header.baseTimestamp(bytes, at) <= this.#rules.nowMs;
   }
 
   /** Iterates over the records and notes those that are retained. */
-  #choose({ bytes, at, sizeBytes }: BatchAt, isMarker: boolean): KeptRecords {
+  #chooseRecords({ bytes, at, sizeBytes }: BatchAt, isMarker: boolean): KeptRecords {
     openRecords(cursor, bytes, at, sizeBytes, this.#ports.compression);
     // Limits the allocation: a corrupt count is detected only during the iteration.
     const most = Math.min(cursor.count, cursor.bytes.length);
     if (this.#kept.length < most) this.#kept = new Int32Array(most * 2);
+
     const base = header.baseOffset(bytes, at);
     const keepsTombstones = !this.#isPastHorizon(bytes, at);
     let count = 0;
@@ -119,10 +126,15 @@ export class BatchFilter {
       this.#kept[count++] = cursor.index;
       if (cursor.valueLength < 0) hasTombstone = true; // CMP-033
     }
+
     if (cursor.damage !== undefined) throw new CannotClean(`the batch at offset ${base}: ${cursor.damage}`);
     return { count, indexes: this.#kept, hasTombstone, cursor };
   }
 
+  /**
+   * Returns the batch with only the kept records. It sets a delete horizon if a tombstone or a marker without
+   * data still needs one. A batch that needs no change is returned as a view.
+   */
   #rewritten(batch: BatchAt, kept: KeptRecords, isVoidMarker: boolean): Uint8Array {
     const { bytes, at, sizeBytes } = batch;
     const needsHorizon = (kept.hasTombstone || isVoidMarker) && !header.hasDeleteHorizon(bytes, at); // CMP-005
@@ -132,8 +144,12 @@ export class BatchFilter {
     return rewrittenBatch(batch, kept, needsHorizon ? nowMs + deleteRetentionMs : undefined, this.#ports);
   }
 
+  /**
+   * Whether a batch without retained records must stay as an empty batch: it is the last of the cleaned
+   * range, or the last of a producer that the log still knows.
+   */
   #mustKeepHeader(bytes: Uint8Array, at: number, isMarker: boolean): boolean {
-    if (header.nextOffset(bytes, at) === this.#rules.upperEnd) return true; // It preserves the last offset of the round.
+    if (header.nextOffset(bytes, at) === this.#rules.upperEnd) return true; // It preserves the last offset of the cleaning.
     const last = this.#rules.lastOf.get(header.exactProducerId(bytes, at));
     if (last === undefined) return false;
     return last.lastDataOffset === undefined
@@ -141,12 +157,16 @@ export class BatchFilter {
       : header.lastOffset(bytes, at) === last.lastDataOffset; // CMP-007
   }
 
-  /** A fast path: the first pass has noted records whose keys it saw again, which saves their lookup. */
+  /** Whether the first pass has noted that a later record has the same key. This fast path saves a lookup. */
   #isKnownAsReplaced(offset: number): boolean {
     return this.#rules.map.replaced.has(offset);
   }
 
-  /** Like `#keeps`, for a record of format 0 or 1. These formats need no empty batch at the end of a round. @requirement CMP-030 */
+  /**
+   * Whether compaction retains a record of format 0 or 1. These formats need no empty batch at the end of a
+   * cleaning.
+   * @requirement CMP-030
+   */
   #keepsOld({ offset, key, value }: OldRecord): boolean {
     const { map, mapEnd } = this.#rules;
     if (offset >= mapEnd) return true;

@@ -1,5 +1,5 @@
 /**
- * Goal    CMP-006 and CMP-013 together: a round that begins in the middle of a segment, behind the marker
+ * Goal    CMP-006 and CMP-013 together: a cleaning that begins in the middle of a segment, behind the marker
  *         of an aborted transaction, knows that what the same producer writes later is not of that
  *         transaction.
  * Method  a transcript; the map is full in front of the later transaction, which deletes a key. Apache
@@ -46,7 +46,7 @@ test('CMP-006, CMP-013: a tombstone after an ABORT marker still deletes its key'
   plain('b');
   transact(0, [record('v', T0, 'aborted')], false);
   plain('c', 'd');
-  plain('e'); // The fifth key: the first round ends in front of it.
+  plain('e'); // The fifth key: the first cleaning ends in front of it.
   transact(1, [{ ...record('', T0, 'gone'), value: null }], true);
   put(log, batchOf([record('z'.repeat(500), T0, 'z')]));
   log.updateHighWatermark(log.logEndOffset);

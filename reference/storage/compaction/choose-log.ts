@@ -24,14 +24,14 @@ export interface LogView {
   readonly logStartOffset: Offset;
   readonly logEndOffset: Offset;
   readonly lastStableOffset: Offset;
-  /** End of its last round, as the checkpoint says. */
+  /** End of its last cleaning, as the checkpoint says. */
   readonly checkpoint: Offset | undefined;
   readonly minCompactionLagMs: number;
   readonly maxCompactionLagMs: number;
   readonly minCleanableDirtyRatio: number;
 }
 
-/** The range that a round would clean. */
+/** The range that a cleaning would clean. */
 export interface CleanableRange {
   readonly firstDirtyOffset: Offset;
   /** The first uncleanable offset, which is the base offset of a segment. */
@@ -50,10 +50,15 @@ export function filthiest<L extends { readonly range: CleanableRange }>(logs: re
   );
 }
 
+/**
+ * Computes the offsets of a log that can be cleaned now, their share of its bytes, and whether a cleaning is
+ * due.
+ */
 export function cleanableRange(log: LogView, nowMs: number): CleanableRange {
   const { segments } = log;
   const firstDirty = firstDirtyOffset(log);
-  const upperEnd = segments[upperSegment(log, firstDirty, nowMs)]!.baseOffset;
+  const upperEnd = segments[firstUncleanableSegment(log, firstDirty, nowMs)]!.baseOffset;
+
   const cleanBytes = sizeOf(segments.filter(({ baseOffset }) => baseOffset < firstDirty));
   const cleanable = segments
     .slice(containing(segments, firstDirty))
@@ -61,19 +66,23 @@ export function cleanableRange(log: LogView, nowMs: number): CleanableRange {
   const cleanableBytes = sizeOf(cleanable);
   const totalBytes = cleanBytes + cleanableBytes;
   const dirtyRatio = totalBytes === 0 ? 0 : cleanableBytes / totalBytes;
+
   const isOverdue = cleanableBytes > 0 && isPastMaxLag(log, firstDirty, nowMs); // CMP-012
   const isDue = dirtyRatio > log.minCleanableDirtyRatio || isOverdue; // CMP-011, CMP-019
   return { firstDirtyOffset: firstDirty, upperEnd, cleanableBytes, dirtyRatio, isDue };
 }
 
-/** The end of the last round, unless its checkpoint is outside the log. */
+/**
+ * The offset at which the last cleaning ended, or the log start offset if the checkpoint is missing or
+ * outside the log.
+ */
 export function firstDirtyOffset({ checkpoint, logStartOffset, logEndOffset }: LogView): Offset {
   const isInside = checkpoint !== undefined && checkpoint >= logStartOffset && checkpoint <= logEndOffset;
   return isInside ? checkpoint : logStartOffset; // CMP-020
 }
 
 /** The index of the first uncleanable segment. */
-function upperSegment(log: LogView, firstDirty: Offset, nowMs: number): number {
+function firstUncleanableSegment(log: LogView, firstDirty: Offset, nowMs: number): number {
   const { segments, minCompactionLagMs, lastStableOffset } = log;
   const active = segments.length - 1;
   const unstable = containing(segments, lastStableOffset);

@@ -1,9 +1,9 @@
 /**
- * One round of cleaning: builds the offset map from the dirty part, then copies each group of segments into a new segment that
+ * One cleaning: builds the offset map from the dirty part, then copies each group of segments into a new segment that
  * replaces them.
  *
  * Shape   a generator: each step does a slice of the work, yields its cost and receives the time of the next turn. It returns the
- *         end offset of the round, or `undefined` if the log has changed meanwhile. If it is aborted (`return()`), it deletes its
+ *         end offset of the cleaning, or `undefined` if the log has changed meanwhile. If it is aborted (`return()`), it deletes its
  *         unfinished segment.
  * Units   offsets count records; a cost is bytes; times are those of `Now`.
  * Errors  `CannotClean` for corrupt bytes, and for more than a segment can hold; `DiskFault` from the disk.
@@ -16,21 +16,26 @@ import * as header from '../../core/records/batch-header.ts';
 import { legacyTimestamp } from '../../core/records/legacy.ts';
 import { LARGEST_SEGMENT_BYTES } from '../index/offset-index.ts';
 import { type AppendedBatch, LogSegment } from '../log/segment.ts';
-import { BatchFilter, type LastOfProducer, type RoundRules } from './batch-filter.ts';
+import { BatchFilter, type CleaningRules, type LastOfProducer } from './batch-filter.ts';
 import { CannotClean } from './cannot-clean.ts';
 import { CleanedTransactions } from './cleaned-transactions.ts';
+import { abortedIn, type CleaningTools, costOf, SLICE_COST } from './cleaning-tools.ts';
 import { groupSegments } from './group-segments.ts';
 import { readDirtyPart } from './read-dirty-part.ts';
-import { abortedIn, costOf, type RoundTools, SLICE_COST } from './round-tools.ts';
 import { segmentBatches } from './segment-batches.ts';
 
-export type Round = Generator<number, Offset | undefined, Now>;
+export type Cleaning = Generator<number, Offset | undefined, Now>;
 
-/** @requirement CMP-002 CMP-003 */
-export function* cleanLog(tools: RoundTools, began: Now): Round {
+/**
+ * Compacts one log in slices: builds the offset map, and then replaces each group of segments with a cleaned
+ * one. Returns the offset up to which the log is clean, or `undefined` if a group could not be replaced.
+ * @requirement CMP-002 CMP-003
+ */
+export function* cleanLog(tools: CleaningTools, began: Now): Cleaning {
   const { log, range } = tools;
   const mapEnd = yield* readDirtyPart(tools);
-  const rules: RoundRules = {
+
+  const rules: CleaningRules = {
     map: tools.map,
     mapEnd,
     upperEnd: range.upperEnd,
@@ -40,15 +45,17 @@ export function* cleanLog(tools: RoundTools, began: Now): Round {
     transactions: new CleanedTransactions(),
     convertsOldFormats: tools.convertsOldFormats,
   };
-  const copy = new Copy(tools, rules, began);
+
+  const copier = new SegmentCopier(tools, rules, began);
   const segments = log.segments.filter(({ baseOffset }) => baseOffset < mapEnd);
   for (const group of groupsOf(segments, tools)) {
-    if (!(yield* copy.group(group))) return undefined;
+    if (!(yield* copier.cleanGroup(group))) return undefined;
   }
   return offset(mapEnd);
 }
 
-function groupsOf(segments: readonly LogSegment[], { log, range }: RoundTools): LogSegment[][] {
+/** Groups adjacent segments that fit into one segment under the limits of the log. */
+function groupsOf(segments: readonly LogSegment[], { log, range }: CleaningTools): LogSegment[][] {
   const sized = segments.map((segment) => ({
     segment,
     baseOffset: segment.baseOffset,
@@ -62,7 +69,7 @@ function groupsOf(segments: readonly LogSegment[], { log, range }: RoundTools): 
 }
 
 /** The last batch of each remembered producer, which proves its sequence and epoch. @requirement CMP-007 */
-function lastOfProducers({ log }: RoundTools): Map<Int64, LastOfProducer> {
+function lastOfProducers({ log }: CleaningTools): Map<Int64, LastOfProducer> {
   return new Map(
     log.producers
       .entries()
@@ -73,15 +80,15 @@ function lastOfProducers({ log }: RoundTools): Map<Int64, LastOfProducer> {
   );
 }
 
-/** The second half of a round. */
-class Copy {
-  readonly #tools: RoundTools;
-  readonly #rules: RoundRules;
+/** The second pass of a cleaning, which copies the retained records into new segments. */
+class SegmentCopier {
+  readonly #tools: CleaningTools;
+  readonly #rules: CleaningRules;
   readonly #filter: BatchFilter;
   readonly #legacyHorizonMs: number;
   readonly #now: Now;
 
-  constructor(tools: RoundTools, rules: RoundRules, now: Now) {
+  constructor(tools: CleaningTools, rules: CleaningRules, now: Now) {
     this.#tools = tools;
     this.#rules = rules;
     this.#filter = new BatchFilter(rules, tools.ports);
@@ -90,7 +97,7 @@ class Copy {
   }
 
   /** Cleans adjacent segments into one; false if the log has changed meanwhile. */
-  *group(group: readonly LogSegment[]): Generator<number, boolean, Now> {
+  *cleanGroup(group: readonly LogSegment[]): Generator<number, boolean, Now> {
     const { log } = this.#tools;
     const made = { config: log.config, nowMs: this.#now.wallMs, rollJitterMs: 0 };
     const cleaned = LogSegment.createCleaned(log.logDir.disk, log.directory, group[0]!.baseOffset, made);
@@ -98,10 +105,12 @@ class Copy {
     try {
       this.#rules.transactions.retained = [];
       let now = this.#now;
-      for (const segment of group) now = yield* this.#segment(segment, cleaned, now);
+      for (const segment of group) now = yield* this.#cleanSegment(segment, cleaned, now);
       for (const transaction of this.#rules.transactions.retained) cleaned.txnIndex.append(transaction); // CMP-006
+
       cleaned.becomeInactive();
       cleaned.modifiedAtMs = group.at(-1)!.modifiedAtMs; // CMP-023, CMP-026
+
       if (!group.every((segment) => log.segments.includes(segment))) return false;
       isSwapped = log.replaceSegments([cleaned], group, now) === undefined; // CMP-010
       return isSwapped;
@@ -110,12 +119,17 @@ class Copy {
     }
   }
 
-  *#segment(segment: LogSegment, cleaned: LogSegment, began: Now): Generator<number, Now, Now> {
+  /**
+   * Appends the retained batches of `segment` to `cleaned`. It yields the cost of each slice, and returns the
+   * time of the last turn.
+   */
+  *#cleanSegment(segment: LogSegment, cleaned: LogSegment, began: Now): Generator<number, Now, Now> {
     const { log, buffer } = this.#tools;
     const next = log.segments[log.segments.indexOf(segment) + 1];
     const end = next?.baseOffset ?? this.#rules.upperEnd;
     this.#rules.transactions.expect(abortedIn(log, segment.baseOffset, end));
     this.#filter.keepsLegacyTombstones = segment.modifiedAtMs > this.#legacyHorizonMs; // CMP-026
+
     let now = began;
     let cost = 0;
     for (const batch of segmentBatches(segment, 0, buffer)) {
@@ -124,12 +138,13 @@ class Copy {
       if (kept !== undefined) {
         // Old messages grow when they are converted to format 2.
         if (cleaned.sizeBytes + kept.length > LARGEST_SEGMENT_BYTES) throw new CannotClean(OUTGROWN);
-        cleaned.append(appendOf(kept));
+        cleaned.append(appendedBatchOf(kept));
       }
       if (cost < SLICE_COST) continue;
       now = yield cost;
       cost = 0;
     }
+
     if (cost > 0) now = yield cost;
     return now;
   }
@@ -138,8 +153,8 @@ class Copy {
 const OUTGROWN = 'the retained records do not fit into one segment';
 
 /** The offsets and the timestamp that `LogSegment.append` needs. */
-function appendOf(bytes: Uint8Array): AppendedBatch {
-  if (header.magic(bytes, 0) !== 2) return legacyAppendOf(bytes);
+function appendedBatchOf(bytes: Uint8Array): AppendedBatch {
+  if (header.magic(bytes, 0) !== 2) return appendedLegacyBatchOf(bytes);
   return {
     bytes,
     lastOffset: offset(header.lastOffset(bytes, 0)),
@@ -147,14 +162,20 @@ function appendOf(bytes: Uint8Array): AppendedBatch {
   };
 }
 
-/** In formats 0 and 1 the offset of a message is that of its last record. */
-function legacyAppendOf(bytes: Uint8Array): AppendedBatch {
+/**
+ * The fields that `LogSegment.append` needs for a message of format 0 or 1, whose offset is that of its last
+ * record.
+ */
+function appendedLegacyBatchOf(bytes: Uint8Array): AppendedBatch {
   const lastOffset = offset(header.baseOffset(bytes, 0));
   return { bytes, lastOffset, maxTimestampMs: legacyTimestamp(bytes, 0) };
 }
 
-/** These formats have no delete horizon: a segment that was last modified by this time loses its tombstones. */
-function legacyHorizonMs({ log, range }: RoundTools): number {
+/**
+ * The modification time up to which a segment loses its tombstones of formats 0 and 1, which have no delete
+ * horizon. It is delete.retention.ms before that of the last clean segment.
+ */
+function legacyHorizonMs({ log, range }: CleaningTools): number {
   const lastClean = log.segments.findLast(({ baseOffset }) => baseOffset < range.firstDirtyOffset);
   return lastClean === undefined ? 0 : lastClean.modifiedAtMs - log.config.deleteRetentionMs;
 }

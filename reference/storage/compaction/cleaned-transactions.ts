@@ -1,7 +1,7 @@
 /**
  * Tracks transactions while the cleaner reads a log: which data was aborted, and which markers have no data left.
  *
- * Shape   gets the aborted transactions of the next segments, then every batch in the order of the log. A round uses one object to
+ * Shape   gets the aborted transactions of the next segments, then every batch in the order of the log. A cleaning uses one object to
  *         build the offset map and one to copy. `retained` collects the entries for the new transaction index.
  * Units   offsets count records.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala#CleanedTransactionMetadata
@@ -32,9 +32,9 @@ export class CleanedTransactions {
     this.#ahead = [...this.#ahead, ...aborted].sort((a, b) => a.firstOffset - b.firstOffset);
   }
 
-  /** True when the data batch belongs to an aborted transaction. */
+  /** Notes a data batch, and returns whether it belongs to an aborted transaction. */
   onData(producerId: Int64, lastOffset: number, transactional: boolean): boolean {
-    this.#begin(lastOffset);
+    this.#beginAbortedUpTo(lastOffset);
     if (!transactional) return false;
     const ongoing = this.#aborting.get(producerId);
     if (ongoing === undefined) {
@@ -45,9 +45,12 @@ export class CleanedTransactions {
     return true; // CMP-006: aborted data is removed.
   }
 
-  /** True if no batch of the marker's transaction was found, so that the marker can be removed. */
+  /**
+   * Ends the producer's transaction, and returns whether the marker can be removed because no batch of that
+   * transaction was found.
+   */
   onMarker(producerId: Int64, lastOffset: number, kind: MarkerKind): boolean {
-    this.#begin(lastOffset);
+    this.#beginAbortedUpTo(lastOffset);
     if (kind === 'emptied') return true;
     if (kind === 'commit') return !this.#committing.delete(producerId);
     if (kind !== 'abort') return false;
@@ -58,7 +61,8 @@ export class CleanedTransactions {
     return false;
   }
 
-  #begin(upTo: number): void {
+  /** Marks the expected aborted transactions that begin at or below `upTo` as ongoing. */
+  #beginAbortedUpTo(upTo: number): void {
     while (this.#ahead.length > 0 && this.#ahead[0]!.firstOffset <= upTo) {
       const transaction = this.#ahead.shift()!;
       if (this.#aborting.has(transaction.producerId)) continue;

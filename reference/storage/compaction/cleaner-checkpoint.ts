@@ -32,12 +32,12 @@ export class CleanerCheckpoint {
     if (this.#ends.size < rows.size) this.#write(); // CMP-028
   }
 
-  /** End of the last round, or `undefined`. */
+  /** The offset at which the last cleaning of the log ended, or `undefined`. */
   endOf(log: PartitionLog): Offset | undefined {
     return this.#ends.get(log);
   }
 
-  /** Notes the end of a round. */
+  /** Records the offset at which a cleaning ended, and writes the file. */
   note(log: PartitionLog, end: Offset): void {
     this.#ends.set(log, end);
     this.#write();

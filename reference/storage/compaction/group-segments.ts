@@ -22,27 +22,30 @@ export interface GroupLimits {
   readonly upperEnd: Offset;
 }
 
-interface Sums {
+interface GroupSizes {
   readonly first: Offset;
   readonly sizeBytes: number;
   readonly offsetIndexBytes: number;
   readonly timeIndexBytes: number;
 }
 
-/** Groups in the order of the log; each becomes one segment. */
+/**
+ * Divides the segments into groups of adjacent ones, in the order of the log. Each group takes as many as fit
+ * into one segment.
+ */
 export function groupSegments<S extends SizedSegment>(segments: readonly S[], limits: GroupLimits): S[][] {
   const groups: S[][] = [];
-  let sums: Sums | undefined;
+  let sums: GroupSizes | undefined;
   for (const [at, segment] of segments.entries()) {
     // The last offset is not known without reading: it lies before the next segment.
     const last = (segments[at + 1]?.baseOffset ?? limits.upperEnd) - 1;
-    const joined = sums === undefined ? undefined : plus(sums, segment);
+    const joined = sums === undefined ? undefined : addSizes(sums, segment);
     if (joined !== undefined && fits(joined, segment, last, limits)) {
       groups.at(-1)!.push(segment);
       sums = joined;
     } else {
       groups.push([segment]);
-      sums = plus(
+      sums = addSizes(
         { first: segment.baseOffset, sizeBytes: 0, offsetIndexBytes: 0, timeIndexBytes: 0 },
         segment,
       );
@@ -51,14 +54,15 @@ export function groupSegments<S extends SizedSegment>(segments: readonly S[], li
   return groups;
 }
 
-const plus = (sums: Sums, segment: SizedSegment): Sums => ({
+const addSizes = (sums: GroupSizes, segment: SizedSegment): GroupSizes => ({
   first: sums.first,
   sizeBytes: sums.sizeBytes + segment.sizeBytes,
   offsetIndexBytes: sums.offsetIndexBytes + segment.offsetIndexBytes,
   timeIndexBytes: sums.timeIndexBytes + segment.timeIndexBytes,
 });
 
-function fits(joined: Sums, added: SizedSegment, last: number, limits: GroupLimits): boolean {
+/** Whether a group that ends with the segment `added` and the offset `last` fits into one segment. */
+function fits(joined: GroupSizes, added: SizedSegment, last: number, limits: GroupLimits): boolean {
   return (
     joined.sizeBytes <= limits.segmentBytes && // CMP-023
     joined.offsetIndexBytes <= limits.segmentIndexBytes &&

@@ -26,7 +26,7 @@ export function legacyBatch({ bytes, at, sizeBytes }: BatchAt, { compression }: 
   return batch;
 }
 
-/** How the messages of a round are written. */
+/** How the messages of a cleaning are written. */
 export interface LegacyRules {
   /** Into format 2: releases from 4.0 on. */
   readonly convertsOldFormats: boolean;
@@ -35,24 +35,29 @@ export interface LegacyRules {
   readonly keeps: (record: StoredRecord) => boolean;
 }
 
-/** The bytes to write to the new segment; `undefined` if the message is removed. */
+/**
+ * Cleans a message of format 0 or 1, and returns the bytes to write to the new segment, or `undefined` if the
+ * message is removed.
+ */
 export function filterLegacy(batch: BatchAt, ports: BatchPorts, rules: LegacyRules): Uint8Array | undefined {
   const { bytes, at, sizeBytes } = batch;
   const { records, codec = 'none', timestampType, maxTimestamp } = legacyBatch(batch, ports);
   const kept = records.filter(rules.keeps); // CMP-001
   if (kept.length === 0) return undefined;
+
   const logAppendTime = timestampType === 'LogAppendTime';
   if (rules.convertsOldFormats) {
     const stamped = logAppendTime ? { logAppendTime, maxTimestamp } : {};
-    return renewed(kept, { codec, ...stamped }, rules.deleteHorizonMs, ports);
+    return convertedBatch(kept, { codec, ...stamped }, rules.deleteHorizonMs, ports);
   }
+
   if (kept.length === records.length) return bytes.subarray(at, at + sizeBytes); // CMP-025
   const format = magic(bytes, at) === 0 ? 0 : 1; // CMP-025
   return messageSet(kept, { format, codec, logAppendTime }, ports.compression);
 }
 
 /** The records as one batch of format 2, without a producer id. */
-function renewed(
+function convertedBatch(
   kept: readonly StoredRecord[],
   form: Pick<BatchDraft, 'codec' | 'logAppendTime' | 'maxTimestamp'>,
   deleteHorizonMs: number,

@@ -19,7 +19,7 @@ import { isLogError } from '../log/log-results.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import { CannotClean } from './cannot-clean.ts';
 import { type CleanableRange, cleanableRange, filthiest, type LogView } from './choose-log.ts';
-import { cleanLog, type Round } from './clean-log.ts';
+import { type Cleaning, cleanLog } from './clean-log.ts';
 import { CleanerCheckpoint } from './cleaner-checkpoint.ts';
 import { mostKeysIn, OffsetMap } from './offset-map.ts';
 
@@ -48,7 +48,7 @@ const LIKELY_RECORD_BYTES = 32;
 
 interface Running {
   readonly log: PartitionLog;
-  readonly round: Round;
+  readonly cleaning: Cleaning;
 }
 
 export class LogCleaner implements Actor, LogWatcher {
@@ -57,7 +57,7 @@ export class LogCleaner implements Actor, LogWatcher {
   readonly #checkpoints = new Map<PartitionLog['logDir'], CleanerCheckpoint>();
   readonly #uncleanable = new WeakSet<PartitionLog>();
   #running: Running | undefined;
-  #started = false;
+  #hasCheckpoints = false;
   #nextTurnAt: MonotonicMs = monotonicMs(0);
   /** Whether the cleaner is on by the latest configuration. */
   #enabled: { readonly by: BrokerConfig; readonly is: boolean } | undefined;
@@ -75,22 +75,26 @@ export class LogCleaner implements Actor, LogWatcher {
     return this.#isEnabled ? this.#nextTurnAt : undefined;
   }
 
+  /**
+   * Begins a cleaning, or does one slice of the running one. It first aborts a cleaning whose log is gone or
+   * no longer compacted.
+   */
   turn(now: Now): void {
     if (!this.#isEnabled || now.monotonicMs < this.#nextTurnAt) return;
-    if (!this.#started) this.#start();
-    if (this.#running !== undefined && !this.#isStillWanted(this.#running.log)) this.#giveUp(); // CMP-034
-    if (this.#running === undefined) this.#begin(now);
+    if (!this.#hasCheckpoints) this.#loadCheckpoints();
+    if (this.#running !== undefined && !this.#isStillCleanable(this.#running.log)) this.#giveUp(); // CMP-034
+    if (this.#running === undefined) this.#beginCleaning(now);
     else this.#cleanSlice(this.#running, now);
   }
 
-  /** Aborts the current round, and deletes its unfinished segment. */
+  /** Aborts the current cleaning, and deletes its unfinished segment. */
   close(): void {
     this.#giveUp();
   }
 
   /** Carries the checkpoint over to the new log directory. */
   moved(from: PartitionLog, to: PartitionLog): void {
-    if (!this.#started) this.#start();
+    if (!this.#hasCheckpoints) this.#loadCheckpoints();
     if (this.#uncleanable.has(from)) this.#uncleanable.add(to);
     const end = this.#checkpointOf(from).endOf(from);
     if (end === undefined) return;
@@ -98,17 +102,22 @@ export class LogCleaner implements Actor, LogWatcher {
     this.gone(from);
   }
 
-  /** Called after a truncation, which may have removed cleaned records or those of the current round. @requirement REP-003 */
+  /**
+   * Handles a truncation: aborts a running cleaning of the log, and lowers its checkpoint to the active
+   * segment. The truncation may have removed cleaned records, or records that the cleaning has read.
+   * @requirement REP-003
+   */
   truncated(log: PartitionLog): void {
     if (this.#running?.log === log) this.#giveUp();
-    if (!this.#started) this.#start();
+    if (!this.#hasCheckpoints) this.#loadCheckpoints();
     const checkpoint = this.#checkpointOf(log);
     const { baseOffset } = log.segments.at(-1)!;
     if ((checkpoint.endOf(log) ?? 0) > baseOffset) log.logDir.guard(() => checkpoint.note(log, baseOffset));
   }
 
+  /** Removes the checkpoint entry of a log that has left its directory. */
   gone(log: PartitionLog): void {
-    if (!this.#started) this.#start();
+    if (!this.#hasCheckpoints) this.#loadCheckpoints();
     log.logDir.guard(() => this.#checkpointOf(log).forget(log)); // CMP-028
   }
 
@@ -120,6 +129,10 @@ export class LogCleaner implements Actor, LogWatcher {
     return this.#enabled.is;
   }
 
+  /**
+   * Whether the configuration turns the cleaner on, with a thread and an offset map that holds at least one
+   * key.
+   */
   #isEnabledBy(config: BrokerConfig): boolean {
     if (!config.boolean('log.cleaner.enable') || config.number('log.cleaner.threads') < 1) return false;
     const { memoryBytes, loadFactor } = this.#offsetMapSize(config);
@@ -135,8 +148,8 @@ export class LogCleaner implements Actor, LogWatcher {
   }
 
   /** Loads the checkpoints of the logs that exist now. */
-  #start(): void {
-    this.#started = true;
+  #loadCheckpoints(): void {
+    this.#hasCheckpoints = true;
     for (const { directory: logDir, logs } of this.#options.logs.directories()) {
       const checkpoint = new CleanerCheckpoint(logDir);
       this.#checkpoints.set(logDir, checkpoint);
@@ -144,31 +157,40 @@ export class LogCleaner implements Actor, LogWatcher {
     }
   }
 
-  /** Looks for the dirtiest log. */
-  #begin(now: Now): void {
+  /**
+   * Applies retention to the compacted logs, and begins a cleaning of the dirtiest one. It backs off if none
+   * is due.
+   */
+  #beginCleaning(now: Now): void {
     const candidates = [...this.#options.logs.logs()].filter(
       (log) => isCleanable(log) && !this.#uncleanable.has(log), // CMP-015, CMP-022
     );
-    const looked = candidates.flatMap((log) => {
+    const withRanges = candidates.flatMap((log) => {
       log.applyRetention(now); // CMP-024: the cleaner applies retention to compacted logs, so that the two never overlap.
-      const range = log.logDir.guard(() => this.#look(log, now));
+      const range = log.logDir.guard(() => this.#cleanableRangeOf(log, now));
       return isLogError(range) ? [] : [{ log, range }];
     });
-    const chosen = filthiest(looked);
+
+    const chosen = filthiest(withRanges);
     if (chosen === undefined) {
-      this.#nextTurnAt = this.#afterPause(now);
+      this.#nextTurnAt = this.#endOfBackoff(now);
       return;
     }
+
     const { log, range } = chosen;
-    this.#running = { log, round: this.#round(log, range, now) };
+    this.#running = { log, cleaning: this.#newCleaning(log, range, now) };
     this.#nextTurnAt = now.monotonicMs;
   }
 
-  #look(log: PartitionLog, now: Now): CleanableRange {
+  #cleanableRangeOf(log: PartitionLog, now: Now): CleanableRange {
     return cleanableRange(viewOf(log, this.#checkpointOf(log).endOf(log)), now.wallMs);
   }
 
-  #round(log: PartitionLog, range: CleanableRange, now: Now): Round {
+  /**
+   * Creates the generator that cleans a range of the log, with an offset map and a read buffer of the
+   * configured sizes.
+   */
+  #newCleaning(log: PartitionLog, range: CleanableRange, now: Now): Cleaning {
     const config = this.#options.config();
     const threads = config.number('log.cleaner.threads');
     const { memoryBytes, loadFactor } = this.#offsetMapSize(config);
@@ -186,11 +208,14 @@ export class LogCleaner implements Actor, LogWatcher {
     );
   }
 
-  /** Cleans one slice. A failed round is followed by a backoff, like one that found nothing to clean. */
-  #cleanSlice({ log, round }: Running, now: Now): void {
+  /**
+   * Cleans one slice, schedules the next turn, and writes the checkpoint after the last slice. Corrupt data
+   * makes the log uncleanable. A failure is followed by a backoff.
+   */
+  #cleanSlice({ log, cleaning }: Running, now: Now): void {
     const step = log.logDir.guard(() => {
       try {
-        return round.next(now);
+        return cleaning.next(now);
       } catch (failure) {
         if (!(failure instanceof CannotClean || failure instanceof DecompressionFailed)) throw failure;
         this.#uncleanable.add(log); // CMP-022
@@ -200,11 +225,12 @@ export class LogCleaner implements Actor, LogWatcher {
         return undefined;
       }
     });
+
     this.#nextTurnAt = now.monotonicMs;
     if (step === undefined || isLogError(step)) {
       this.#running = undefined;
-      this.#nextTurnAt = this.#afterPause(now);
-    } else if (step.done !== true) this.#nextTurnAt = plus(now, this.#throttleMs(step.value));
+      this.#nextTurnAt = this.#endOfBackoff(now);
+    } else if (step.done !== true) this.#nextTurnAt = timeAfter(now, this.#throttleMs(step.value));
     else {
       this.#running = undefined;
       const end = step.value;
@@ -212,9 +238,12 @@ export class LogCleaner implements Actor, LogWatcher {
     }
   }
 
-  /** Without a pause the node would do nothing else. */
-  #afterPause(now: Now): MonotonicMs {
-    return plus(now, Math.max(1, this.#options.config().number('log.cleaner.backoff.ms')));
+  /**
+   * The time at which log.cleaner.backoff.ms has passed. The backoff is at least 1 ms, or the node would do
+   * nothing else.
+   */
+  #endOfBackoff(now: Now): MonotonicMs {
+    return timeAfter(now, Math.max(1, this.#options.config().number('log.cleaner.backoff.ms')));
   }
 
   /** The time that the I/O throttle allows for this many bytes. */
@@ -223,21 +252,25 @@ export class LogCleaner implements Actor, LogWatcher {
     return Math.floor((bytes / perSecond) * 1000);
   }
 
-  /** Aborts the current round. OURS: its unfinished work is discarded. */
+  /** Aborts the current cleaning. OURS: its unfinished work is discarded. */
   #giveUp(): void {
     const running = this.#running;
     this.#running = undefined;
     // A generator that is left this way still runs its `finally`, which removes files.
-    if (running !== undefined) running.log.logDir.guard(() => void running.round.return(undefined));
+    if (running !== undefined) running.log.logDir.guard(() => void running.cleaning.return(undefined));
   }
 
-  /** Its configuration may have changed since the round began, and the log may have been deleted or moved. */
-  #isStillWanted(log: PartitionLog): boolean {
+  /**
+   * Whether the log still exists and is cleanable. Since the cleaning began, its configuration may have
+   * changed, and it may have been deleted or moved.
+   */
+  #isStillCleanable(log: PartitionLog): boolean {
     if (!isCleanable(log)) return false;
     for (const present of this.#options.logs.logs()) if (present === log) return true;
     return false;
   }
 
+  /** The checkpoint of the log's directory, which is created at the first use. */
   #checkpointOf({ logDir }: PartitionLog): CleanerCheckpoint {
     let checkpoint = this.#checkpoints.get(logDir);
     if (checkpoint === undefined) {
@@ -248,14 +281,15 @@ export class LogCleaner implements Actor, LogWatcher {
   }
 }
 
+/** Whether the log is compacted and online. */
 function isCleanable(log: PartitionLog): boolean {
   if (!log.config.compact || log.offline) return false; // CMP-015
   return true;
 }
 
-const plus = (now: Now, ms: number): MonotonicMs => later(now.monotonicMs, ms);
+const timeAfter = (now: Now, ms: number): MonotonicMs => later(now.monotonicMs, ms);
 
-/** A log as the choice sees it. */
+/** Collects the properties of a log that `cleanableRange` needs. */
 function viewOf(log: PartitionLog, checkpoint: CleanableRange['upperEnd'] | undefined): LogView {
   const { config } = log;
   return {

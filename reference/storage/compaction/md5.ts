@@ -29,15 +29,19 @@ export function md5(bytes: Uint8Array, start: number, length: number, into: Int3
     for (let word = 0; word < 16; word++) block[word] = wordAt(bytes, start + at + word * 4);
     mix();
   }
-  lastBlocks(bytes, start + at, length - at, length);
+  mixLastBlocks(bytes, start + at, length - at, length);
   for (let word = 0; word < 4; word++) into[word] = state[word]!; // For so few words, `set` and `fill` are slower.
 }
 
+/** Reads a little-endian word of 32 bits. */
 const wordAt = (bytes: Uint8Array, at: number): number =>
   bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
 
-/** The rest of the bytes, a one bit, zeros, and the length in bits: one block, or two. */
-function lastBlocks(bytes: Uint8Array, start: number, rest: number, length: number): void {
+/**
+ * Pads the remaining bytes with a one bit, zeros and the length in bits, and mixes the resulting one or two
+ * blocks into the state.
+ */
+function mixLastBlocks(bytes: Uint8Array, start: number, rest: number, length: number): void {
   for (let word = 0; word < 16; word++) block[word] = 0;
   for (let i = 0; i < rest; i++) block[i >> 2]! |= bytes[start + i]! << ((i & 3) * 8);
   block[rest >> 2]! |= 0x80 << ((rest & 3) * 8);
@@ -50,10 +54,10 @@ function lastBlocks(bytes: Uint8Array, start: number, rest: number, length: numb
   mix();
 }
 
-const rotated = (word: number, by: number): number => (word << by) | (word >>> (32 - by));
+const rotateLeft = (word: number, by: number): number => (word << by) | (word >>> (32 - by));
 
 /**
- * One block into the state: four rounds of sixteen steps, written four steps at a time because then no word
+ * Mixes one block into the state: four rounds of sixteen steps, written four steps at a time because then no word
  * has to change places. A round has its own function of three words, its own order of the block and its own
  * rotations.
  */
@@ -62,30 +66,35 @@ function mix(): void {
   let b = state[1]!;
   let c = state[2]!;
   let d = state[3]!;
+
   for (let i = 0; i < 16; i += 4) {
-    a = (b + rotated((a + ((b & c) | (~b & d)) + block[i]! + sines[i]!) | 0, 7)) | 0;
-    d = (a + rotated((d + ((a & b) | (~a & c)) + block[i + 1]! + sines[i + 1]!) | 0, 12)) | 0;
-    c = (d + rotated((c + ((d & a) | (~d & b)) + block[i + 2]! + sines[i + 2]!) | 0, 17)) | 0;
-    b = (c + rotated((b + ((c & d) | (~c & a)) + block[i + 3]! + sines[i + 3]!) | 0, 22)) | 0;
+    a = (b + rotateLeft((a + ((b & c) | (~b & d)) + block[i]! + sines[i]!) | 0, 7)) | 0;
+    d = (a + rotateLeft((d + ((a & b) | (~a & c)) + block[i + 1]! + sines[i + 1]!) | 0, 12)) | 0;
+    c = (d + rotateLeft((c + ((d & a) | (~d & b)) + block[i + 2]! + sines[i + 2]!) | 0, 17)) | 0;
+    b = (c + rotateLeft((b + ((c & d) | (~c & a)) + block[i + 3]! + sines[i + 3]!) | 0, 22)) | 0;
   }
+
   for (let i = 16; i < 32; i += 4) {
-    a = (b + rotated((a + ((d & b) | (~d & c)) + block[(5 * i + 1) & 15]! + sines[i]!) | 0, 5)) | 0;
-    d = (a + rotated((d + ((c & a) | (~c & b)) + block[(5 * i + 6) & 15]! + sines[i + 1]!) | 0, 9)) | 0;
-    c = (d + rotated((c + ((b & d) | (~b & a)) + block[(5 * i + 11) & 15]! + sines[i + 2]!) | 0, 14)) | 0;
-    b = (c + rotated((b + ((a & c) | (~a & d)) + block[(5 * i) & 15]! + sines[i + 3]!) | 0, 20)) | 0;
+    a = (b + rotateLeft((a + ((d & b) | (~d & c)) + block[(5 * i + 1) & 15]! + sines[i]!) | 0, 5)) | 0;
+    d = (a + rotateLeft((d + ((c & a) | (~c & b)) + block[(5 * i + 6) & 15]! + sines[i + 1]!) | 0, 9)) | 0;
+    c = (d + rotateLeft((c + ((b & d) | (~b & a)) + block[(5 * i + 11) & 15]! + sines[i + 2]!) | 0, 14)) | 0;
+    b = (c + rotateLeft((b + ((a & c) | (~a & d)) + block[(5 * i) & 15]! + sines[i + 3]!) | 0, 20)) | 0;
   }
+
   for (let i = 32; i < 48; i += 4) {
-    a = (b + rotated((a + (b ^ c ^ d) + block[(3 * i + 5) & 15]! + sines[i]!) | 0, 4)) | 0;
-    d = (a + rotated((d + (a ^ b ^ c) + block[(3 * i + 8) & 15]! + sines[i + 1]!) | 0, 11)) | 0;
-    c = (d + rotated((c + (d ^ a ^ b) + block[(3 * i + 11) & 15]! + sines[i + 2]!) | 0, 16)) | 0;
-    b = (c + rotated((b + (c ^ d ^ a) + block[(3 * i + 14) & 15]! + sines[i + 3]!) | 0, 23)) | 0;
+    a = (b + rotateLeft((a + (b ^ c ^ d) + block[(3 * i + 5) & 15]! + sines[i]!) | 0, 4)) | 0;
+    d = (a + rotateLeft((d + (a ^ b ^ c) + block[(3 * i + 8) & 15]! + sines[i + 1]!) | 0, 11)) | 0;
+    c = (d + rotateLeft((c + (d ^ a ^ b) + block[(3 * i + 11) & 15]! + sines[i + 2]!) | 0, 16)) | 0;
+    b = (c + rotateLeft((b + (c ^ d ^ a) + block[(3 * i + 14) & 15]! + sines[i + 3]!) | 0, 23)) | 0;
   }
+
   for (let i = 48; i < 64; i += 4) {
-    a = (b + rotated((a + (c ^ (b | ~d)) + block[(7 * i) & 15]! + sines[i]!) | 0, 6)) | 0;
-    d = (a + rotated((d + (b ^ (a | ~c)) + block[(7 * i + 7) & 15]! + sines[i + 1]!) | 0, 10)) | 0;
-    c = (d + rotated((c + (a ^ (d | ~b)) + block[(7 * i + 14) & 15]! + sines[i + 2]!) | 0, 15)) | 0;
-    b = (c + rotated((b + (d ^ (c | ~a)) + block[(7 * i + 5) & 15]! + sines[i + 3]!) | 0, 21)) | 0;
+    a = (b + rotateLeft((a + (c ^ (b | ~d)) + block[(7 * i) & 15]! + sines[i]!) | 0, 6)) | 0;
+    d = (a + rotateLeft((d + (b ^ (a | ~c)) + block[(7 * i + 7) & 15]! + sines[i + 1]!) | 0, 10)) | 0;
+    c = (d + rotateLeft((c + (a ^ (d | ~b)) + block[(7 * i + 14) & 15]! + sines[i + 2]!) | 0, 15)) | 0;
+    b = (c + rotateLeft((b + (d ^ (c | ~a)) + block[(7 * i + 5) & 15]! + sines[i + 3]!) | 0, 21)) | 0;
   }
+
   state[0] = (state[0]! + a) | 0;
   state[1] = (state[1]! + b) | 0;
   state[2] = (state[2]! + c) | 0;

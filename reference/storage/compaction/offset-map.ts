@@ -25,7 +25,7 @@ const OFFSET_LOW = 5;
 const WORD = 2 ** 32;
 const NOWHERE = -1;
 
-/** The hash of the key in question. */
+/** The hash of the key that is being stored or looked up. */
 const hash = new Int32Array(4);
 
 /** The number of slots in this memory. */
@@ -70,22 +70,23 @@ export class OffsetMap {
     assert(!this.isFull, 'nothing is put into a full map');
     if (this.#tableSlots < this.slots && this.#size * 2 >= this.#tableSlots) this.#grow();
     md5(bytes, start, length, hash);
-    const at = this.#find();
+    const at = this.#findSlot();
     assert(at !== NOWHERE, 'a map that is not full has a slot for every hash');
-    const isNew = this.#isEmpty(at);
+    const isNew = this.#isEmptySlot(at);
     if (isNew) this.#size++;
     this.replaced.note(offset, isNew ? -1 : this.#offsetAt(at));
-    this.#write(at, Math.floor(offset / WORD), offset | 0);
+    this.#writeSlot(at, Math.floor(offset / WORD), offset | 0);
   }
 
   /** The offset of a key, or −1. */
   get(bytes: Uint8Array, start: number, length: number): number {
     md5(bytes, start, length, hash);
-    const at = this.#find();
-    return at === NOWHERE || this.#isEmpty(at) ? -1 : this.#offsetAt(at);
+    const at = this.#findSlot();
+    return at === NOWHERE || this.#isEmptySlot(at) ? -1 : this.#offsetAt(at);
   }
 
-  #write(at: number, offsetHigh: number, offsetLow: number): void {
+  /** Stores the current hash and an offset in the slot that begins at the word `at`. */
+  #writeSlot(at: number, offsetHigh: number, offsetLow: number): void {
     const table = this.#table;
     for (let word = 0; word < 4; word++) table[at + word] = hash[word]!;
     table[at + OFFSET_HIGH] = offsetHigh;
@@ -96,13 +97,16 @@ export class OffsetMap {
     return this.#table[at + OFFSET_HIGH]! * WORD + (this.#table[at + OFFSET_LOW]! >>> 0);
   }
 
-  /** The slot with this hash, or the empty slot for it; `NOWHERE` if all slots have other hashes. */
-  #find(): number {
+  /**
+   * Finds the slot with the current hash, or the empty slot for it, and returns the index of its first word.
+   * Returns `NOWHERE` if all slots have other hashes.
+   */
+  #findSlot(): number {
     // Twice the slots: probes that rise through zero meet the same slots on the way down and up.
     const most = HASH_PROBES + 2 * this.#tableSlots;
     for (let attempt = 0; attempt <= most; attempt++) {
       const at = slotOf(hash, attempt, this.#tableSlots) * SLOT_WORDS;
-      if (this.#holdsHash(at) || this.#isEmpty(at)) return at;
+      if (this.#holdsHash(at) || this.#isEmptySlot(at)) return at;
     }
     return NOWHERE;
   }
@@ -117,22 +121,24 @@ export class OffsetMap {
     );
   }
 
-  #isEmpty(at: number): boolean {
+  #isEmptySlot(at: number): boolean {
     const table = this.#table;
     if (table[at] !== 0) return false; // Fast path for nearly every occupied slot.
     for (let word = 1; word < SLOT_WORDS; word++) if (table[at + word] !== 0) return false;
     return true;
   }
 
+  /** Doubles the table, up to its limit, and inserts all entries again. */
   #grow(): void {
     const old = this.#table;
     this.#tableSlots = Math.min(this.slots, this.#tableSlots * 2);
     this.#table = new Int32Array(this.#tableSlots * SLOT_WORDS);
     for (let from = 0; from < old.length; from += SLOT_WORDS) {
-      const [high, low] = [old[from + OFFSET_HIGH]!, old[from + OFFSET_LOW]!];
+      const high = old[from + OFFSET_HIGH]!;
+      const low = old[from + OFFSET_LOW]!;
       for (let word = 0; word < 4; word++) hash[word] = old[from + word]!;
       const isEmpty = (hash[0]! | hash[1]! | hash[2]! | hash[3]! | high | low) === 0;
-      if (!isEmpty) this.#write(this.#find(), high, low);
+      if (!isEmpty) this.#writeSlot(this.#findSlot(), high, low);
     }
   }
 }

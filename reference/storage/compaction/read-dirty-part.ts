@@ -1,5 +1,5 @@
 /**
- * The first half of a round: reads the dirty part, and stores the last offset of each key in the offset map.
+ * The first pass of a cleaning: reads the dirty part, and stores the last offset of each key in the offset map.
  *
  * Shape   a generator that yields the cost of each slice, and returns the end offset of the range that the map covers.
  * Units   offsets count records; a cost is bytes.
@@ -14,23 +14,29 @@ import type { BatchAt } from './batch-at.ts';
 import { markerKind } from './batch-filter.ts';
 import { CannotClean } from './cannot-clean.ts';
 import { CleanedTransactions } from './cleaned-transactions.ts';
+import { abortedIn, type CleaningTools, costOf, SLICE_COST } from './cleaning-tools.ts';
 import { legacyBatch } from './legacy-filter.ts';
-import { abortedIn, costOf, type RoundTools, SLICE_COST } from './round-tools.ts';
 import { segmentBatches } from './segment-batches.ts';
 
 const cursor = new RecordCursor();
 
-/** @requirement CMP-006 */
-export function* readDirtyPart(tools: RoundTools): Generator<number, number, unknown> {
+/**
+ * Fills the offset map from the dirty part of the log until the map is full. It yields the cost of each
+ * slice, and returns the end offset of the range that the map covers.
+ * @requirement CMP-006
+ */
+export function* readDirtyPart(tools: CleaningTools): Generator<number, number, unknown> {
   const { log, range, buffer } = tools;
   const { firstDirtyOffset, upperEnd } = range;
   const reader = new DirtyReader(tools);
   reader.transactions.expect(abortedIn(log, firstDirtyOffset, upperEnd));
+
   let cost = 0;
   for (const [at, segment] of log.segments.entries()) {
     const next = log.segments[at + 1]?.baseOffset ?? upperEnd;
     if (next <= firstDirtyOffset) continue;
     if (segment.baseOffset >= upperEnd) break; // CMP-003
+
     const from = segment.find(firstDirtyOffset)?.position ?? segment.sizeBytes;
     for (const batch of segmentBatches(segment, from, buffer)) {
       if (!reader.note(batch)) return reader.end; // CMP-013
@@ -41,6 +47,7 @@ export function* readDirtyPart(tools: RoundTools): Generator<number, number, unk
     }
     reader.end = Math.max(reader.end, next); // A gap at the end of a segment contains no keys.
   }
+
   if (cost > 0) yield cost;
   return reader.end;
 }
@@ -49,14 +56,18 @@ class DirtyReader {
   readonly transactions = new CleanedTransactions();
   /** The offset map covers the offsets below this one. */
   end: number;
-  readonly #tools: RoundTools;
+  readonly #tools: CleaningTools;
 
-  constructor(tools: RoundTools) {
+  constructor(tools: CleaningTools) {
     this.#tools = tools;
     this.end = tools.range.firstDirtyOffset;
   }
 
-  /** False if the map became full before the end of the batch. @requirement CMP-006 */
+  /**
+   * Validates a batch, and puts its keys into the offset map, unless it is a marker or aborted. Returns false
+   * if the map became full before the end of the batch.
+   * @requirement CMP-006
+   */
   note(batch: BatchAt): boolean {
     const { bytes, at, sizeBytes } = batch;
     if (header.magic(bytes, at) < 2) return this.#noteLegacy(batch);
@@ -69,7 +80,10 @@ class DirtyReader {
     return true;
   }
 
-  /** CMP-006: markers and aborted records do not enter the offset map. */
+  /**
+   * Updates the transaction state, and returns whether the batch is a marker or aborted. Such batches do not
+   * enter the offset map (CMP-006).
+   */
   #isSkipped(batch: BatchAt, last: number): boolean {
     const { bytes, at } = batch;
     const id = header.exactProducerId(bytes, at);
@@ -80,6 +94,7 @@ class DirtyReader {
     return true;
   }
 
+  /** Puts the keys of a batch of format 2 into the offset map. Returns false if one did not fit. */
   #noteRecords({ bytes, at, sizeBytes }: BatchAt): boolean {
     openRecords(cursor, bytes, at, sizeBytes, this.#tools.ports.compression);
     const base = header.baseOffset(bytes, at);
@@ -91,6 +106,10 @@ class DirtyReader {
     return true;
   }
 
+  /**
+   * Puts a key into the offset map, unless it is null or below the dirty part. Returns false if the map is
+   * full.
+   */
   #put(bytes: Uint8Array, start: number, length: number, offset: number): boolean {
     const { map, range } = this.#tools;
     if (offset < range.firstDirtyOffset || length < 0) return true;
@@ -100,6 +119,7 @@ class DirtyReader {
     return true;
   }
 
+  /** Puts the keys of a message of format 0 or 1 into the offset map. Returns false if one did not fit. */
   #noteLegacy(batch: BatchAt): boolean {
     for (const { key, offset } of legacyBatch(batch, this.#tools.ports).records) {
       if (!this.#put(key ?? NO_KEY, 0, key?.length ?? -1, offset)) return false;

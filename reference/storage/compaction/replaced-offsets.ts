@@ -13,7 +13,7 @@ export class ReplacedOffsets {
     this.#bits = new Uint8Array(memoryBytes);
   }
 
-  /** `replaced` is the offset that the key of this record had before, or −1. */
+  /** Notes that the record at `offset` replaces the one at `replaced`, which is −1 for a new key. */
   note(offset: number, replaced: number): void {
     // In a damaged log, an offset may belong to two records.
     if (offset <= this.#last) this.#bits = new Uint8Array(0);

@@ -27,7 +27,10 @@ export interface KeptRecords {
   readonly cursor: RecordCursor;
 }
 
-/** `horizonMs` is a delete horizon that the batch gets now. */
+/**
+ * Builds a batch with only the kept records, and with the offsets, codec and producer fields of the original.
+ * `horizonMs` is a delete horizon that the batch gets now.
+ */
 export function rewrittenBatch(
   { bytes, at, sizeBytes }: BatchAt,
   kept: KeptRecords,
@@ -39,7 +42,8 @@ export function rewrittenBatch(
   const deleteHorizonMs =
     horizonMs ?? (header.hasDeleteHorizon(bytes, at) ? header.exactBaseTimestamp(bytes, at) : undefined); // CMP-005
   const logAppendTime = header.isLogAppendTime(bytes, at);
-  reopen({ bytes, at, sizeBytes }, kept.cursor);
+
+  rewindCursor({ bytes, at, sizeBytes }, kept.cursor);
   return buildBatch(
     {
       records: draftsOf({ bytes, at, sizeBytes }, kept),
@@ -61,12 +65,14 @@ export function rewrittenBatch(
 }
 
 /** Brings the cursor back to the first record. */
-function reopen({ bytes, at, sizeBytes }: BatchAt, cursor: RecordCursor): void {
+function rewindCursor({ bytes, at, sizeBytes }: BatchAt, cursor: RecordCursor): void {
   const isPlain = cursor.bytes === bytes;
-  const [start, end] = isPlain ? [at + header.RECORDS_AT, at + sizeBytes] : [0, cursor.bytes.length];
+  const start = isPlain ? at + header.RECORDS_AT : 0;
+  const end = isPlain ? at + sizeBytes : cursor.bytes.length;
   cursor.open(cursor.bytes, start, end, cursor.count);
 }
 
+/** Reads the kept records with their absolute timestamps, as the input of `buildBatch`. */
 function draftsOf({ bytes, at }: BatchAt, { cursor, count, indexes }: KeptRecords): RecordDraft[] {
   const base = header.exactBaseTimestamp(bytes, at);
   const stamped = header.isLogAppendTime(bytes, at) ? header.exactMaxTimestamp(bytes, at) : undefined;

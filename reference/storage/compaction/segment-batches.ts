@@ -16,6 +16,7 @@ import type { LogSegment } from '../log/segment.ts';
 import type { BatchAt } from './batch-at.ts';
 import { CannotClean } from './cannot-clean.ts';
 
+/** Yields the batches of a segment from the file position `from` on. Each is valid until the next one. */
 export function* segmentBatches(
   segment: LogSegment,
   from: number,
@@ -34,7 +35,10 @@ export function* segmentBatches(
   }
 }
 
-/** As much as the buffer takes, or the one batch that is larger. */
+/**
+ * Reads as many bytes at `position` as the buffer takes. A first batch that is larger is read whole, into a
+ * new array.
+ */
 function chunkAt(segment: LogSegment, position: number, buffer: Uint8Array): Uint8Array {
   const left = segment.sizeBytes - position;
   const chunk = left < buffer.length ? buffer.subarray(0, left) : buffer;

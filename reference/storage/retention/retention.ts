@@ -45,7 +45,10 @@ export function expiredSegments(view: RetentionView, limits: RetentionLimits, no
   return walk(view, gone, ageRule(limits.retentionMs, nowMs));
 }
 
-/** Advances from the oldest remaining segment to the first one that is retained. */
+/**
+ * Returns the index of the first segment from `from` on that is retained: `rule` does not delete it, it ends
+ * above the high watermark, or it is the empty active segment.
+ */
 function walk(view: RetentionView, from: number, rule: Rule): number {
   const { segments, highWatermark, logEndOffset } = view;
   let at = from;
@@ -60,7 +63,7 @@ function walk(view: RetentionView, from: number, rule: Rule): number {
   return at;
 }
 
-/** The log never becomes smaller than the limit. */
+/** Returns a rule that deletes segments as long as the log keeps at least `retentionBytes`. */
 function sizeRule(segments: readonly SegmentView[], retentionBytes: number): Rule {
   if (retentionBytes < 0) return () => false; // RET-005
   let surplusBytes = segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) - retentionBytes;
@@ -71,6 +74,7 @@ function sizeRule(segments: readonly SegmentView[], retentionBytes: number): Rul
   };
 }
 
+/** Returns a rule that deletes a segment whose largest timestamp is older than `retentionMs`. */
 function ageRule(retentionMs: number, nowMs: number): Rule {
   if (retentionMs < 0) return () => false; // RET-005
   return ({ largestTimestampMs }) => nowMs - largestTimestampMs > retentionMs; // RET-001

@@ -1,10 +1,10 @@
 /**
- * The dependencies of one round of cleaning, and the cost by which its work is divided into turns.
+ * The dependencies of one cleaning, and the cost by which its work is divided into turns.
  *
- * Shape   `RoundTools` is made by the cleaner for each round.
+ * Shape   `CleaningTools` is made by the cleaner for each cleaning.
  * Units   a cost is bytes: those of the batch, and some for each record, so that a batch that unpacks to many
  *         small records counts for the time it takes.
- * Source  OURS: Kafka gives a round a thread of its own.
+ * Source  OURS: Kafka gives a cleaning a thread of its own.
  */
 
 import * as header from '../../core/records/batch-header.ts';
@@ -20,12 +20,12 @@ import type { OffsetMap } from './offset-map.ts';
 export const SLICE_COST = 256 * 1024;
 const RECORD_COST = 48;
 
-export interface RoundTools {
+export interface CleaningTools {
   readonly log: PartitionLog;
   readonly range: CleanableRange;
   readonly ports: BatchPorts;
   readonly map: OffsetMap;
-  /** Read buffer; rounds come one after another. */
+  /** Read buffer; cleanings come one after another. */
   readonly buffer: Uint8Array;
   /** Messages of formats 0 and 1 become batches of format 2, as in releases from 4.0 on. */
   readonly convertsOldFormats: boolean;
@@ -38,7 +38,7 @@ export function abortedIn({ segments }: PartitionLog, from: number, to: number):
   return abortedBetween(indexes, from, to);
 }
 
-/** What reading a batch costs. */
+/** The cost of reading a batch: its size, and a fixed amount for each record. */
 export function costOf({ bytes, at, sizeBytes }: BatchAt): number {
   const count = header.magic(bytes, at) === 2 ? header.recordsCount(bytes, at) : 1;
   return sizeBytes + Math.max(0, count) * RECORD_COST;
