@@ -49,13 +49,18 @@ interface Draft {
 
 const RECOVERING = 1;
 
+/**
+ * Applies a target state to a partition, completes a reassignment and elects a leader where needed. Returns
+ * the fields that change, or `undefined` if none does.
+ */
 export function changePartition(
   partition: PartitionImage,
   wanted: PartitionTarget,
   rules: ElectionRules,
 ): ChangedFields | undefined {
-  const assigned = completed({ ...draftOf(partition), ...listsOf(wanted) }, rules);
+  const assigned = withCompletedReassignment({ ...draftOf(partition), ...listsOf(wanted) }, rules);
   const draft = withEligibleLeaders(partition, assigned, wanted.unclean ?? [], rules);
+
   const { leader, isUnclean } = electLeader(
     { ...draft, leader: partition.leader },
     rules.kind,
@@ -63,15 +68,16 @@ export function changePartition(
   );
   const isElected = leader !== partition.leader;
   const next = isElected ? afterElection(draft, leader, isUnclean) : draft;
+
   const loses = partition.replicas.some((id) => !next.replicas.includes(id));
   // Without eligible leaders the last member stays in the ISR: it is the only replica that is known to have all records.
   const isr = next.isr.length === 0 && !rules.keepsEligibleLeaders ? partition.isr : next.isr; // ELE-004
-  return fieldsOf(
+  return changedFields(
     partition,
     { ...next, isr },
     {
       leader: isElected || loses ? leader : SAME_LEADER, // ELE-005, RAS-004
-      ...recovery(partition, isElected && isUnclean, wanted.isRecovered === true),
+      ...recoveryStateChange(partition, isElected && isUnclean, wanted.isRecovered === true),
     },
   );
 }
@@ -85,6 +91,7 @@ const draftOf = (partition: PartitionImage): Draft => ({
   lastKnownLeaders: partition.lastKnownLeaders ?? [],
 });
 
+/** The replica lists that the target sets, without its other fields. */
 function listsOf({
   unclean: _unclean,
   isRecovered: _isRecovered,
@@ -93,20 +100,29 @@ function listsOf({
   return lists;
 }
 
-/** A reassignment is complete when the replicas that it adds are in sync; with fewer replicas than before, when all are (KAFKA-19975). */
-function completed(draft: Draft, { isBefore4 = false }: ElectionRules): Draft {
+/**
+ * Completes a reassignment if the replicas that it adds are in sync, and otherwise returns the draft
+ * unchanged. With fewer replicas than before, and in releases before 4, all target replicas must be in sync
+ * (KAFKA-19975).
+ */
+function withCompletedReassignment(draft: Draft, { isBefore4 = false }: ElectionRules): Draft {
   const { replicas, isr, addingReplicas, removingReplicas } = draft;
   if (addingReplicas.length === 0 && removingReplicas.length === 0) return draft;
+
   const stay = (id: number): boolean => !removingReplicas.includes(id);
   const target = replicas.filter(stay);
   const inSync = isr.filter(stay);
   const needsAll = isBefore4 || removingReplicas.length > addingReplicas.length;
   const awaited = needsAll ? target : addingReplicas.filter(stay); // RAS-011
   if (inSync.length === 0 || !awaited.every((id) => inSync.includes(id))) return draft; // RAS-003, GUA-093
+
   return { ...draft, replicas: target, isr: inSync, addingReplicas: [], removingReplicas: [] };
 }
 
-/** A replica that leaves an ISR below min.insync.replicas still has all committed records, so it stays eligible as leader. */
+/**
+ * Updates the eligible and last known leaders for the new ISR. A replica that leaves an ISR below
+ * min.insync.replicas still has all committed records, so it stays eligible as leader.
+ */
 function withEligibleLeaders(
   partition: PartitionImage,
   draft: Draft,
@@ -118,8 +134,10 @@ function withEligibleLeaders(
       draft.isr.length > 0 ? [] : draft.eligibleLeaders.filter((id) => !unclean.includes(id));
     return { ...draft, eligibleLeaders };
   }
+
   if (draft.isr.length >= Math.min(minIsr, draft.replicas.length))
     return { ...draft, eligibleLeaders: [], lastKnownLeaders: [] };
+
   const held = [...new Set([...partition.isr, ...(partition.eligibleLeaders ?? [])])]; // ELE-029
   const eligibleLeaders = held.filter(
     (id) => !draft.isr.includes(id) && !unclean.includes(id) && draft.replicas.includes(id),
@@ -132,15 +150,21 @@ function withEligibleLeaders(
   };
 }
 
-/** A leader from outside the ISR is the whole ISR at first. */
+/**
+ * Makes a leader that was elected uncleanly or from outside the ISR the only member of the ISR, and updates
+ * the eligible leaders. After any other election the draft is unchanged.
+ */
 function afterElection(draft: Draft, leader: number, isUnclean: boolean): Draft {
   if (leader < 0 || (draft.isr.includes(leader) && !isUnclean)) return draft;
   const eligibleLeaders = isUnclean ? [] : draft.eligibleLeaders.filter((id) => id !== leader);
   return { ...draft, isr: [leader], eligibleLeaders, lastKnownLeaders: [] }; // ELE-002
 }
 
-/** The leader of an unclean election is in the state RECOVERING until it reports otherwise. */
-function recovery(
+/**
+ * The change of the leader recovery state, if there is one. The leader of an unclean election is in the state
+ * RECOVERING until it reports otherwise.
+ */
+function recoveryStateChange(
   { recoveryState = 0 }: PartitionImage,
   isUnclean: boolean,
   isRecovered: boolean,
@@ -150,14 +174,14 @@ function recovery(
 }
 
 /** The fields that differ; `undefined` if none does. */
-function fieldsOf(
+function changedFields(
   partition: PartitionImage,
   next: Draft,
   decided: Partial<ChangedFields> & { readonly leader: number },
 ): ChangedFields | undefined {
   const before = draftOf(partition);
   const changed = (field: keyof Draft): readonly number[] | null =>
-    same(before[field], next[field]) ? null : next[field];
+    areListsEqual(before[field], next[field]) ? null : next[field];
   const fields = {
     isr: changed('isr'),
     replicas: changed('replicas'),
@@ -166,6 +190,7 @@ function fieldsOf(
     eligibleLeaderReplicas: changed('eligibleLeaders'),
     lastKnownElr: changed('lastKnownLeaders'),
   };
+
   const isChanged =
     decided.leader !== SAME_LEADER ||
     decided.leaderRecoveryState !== undefined ||
@@ -173,5 +198,5 @@ function fieldsOf(
   return isChanged ? { ...fields, ...decided } : undefined; // ELE-006
 }
 
-const same = (one: readonly number[], other: readonly number[]): boolean =>
+const areListsEqual = (one: readonly number[], other: readonly number[]): boolean =>
   one.length === other.length && one.every((id, at) => id === other[at]);

@@ -31,6 +31,11 @@ export interface Elected {
 
 const NO_LEADER = -1;
 
+/**
+ * Chooses an acceptable leader from the ISR, or from the eligible leaders if the ISR is empty. Failing that,
+ * it takes any acceptable replica in an unclean election, and the last known leader otherwise. The leader is
+ * −1 if there is no candidate.
+ */
 export function electLeader(
   partition: Candidates,
   kind: ElectionKind,
@@ -43,12 +48,16 @@ export function electLeader(
   const order = kind === 'preferred' ? [preferred, leader, ...replicas] : [leader, ...replicas]; // ELE-003
   const clean = order.find(canLead); // GUA-013
   if (clean !== undefined) return { leader: clean, isUnclean: false };
+
   const any =
     kind === 'unclean' ? replicas.find(isAcceptableLeader) : lastLeader(partition, isAcceptableLeader); // ELE-002
   return any === undefined ? { leader: NO_LEADER, isUnclean: false } : { leader: any, isUnclean: true };
 }
 
-/** The last known leader: it was the only member of the ISR, so no other replica can have more records. */
+/**
+ * Returns the last known leader if it is acceptable, and no replica is in sync or eligible. It was the only
+ * member of the ISR, so no other replica can have more records.
+ */
 function lastLeader(partition: Candidates, isAcceptableLeader: IsAcceptableLeader): number | undefined {
   const { isr, eligibleLeaders, lastKnownLeaders } = partition;
   const [last] = lastKnownLeaders;

@@ -37,6 +37,7 @@ interface HeartbeatInput {
   readonly othersKnow: boolean;
 }
 
+/** The state of a broker after a heartbeat. */
 export function nextState(state: BrokerState, input: HeartbeatInput): BrokerState {
   const { wantFence, wantShutDown, isCaughtUp, leads, othersKnow } = input;
   switch (state) {
@@ -62,7 +63,10 @@ export interface HeartbeatDecision {
   readonly answer: HeartbeatAnswer;
 }
 
-/** `othersKnow`: every active broker has applied the record at which this one began its controlled shutdown. */
+/**
+ * Decides the broker's next state, the records of that change, and the response to its heartbeat.
+ * `othersKnow`: every active broker has applied the record at which this one began its controlled shutdown.
+ */
 export function decideHeartbeat(
   { brokerId, brokerEpoch, currentMetadataOffset, wantFence, wantShutDown }: HeartbeatRequest,
   view: ClusterView,
@@ -74,9 +78,11 @@ export function decideHeartbeat(
     const answer = { errorCode, isCaughtUp: false, isFenced: true, shouldShutDown: false };
     return { result: { next: undefined, answer }, records: [] };
   }
+
   const isCaughtUp = currentMetadataOffset >= broker.epoch; // REG-035
   const input = { wantFence, wantShutDown, isCaughtUp, leads: leads(view, brokerId), othersKnow };
   const next = nextState(stateOf(broker), input);
+
   const answer = {
     errorCode,
     isCaughtUp, // RSP-014
@@ -86,12 +92,13 @@ export function decideHeartbeat(
   return { result: { next, answer }, records: recordsOf(next, view, brokerId) };
 }
 
+/** Whether the broker is the leader of any partition. */
 function leads(view: ClusterView, broker: number): boolean {
   for (const { partition } of view.partitionsOf(broker)) if (partition.leader === broker) return true;
   return false;
 }
 
-/** Empty if the broker is already in that state. */
+/** The records that bring the broker into the state `next`. There are none if it is in that state already. */
 function recordsOf(next: BrokerState, view: ClusterView, broker: number): MetadataRecord[] {
   if (next === 'UNFENCED') return unfenceRecords(view, broker);
   return next === 'CONTROLLED_SHUTDOWN'

@@ -55,11 +55,12 @@ export class Membership implements Actor {
     }
   }
 
-  /** Another node is the controller. */
+  /** Drops all sessions when this node stops being the active controller. */
   stop(): void {
     this.#sessions.clear();
   }
 
+  /** Submits a registration to the controller, and starts the broker's session if it is accepted. */
   register(request: RegistrationRequest, reply: (registered: Registered) => void): void {
     const { controller, clusterId, migrates, ownBrokerId } = this.#options;
     const isOwn = request.brokerId === ownBrokerId;
@@ -77,6 +78,10 @@ export class Membership implements Actor {
     }, reply);
   }
 
+  /**
+   * Submits a heartbeat to the controller. The decision renews the broker's session, or ends it if the broker
+   * may shut down now.
+   */
   heartbeat(request: HeartbeatRequest, reply: (answer: HeartbeatAnswer) => void): void {
     const { brokerId, currentMetadataOffset } = request;
     // Decided first, so that a broker that this heartbeat unfences is not elected for its offline replicas.
@@ -85,6 +90,7 @@ export class Membership implements Actor {
         (view) => ({ result: undefined, records: offlineDirectoryRecords(request, view) }),
         () => undefined,
       );
+
     this.#options.controller.submit((view, now, nextOffset) => {
       this.#noteShutdown(view.image.brokers.get(brokerId), nextOffset);
       const { result, records } = decideHeartbeat(request, view, this.#othersKnow(brokerId, view));
@@ -99,7 +105,7 @@ export class Membership implements Actor {
     }, reply);
   }
 
-  /** A broker fetches the metadata log from `offset`, so it has all earlier records. */
+  /** Notes that a broker fetches the metadata log from `offset`, and therefore has all earlier records. */
   fetches(broker: number, offset: number): void {
     const session = this.#sessions.get(broker);
     if (session !== undefined) session.metadataOffset = Math.max(session.metadataOffset, offset - 1);
@@ -117,7 +123,11 @@ export class Membership implements Actor {
     return nearest;
   }
 
-  /** Fences one broker at a time, so that each election sees the brokers that were fenced before it. @requirement REG-005 */
+  /**
+   * Fences the brokers whose sessions have expired. Each has its own decision, so that its elections see the
+   * brokers that were fenced before it.
+   * @requirement REG-005
+   */
   turn(now: Now): void {
     for (const [broker, { endsAt }] of this.#sessions) {
       if (endsAt > now.monotonicMs) continue;
@@ -132,6 +142,10 @@ export class Membership implements Actor {
     }
   }
 
+  /**
+   * Starts or renews the session of a broker. That of the own broker of a single-node cluster is not stored,
+   * so it never expires.
+   */
   #touch(broker: number, now: Now): Session {
     const known = this.#sessions.get(broker);
     const endsAt = later(now.monotonicMs, this.#options.sessionTimeoutMs());
@@ -141,12 +155,19 @@ export class Membership implements Actor {
     return session;
   }
 
-  /** A broker that began its controlled shutdown under the previous controller: the record is in the log, at an unknown offset. */
+  /**
+   * Takes the last offset of the log as the shutdown offset of a broker that began its controlled shutdown
+   * under the previous controller. Its record is in the log, but at an unknown offset.
+   */
   #noteShutdown(broker: BrokerImage | undefined, nextOffset: number): void {
     const session = broker?.inControlledShutdown === true ? this.#sessions.get(broker.id) : undefined;
     if (session !== undefined && session.shutdownOffset < 0) session.shutdownOffset = nextOffset - 1;
   }
 
+  /**
+   * Whether every other active broker has applied the record at which `leaving` began its controlled
+   * shutdown.
+   */
   #othersKnow(leaving: number, view: ClusterView): boolean {
     const shutdownOffset = this.#sessions.get(leaving)?.shutdownOffset ?? -1;
     for (const [id, { metadataOffset }] of this.#sessions) {

@@ -41,6 +41,10 @@ export interface RegistrationContext {
 /** Ids below it mean "unassigned", "lost" and the like. */
 const RESERVED_DIRECTORY = /^0{30}/;
 
+/**
+ * Validates a registration, and returns the broker epoch and the records. A new process gets a new epoch and
+ * is fenced; a repeated request of the same process keeps its epoch and state.
+ */
 export function decideRegistration(
   request: RegistrationRequest,
   view: ClusterView,
@@ -52,9 +56,11 @@ export function decideRegistration(
   const isSame = known?.incarnationId === incarnationId; // GUA-012, GUA-085
   const errorCode = context.isOwn === true ? errorCodes.NONE : faultOf(request, view.image, context, isSame);
   if (errorCode !== errorCodes.NONE) return { result: { errorCode, brokerEpoch: -1 }, records: [] };
+
   const cleanUp = known === undefined || isSame ? [] : endPreviousIncarnation(request, view, known.epoch);
   const brokerEpoch = isSame ? known.epoch : nextOffset + cleanUp.length; // REG-002
   const state = isSame ? known : { fenced: true, inControlledShutdown: false }; // REG-002, REG-031
+
   const registration = registerRecord(view.image, {
     brokerId,
     isMigratingZkBroker: request.isMigratingZkBroker,
@@ -67,12 +73,13 @@ export function decideRegistration(
     inControlledShutdown: state.inControlledShutdown,
     logDirs: [...request.logDirs].sort(),
   });
+
   if (batchFault([registration]) !== undefined)
     return { result: { errorCode: errorCodes.INVALID_REGISTRATION, brokerEpoch: -1 }, records: [] };
   return { result: { errorCode, brokerEpoch }, records: [...cleanUp, registration] };
 }
 
-/** @requirement REG-030 */
+/** The error code of the first check that a registration fails, or NONE. @requirement REG-030 */
 function faultOf(
   request: RegistrationRequest,
   image: MetadataImage,
@@ -88,7 +95,10 @@ function faultOf(
   return supportsFeatures(request, image) ? errorCodes.NONE : errorCodes.UNSUPPORTED_VERSION; // REG-001
 }
 
-/** A new incarnation has registered. The previous one loses its leaderships, and its unflushed records may be lost. */
+/**
+ * The records that take the leaderships from the previous process of a broker. After an unclean stop they
+ * also remove it from the eligible leaders.
+ */
 function endPreviousIncarnation(
   { brokerId, previousBrokerEpoch }: RegistrationRequest,
   view: ClusterView,
@@ -105,6 +115,10 @@ function endPreviousIncarnation(
     : withoutBroker(view, brokerId, { hasCrashed: true }); // ELE-015: the registration record that follows marks the broker as fenced.
 }
 
+/**
+ * Whether the broker names at least one directory id, and none is repeated, reserved or registered by another
+ * broker.
+ */
 function areOwnDirectories(logDirs: readonly string[], brokerId: number, image: MetadataImage): boolean {
   const others = [...image.brokers.values()].filter(({ id }) => id !== brokerId);
   const isTaken = (id: string): boolean => others.some((broker) => broker.logDirs.includes(id));
@@ -112,6 +126,7 @@ function areOwnDirectories(logDirs: readonly string[], brokerId: number, image: 
   return isSound && !logDirs.some((id) => RESERVED_DIRECTORY.test(id) || isTaken(id));
 }
 
+/** Whether the broker supports the cluster's level of every feature. */
 function supportsFeatures({ features }: RegistrationRequest, image: MetadataImage): boolean {
   return [...image.features].every(([name, level]) => {
     const range = features.find((feature) => feature.name === name);
@@ -119,7 +134,10 @@ function supportsFeatures({ features }: RegistrationRequest, image: MetadataImag
   });
 }
 
-/** A ZooKeeper broker may register only with a controller that migrates, and a KRaft broker not before the metadata is copied. */
+/**
+ * Whether the state of the migration forbids this registration. A ZooKeeper broker may register only with a
+ * controller that migrates, and a KRaft broker not before the metadata is copied.
+ */
 function isRefusedByMigration(
   { isMigratingZkBroker }: RegistrationRequest,
   image: MetadataImage,

@@ -25,24 +25,34 @@ export function registerRecord(image: MetadataImage, registration: RegisterBroke
 export function fenceRecords(view: ClusterView, brokerId: number): MetadataRecord[] {
   const broker = view.image.brokers.get(brokerId);
   if (broker === undefined || broker.fenced) return [];
-  return [...withoutBroker(view, brokerId), changed(0, brokerId, broker.epoch, { fenced: 1 })];
+  return [
+    ...withoutBroker(view, brokerId),
+    registrationChangeRecord(0, brokerId, broker.epoch, { fenced: 1 }),
+  ];
 }
 
 /** Unfences the broker, and elects it for the leaderless partitions that have it in their ISR. */
 export function unfenceRecords(view: ClusterView, brokerId: number): MetadataRecord[] {
   const broker = view.image.brokers.get(brokerId);
   if (broker === undefined || !broker.fenced) return [];
-  return [changed(0, brokerId, broker.epoch, { fenced: -1 }), ...electForLeaderless(view, brokerId)];
+  return [
+    registrationChangeRecord(0, brokerId, broker.epoch, { fenced: -1 }),
+    ...electForLeaderless(view, brokerId),
+  ];
 }
 
 /** Begins a controlled shutdown: moves the broker's leaderships. It is fenced once the other brokers know the new leaders. */
 export function controlledShutdownRecords(view: ClusterView, brokerId: number): MetadataRecord[] {
   const broker = view.image.brokers.get(brokerId);
   if (broker === undefined || broker.fenced || broker.inControlledShutdown) return [];
-  return [changed(1, brokerId, broker.epoch, { inControlledShutdown: 1 }), ...withoutBroker(view, brokerId)];
+  return [
+    registrationChangeRecord(1, brokerId, broker.epoch, { inControlledShutdown: 1 }),
+    ...withoutBroker(view, brokerId),
+  ];
 }
 
-function changed(
+/** A BrokerRegistrationChangeRecord that changes only the given fields. */
+function registrationChangeRecord(
   version: number,
   brokerId: number,
   brokerEpoch: number,

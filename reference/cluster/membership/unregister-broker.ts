@@ -13,7 +13,11 @@ import type { Decision } from '../controller/decision.ts';
 import { withoutBroker } from '../controller/partition-changes.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
 
-/** @requirement REG-040 */
+/**
+ * Decides UnregisterBroker: removes the broker from ISRs and eligible leaders, elects new leaders, and
+ * removes its registration.
+ * @requirement REG-040
+ */
 export function decideUnregistration(
   brokerId: number,
   view: ClusterView,
