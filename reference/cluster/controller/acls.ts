@@ -29,18 +29,20 @@ import type { Decision } from './decision.ts';
 import { batchFault } from './record-bounds.ts';
 import { type TopicFault, topicFault } from './topic-fault.ts';
 
+/** An `AclStore` that writes its changes to the metadata log through the controller. */
 export const aclsInLog = (controller: Controller, random: Random): AclStore => ({
   create: (acls, reply) => controller.submit(() => decideCreateAcls(acls, controller.decided, random), reply),
   delete: (filters, reply) => controller.submit(() => decideDeleteAcls(filters, controller.decided), reply),
 });
 
-/** @requirement ACL-025 */
+/** The record that creates an ACL, with a new random id. @requirement ACL-025 */
 export const aclRecord = (acl: Acl, random: Random): MetadataRecord => ({
   type: 'AccessControlEntryRecord',
   version: 0,
   value: { ...acl, id: randomUuid(random, 'acl-ids') },
 });
 
+/** Returns a record for each ACL that does not exist yet. A request that exceeds a limit fails as a whole. */
 function decideCreateAcls(
   acls: readonly Acl[],
   metadata: MetadataLoader,
@@ -55,7 +57,10 @@ function decideCreateAcls(
   return { result: acls.map(() => fault ?? SUCCESS), records: fault === undefined ? records : [] };
 }
 
-/** OURS: during a migration the brokers in ZooKeeper mode would never enforce an ACL that no znode can hold. */
+/**
+ * During a migration, returns an error if the new ACLs cannot be written to znodes. OURS: the brokers in
+ * ZooKeeper mode would never enforce such an ACL.
+ */
 function unmirroredFault(fresh: readonly Acl[], { image, acls }: MetadataLoader): TopicFault | undefined {
   if (migrationStateOf(image) !== migrationStates.migration) return undefined;
   const fits = [...groupAcls(fresh, patternKey).values()].every(

@@ -19,8 +19,9 @@ import { MetadataFault } from '../metadata/record-framing.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
 
 /**
- * `bootstrap`: the records of a formatted directory. Without them the log begins with the highest metadata.version. `migrates`: the
- * cluster is migrating from ZooKeeper.
+ * The records that a controller writes when it becomes active: the bootstrap transaction of a new cluster, or
+ * the end of a migration. `bootstrap`: the records of a formatted directory. Without them the log begins with
+ * the highest metadata.version. `migrates`: the cluster is migrating from ZooKeeper.
  */
 export function activationRecords(
   image: MetadataImage,
@@ -30,6 +31,7 @@ export function activationRecords(
   migrates = false,
 ): MetadataRecord[] {
   if (image.features.has(METADATA_VERSION)) return laterActivation(image, migrates);
+
   const levels: Readonly<Record<string, number>> = {
     [METADATA_VERSION]: METADATA_LEVELS[release].max,
     ...(keepsEligibleLeaders ? { [ELIGIBLE_LEADER_REPLICAS]: 1 } : {}),
@@ -37,6 +39,7 @@ export function activationRecords(
   };
   // OURS: Apache Kafka has more features. A level of one that no node here supports would keep every broker out.
   const given = bootstrap.filter(({ type, value }) => type !== 'FeatureLevelRecord' || value.name in levels);
+
   return [
     { type: 'BeginTransactionRecord', version: 0, value: { name: 'Bootstrap records' } },
     ...(given.length > 0 ? given : Object.entries(levels).map(levelRecord)), // FEA-007
@@ -45,6 +48,10 @@ export function activationRecords(
   ];
 }
 
+/**
+ * The activation records of a cluster that is bootstrapped already: the end of its migration once `migrates`
+ * is off, and otherwise none. Throws if a cluster that was created in KRaft mode is to be migrated.
+ */
 function laterActivation(image: MetadataImage, migrates: boolean): MetadataRecord[] {
   const state = migrationStateOf(image);
   if (migrates && state === migrationStates.none)

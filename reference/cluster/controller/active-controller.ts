@@ -45,6 +45,7 @@ export class ActiveController {
     this.#endOffset = loader.image.nextOffset;
   }
 
+  /** Appends records to the metadata log without a flush, and applies them to the view at once. */
   append(records: readonly MetadataRecord[], now: Now): void {
     for (const part of inBatches(records)) {
       const batch = this.#quorum.append(part, now);
@@ -56,14 +57,14 @@ export class ActiveController {
     }
   }
 
-  /** One fsync for all that a turn appended. */
+  /** Flushes the metadata log if anything was appended, so that a turn needs only one fsync. */
   flush(now: Now): void {
     if (this.#isFlushed) return;
     this.#isFlushed = true;
     this.#quorum.flush(now);
   }
 
-  /** Everything below the offset is committed, and the committed metadata has it. */
+  /** Stops tracking the changes below `offset`, which the committed metadata now has. */
   committed(offset: number): void {
     const open = this.#uncommitted.findIndex(({ endOffset }) => endOffset > offset);
     this.#uncommitted.splice(0, open < 0 ? this.#uncommitted.length : open);
@@ -77,7 +78,10 @@ export class ActiveController {
     return view;
   }
 
-  /** Calls `answer` when all records appended so far are committed: a decision without records of its own depends on them too. */
+  /**
+   * Queues `answer` until all records appended so far are committed. A decision without records of its own
+   * depends on them too.
+   */
   whenCommitted(answer: () => void): void {
     this.#waiting.push({ endOffset: this.#endOffset, answer });
   }

@@ -29,6 +29,9 @@ export interface AlterConfigsDecision {
   readonly records: readonly MetadataRecord[];
 }
 
+/**
+ * Returns a result for each resource, and the records of the valid changes unless the command only validates.
+ */
 export function decideAlterConfigs(
   { resources, validateOnly }: AlterConfigsCommand,
   image: MetadataImage,
@@ -37,7 +40,7 @@ export function decideAlterConfigs(
   const results: AlteredResource[] = [];
   const records: MetadataRecord[] = [];
   for (const resource of resources) {
-    const decided = decideOne(resource, image, configs);
+    const decided = decideResource(resource, image, configs);
     if (isTopicFault(decided))
       results.push(decided); // CFG-013
     else {
@@ -45,6 +48,7 @@ export function decideAlterConfigs(
       for (const record of decided) records.push(record);
     }
   }
+
   for (const record of keptCandidateRecords(records, image, configs)) records.push(record);
   const excess = batchFault(records);
   if (excess !== undefined)
@@ -52,7 +56,8 @@ export function decideAlterConfigs(
   return { results, records: validateOnly ? [] : records }; // CFG-010
 }
 
-function decideOne(
+/** Validates the changes of one resource, and returns their records or the first error. */
+function decideResource(
   resource: ResourceChange,
   image: MetadataImage,
   configs: TopicConfigs,
@@ -60,16 +65,21 @@ function decideOne(
   const current = image.configOf(resource.type, resource.name);
   const next = changedSettings(current, resource, configs.release);
   if (isConfigError(next)) return topicFault(next.error, next.message);
+
   const ofGroup = resource.type === GROUP_RESOURCE ? configs.groupFault?.(resource.name, next) : undefined;
   if (ofGroup !== undefined) return topicFault(ofGroup.error, ofGroup.message);
   const ofTopic =
     resource.type === TOPIC_RESOURCE ? topicFaultOf(resource.name, next, image, configs) : undefined;
   const fault = ofTopic ?? unservedFault(resource) ?? settingsFault(next);
   if (fault !== undefined) return fault; // CFG-003
+
   const records = recordsOf(resource, current, next);
   return minIsrFault(records, image) ?? [...records, ...clearElrRecords(records, image)]; // ELE-017, ELE-018
 }
 
+/**
+ * Returns INVALID_CONFIG if the change gives a value to a broker setting that the reference does not support.
+ */
 function unservedFault({ type, changes }: ResourceChange): TopicFault | undefined {
   const refused = changes.find(({ name, value }) => isRefusedAsChange(name) && value?.trim());
   return type === BROKER_RESOURCE && refused
@@ -93,7 +103,10 @@ function topicFaultOf(
   return undefined;
 }
 
-/** Writes the changed values. For a broker it writes unchanged ones too, which makes it reload its files (KAFKA-14136). */
+/**
+ * The ConfigRecords for the values that change. For a broker they include unchanged ones, which makes it
+ * reload its files (KAFKA-14136).
+ */
 function recordsOf(
   { type, name: resourceName, changes }: ResourceChange,
   current: ReadonlyMap<string, string>,

@@ -40,6 +40,7 @@ export interface AlterPartitionAnswer {
 
 const RECOVERING = 1;
 
+/** Checks the sender's broker epoch, and then accepts or refuses the proposed ISR of each partition. */
 export function decideAlterPartition(
   request: AlterPartitionRequest,
   view: ClusterView,
@@ -47,11 +48,12 @@ export function decideAlterPartition(
   const { brokerId, brokerEpoch } = request;
   const stale = view.brokerEpochFault(brokerId, brokerEpoch);
   if (stale !== errorCodes.NONE) return { result: { errorCode: stale, topics: [] }, records: [] };
+
   const records: MetadataRecord[] = [];
   const topics = request.topics.map(({ topicId, partitions }) => ({
     topicId,
     partitions: partitions.map((partition) => {
-      const altered = decideOne(brokerId, topicId, partition, view);
+      const altered = decidePartition(brokerId, topicId, partition, view);
       records.push(...altered.records);
       return altered.result;
     }),
@@ -59,7 +61,11 @@ export function decideAlterPartition(
   return { result: { errorCode: errorCodes.NONE, topics }, records };
 }
 
-function decideOne(
+/**
+ * Validates the ISR that a leader proposes for one partition, and returns the record and the partition's new
+ * state, or an error.
+ */
+function decidePartition(
   sender: number,
   topicId: string,
   wanted: PartitionRequest,
@@ -71,6 +77,7 @@ function decideOne(
   const refused = (errorCode: number) => ({ result: { partitionIndex, errorCode }, records: [] });
   if (topic === undefined) return refused(errorCodes.UNKNOWN_TOPIC_ID);
   if (partition === undefined) return refused(errorCodes.UNKNOWN_TOPIC_OR_PARTITION);
+
   const isr =
     wanted.newIsrWithEpochs.length > 0
       ? wanted.newIsrWithEpochs.map(({ brokerId }) => brokerId)
@@ -81,12 +88,14 @@ function decideOne(
     directoryFault(isr, partition, view) ??
     eligibilityFault(wanted, isr, view);
   if (fault !== undefined) return refused(fault);
+
   const isRecovered = wanted.leaderRecoveryState !== RECOVERING;
   const records = partitionChange(view, { topic, partition }, { isr, isRecovered }, { kind: 'online' });
   const change = records[0]?.value as PartitionChange | undefined;
   const isElected = change !== undefined && change.leader !== SAME_LEADER;
   if (isElected && change.leader !== sender)
     return { result: { partitionIndex, errorCode: errorCodes.NEW_LEADER_ELECTED }, records }; // ELE-011
+
   const result = {
     partitionIndex,
     errorCode: errorCodes.NONE,
@@ -99,7 +108,10 @@ function decideOne(
   return { result, records };
 }
 
-/** A higher epoch means that this controller is stale. A lower one means that the sender is. */
+/**
+ * Returns an error if the leader epoch or partition epoch is not the current one, or the sender is not the
+ * leader. A higher epoch means that this controller is stale. A lower one means that the sender is.
+ */
 function epochFault(wanted: PartitionRequest, partition: PartitionImage, sender: number): number | undefined {
   const byLeader = fenced('AlterPartition.leaderEpoch', wanted.leaderEpoch, partition.leaderEpoch);
   const byPartition = fenced(
@@ -113,6 +125,10 @@ function epochFault(wanted: PartitionRequest, partition: PartitionImage, sender:
   return fault === 'NONE' ? undefined : errorCodes[fault];
 }
 
+/**
+ * Returns INVALID_REQUEST unless the ISR consists of distinct replicas, includes the leader, and fits the
+ * leader recovery state.
+ */
 function isrFault(
   isr: readonly number[],
   { leaderRecoveryState }: PartitionRequest,
@@ -125,7 +141,9 @@ function isrFault(
   return isSound && isPossible ? undefined : errorCodes.INVALID_REQUEST;
 }
 
-/** A replica cannot join the ISR if its broker is fenced, is shutting down, or has another broker epoch. */
+/**
+ * Returns INELIGIBLE_REPLICA if a broker of the ISR is fenced, is shutting down, or has another broker epoch.
+ */
 function eligibilityFault(
   { newIsrWithEpochs }: PartitionRequest,
   isr: readonly number[],
@@ -139,8 +157,9 @@ function eligibilityFault(
 }
 
 /**
- * OURS: a replica whose directory has failed since the proposal cannot join either. It could become the last
- * member of the ISR without being the leader, and the partition would then have no last known leader.
+ * Returns INELIGIBLE_REPLICA if a new member of the ISR is in an offline directory. OURS: a replica whose
+ * directory has failed since the proposal could become the last member of the ISR without being the leader,
+ * and the partition would then have no last known leader.
  */
 function directoryFault(
   isr: readonly number[],

@@ -13,7 +13,10 @@ import type { MetadataRecord } from '../metadata/records.ts';
 import type { Decision } from './decision.ts';
 import { batchFault } from './record-bounds.ts';
 
-/** @requirement QTA-024 QTA-031 */
+/**
+ * Returns a result for each entity, and a record for each quota value that changes.
+ * @requirement QTA-024 QTA-031
+ */
 export function decideAlterQuotas(
   { entries, validateOnly }: Messages['AlterClientQuotasRequest'],
   { quotas }: MetadataImage,

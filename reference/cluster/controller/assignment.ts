@@ -19,12 +19,17 @@ export interface Assignment {
   readonly replicas: readonly (readonly number[])[];
 }
 
-/** Registered, not fenced and not in controlled shutdown: it may be in an ISR. */
+/**
+ * Whether the broker is registered, not fenced and not in controlled shutdown, so that it may be in an ISR.
+ */
 export function isActive(broker: BrokerImage | undefined): boolean {
   return broker !== undefined && !broker.fenced && !broker.inControlledShutdown;
 }
 
-/** @requirement TOP-006 TOP-015 TOP-016 TOP-040 TOP-060 TOP-064 */
+/**
+ * Returns the client's assignment if it is valid, or places the replicas if the client gave none.
+ * @requirement TOP-006 TOP-015 TOP-016 TOP-040 TOP-060 TOP-064
+ */
 export function assignReplicas(
   topic: NewTopic,
   image: MetadataImage,
@@ -36,6 +41,7 @@ export function assignReplicas(
     : automaticAssignment(topic, image, defaults, random);
 }
 
+/** Validates the client's assignment, and returns its replica lists in the order of the partitions. */
 function manualAssignment(topic: NewTopic, image: MetadataImage): Assignment | TopicFault {
   if (topic.replicationFactor !== -1) {
     return topicFault(
@@ -49,6 +55,7 @@ function manualAssignment(topic: NewTopic, image: MetadataImage): Assignment | T
       'A manual partition assignment was specified, but numPartitions was not set to -1.',
     );
   }
+
   const chosen = new Map<number, readonly number[]>();
   let replicationFactor: number | undefined;
   for (const { partitionIndex, brokerIds } of topic.assignments) {
@@ -66,6 +73,7 @@ function manualAssignment(topic: NewTopic, image: MetadataImage): Assignment | T
     replicationFactor = brokerIds.length; // TOP-051
     chosen.set(partitionIndex, brokerIds); // TOP-053
   }
+
   const replicas: (readonly number[])[] = [];
   for (let partition = 0; partition < chosen.size; partition += 1) {
     const list = chosen.get(partition);
@@ -77,7 +85,7 @@ function manualAssignment(topic: NewTopic, image: MetadataImage): Assignment | T
   return { replicationFactor: replicationFactor ?? 0, replicas };
 }
 
-/** Validates a list of replicas from a client; `undefined` if it is valid. */
+/** Returns why a list of replicas from a client is invalid, or `undefined` if it is valid. */
 export function replicaListFault(
   brokerIds: readonly number[],
   replicationFactor: number | undefined,
@@ -85,12 +93,14 @@ export function replicaListFault(
 ): string | undefined {
   const what = 'The manual partition assignment includes';
   if (brokerIds.length === 0) return `${what} an empty replica list.`;
+
   const seen = new Set<number>();
   for (const id of [...brokerIds].sort((a, b) => a - b)) {
     if (!image.brokers.has(id)) return `${what} broker ${id}, but no such broker is registered.`;
     if (seen.has(id)) return `${what} the broker ${id} more than once.`;
     seen.add(id);
   }
+
   if (replicationFactor !== undefined && replicationFactor !== brokerIds.length) {
     return (
       `${what} a partition with ${brokerIds.length} replica(s), but this is not consistent with previous ` +
@@ -100,6 +110,10 @@ export function replicaListFault(
   return undefined;
 }
 
+/**
+ * Validates the partition count and the replication factor, takes the defaults for −1, and places the
+ * replicas.
+ */
 function automaticAssignment(
   topic: NewTopic,
   image: MetadataImage,
@@ -112,6 +126,7 @@ function automaticAssignment(
   if (topic.numPartitions < -1 || topic.numPartitions === 0) {
     return topicFault(37, 'Number of partitions was set to an invalid non-positive value.');
   }
+
   const numPartitions = topic.numPartitions === -1 ? defaults.numPartitions : topic.numPartitions; // TOP-019
   const replicationFactor =
     topic.replicationFactor === -1 ? defaults.replicationFactor : topic.replicationFactor;

@@ -29,21 +29,24 @@ export class ClusterView {
   readonly image: MetadataImage;
   readonly #settings: Settings;
   /** Broker → topic id → partitions. */
-  readonly #index: Map<number, Map<string, Set<number>>>;
+  readonly #partitionsByBroker: Map<number, Map<string, Set<number>>>;
   /** Topics with a '.' or '_' in their names, by the normalized name. */
   readonly #names: Map<string, string>;
 
-  /** With the indexes of another view, or with new ones. */
+  /** Indexes the image, or shares the indexes of `other`. */
   constructor(image: MetadataImage, settings: Settings, other?: ClusterView) {
     this.image = image;
     this.#settings = settings;
-    this.#index = other === undefined ? new Map() : other.#index;
+    this.#partitionsByBroker = other === undefined ? new Map() : other.#partitionsByBroker;
     this.#names = other === undefined ? new Map() : other.#names;
     if (other !== undefined) return;
     for (const topic of image.topics.values()) this.#addTopic(topic);
   }
 
-  /** The same indexes for an image that is equal, or will be after `takeBack`. This view must not be used any more. */
+  /**
+   * Returns a view with the same indexes for an image that is equal, or will be after `takeBack`. This view
+   * must not be used any more.
+   */
   over(image: MetadataImage): ClusterView {
     return new ClusterView(image, this.#settings, this);
   }
@@ -62,29 +65,33 @@ export class ClusterView {
     this.follow({ deletedTopics: [], changedPartitions: delta.changedPartitions });
   }
 
+  /** Updates the indexes for changes that were applied to the image. */
   follow(delta: Pick<MetadataDelta, 'deletedTopics' | 'changedPartitions'>): void {
     for (const { id, name } of delta.deletedTopics) {
       this.#removeName(name);
-      for (const index of this.#index.values()) index.delete(id);
+      for (const index of this.#partitionsByBroker.values()) index.delete(id);
     }
     for (const [topicId, numbers] of delta.changedPartitions) {
       const topic = this.image.topicsById.get(topicId);
       if (topic !== undefined) this.#addName(topic.name);
       for (const number of numbers) {
-        this.#addAll(topic?.partitions.get(number)?.replicas ?? [], topicId, number);
+        this.#addReplicas(topic?.partitions.get(number)?.replicas ?? [], topicId, number);
       }
     }
   }
 
+  /** Adds the name and the replicas of a topic to the indexes. */
   #addTopic({ id, name, partitions }: TopicImage): void {
     this.#addName(name);
-    for (const { partition, replicas } of partitions.values()) this.#addAll(replicas, id, partition);
+    for (const { partition, replicas } of partitions.values()) this.#addReplicas(replicas, id, partition);
   }
 
+  /** Removes a topic from the index of colliding names. */
   #removeName(name: string): void {
     if (this.collidingTopic(name) === name) this.#names.delete(collisionKey(name)); // TOP-045
   }
 
+  /** Adds a topic to the index of colliding names if its name has a '.' or '_'. */
   #addName(name: string): void {
     if (/[._]/.test(name)) this.#names.set(collisionKey(name), name);
   }
@@ -92,10 +99,11 @@ export class ClusterView {
   /** The topic whose metric names would collide with those of a topic with this name. */
   readonly collidingTopic = (name: string): string | undefined => this.#names.get(collisionKey(name));
 
-  #addAll(brokers: readonly number[], topicId: string, partition: number): void {
+  /** Adds a partition to the index of each of these brokers. */
+  #addReplicas(brokers: readonly number[], topicId: string, partition: number): void {
     for (const broker of brokers) {
-      const topics = this.#index.get(broker) ?? new Map<string, Set<number>>();
-      this.#index.set(broker, topics);
+      const topics = this.#partitionsByBroker.get(broker) ?? new Map<string, Set<number>>();
+      this.#partitionsByBroker.set(broker, topics);
       const partitions = topics.get(topicId);
       if (partitions === undefined) topics.set(topicId, new Set([partition]));
       else partitions.add(partition);
@@ -104,7 +112,7 @@ export class ClusterView {
 
   /** Every partition that has a replica on the broker. */
   *partitionsOf(broker: number): Iterable<PartitionOfTopic> {
-    const topics = this.#index.get(broker) ?? new Map<string, Set<number>>();
+    const topics = this.#partitionsByBroker.get(broker) ?? new Map<string, Set<number>>();
     for (const [topicId, numbers] of topics) {
       const topic = this.image.topicsById.get(topicId);
       for (const number of numbers) {
@@ -116,7 +124,10 @@ export class ClusterView {
     }
   }
 
-  /** Registered, not fenced and not in controlled shutdown: it may lead and be in an ISR. */
+  /**
+   * Whether the broker is registered, not fenced and not in controlled shutdown, so that it may lead and be
+   * in an ISR.
+   */
   readonly isActive = (id: number): boolean => {
     const broker = this.image.brokers.get(id);
     return broker !== undefined && !broker.fenced && !broker.inControlledShutdown; // REG-045
@@ -131,11 +142,15 @@ export class ClusterView {
     return (this.image.features.get(ELIGIBLE_LEADER_REPLICAS) ?? 0) > 0;
   }
 
+  /** Whether the controller behaves like a release before 4.0. */
   get isBefore4(): boolean {
     return this.#settings.release === '3.9.2';
   }
 
-  /** Reads the image, because the node's own configuration lacks uncommitted changes, which a decision must see. */
+  /**
+   * The min.insync.replicas in force for a topic. It reads the image, because the node's own configuration
+   * lacks uncommitted changes, which a decision must see.
+   */
   minIsrOf(topic: string): number {
     const own = this.image.topicConfig(topic);
     const nearest =

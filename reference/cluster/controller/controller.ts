@@ -98,6 +98,7 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     this.#standbyView = this.#newView();
   }
 
+  /** Builds a view of the committed metadata with new indexes. */
   #newView(): ClusterView {
     return new ClusterView(this.#committed.image, this.#options.configs);
   }
@@ -107,6 +108,7 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     return this.#committed.image;
   }
 
+  /** The loader of the committed metadata. */
   get loader(): MetadataLoader {
     return this.#committed;
   }
@@ -121,7 +123,10 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     return this.#leadership !== undefined;
   }
 
-  /** Decides in a turn; `reply` is called when the records are committed, and never if the leadership ends before. */
+  /**
+   * Queues a decision for the next turn. `reply` is called when its records are committed, and never if the
+   * leadership ends before.
+   */
   submit<Result>(decide: Decide<Result>, reply: (result: Result) => void): void {
     assert(this.isActive, 'only the active controller decides');
     this.#events.push((leadership, now) => {
@@ -178,6 +183,10 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     this.submit((view) => decideReassignments(request, view), reply);
   }
 
+  /**
+   * Lists the running reassignments: after all earlier decisions if this controller is active, and otherwise
+   * at once from the committed metadata.
+   */
   listReassignments(
     request: ListReassignmentsRequest,
     reply: (answer: ListReassignmentsAnswer) => void,
@@ -196,7 +205,10 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
       const context = { nodeId, supported, quorum, voters: voters() };
       const decision = decideUpdateFeatures(request, apiVersion, image, context);
       if (decision.upgradesQuorum) quorum.upgradeVersion(now);
-      return { ...decision, records: [...this.#oneMinIsr(decision.records, image), ...decision.records] };
+      return {
+        ...decision,
+        records: [...this.#sharedMinIsrRecords(decision.records, image), ...decision.records],
+      };
     }, reply);
   }
 
@@ -208,6 +220,10 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     return undefined;
   }
 
+  /**
+   * Decides all queued events in order, flushes their records once, and delivers the responses that are
+   * committed.
+   */
   turn(now: Now): void {
     const events = this.#events;
     const leadership = this.#leadership;
@@ -215,19 +231,23 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     this.#events = [];
     for (const decide of events) decide(leadership, now);
     leadership.flush(now);
-    this.#answer();
+    this.#deliverCommittedAnswers();
   }
 
+  /** Applies a committed batch, passes it on to the node, and delivers the responses that waited for it. */
   committed(batch: MetadataBatch, now: Now): void {
     const delta = this.#committed.apply(batch);
     this.#standbyView?.follow(delta);
     this.#committedOffset = batch.nextOffset;
     this.#leadership?.committed(batch.nextOffset);
     this.#options.committed(batch, now);
-    this.#answer();
+    this.#deliverCommittedAnswers();
   }
 
-  /** Everything that earlier leaders have committed is in `image`. */
+  /**
+   * Makes this controller the active one, and queues its activation. `image` must have everything that
+   * earlier leaders have committed.
+   */
   elected(_epoch: QuorumEpoch, _now: Now): void {
     const loader = this.#committed.ahead();
     const view = this.#standbyView ?? this.#newView();
@@ -236,6 +256,7 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     this.#events = [(leadership, now) => this.#activate(leadership, now)];
   }
 
+  /** Returns to standby, and drops the uncommitted changes, queued events and waiting responses. */
   resigned(_now: Now): void {
     this.#standbyView = this.#leadership?.takenBack(this.image);
     this.#leadership = undefined;
@@ -243,6 +264,7 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     this.#options.deposed?.();
   }
 
+  /** Replaces the committed metadata with a snapshot, and passes the snapshot on to the node. */
   loaded(snapshot: MetadataSnapshot, now: Now): void {
     this.#committed.load(snapshot);
     this.#standbyView = this.#newView();
@@ -258,15 +280,16 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
       leadership.append([{ type: 'AbortTransactionRecord', version: 0, value: { reason: null } }], now);
     const { release } = configs;
     const records = activationRecords(image, release, keepsEligibleLeaders, bootstrap, migrates);
-    leadership.append(records.toSpliced(-1, 0, ...this.#oneMinIsr(records, image)), now); // Before the transaction ends.
+    leadership.append(records.toSpliced(-1, 0, ...this.#sharedMinIsrRecords(records, image)), now); // Before the transaction ends.
     activated?.(now);
   }
 
-  #oneMinIsr(records: readonly MetadataRecord[], image: MetadataImage): MetadataRecord[] {
+  /** The records that give all brokers one min.insync.replicas, if `records` switch eligible leaders on. */
+  #sharedMinIsrRecords(records: readonly MetadataRecord[], image: MetadataImage): MetadataRecord[] {
     return oneMinIsrRecords(records, image, Number(this.#options.configs.valueOf(new Map(), MIN_ISR) ?? 1));
   }
 
-  #answer(): void {
+  #deliverCommittedAnswers(): void {
     const answers = this.#leadership?.takeAnswers(this.#committedOffset) ?? [];
     for (const answer of answers) this.#options.deliver(answer);
   }

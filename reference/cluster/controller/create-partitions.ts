@@ -29,7 +29,10 @@ export interface CreatePartitionsDecision {
   readonly records: readonly MetadataRecord[];
 }
 
-/** @requirement TOP-032 TOP-036 */
+/**
+ * Returns a result for each topic, and the records of the new partitions unless the command only validates.
+ * @requirement TOP-032 TOP-036
+ */
 export function decideCreatePartitions(
   { topics, timeoutMs, validateOnly, quota }: CreatePartitionsCommand,
   image: MetadataImage,
@@ -38,20 +41,22 @@ export function decideCreatePartitions(
   const tooLate = late(timeoutMs); // TOP-035
   const results: CreatePartitionsResult[] = [];
   const records: MetadataRecord[] = [];
+
   const counts = new Map<string, number>();
   for (const { name } of topics) counts.set(name, (counts.get(name) ?? 0) + 1);
   for (const [name, times] of counts) {
-    if (times > 1) results.push(resultOf(name, topicFault(42, 'Duplicate topic name.'))); // TOP-034
+    if (times > 1) results.push(errorResult(name, topicFault(42, 'Duplicate topic name.'))); // TOP-034
   }
+
   for (const topic of topics) {
     if (counts.get(topic.name) !== 1) continue;
-    const made = tooLate ?? grown(topic, image, random, MAX_NEW_PARTITIONS - records.length);
+    const made = tooLate ?? newPartitionRecords(topic, image, random, MAX_NEW_PARTITIONS - records.length);
     if (isTopicFault(made)) {
-      results.push(resultOf(topic.name, made));
+      results.push(errorResult(topic.name, made));
       continue;
     }
     const exceeded = quotaFault(quota, made.length);
-    if (exceeded !== undefined) results.push(resultOf(topic.name, exceeded));
+    if (exceeded !== undefined) results.push(errorResult(topic.name, exceeded));
     else {
       results.push({ name: topic.name, errorCode: 0, errorMessage: null });
       records.push(...made);
@@ -60,8 +65,11 @@ export function decideCreatePartitions(
   return { results, records: validateOnly ? [] : records }; // TOP-033
 }
 
-/** The records of the new partitions. TOP-032: existence, count, number of assignments, each assignment, placement. */
-function grown(
+/**
+ * Returns the records of a topic's new partitions, or the first error. The checks are in the order of
+ * TOP-032: existence, count, number of assignments, each assignment, placement.
+ */
+function newPartitionRecords(
   { name, count, assignments }: CreatePartitionsTopic,
   image: MetadataImage,
   random: Random,
@@ -69,6 +77,7 @@ function grown(
 ): readonly MetadataRecord[] | TopicFault {
   const topic = image.topics.get(name);
   if (topic === undefined) return topicFault(3, null); // TOP-013
+
   const existing = topic.partitions.size;
   const added = count - existing;
   if (added === 0) return topicFault(37, `Topic already has ${existing} partition(s).`); // TOP-013
@@ -78,16 +87,18 @@ function grown(
   }
   // OURS: Apache Kafka creates partitions up to the limit, and answers UNKNOWN_SERVER_ERROR (AMB-TOP-3).
   if (added > limit) return topicFault(44, 'Excessively large number of partitions per request.');
+
   const replicationFactor = topic.partitions.get(0)?.replicas.length ?? 1; // TOP-054
   const replicas =
     assignments === null
       ? placeReplicas(added, replicationFactor, image, random)
-      : assigned(topic, added, assignments, replicationFactor, image);
+      : manualAssignment(topic, added, assignments, replicationFactor, image);
   if (isTopicFault(replicas)) return replicas;
   return replicas.map((list, index) => partitionRecord(topic.id, existing + index, list, image)); // TOP-030
 }
 
-function assigned(
+/** Validates the client's assignments for the new partitions, and returns their replica lists. */
+function manualAssignment(
   topic: TopicImage,
   added: number,
   assignments: readonly { readonly brokerIds: readonly number[] }[],
@@ -98,6 +109,7 @@ function assigned(
     const what = `Attempted to add ${added} additional partition(s), but only ${assignments.length}`;
     return topicFault(39, `${what} assignment(s) were specified.`); // TOP-031
   }
+
   for (const [index, { brokerIds }] of assignments.entries()) {
     const fault = replicaListFault(brokerIds, replicationFactor, image);
     if (fault !== undefined) return topicFault(39, fault); // TOP-031
@@ -110,4 +122,4 @@ function assigned(
   return assignments.map(({ brokerIds }) => brokerIds);
 }
 
-const resultOf = (name: string, fault: TopicFault): CreatePartitionsResult => ({ name, ...fault });
+const errorResult = (name: string, fault: TopicFault): CreatePartitionsResult => ({ name, ...fault });

@@ -40,6 +40,7 @@ export interface CreateTopicsDecision {
 }
 
 /**
+ * Returns a result for each topic, and the records of the valid ones unless the command only validates.
  * @requirement TOP-007 TOP-019 TOP-020 TOP-021 TOP-028 TOP-029
  */
 export function decideCreateTopics(
@@ -48,6 +49,7 @@ export function decideCreateTopics(
 ): CreateTopicsDecision {
   const { once, twice } = splitDuplicates(requested);
   const wholeFault = late(timeoutMs) ?? excessFault(once, context.defaults);
+
   const results: CreatedTopic[] = [];
   const records: MetadataRecord[] = [];
   for (const topic of once) {
@@ -59,6 +61,7 @@ export function decideCreateTopics(
     }
   }
   for (const name of twice) results.push(refused(name, topicFault(42, 'Duplicate topic name.'))); // TOP-017
+
   const fault =
     records.length > MAX_RECORDS_PER_OPERATION
       ? topicFault(44, 'Unable to perform excessively large batch operation.')
@@ -67,6 +70,7 @@ export function decideCreateTopics(
   return { results, records: validateOnly ? [] : records }; // TOP-018, GUA-090
 }
 
+/** Separates the topics that the request names once from the names that it repeats. */
 function splitDuplicates(requested: readonly NewTopic[]): { once: NewTopic[]; twice: Set<string> } {
   const seen = new Set<string>();
   const twice = new Set<string>();
@@ -77,7 +81,10 @@ function splitDuplicates(requested: readonly NewTopic[]): { once: NewTopic[]; tw
   return { once: requested.filter((topic) => !twice.has(topic.name)), twice };
 }
 
-/** The first check. It counts the partitions of the whole request. */
+/**
+ * Returns POLICY_VIOLATION if the whole request has too many partitions. It precedes the checks of each
+ * topic.
+ */
 function excessFault(topics: readonly NewTopic[], defaults: TopicDefaults): TopicFault | undefined {
   let partitions = 0;
   for (const topic of topics) {
@@ -88,31 +95,39 @@ function excessFault(topics: readonly NewTopic[], defaults: TopicDefaults): Topi
   return topicFault(44, 'Excessively large number of partitions per request.');
 }
 
-interface NewlyMade {
+interface AcceptedTopic {
   readonly result: CreatedTopic;
   readonly records: readonly MetadataRecord[];
 }
 
-/** The quota is checked last. */
+/**
+ * Counts a valid topic against the client's quota, and returns the topic or an error. This is the last check.
+ */
 const withinQuota = (
-  made: NewlyMade | TopicFault,
+  made: AcceptedTopic | TopicFault,
   quota: MutationQuota | undefined,
-): NewlyMade | TopicFault =>
+): AcceptedTopic | TopicFault =>
   isTopicFault(made) ? made : (quotaFault(quota, made.result.numPartitions) ?? made);
 
-function createOne(topic: NewTopic, context: CreateTopicsContext): NewlyMade | TopicFault {
+/**
+ * Validates one topic, assigns its replicas and id, and returns its result and records, or the first error.
+ */
+function createOne(topic: NewTopic, context: CreateTopicsContext): AcceptedTopic | TopicFault {
   const { image } = context.view;
   // TOP-015: name, configuration, assignment; the first fault is returned.
   const fault = nameFault(topic.name, context.view);
   if (fault !== undefined) return fault;
+
   const overrides = overridesOf(topic);
   if (typeof overrides === 'string') return topicFault(40, overrides);
   const configFault = context.configs.fault(overrides);
   if (configFault !== undefined) return topicFault(40, configFault); // TOP-006
   const unwritable = settingsFault(overrides);
   if (unwritable !== undefined) return unwritable;
+
   const assignment = assignReplicas(topic, image, context.defaults, context.random);
   if (isTopicFault(assignment)) return assignment;
+
   const topicId = randomUuid(context.random, 'topic-id'); // TOP-023
   return {
     result: {
@@ -128,7 +143,10 @@ function createOne(topic: NewTopic, context: CreateTopicsContext): NewlyMade | T
   };
 }
 
-/** Topics of one request are not compared with each other. */
+/**
+ * Returns an error if the name is reserved, invalid or taken, or collides with that of an existing topic.
+ * Topics of one request are not compared with each other.
+ */
 function nameFault(name: string, { image, collidingTopic }: ClusterView): TopicFault | undefined {
   if (name === CLUSTER_METADATA_TOPIC) {
     return topicFault(42, `Creation of internal topic ${CLUSTER_METADATA_TOPIC} is prohibited.`); // TOP-046
@@ -141,7 +159,10 @@ function nameFault(name: string, { image, collidingTopic }: ClusterView): TopicF
   return undefined;
 }
 
-/** The last of several values for one name counts. */
+/**
+ * Returns the settings of a new topic by name, or an error message if a value is null. The last of several
+ * values for one name counts.
+ */
 function overridesOf(topic: NewTopic): ReadonlyMap<string, string> | string {
   const overrides = new Map<string, string>();
   for (const { name, value } of topic.configs) {
@@ -151,7 +172,7 @@ function overridesOf(topic: NewTopic): ReadonlyMap<string, string> | string {
   return overrides;
 }
 
-/** One batch: the topic, its overrides, its partitions. @requirement TOP-007 TOP-029 */
+/** The records of a new topic: the topic, its settings and its partitions. @requirement TOP-007 TOP-029 */
 function recordsOf(
   name: string,
   topicId: string,
@@ -170,6 +191,7 @@ function recordsOf(
   return records;
 }
 
+/** The result for a topic that is not created. */
 function refused(name: string, fault: TopicFault): CreatedTopic {
   return {
     name,

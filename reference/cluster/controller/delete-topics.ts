@@ -17,16 +17,20 @@ export interface DeleteTopicsDecision {
   readonly records: readonly MetadataRecord[];
 }
 
-/** @requirement TOP-021 TOP-055 */
+/**
+ * Returns a result for each topic, and a RemoveTopicRecord for each one that is deleted.
+ * @requirement TOP-021 TOP-055
+ */
 export function decideDeleteTopics(
   { topics, timeoutMs, quota }: DeleteTopicsCommand,
   image: MetadataImage,
 ): DeleteTopicsDecision {
   const tooLate = late(timeoutMs); // TOP-049
   if (tooLate !== undefined) return { results: topics.map((topic) => notBegun(topic, tooLate)), records: [] };
+
   const results: DeletedTopic[] = [];
   const records: MetadataRecord[] = [];
-  for (const verdict of verdicts(topics, image)) {
+  for (const verdict of resolveTopics(topics, image)) {
     const topic = verdict.errorCode === 0 ? image.topicsById.get(verdict.topicId) : undefined;
     const result = { ...verdict, ...(topic && quotaFault(quota, topic.partitions.size)) };
     results.push(result);
@@ -37,7 +41,11 @@ export function decideDeleteTopics(
   return { results, records };
 }
 
-function* verdicts(requested: readonly TopicToDelete[], image: MetadataImage): Iterable<DeletedTopic> {
+/**
+ * Yields the name and id of each requested topic, or the reason why it cannot be deleted. Repeated entries
+ * share one result.
+ */
+function* resolveTopics(requested: readonly TopicToDelete[], image: MetadataImage): Iterable<DeletedTopic> {
   const names = countOf(requested.map(({ name, topicId }) => (topicId === undefined ? name : undefined)));
   const ids = countOf(requested.map(({ name, topicId }) => (name === undefined ? topicId : undefined)));
   const answered = new Set<string>();
@@ -52,7 +60,7 @@ function* verdicts(requested: readonly TopicToDelete[], image: MetadataImage): I
       answered.add(key);
       if (name !== undefined) {
         yield byName(name, names.get(name) ?? 0, ids, image);
-      } else if (topicId !== undefined && !namedToo(topicId, names, image)) {
+      } else if (topicId !== undefined && !isAlsoNamed(topicId, names, image)) {
         yield byId(topicId, ids.get(topicId) ?? 0, image);
       }
     }
@@ -60,11 +68,15 @@ function* verdicts(requested: readonly TopicToDelete[], image: MetadataImage): I
 }
 
 /** Whether the request also names this topic by its name. The result for the name then covers both entries. */
-function namedToo(topicId: string, names: ReadonlyMap<string, number>, image: MetadataImage): boolean {
+function isAlsoNamed(topicId: string, names: ReadonlyMap<string, number>, image: MetadataImage): boolean {
   const topic = image.topicsById.get(topicId);
   return topic !== undefined && names.get(topic.name) === 1;
 }
 
+/**
+ * Finds a topic that the request names `times` times. It is an error if the topic is repeated, unknown, or
+ * also named by its id.
+ */
 function byName(
   name: string,
   times: number,
@@ -82,6 +94,9 @@ function byName(
   return { name, topicId: topic.id, errorCode: 0, errorMessage: null };
 }
 
+/**
+ * Finds a topic whose id the request names `times` times. It is an error if the id is repeated or unknown.
+ */
 function byId(topicId: string, times: number, image: MetadataImage): DeletedTopic {
   if (times > 1) return refused(null, topicId, 42, 'Duplicate topic id.'); // TOP-022
   const topic = image.topicsById.get(topicId);
@@ -89,12 +104,14 @@ function byId(topicId: string, times: number, image: MetadataImage): DeletedTopi
   return { name: topic.name, topicId, errorCode: 0, errorMessage: null };
 }
 
+/** Counts how often each string occurs. */
 function countOf(values: readonly (string | undefined)[]): Map<string, number> {
   const counts = new Map<string, number>();
   for (const value of values) if (value !== undefined) counts.set(value, (counts.get(value) ?? 0) + 1);
   return counts;
 }
 
+/** The result for a topic that is not deleted. */
 const refused = (
   name: string | null,
   topicId: string,
@@ -102,6 +119,7 @@ const refused = (
   errorMessage: string,
 ): DeletedTopic => ({ name, topicId, errorCode, errorMessage });
 
+/** The result for an entry of a request that has failed as a whole. */
 const notBegun = ({ name, topicId }: TopicToDelete, fault: TopicFault): DeletedTopic => ({
   name: name ?? null,
   topicId: topicId ?? ZERO_UUID,

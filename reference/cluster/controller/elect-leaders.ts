@@ -21,12 +21,14 @@ const NOT_NEEDED = topicFault(84, 'Leader election not needed for topic partitio
 const NO_PREFERRED = topicFault(80, 'The preferred leader was not available.');
 const NO_ELIGIBLE = topicFault(83, 'Eligible topic partition leaders are not available.');
 
+/** Runs a preferred or unclean election for each requested partition, or for all if the list is null. */
 export function decideElectLeaders(
   { electionType, topicPartitions }: ElectLeadersRequest,
   view: ClusterView,
 ): Decision<ElectLeadersAnswer> {
   if (electionType !== PREFERRED && electionType !== UNCLEAN)
     return { result: { errorCode: errorCodes.INVALID_REQUEST, replicaElectionResults: [] }, records: [] }; // ELE-028
+
   const records: MetadataRecord[] = [];
   const replicaElectionResults = (topicPartitions ?? everyPartition(view)).map(({ topic, partitions }) => ({
     topic,
@@ -48,6 +50,10 @@ const everyPartition = ({ image }: ClusterView): { topic: string; partitions: nu
     partitions: [...partitions.keys()],
   }));
 
+/**
+ * Returns the record of a preferred or unclean election for one partition, or why the election is unnecessary
+ * or impossible.
+ */
 function electOne(
   name: string,
   partitionId: number,
@@ -58,6 +64,7 @@ function electOne(
   if (topic === undefined) return topicFault(3, `No such topic as ${name}`);
   const partition = topic.partitions.get(partitionId);
   if (partition === undefined) return topicFault(3, `No such partition as ${name}-${partitionId}`);
+
   const { leader, replicas } = partition;
   if (isPreferred ? leader === replicas[0] : leader >= 0) return NOT_NEEDED; // ELE-020
   const kind = isPreferred ? 'preferred' : 'unclean'; // ELE-026, ELE-032

@@ -24,9 +24,11 @@ export function offlineDirectoryRecords(
 ): MetadataRecord[] {
   const broker = view.image.brokers.get(brokerId);
   if (broker === undefined || view.brokerEpochFault(brokerId, brokerEpoch) !== errorCodes.NONE) return [];
+
   const offline = new Set(offlineLogDirs);
   const logDirs = broker.logDirs.filter((id) => !offline.has(id));
   if (logDirs.length === broker.logDirs.length) return [];
+
   const changes = [...view.partitionsOf(brokerId)]
     .filter(({ partition }) => offline.has(assignedDirectory(partition, brokerId))) // DIR-030
     .flatMap((found) => withoutReplica(view, found, brokerId));
@@ -34,7 +36,11 @@ export function offlineDirectoryRecords(
   return [...changes, { type: 'BrokerRegistrationChangeRecord', version: 2, value }];
 }
 
-/** @requirement DIR-029 */
+/**
+ * Records the log directory of each reported replica, and changes leader and ISR where that takes it offline
+ * or online.
+ * @requirement DIR-029
+ */
 export function decideAssignReplicasToDirs(
   request: Messages['AssignReplicasToDirsRequest'],
   view: ClusterView,
@@ -44,6 +50,7 @@ export function decideAssignReplicasToDirs(
     ? view.brokerEpochFault(brokerId, brokerEpoch)
     : errorCodes.UNSUPPORTED_VERSION;
   if (errorCode !== errorCodes.NONE) return { result: { errorCode }, records: [] };
+
   // By partition: if a request names one twice, the last entry counts.
   const changes = new Map<string, MetadataRecord[]>();
   const assign = (directory: string, topicId: string, partitionIndex: number): number => {
@@ -58,6 +65,7 @@ export function decideAssignReplicasToDirs(
     );
     return errorCodes.NONE;
   };
+
   const directories = request.directories.map(({ id, topics }) => ({
     id,
     topics: topics.map(({ topicId, partitions }) => ({
@@ -71,7 +79,7 @@ export function decideAssignReplicasToDirs(
   return { result: { errorCode, directories }, records: [...changes.values()].flat() };
 }
 
-/** The new directory of a replica, and the election that follows from it. */
+/** The records for the new directory of a replica, and for the election that follows from it. */
 function assignmentRecords(
   view: ClusterView,
   { topic, partition }: PartitionOfTopic,
@@ -79,11 +87,13 @@ function assignmentRecords(
   directory: string,
 ): MetadataRecord[] {
   if (assignedDirectory(partition, broker) === directory) return [];
+
   const directories = partition.replicas.map((id) =>
     id === broker ? directory : assignedDirectory(partition, id),
   );
   const unchanged = { leader: SAME_LEADER, isr: null, replicas: null };
   const value = { topicId: topic.id, partitionId: partition.partition, ...unchanged, directories };
+
   const assigned = { topic, partition: { ...partition, directories } };
   // OURS: a replica that leaves an offline directory was created again, so it is no eligible leader.
   const unclean = isInOnlineDirectory(view.image, partition, broker) ? [] : [broker]; // DIR-031

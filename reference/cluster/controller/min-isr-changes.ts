@@ -25,16 +25,20 @@ export const MIN_ISR = 'min.insync.replicas';
 /** As the name of a broker: all brokers. As the name of a topic in a ClearElrRecord: all topics. */
 const ALL = '';
 
-const changesIn = (records: readonly MetadataRecord[]): ConfigEntry[] =>
+/** The changes of min.insync.replicas among the records. */
+const minIsrChangesIn = (records: readonly MetadataRecord[]): ConfigEntry[] =>
   records.flatMap(({ type, value }) => (type === 'ConfigRecord' && value.name === MIN_ISR ? [value] : []));
 
-/** Why these records must not be written. */
+/**
+ * With eligible leaders enabled, returns INVALID_CONFIG if the records set min.insync.replicas for one
+ * broker, or remove the default of all brokers.
+ */
 export function minIsrFault(
   records: readonly MetadataRecord[],
   image: MetadataImage,
 ): TopicFault | undefined {
   if (!image.features.has(ELIGIBLE_LEADER_REPLICAS)) return undefined;
-  for (const { resourceType, resourceName, value } of changesIn(records)) {
+  for (const { resourceType, resourceName, value } of minIsrChangesIn(records)) {
     if (resourceType !== BROKER_RESOURCE) continue;
     // OURS: a value that is stored for one broker can be removed. Kafka never stores one.
     const isRemoval = value === null && image.configOf(BROKER_RESOURCE, resourceName).has(MIN_ISR);
@@ -46,9 +50,12 @@ export function minIsrFault(
   return undefined;
 }
 
-/** The records that must be in one batch with these. */
+/**
+ * Returns a ClearElrRecord for each change of min.insync.replicas in `records`, if partitions may have
+ * eligible leaders. They must be in one batch with the change.
+ */
 export function clearElrRecords(records: readonly MetadataRecord[], image: MetadataImage): MetadataRecord[] {
-  const changes = changesIn(records); // ELE-030
+  const changes = minIsrChangesIn(records); // ELE-030
   if (changes.length === 0 || !mayHaveEligibleLeaders(image)) return [];
   return changes.map(({ resourceType, resourceName }) => ({
     type: 'ClearElrRecord',
@@ -105,7 +112,7 @@ function minIsrAfter(
   configs: Pick<TopicConfigs, 'valueOf'>,
 ): (topic: string) => number {
   const changed = new Map(
-    changesIn(records).map((each) => [`${each.resourceType}:${each.resourceName}`, each.value]),
+    minIsrChangesIn(records).map((each) => [`${each.resourceType}:${each.resourceName}`, each.value]),
   );
   const settingOf = (type: number, name: string): number | undefined => {
     const text = changed.get(`${type}:${name}`);
@@ -128,7 +135,10 @@ function candidatesOf(
   return lastLeader === undefined ? eligibleLeaders.slice(0, 1) : [lastLeader];
 }
 
-/** Partitions keep their eligible leaders when the feature is disabled. */
+/**
+ * Whether the feature is enabled, or any partition has eligible leaders. Partitions keep their eligible
+ * leaders when the feature is disabled.
+ */
 const mayHaveEligibleLeaders = ({ features, topics }: MetadataImage): boolean =>
   features.has(ELIGIBLE_LEADER_REPLICAS) ||
   [...topics.values()].some(({ partitions }) =>
@@ -149,12 +159,14 @@ export function oneMinIsrRecords(
       type === 'FeatureLevelRecord' && value.name === ELIGIBLE_LEADER_REPLICAS && value.featureLevel > 0,
   );
   if (!switchesOn) return []; // ELE-031
+
   const isSetFor = (broker: string): boolean => image.configOf(BROKER_RESOURCE, broker).has(MIN_ISR);
   const setting = (resourceName: string, value: string | null): MetadataRecord => ({
     type: 'ConfigRecord',
     version: 0,
     value: { resourceType: BROKER_RESOURCE, resourceName, name: MIN_ISR, value },
   });
+
   // A broker that is not registered now would use its value when it returns.
   const prefix = `${BROKER_RESOURCE}:`;
   const brokers = [...image.configs.keys()]

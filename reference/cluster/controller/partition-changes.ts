@@ -20,7 +20,10 @@ export interface Choice {
   readonly isAcceptableLeader?: IsAcceptableLeader;
 }
 
-/** At most one record. */
+/**
+ * Returns the PartitionChangeRecord that applies a target state and elects a leader where needed, or no
+ * record if nothing changes.
+ */
 export function partitionChange(
   view: ClusterView,
   { topic, partition }: PartitionOfTopic,
@@ -33,6 +36,7 @@ export function partitionChange(
   } = choice;
   const { keepsEligibleLeaders, isBefore4 } = view;
   const minIsr = view.minIsrOf(topic.name);
+
   const change = changePartition(partition, wanted, {
     kind,
     isAcceptableLeader: (id) => isAcceptableLeader(id) && isInOnlineDirectory(view.image, partition, id), // DIR-028
@@ -41,13 +45,17 @@ export function partitionChange(
     isBefore4,
   });
   if (change === undefined) return [];
+
   const directories = change.replicas?.map((id) => directoryAfter(id, partition, view.image));
   const fields = directories === undefined ? change : { ...change, directories };
   const value = { partitionId: partition.partition, topicId: topic.id, ...fields };
   return [fitted({ type: 'PartitionChangeRecord', version: partitionRecordVersion(view.image), value })];
 }
 
-/** A replica that stays keeps its directory. */
+/**
+ * The log directory of a broker's replica after a reassignment: the present one if the replica stays, and
+ * otherwise that of a new replica.
+ */
 function directoryAfter(
   broker: number,
   { replicas, directories }: PartitionImage,

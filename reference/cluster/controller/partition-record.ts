@@ -14,7 +14,10 @@ import type { MetadataRecord } from '../metadata/records.ts';
 import { UNASSIGNED_DIRECTORY } from '../metadata/replica-directories.ts';
 import { isActive } from './assignment.ts';
 
-/** @requirement TOP-030 */
+/**
+ * The record of a new partition. Its ISR has the replicas on active brokers, and the first of them leads.
+ * @requirement TOP-030
+ */
 export function partitionRecord(
   topicId: string,
   partitionId: number,
@@ -40,7 +43,7 @@ export function partitionRecord(
   return fitted({ type: 'PartitionRecord', version: partitionRecordVersion(image), value });
 }
 
-/** A broker with one log directory will put the replica there; it is unassigned where it has several. */
+/** The directory id for a new replica: the broker's only log directory, or "unassigned" if it has several. */
 export function directoryOf(brokerId: number, image: MetadataImage): string {
   const directories = image.brokers.get(brokerId)?.logDirs ?? [];
   const [only] = directories;

@@ -13,7 +13,11 @@ import { type TopicFault, topicFault } from './topic-fault.ts';
 /** A random number below the bound. */
 type Draw = (bound: number) => number;
 
-/** @requirement TOP-043 TOP-044 */
+/**
+ * Chooses a replica list for each new partition, spread over racks and brokers, or returns
+ * INVALID_REPLICATION_FACTOR.
+ * @requirement TOP-043 TOP-044
+ */
 export function placeReplicas(
   partitions: number,
   replicationFactor: number,
@@ -24,6 +28,7 @@ export function placeReplicas(
     const what = `Invalid replication factor ${replicationFactor}`;
     return topicFault(38, `${what}: the replication factor must be positive.`); // TOP-038
   }
+
   const usable = [...brokers.values()].filter((broker) => !broker.inControlledShutdown); // TOP-050
   const fault = placementFault(replicationFactor, usable);
   if (fault !== undefined) return topicFault(38, fault);
@@ -31,6 +36,7 @@ export function placeReplicas(
   return Array.from({ length: partitions }, () => stripes.next(replicationFactor));
 }
 
+/** Returns an error message if all brokers are fenced, or there are fewer than the replication factor. */
 function placementFault(replicationFactor: number, usable: readonly BrokerImage[]): string | undefined {
   const what = `Unable to replicate the partition ${replicationFactor} time(s):`;
   if (!usable.some((broker) => !broker.fenced)) return `${what} All brokers are currently fenced.`;
@@ -42,7 +48,7 @@ function placementFault(replicationFactor: number, usable: readonly BrokerImage[
 }
 
 /** Brokers in round-robin order. Each round starts one broker further. */
-class Circle {
+class BrokerRing {
   readonly #brokers: number[];
   #start: number;
   #round = 0;
@@ -53,6 +59,10 @@ class Circle {
     this.#start = brokers.length === 0 ? 0 : draw(brokers.length);
   }
 
+  /**
+   * Returns the next broker for the partition with this round-robin number, or `undefined` if that partition
+   * has taken all.
+   */
   next(round: number): number | undefined {
     if (round !== this.#round) {
       this.#round = round;
@@ -69,38 +79,43 @@ class Circle {
 }
 
 interface Rack {
-  readonly fenced: Circle;
-  readonly unfenced: Circle;
+  readonly fenced: BrokerRing;
+  readonly unfenced: BrokerRing;
 }
 
+/** Places one partition after another, with racks and brokers in round-robin order. */
 class Stripes {
   readonly #draw: Draw;
   readonly #racks: readonly Rack[];
   /** Sorted by name, until all brokers had their turn. */
   readonly #order: Rack[];
-  readonly #unfenced: number;
+  readonly #unfencedCount: number;
   #firstRack: number;
   #round = 0;
 
+  /** Groups the brokers by rack, and draws the first rack and the first brokers of each. */
   constructor(brokers: readonly BrokerImage[], draw: Draw) {
     this.#draw = draw;
-    this.#unfenced = brokers.filter(({ fenced }) => !fenced).length;
+    this.#unfencedCount = brokers.filter(({ fenced }) => !fenced).length;
+
     const byName = new Map<string, BrokerImage[]>();
     for (const broker of brokers) {
       const name = broker.rack ?? '';
       byName.set(name, [...(byName.get(name) ?? []), broker]);
     }
+
     const racks = [...byName].map(([name, ofRack]): [string, Rack] => {
-      const fenced = new Circle(
+      const fenced = new BrokerRing(
         ofRack.filter((broker) => broker.fenced),
         draw,
       );
-      const unfenced = new Circle(
+      const unfenced = new BrokerRing(
         ofRack.filter((broker) => !broker.fenced),
         draw,
       );
       return [name, { fenced, unfenced }];
     });
+
     this.#racks = racks.map(([, rack]) => rack);
     this.#order = racks.sort(([a], [b]) => (a < b ? -1 : 1)).map(([, rack]) => rack);
     this.#firstRack = draw(racks.length);
@@ -108,10 +123,11 @@ class Stripes {
 
   /** The replicas of the next partition: a leader that is not fenced, then one broker of each rack until there are enough. */
   next(replicationFactor: number): number[] {
-    if (this.#round === this.#unfenced && this.#unfenced > 1) this.#shuffle();
+    if (this.#round === this.#unfencedCount && this.#unfencedCount > 1) this.#shuffle();
     const round = this.#round;
     const { length } = this.#order;
     const rackAt = (step: number): Rack => this.#order[(this.#firstRack + step) % length]!;
+
     let leader: number | undefined;
     let leaderStep = -1;
     while (leader === undefined) {
@@ -119,6 +135,7 @@ class Stripes {
       assert(leaderStep < length, 'a broker that is not fenced has a turn in each round');
       leader = rackAt(leaderStep).unfenced.next(round);
     }
+
     const replicas = [leader];
     for (let step = 0; replicas.length < replicationFactor; step++) {
       if (step === leaderStep) continue; // TOP-042
@@ -126,6 +143,7 @@ class Stripes {
       const next = unfenced.next(round) ?? fenced.next(round); // GUA-005
       if (next !== undefined) replicas.push(next);
     }
+
     this.#round += 1; // GUA-006
     this.#firstRack = (this.#firstRack + 1) % length;
     return replicas;

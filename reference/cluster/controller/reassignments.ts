@@ -22,6 +22,7 @@ import type { Decision } from './decision.ts';
 import { partitionChange } from './partition-changes.ts';
 import { isTopicFault, late, type TopicFault, topicFault } from './topic-fault.ts';
 
+/** Starts, changes or cancels the reassignment of each requested partition. */
 export function decideReassignments(request: ReassignRequest, view: ClusterView): Decision<ReassignAnswer> {
   const { topics, timeoutMs, allowReplicationFactorChange } = request;
   const tooLate = late(timeoutMs); // RAS-020
@@ -32,7 +33,7 @@ export function decideReassignments(request: ReassignRequest, view: ClusterView)
       const found = tooLate ?? find(name, partitionIndex, view.image);
       const made = isTopicFault(found)
         ? found
-        : reassigned(found, replicas, allowReplicationFactorChange, view);
+        : reassignmentRecords(found, replicas, allowReplicationFactorChange, view);
       if (!('errorCode' in made)) records.push(...made);
       const { errorCode, errorMessage } = 'errorCode' in made ? made : topicFault(0, null);
       return { partitionIndex, errorCode, errorMessage };
@@ -41,6 +42,7 @@ export function decideReassignments(request: ReassignRequest, view: ClusterView)
   return { result: { allowReplicationFactorChange, errorCode: 0, errorMessage: null, responses }, records };
 }
 
+/** Looks up a partition, or returns UNKNOWN_TOPIC_OR_PARTITION. */
 function find(name: string, number: number, image: MetadataImage): PartitionOfTopic | TopicFault {
   const topic = image.topics.get(name);
   if (topic === undefined) return topicFault(3, `Unable to find a topic named ${name}.`);
@@ -50,19 +52,25 @@ function find(name: string, number: number, image: MetadataImage): PartitionOfTo
     : { topic, partition };
 }
 
-function reassigned(
+/**
+ * Validates the target replicas, and returns the record that starts the reassignment. With `null` it cancels
+ * the running one.
+ */
+function reassignmentRecords(
   found: PartitionOfTopic,
   replicas: readonly number[] | null,
   mayChangeFactor: boolean,
   view: ClusterView,
 ): readonly MetadataRecord[] | TopicFault {
-  if (replicas === null) return cancelled(found, view);
+  if (replicas === null) return cancellationRecords(found, view);
   const { partition } = found;
   const fault = replicaListFault(replicas, undefined, view.image);
   if (fault !== undefined) return topicFault(39, fault); // RAS-001
+
   const factor = partition.replicas.length - (partition.addingReplicas?.length ?? 0); // RAS-019
   if (!mayChangeFactor && factor !== replicas.length)
     return topicFault(38, `The replication factor is changed from ${factor} to ${replicas.length}`); // RAS-001, RAS-013
+
   const removingReplicas = sorted(partition.replicas.filter((id) => !replicas.includes(id)));
   const added = sorted(replicas.filter((id) => !partition.replicas.includes(id)));
   // A request that adds no replica, such as a repeated one, leaves the adding replicas as they are.
@@ -71,8 +79,14 @@ function reassigned(
   return partitionChange(view, found, { replicas: all, removingReplicas, addingReplicas });
 }
 
-/** Restores the original replicas, and removes those that were being added. */
-function cancelled(found: PartitionOfTopic, view: ClusterView): readonly MetadataRecord[] | TopicFault {
+/**
+ * Returns the record that cancels a reassignment by removing the replicas that were being added. It is an
+ * error if none is running, or if that needs an unclean election that the topic forbids.
+ */
+function cancellationRecords(
+  found: PartitionOfTopic,
+  view: ClusterView,
+): readonly MetadataRecord[] | TopicFault {
   const { partition, topic } = found;
   if (!isReassigned(partition)) return topicFault(85, 'No partition reassignment is in progress.'); // RAS-005
   const stays = (id: number): boolean => partition.addingReplicas?.includes(id) !== true;
@@ -87,12 +101,16 @@ function cancelled(found: PartitionOfTopic, view: ClusterView): readonly Metadat
   return partitionChange(view, found, wanted); // RAS-005
 }
 
+/** Whether a reassignment of the partition is in progress. */
 const isReassigned = ({ addingReplicas = [], removingReplicas = [] }: PartitionImage): boolean =>
   addingReplicas.length > 0 || removingReplicas.length > 0; // RAS-018
 
 const sorted = (ids: readonly number[]): number[] => [...ids].sort((a, b) => a - b);
 
-/** @requirement RAS-006 */
+/**
+ * Lists the running reassignments of the requested partitions, or of all if the list is null.
+ * @requirement RAS-006
+ */
 export function listReassignments(
   { topics }: ListReassignmentsRequest,
   image: MetadataImage,
@@ -100,6 +118,7 @@ export function listReassignments(
   const asked =
     topics?.map(({ name, partitionIndexes }) => ({ name, numbers: new Set(partitionIndexes) })) ??
     [...image.topics.keys()].map((name) => ({ name, numbers: undefined }));
+
   const found = asked.flatMap(({ name, numbers }) => {
     const all = [...(image.topics.get(name)?.partitions.values() ?? [])];
     const partitions = all

@@ -16,7 +16,7 @@ import { batchBytes } from '../quorum/batch-bounds.ts';
 import { MAX_METADATA_BATCH_BYTES } from '../quorum/metadata-log.ts';
 import { type TopicFault, topicFault } from './topic-fault.ts';
 
-/** Why these settings cannot be written, or `undefined`. */
+/** Returns INVALID_CONFIG if a name or value is too long for a metadata record. */
 export function settingsFault(settings: ReadonlyMap<string, string>): TopicFault | undefined {
   for (const [name, value] of settings) {
     if (utf8Size(name) > LONGEST_TEXT_BYTES)
@@ -27,7 +27,7 @@ export function settingsFault(settings: ReadonlyMap<string, string>): TopicFault
   return undefined;
 }
 
-/** Why these records cannot be written together, or `undefined`. */
+/** Returns RECORD_LIST_TOO_LARGE if the records do not fit into one batch. */
 export function batchFault(records: readonly MetadataRecord[]): TopicFault | undefined {
   const sizeBytes = batchBytes(records);
   if (sizeBytes <= MAX_METADATA_BATCH_BYTES) return undefined;

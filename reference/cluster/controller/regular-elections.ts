@@ -35,14 +35,14 @@ export class RegularElections implements Actor {
     this.#options = options;
   }
 
-  /** The controller becomes active. */
+  /** Schedules the periodic elections when the controller becomes active. */
   start(now: Now): void {
     const config = this.#options.config();
     if (config.boolean('auto.leader.rebalance.enable')) this.#plan('preferred', now); // ELE-022
     this.#plan('unclean', now);
   }
 
-  /** Another node is the controller. */
+  /** Cancels the periodic elections when this node stops being the active controller. */
   stop(): void {
     this.#nextAt.clear();
   }
@@ -57,6 +57,7 @@ export class RegularElections implements Actor {
     return next;
   }
 
+  /** Submits the elections that are due, and schedules the next ones. */
   turn(now: Now): void {
     for (const [kind, at] of this.#nextAt) {
       if (at > now.monotonicMs) continue;
@@ -72,6 +73,7 @@ export class RegularElections implements Actor {
     }
   }
 
+  /** Schedules the next elections of this kind after their configured interval. */
   #plan(kind: Kind, now: Now): void {
     const config = this.#options.config();
     const periodMs =
@@ -82,7 +84,11 @@ export class RegularElections implements Actor {
   }
 }
 
-/** @requirement ELE-023 */
+/**
+ * Returns the records of at most `MAX_ELECTIONS` elections: preferred ones where the first replica does not
+ * lead, or unclean ones for leaderless partitions whose topic allows them.
+ * @requirement ELE-023
+ */
 export function electionRecords(kind: Kind, view: ClusterView): MetadataRecord[] {
   const records: MetadataRecord[] = [];
   for (const topic of view.image.topics.values()) {

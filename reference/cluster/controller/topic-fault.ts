@@ -17,7 +17,7 @@ export const topicFault = (errorCode: number, errorMessage: string | null): Topi
 
 export const isTopicFault = (result: object): result is TopicFault => 'errorCode' in result;
 
-/** A request with a timeout of 0 or less is not started. */
+/** Returns REQUEST_TIMED_OUT for a timeout of 0 or less. Such a request is not started. */
 export function late(timeoutMs: number | undefined): TopicFault | undefined {
   return timeoutMs !== undefined && timeoutMs <= 0 ? topicFault(7, null) : undefined; // TOP-028
 }

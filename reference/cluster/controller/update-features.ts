@@ -41,6 +41,7 @@ export interface FeatureDecision extends Decision<Answer> {
   readonly upgradesQuorum: boolean;
 }
 
+/** Validates all updates, and returns their records. One invalid update fails the whole request. */
 export function decideUpdateFeatures(
   { featureUpdates, validateOnly }: Request,
   apiVersion: number,
@@ -56,22 +57,28 @@ export function decideUpdateFeatures(
     const result = { errorCode: errorCodes.INVALID_UPDATE_VERSION, errorMessage };
     return { result, records: [], upgradesQuorum: false }; // FEA-001
   }
+
   const done = { errorCode: errorCodes.NONE, errorMessage: null };
   const results = featureUpdates.map(({ feature }) => ({ feature, ...done }));
   const result = apiVersion > LAST_WITH_RESULTS ? done : { ...done, results };
   if (validateOnly) return { result, records: [], upgradesQuorum: false }; // FEA-003
+
   const upgradesQuorum = featureUpdates.some(
     ({ feature, maxVersionLevel }) => feature === KRAFT_VERSION && maxVersionLevel > kraftVersion,
   );
   return { result, records: featureUpdates.map(levelRecord), upgradesQuorum };
 }
 
-/** The quorum stores its own level, so the response waits for a record that is appended after it. */
+/**
+ * The FeatureLevelRecord of an update, or a NoOpRecord for kraft.version. The quorum stores that level
+ * itself, so the response waits for a record that is appended after it.
+ */
 const levelRecord = ({ feature, maxVersionLevel }: Update): MetadataRecord =>
   feature === KRAFT_VERSION
     ? { type: 'NoOpRecord', version: 0, value: {} }
     : { type: 'FeatureLevelRecord', version: 0, value: { name: feature, featureLevel: maxVersionLevel } };
 
+/** Returns why a feature cannot get this level, or `undefined` if it can. */
 function faultOf(
   { feature, maxVersionLevel: level, upgradeType }: Update,
   image: MetadataImage,
@@ -81,13 +88,15 @@ function faultOf(
     return 'The controller does not support the given upgrade type.';
   if (level < 0) return 'A feature version cannot be less than 0.';
   if (!context.supported.has(feature)) return 'The controller does not know the feature.';
-  const unsupported = supporters(feature, image, context).find(
+
+  const unsupported = supportedLevels(feature, image, context).find(
     ([, { min, max }]) => level < min || level > max,
   );
   if (unsupported !== undefined) return unsupportedText(...unsupported); // FEA-001
-  const absent = unregistered(image, context);
+  const absent = unregisteredVoter(image, context);
   if (absent !== undefined)
     return `controller ${absent} has not registered, and may not support this feature`; // REG-038
+
   const { quorum } = context;
   const isOfQuorum = feature === KRAFT_VERSION;
   const current = isOfQuorum ? quorum.kraftVersion : (image.features.get(feature) ?? 0);
@@ -100,8 +109,11 @@ function faultOf(
   return isOfQuorum && level > current ? quorum.upgradeFault() : undefined;
 }
 
-/** What each node of the cluster supports. */
-const supporters = (
+/**
+ * The levels of a feature that each broker and controller supports, with the node's name for an error
+ * message.
+ */
+const supportedLevels = (
   feature: string,
   image: MetadataImage,
   { nodeId, supported }: FeatureContext,
@@ -111,7 +123,7 @@ const supporters = (
     `Broker ${id}`,
     features?.get(feature) ?? NONE,
   ]),
-  ...registrations(image)
+  ...controllerRegistrations(image)
     .filter(({ controllerId }) => controllerId !== nodeId)
     .map(({ controllerId, features }): [string, LevelRange] => [
       `Controller ${controllerId}`, // REG-037
@@ -119,22 +131,23 @@ const supporters = (
     ]),
 ];
 
-function registrations(image: MetadataImage): Messages['RegisterControllerRecord'][] {
+function controllerRegistrations(image: MetadataImage): Messages['RegisterControllerRecord'][] {
   if (!hasControllerRegistrations(image)) return [];
   return [...image.kept.values()].flatMap(({ type, value }) =>
     type === 'RegisterControllerRecord' ? [value] : [],
   );
 }
 
+/** The levels of a feature that a controller's registration supports; only 0 if it lacks the feature. */
 function levelsIn(features: Messages['RegisterControllerRecord']['features'], feature: string): LevelRange {
   const range = features.find(({ name }) => name === feature);
   return range === undefined ? NONE : { min: range.minSupportedVersion, max: range.maxSupportedVersion };
 }
 
-/** A voter whose features are not known. */
-function unregistered(image: MetadataImage, { nodeId, voters }: FeatureContext): number | undefined {
+/** Returns the id of another voter that has not registered, so that its features are unknown. */
+function unregisteredVoter(image: MetadataImage, { nodeId, voters }: FeatureContext): number | undefined {
   if (!hasControllerRegistrations(image)) return undefined;
-  const known = new Set([nodeId, ...registrations(image).map(({ controllerId }) => controllerId)]);
+  const known = new Set([nodeId, ...controllerRegistrations(image).map(({ controllerId }) => controllerId)]);
   return voters.find((id) => !known.has(id));
 }
 
