@@ -18,7 +18,8 @@ const sampleMs = 300;
 const fadingMs = 2_000;
 /** The rest is for the moments in which several cases stop waiting. */
 const mostBusyShare = 0.85;
-const [tickMs, pageBytes] = [10, 4096];
+const tickMs = 10;
+const pageBytes = 4096;
 
 export interface Load {
   readonly cores: number;
@@ -37,13 +38,18 @@ export interface Load {
 export const busyShareOf = ({ cores, own, others, thread, runnable }: Load): number =>
   Math.max(thread, own / Math.max(cores / Math.max(2, runnable), cores - others));
 
-/** Returns a function that says whether there is room for more work. */
+/**
+ * Measures the machine's load at the start, and returns a function that says whether CPU and memory leave
+ * room for more work.
+ */
 export async function watchRoom(): Promise<() => boolean> {
   const first = sample();
   await sleep(sampleMs);
   let last = sample();
   const { others: othersAtStart } = loadBetween(first, last, Infinity);
-  let [share, average] = [0, 0];
+
+  let share = 0;
+  let average = 0;
   return () => {
     if (performance.now() - last.atMs >= sampleMs) {
       const now = sample();
@@ -51,7 +57,10 @@ export async function watchRoom(): Promise<() => boolean> {
       average = share + (average - share) * Math.exp((last.atMs - now.atMs) / fadingMs);
       last = now;
     }
-    return Math.max(share, average) < mostBusyShare && last.bytes < last.freeBytes;
+
+    const hasFreeCpu = Math.max(share, average) < mostBusyShare;
+    const hasFreeMemory = last.bytes < last.freeBytes;
+    return hasFreeCpu && hasFreeMemory;
   };
 }
 
@@ -66,6 +75,7 @@ interface Sample extends Usage, CpuShare {
   readonly freeBytes: number;
 }
 
+/** Reads the current CPU times and memory of the run and of the machine. */
 const sample = (): Sample => ({
   ...ownUsage(),
   ...cpuShare(),
@@ -74,6 +84,9 @@ const sample = (): Sample => ({
   freeBytes: availableBytes(),
 });
 
+/**
+ * Computes the load between two samples. Load of other processes above `mostOthers` counts as the run's own.
+ */
 function loadBetween(from: Sample, to: Sample, mostOthers: number): Load {
   const rateOf = (time: keyof Sample): number => Math.max(0, to[time] - from[time]) / (to.atMs - from.atMs);
   const all = Math.max(rateOf('busyMs'), rateOf('cpuMs'));
@@ -84,20 +97,25 @@ function loadBetween(from: Sample, to: Sample, mostOthers: number): Load {
   return { cores, own: all - others, others, thread: rateOf('threadMs'), runnable };
 }
 
-/** Includes the CPU time of descendants that have ended. Without /proc only this process is known. */
+/**
+ * Sums the CPU time and resident memory of this process and its descendants, with the CPU time of those that
+ * have ended. Without /proc only this process is known.
+ */
 export function ownUsage(): Usage {
-  const all = orNone(() => readdirSync('/proc'))
+  const all = emptyOnError(() => readdirSync('/proc'))
     .filter((name) => /^\d+$/.test(name))
-    .flatMap((pid) => orNone(() => [processOf(Number(pid))]));
+    .flatMap((pid) => emptyOnError(() => [processOf(Number(pid))]));
   const children = grouped(all, ({ parent }) => String(parent));
   const own = all.filter(({ pid }) => pid === process.pid);
   for (const { pid } of own) own.push(...(children.get(String(pid)) ?? []));
+
   const total = (part: keyof Usage): number => own.reduce((sum, each) => sum + each[part], 0);
   if (own.length > 0) return { cpuMs: total('cpuMs'), bytes: total('bytes') };
   const { user, system } = process.cpuUsage();
   return { cpuMs: (user + system) / 1000, bytes: process.memoryUsage.rss() };
 }
 
+/** Reads the parent, CPU time and resident memory of a process from /proc. */
 function processOf(pid: number): Usage & { readonly pid: number; readonly parent: number } {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
   // The name in field 2 may have blanks.
@@ -107,8 +125,8 @@ function processOf(pid: number): Usage & { readonly pid: number; readonly parent
   return { pid, parent: field(4), cpuMs: ticks * tickMs, bytes: field(24) * pageBytes };
 }
 
-/** A process may end while it is read. */
-function orNone<Item>(read: () => Item[]): Item[] {
+/** Returns the result of `read`, or no items if it throws. A process may end while it is read. */
+function emptyOnError<Item>(read: () => Item[]): Item[] {
   try {
     return read();
   } catch {

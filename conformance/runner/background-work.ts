@@ -25,7 +25,7 @@ const kinds: Readonly<Record<BackgroundWork, { readonly wait: keyof Waits; reado
   },
 };
 
-const takes = (subject: Offers, name: string): boolean =>
+const acceptsSetting = (subject: Offers, name: string): boolean =>
   subject.capabilities.has('config') && subject.configFault?.(name) === undefined;
 
 const needsTier = ({ needs = [] }: CaseOutline): boolean => needs.includes('remote');
@@ -39,23 +39,29 @@ export const workOf = (definition: CaseOutline): readonly BackgroundWork[] => [
 /** The broker settings of the cluster on which the case runs. */
 export function configOf(definition: CaseOutline, subject: Offers): Config {
   const { config = {}, optionalConfig = {} } = definition;
-  const quicker = unstated(definition, subject).flatMap((work) => Object.entries(kinds[work].config));
-  const optional = [...quicker, ...Object.entries(optionalConfig)].filter(([name]) => takes(subject, name));
+  const quicker = workWithoutStatedWait(definition, subject).flatMap((work) =>
+    Object.entries(kinds[work].config),
+  );
+  const optional = [...quicker, ...Object.entries(optionalConfig)].filter(([name]) =>
+    acceptsSetting(subject, name),
+  );
   const asksForTier = needsTier(definition) && subject.remoteTier === undefined;
   return { ...Object.fromEntries(optional), ...(asksForTier && { [remoteTierSetting]: 'true' }), ...config };
 }
 
 /** The keys that the subject file lacks for this case. */
 export const missingWaits = (definition: CaseOutline, subject: Offers): string[] =>
-  unstated(definition, subject)
-    .filter((work) => isUnseen(work, subject) || !takes(subject, Object.keys(kinds[work].config)[0]!))
+  workWithoutStatedWait(definition, subject)
+    .filter(
+      (work) => isUnseen(work, subject) || !acceptsSetting(subject, Object.keys(kinds[work].config)[0]!),
+    )
     .map((work) => `waits.${kinds[work].wait}`);
 
-/** No request shows that the work is done, so a case waits for the whole time. */
+/** Whether no request shows that the work is done, so that a case must wait for the whole time. */
 const isUnseen = (work: BackgroundWork, { remoteTier }: Offers): boolean =>
   work === 'tiering' && remoteTier?.boundary === 'hidden';
 
-const unstated = (definition: CaseOutline, { waits = {} }: Offers): BackgroundWork[] =>
+const workWithoutStatedWait = (definition: CaseOutline, { waits = {} }: Offers): BackgroundWork[] =>
   workOf(definition).filter((work) => waits[kinds[work].wait] === undefined);
 
 /** By how much the stated times extend the time limit of the case. */
@@ -69,6 +75,7 @@ function waitingMsOf(definition: CaseOutline, { waits = {} }: Offers): number {
   );
 }
 
+/** Returns the time limit of a case, extended by the subject's stated waits and by a scale above 1. */
 export const timeLimitOf = (definition: CaseOutline, subject: Offers, timeoutScale: number): number =>
   (thresholds.caseMs + waitingMsOf(definition, subject)) * Math.max(1, timeoutScale);
 

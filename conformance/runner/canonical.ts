@@ -3,9 +3,10 @@
 /** One line of canonical JSON, without the line feed. */
 export const canonical = (value: unknown): string => JSON.stringify(sorted(value));
 
-/** The same, for people: indented by two. */
+/** Canonical JSON that is indented by two spaces, with a final line feed. */
 export const canonicalPretty = (value: unknown): string => `${JSON.stringify(sorted(value), null, 2)}\n`;
 
+/** Copies a value with sorted keys, without undefined fields, and with bigints and bytes as strings. */
 function sorted(value: unknown): unknown {
   if (typeof value === 'bigint') return value.toString();
   if (value instanceof Uint8Array) return Buffer.from(value).toString('base64');

@@ -11,13 +11,17 @@ import { nameOfCapability } from '../driver/subject/capability-names.ts';
 import type { Capability, Subject } from '../driver/subject/operations.ts';
 import { missingWaits, workOf } from './background-work.ts';
 
+/** Returns why the subject cannot run the case in one respect, or `undefined` if it can. */
 type Lack = (definition: CaseOutline, subject: Subject) => string | undefined;
 
 /** What a broker has as soon as ktck starts it. */
 const ofStartedBrokers: readonly Capability[] = ['lifecycle', 'crash', 'pause'];
 const outsideMetadata = 'add topology.controllers or topology.externalMetadata to the subject file';
 
-/** The brokers of the cluster on which the case runs. */
+/**
+ * Returns how many brokers the case runs on. If they also keep the metadata, a majority must remain while
+ * some are down.
+ */
 export function brokersFor(
   { nodes = 1, down = 0 }: CaseOutline,
   { linksCarryMetadata }: Pick<Subject, 'linksCarryMetadata'>,
@@ -25,12 +29,12 @@ export function brokersFor(
   return linksCarryMetadata ? Math.max(nodes, 2 * down + 1) : nodes;
 }
 
-const remoteTier: Lack = ({ needs = [] }, { capabilities }) =>
+const lackOfRemoteTier: Lack = ({ needs = [] }, { capabilities }) =>
   needs.includes('remote') && !capabilities.has('remote')
     ? 'the case needs tiered storage; if the broker has it, add remoteTier to the subject file'
     : undefined;
 
-const brokers: Lack = (definition, subject) => {
+const lackOfBrokers: Lack = (definition, subject) => {
   const { nodes = 1, down, destructive } = definition;
   const { capabilities, stopsAllNodes, mostBrokers = Number.POSITIVE_INFINITY } = subject;
   if (nodes > 1 && !capabilities.has('nodes'))
@@ -43,7 +47,7 @@ const brokers: Lack = (definition, subject) => {
   return `the case needs a majority while ${down} brokers are down; add ${needed} to topology.nodes, or ${outsideMetadata}`;
 };
 
-const controllers: Lack = ({ controllers: count, needs = [] }, subject) => {
+const lackOfControllers: Lack = ({ controllers: count, needs = [] }, subject) => {
   const { capabilities, controllerCounts, hasOwnControllers } = subject;
   if (count === undefined) return undefined;
   if (capabilities.has('zookeeper') && !capabilities.has('controllers') && !needs.includes('migration'))
@@ -56,15 +60,16 @@ const controllers: Lack = ({ controllers: count, needs = [] }, subject) => {
   return `the case needs ${nodes}; if the broker has such nodes, add ${count} to topology.controllers in the subject file`;
 };
 
-/** Under `needs`, `controllers` only asks that no broker is the controller. */
+/** Whether the subject has the capability or an equivalent, or would have it if ktck had started it. */
 function offers({ capabilities, linksCarryMetadata }: Subject, need: Capability): boolean {
   if (capabilities.has(need)) return true;
   if (need === 'isolate') return capabilities.has('links');
+  // Under `needs`, `controllers` only asks that no broker is the controller.
   if (need === 'controllers') return linksCarryMetadata === false && !capabilities.has('zookeeper');
   return !capabilities.has('lifecycle') && ofStartedBrokers.includes(need);
 }
 
-const capabilities: Lack = ({ needs = [], config = {} }, subject) => {
+const lackOfCapabilities: Lack = ({ needs = [], config = {} }, subject) => {
   const wanted = new Set<Capability>(Object.keys(config).length > 0 ? [...needs, 'config'] : needs);
   const lacking = [...wanted].filter((need) => !offers(subject, need));
   const named = lacking.map((need) => nameOfCapability(need === 'isolate' ? 'links' : need)); // Either will do.
@@ -72,27 +77,32 @@ const capabilities: Lack = ({ needs = [], config = {} }, subject) => {
   return lacking.length > 0 ? `the subject does not support ${named.join(', ')}${hint}` : undefined;
 };
 
-const links: Lack = ({ needs = [] }, { linksCarryMetadata }) =>
+/** Refuses a case that cuts replication links if the subject's links also carry its metadata. */
+const lackOfLinks: Lack = ({ needs = [] }, { linksCarryMetadata }) =>
   needs.includes('links') && linksCarryMetadata
     ? `the case cuts a link that must carry only replication; if the metadata is kept outside the brokers, ${outsideMetadata}`
     : undefined;
 
-const settings: Lack = ({ config = {} }, { configFault }) =>
+const lackOfSettings: Lack = ({ config = {} }, { configFault }) =>
   Object.keys(config).flatMap((name) => configFault?.(name) ?? [])[0];
 
-const waits: Lack = (definition, subject) => {
+/** Names the waiting times that the case needs, and that the subject file does not state. */
+const lackOfWaits: Lack = (definition, subject) => {
   const unstated = missingWaits(definition, subject);
   if (unstated.length === 0) return undefined;
   return `the case waits for ${workOf(definition).join(' and ')}; add ${unstated.join(' and ')} to the subject file`;
 };
 
-const lifecycle: Lack = ({ destructive, mayCrash, needs = [] }, { capabilities }) =>
-  (destructive ||
+/** Refuses a case that may stop nodes if ktck has not started the subject. */
+const lackOfLifecycle: Lack = ({ destructive, mayCrash, needs = [] }, { capabilities }) => {
+  const mayStopNodes =
+    destructive ||
     mayCrash ||
-    needs.some((need) => ofStartedBrokers.includes(need) && !capabilities.has(need))) &&
-  !capabilities.has('lifecycle')
+    needs.some((need) => ofStartedBrokers.includes(need) && !capabilities.has(need));
+  return mayStopNodes && !capabilities.has('lifecycle')
     ? 'the case may stop nodes, and ktck stops only brokers that it has started'
     : undefined;
+};
 
 const originals = new WeakMap<CaseFacts, CaseFacts>();
 
@@ -115,7 +125,16 @@ export function formFor(definition: CaseDefinition, subject: Subject): CaseDefin
 
 /** What the subject lacks for the case, or `undefined`. */
 export function lackOf(definition: CaseOutline, subject: Subject): string | undefined {
-  for (const lack of [remoteTier, brokers, controllers, capabilities, links, settings, waits, lifecycle]) {
+  for (const lack of [
+    lackOfRemoteTier,
+    lackOfBrokers,
+    lackOfControllers,
+    lackOfCapabilities,
+    lackOfLinks,
+    lackOfSettings,
+    lackOfWaits,
+    lackOfLifecycle,
+  ]) {
     const reason = lack(definition, subject);
     if (reason !== undefined) return reason;
   }

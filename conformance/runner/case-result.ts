@@ -14,7 +14,7 @@ import { quoted } from './command-line.ts';
 import { type AxisValues, extentOf, levelOf, type Refusal } from './plan.ts';
 
 /** Everything that the result of one execution contains. */
-export interface Known {
+export interface ResultParts {
   readonly definition: CaseFacts;
   readonly axis: AxisValues;
   readonly judgement: Judgement;
@@ -42,11 +42,12 @@ export function caseResult({
   counters,
   leftOut = [],
   run,
-}: Known): CaseResult {
+}: ResultParts): CaseResult {
   const { verdict, checks, reason, claimedNotExercised, exchange, ending, held } = judgement;
   const { address, knownAs = address } = run.subject;
   const knownFault = knownFaultOf({ caseId: definition.id, verdict, checks }, knownAs);
   const fine = verdict === 'pass' || verdict === 'inapplicable' || knownFault !== undefined;
+
   return {
     caseId: definition.id,
     caseDigest: caseDigest(definition),

@@ -23,6 +23,6 @@ export const isAbout = (
 ): boolean =>
   req === requirement && (verdict === 'fail' || verdict === 'warn') && (cases?.includes(caseId) ?? true);
 
-/** Its state and grounds in one line. */
+/** Describes a dispute in one line, with its state and grounds. */
 export const challengeText = ({ id, grounds, ruling }: Challenge): string =>
   `Dispute ${id} (${ruling?.outcome ?? 'open'}): ${grounds}`;

@@ -7,14 +7,14 @@
 /** A clone runs the sources, the package a bundle. */
 const isClone = import.meta.url.endsWith('.ts');
 
-/** `ktck …` with the words that start it here. */
+/** Replaces the leading `ktck` of a command with the words that start it in this installation. */
 export const asTyped = (command: string): string =>
   command.replace(/^ktck /, isClone ? 'npm run ktck -- ' : 'npx ktck ');
 
 /** The command line of a whole run. */
 export const runCommand = (argv: readonly string[]): string => asTyped(`ktck ${argv.map(quoted).join(' ')}`);
 
-/** Without these flags and their values, in both forms. */
+/** Removes these flags and their values from the arguments, as `--flag value` and as `--flag=value`. */
 export const withoutFlags = (argv: readonly string[], flags: readonly string[]): string[] =>
   argv.filter((word, at) => !flags.includes(word.split('=')[0]!) && !flags.includes(argv[at - 1] ?? ''));
 
@@ -87,13 +87,13 @@ export function verifyCommandOf(
   return runCommand(['verify', ...(entry ? [entry] : []), ...words]);
 }
 
-/** Both forms, `--flag value` and `--flag=value`. */
+/** Picks these flags and their values from the arguments, as `--flag value` and as `--flag=value`. */
 const carriedFlags = (argv: readonly string[], flags: readonly string[] = carried): string[] =>
   argv.flatMap((word, i) => {
     if (flags.includes(word)) return [word, argv[i + 1] ?? ''];
     return flags.some((flag) => word.startsWith(`${flag}=`)) ? [word] : [];
   });
 
-/** A word as a shell reads it back. */
+/** Quotes a word for a shell, unless it has only harmless characters. */
 export const quoted = (word: string): string =>
   /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;

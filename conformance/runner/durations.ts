@@ -10,13 +10,13 @@ import type { CaseResult, Report } from '../result.ts';
 import recorded from './durations.json' with { type: 'json' };
 
 export interface Durations {
-  /** A case that is not known gets the median of the others. */
+  /** Returns the duration of a case. A case that is not known gets the median of the others. */
   of(caseId: string): number;
   /** The time to start and stop a node; by default that of Apache Kafka. */
   readonly nodeMs?: number;
 }
 
-/** The durations in a table by case id. */
+/** Makes `Durations` of a table by case id, with the median for unknown cases. */
 export function durationsIn(table: Readonly<Record<string, number>>): Durations {
   const known = new Map(Object.entries(table));
   const sorted = [...known.values()].sort((a, b) => a - b);
@@ -24,7 +24,6 @@ export function durationsIn(table: Readonly<Record<string, number>>): Durations 
   return { of: (caseId) => known.get(caseId) ?? median };
 }
 
-/** The recorded ones. */
 export const recordedDurations: Durations = durationsIn(recorded);
 
 /** On Apache Kafka, starting and stopping a node takes as much processor time as the cases of this many milliseconds. */
@@ -37,14 +36,16 @@ export function plannedMs(facts: CaseOutline, durations: Durations): number {
   return durations.of(facts.id) + (destructive && !sharesFaults ? nodeMs * (nodes + controllers) : 0);
 }
 
-/** Those of a report. Cases that did not run there are as long as recorded. */
+/** Returns the durations of the cases in a report. Cases that did not run there are as long as recorded. */
 export const durationsOf = ({ cases }: Pick<Report, 'cases'>): Durations =>
-  durationsIn({ ...recorded, ...tableOf(cases) });
+  durationsIn({ ...recorded, ...durationsByCase(cases) });
 
 const hasRun = ({ durationMs, checks }: CaseResult): boolean => durationMs > 0 || checks.length > 0;
 
-/** By case id, sorted. Cases that did not run are left out. */
-export function tableOf(cases: Report['cases']): Record<string, number> {
+/**
+ * Sums the durations of the results by case id, in the order of the ids. Cases that did not run are left out.
+ */
+export function durationsByCase(cases: Report['cases']): Record<string, number> {
   const table: Record<string, number> = {};
   for (const { caseId, durationMs } of cases.filter(hasRun))
     table[caseId] = (table[caseId] ?? 0) + durationMs;

@@ -9,12 +9,12 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Report } from '../result.ts';
 import recorded from './durations.json' with { type: 'json' };
-import { tableOf } from './durations.ts';
+import { durationsByCase } from './durations.ts';
 
 const { values, positionals } = parseArgs({ options: { add: { type: 'boolean' } }, allowPositionals: true });
 const tables = positionals.map((folder) => {
   const report = JSON.parse(readFileSync(join(folder, 'report.json'), 'utf8')) as Report;
-  return Object.entries(tableOf(report.cases));
+  return Object.entries(durationsByCase(report.cases));
 });
 if (tables.length === 0) throw new Error('Name the folder of a report.');
 if (values.add) tables.unshift(Object.entries(recorded));

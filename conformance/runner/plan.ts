@@ -57,10 +57,12 @@ export function parsePattern(text: string): Pattern {
     throw new BadSelection(
       `The pattern "${text}" cannot be read; write it like "produce/*" or "fetch/one[version=12]".`,
     );
+
   const escaped = match[1]!
     .replace(/[.+^${}()|\\]/g, '\\$&')
     .replaceAll('*', '.*')
     .replaceAll('?', '.');
+
   const axes = new Map<string, string>();
   // A value may have commas.
   for (const part of (match[2] ?? '').split(/,(?=[^,=]+=)/).filter((piece) => piece !== '')) {
@@ -72,7 +74,10 @@ export function parsePattern(text: string): Pattern {
   return { id: new RegExp(`^${escaped}(?:/.*)?$`), axes, feature: featureNamed(text.trim()) };
 }
 
-/** A pattern that matches the id of a replaced case also stands for its cell, or for the result that has the cell. */
+/**
+ * Parses several patterns. A pattern that matches the id of a replaced case also stands for its cell, or for
+ * the result that has the cell.
+ */
 export const parsePatterns = (texts: readonly string[], as: 'cell' | 'result' = 'cell'): Pattern[] =>
   texts.map(parsePattern).flatMap((pattern) => [
     pattern,
@@ -139,17 +144,22 @@ export function levelOf(definition: Pick<CaseFacts, 'checks'>): Level {
   return levels.includes('MUST') ? 'MUST' : levels.includes('SHOULD') ? 'SHOULD' : 'MAY';
 }
 
-/** The selected cases, in the order of their ids. */
+/**
+ * Returns the selected cases, in the order of their ids. It throws `BadSelection` for an unknown pattern,
+ * requirement or parameter, and if no case remains.
+ */
 export function selectCases<Case extends CaseOutline>(all: readonly Case[], selection: Selection): Case[] {
   const select = parsePatterns(selection.select);
   const skip = parsePatterns(selection.skip);
   const reqs = selection.reqs.map(knownRequirement).flatMap((id) => [id, requirements[id].exceptionTo ?? id]);
+
   for (const text of [...selection.select, ...selection.skip]) {
     const patterns = parsePatterns([text]);
     const isFeature = selection.select.includes(text) && featureNamed(text) !== undefined;
     if (!isFeature && !all.some(({ id }) => matchesId(patterns, id)))
       throw new BadSelection(`The pattern "${text}" matches no case.`);
   }
+
   const chosen = all.filter(
     (definition) =>
       (select.length === 0 || matchesId(select, definition.id) || wantsFeature(select, definition)) &&
@@ -158,6 +168,7 @@ export function selectCases<Case extends CaseOutline>(all: readonly Case[], sele
       (selection.levels.length === 0 || selection.levels.includes(levelOf(definition))),
   );
   if (chosen.length === 0) throw new BadSelection('The selection contains no case to run.');
+
   const mistakes = select.flatMap((pattern) =>
     chosen.filter(({ id }) => pattern.id.test(id)).map((definition) => unknownAxis(pattern, definition)),
   );
@@ -179,6 +190,7 @@ function unknownAxis(pattern: Pattern, facts: CaseOutline): string | undefined {
   return undefined;
 }
 
+/** Returns the id, or throws `BadSelection` if there is no such requirement. */
 function knownRequirement(id: string): RequirementId {
   if (!(id in requirements)) throw new BadSelection(`There is no requirement ${id}.`);
   return id as RequirementId;
@@ -214,11 +226,13 @@ export function refusalOf(
     const reason = `the case applies to releases ${span.filter(Boolean).join(' and ')}; the subject is tested as ${permission.release}`;
     return { verdict: 'inapplicable', reason };
   }
+
   if (definition.needs?.includes('zookeeper') && !subject.capabilities.has('zookeeper'))
     return { verdict: 'inapplicable', reason: 'the case applies to ZooKeeper mode' };
   const isOfKraft = definition.checks.every((id) => !requirements[id].applies.modes.includes('zk'));
   if (isOfKraft && subject.capabilities.has('zookeeper'))
     return { verdict: 'inapplicable', reason: 'the case applies to KRaft mode' };
+
   const { profiles } = permission;
   const needed = [...new Set(definition.checks.map((id) => requirements[id].profile))];
   if (profiles !== undefined && !needed.some((profile) => isClaimed(profile, { profiles }))) {
@@ -228,6 +242,7 @@ export function refusalOf(
   const feature = featureOfCase(originalOf(definition).checks);
   if (feature !== undefined && permission.features?.includes(feature.id) === false)
     return { verdict: 'inapplicable', reason: `the subject does not claim the feature ${feature.id}` };
+
   const lack = lackOf(formFor(definition, subject), subject);
   if (lack !== undefined) return { verdict: 'untestable', cause: 'capability', reason: lack };
   if (!definition.mayCrash || permission.allowCrash) return undefined;
@@ -252,11 +267,13 @@ export interface Group {
 
 type GroupCluster = Pick<Group, 'config' | 'nodes' | 'controllers' | 'secured'>;
 
+/** Whether the case needs a cluster with a security feature. */
 export const isSecured = ({ needs = [] }: CaseDefinition): boolean =>
   needs.some((need) => securityCapabilities.includes(need));
 
 type Offers = Parameters<typeof configOf>[1] & Parameters<typeof brokersFor>[1];
 
+/** Returns the settings, size and security of the cluster that the case needs. */
 function clusterOf(definition: CaseDefinition, subject: Offers): GroupCluster {
   const { controllers } = definition;
   return {
@@ -267,12 +284,12 @@ function clusterOf(definition: CaseDefinition, subject: Offers): GroupCluster {
   };
 }
 
-/** The processes that a cluster needs. */
+/** Counts the brokers and controllers of a cluster. */
 export const sizeOf = ({ nodes, controllers = 0 }: GroupCluster): number => nodes + controllers;
 
 const takesAnyConfig: Offers = { capabilities: new Set(['config']) };
 
-/** The same for cases that need the same kind of cluster. */
+/** Returns a key that is equal for cases that need the same kind of cluster. */
 export function clusterKeyOf(definition: CaseDefinition, subject = takesAnyConfig): string {
   const { config, nodes, controllers = 0 } = clusterOf(definition, subject);
   const size = nodes + controllers > 1 ? `${nodes} brokers, ${controllers} controllers` : '';
@@ -280,8 +297,9 @@ export function clusterKeyOf(definition: CaseDefinition, subject = takesAnyConfi
 }
 
 /**
- * Cases with the default configuration come first, then those with other configurations, then destructive ones, each on its own cluster
- * unless they share faults. Cases with several nodes come after all others, except for those that may damage the cluster.
+ * Divides the cases into groups that each run on one cluster. Cases with the default configuration come
+ * first, then those with other configurations, then destructive ones, each on its own cluster unless they
+ * share faults. Cases with several nodes come after all others, except for those that may damage the cluster.
  */
 export function groupCases(
   cases: readonly CaseDefinition[],
@@ -292,6 +310,7 @@ export function groupCases(
     [...grouped(some, (definition) => clusterKeyOf(definition, subject))]
       .sort(([a], [b]) => a.length - b.length || (a < b ? -1 : 1))
       .map(([, members]) => ({ ...clusterOf(members[0]!, subject), cases: members }));
+
   const isHarmless = ({ destructive, mayCrash }: CaseDefinition): boolean => !destructive && !mayCrash;
   const meets = (each: CaseDefinition): boolean =>
     mayShareFaults && each.sharesFaults === true && !isHarmless(each) && !each.mayCrash && !isSecured(each);
@@ -301,6 +320,7 @@ export function groupCases(
   const sharing = (some: readonly CaseDefinition[]): Group[] =>
     byCluster(some.filter(isHarmless)).map((group) => ({ ...group, shared: true }));
   const damaging = cases.filter(({ mayDamage }) => mayDamage).flatMap((each) => sharing([each]));
+
   const groups: Group[] = [
     ...sharing(cases.filter(({ mayDamage }) => !mayDamage)),
     ...byCluster(cases.filter(meets)).map(
@@ -327,11 +347,13 @@ export function expandAxes(definition: CaseDefinition, session: Session): AxisVa
     const reason = `the case needs ${nodes} brokers; the cluster has ${session.nodes.length}`;
     return { verdict: 'untestable', cause: 'capability', reason };
   }
+
   const missing = missingApi(definition.apis ?? {}, session);
   if (missing !== undefined) {
     const [removed] = Object.keys(definition.apis!).flatMap((api) => onlyRemovedVersions(session, api) ?? []);
     return { verdict: 'inapplicable', reason: removed ?? `the subject does not offer ${missing}` };
   }
+
   let product: AxisValues[] = [{}];
   for (const [name, axis] of Object.entries(definition.axes ?? {})) {
     const values = axisValues(axis, session);
@@ -346,6 +368,9 @@ export function expandAxes(definition: CaseDefinition, session: Session): AxisVa
   return product;
 }
 
+/**
+ * Returns the values of an axis that the subject supports: the listed ones, or the common versions of an API.
+ */
 function axisValues(axis: Axis, session: Session): readonly (string | number | boolean)[] {
   if (!('api' in axis)) return axis.filter((value) => value !== 'zstd' || !missingApi(zstdApis, session));
   const range = session.common(axis.api);
@@ -364,7 +389,10 @@ export function shortFormOf(definition: CaseDefinition): CaseDefinition {
   return form ? { ...definition, axes: { ...definition.axes, form } } : definition;
 }
 
-/** A drawn case that plays its sequence to the end, however long that takes. */
+/**
+ * Returns the form of a drawn case that plays its sequence to the end, however long that takes. Other cases
+ * stay as they are.
+ */
 export function wholeFormOf(definition: CaseDefinition): CaseDefinition {
   const length = definition.optionalAxes?.length;
   return length ? { ...definition, axes: { ...definition.axes, length } } : definition;
@@ -385,7 +413,10 @@ export function firstOfEachAxis(definition: CaseDefinition, release: string): Ca
 type WithAxes = CaseFacts &
   Pick<CaseDefinition, 'axes' | 'optionalAxes'> & { wholeAxes?: CaseDefinition['axes'] };
 
-/** How much of its case a result with these values is. Only a broker has a session. */
+/**
+ * Returns how many sets of parameters the whole case has, and whether these values select a short form. Only
+ * a broker has a session.
+ */
 export function extentOf(
   { axes = {}, wholeAxes = axes, optionalAxes = {} }: WithAxes,
   values: AxisValues,

@@ -10,7 +10,7 @@ interface Replacement {
   readonly diagnosis?: string;
 }
 
-const cell = (
+const replacedByCell = (
   caseId: string,
   situation: string,
   state: string,
@@ -23,16 +23,16 @@ const cell = (
   cell: `${caseId}[question=${question},situation=${situation},state=${state}]`,
 });
 
-const whole = (caseId: string): Replacement => ({ caseId, result: caseId, cell: caseId });
+const replacedByCase = (caseId: string): Replacement => ({ caseId, result: caseId, cell: caseId });
 
 export const replacedCases: ReadonlyMap<string, Replacement> = new Map([
   [
     'replication/producers-after-truncation',
-    cell('situations/pause', 'truncated-at-start', 'idle', 'writes', 'equals lost'),
+    replacedByCell('situations/pause', 'truncated-at-start', 'idle', 'writes', 'equals lost'),
   ],
-  ['guarantees/kills-under-load', whole('properties/fault-rounds-on-one-broker')],
-  ['properties/majorities', whole('properties/fault-rounds')],
-  ['properties/majorities-with-faults', whole('properties/fault-rounds')],
+  ['guarantees/kills-under-load', replacedByCase('properties/fault-rounds-on-one-broker')],
+  ['properties/majorities', replacedByCase('properties/fault-rounds')],
+  ['properties/majorities-with-faults', replacedByCase('properties/fault-rounds')],
 ]);
 
 /** The parameters that replaced cases had. */

@@ -28,12 +28,16 @@ const isProperty = (id: string): boolean => id.startsWith('properties/');
 const loadProperties = async (): Promise<readonly CaseDefinition[]> =>
   (await import('../properties/property-cases.ts')).propertyCases;
 
+/** Loads all cases for brokers with their code, also those of the user, in the order of their ids. */
 export async function loadSuite(): Promise<CaseDefinition[]> {
   const definitions = await Promise.all(caseFiles().map(loadFile));
   return [...definitions, ...(await loadProperties()), ...ownCases].sort(byId);
 }
 
-/** The same cases without their code. A new file can be selected before `npm run update` has put it into the index. */
+/**
+ * Lists the cases of `loadSuite` from the index, without their code. A file that is not in the index yet is
+ * loaded, so it can be selected before `npm run update`.
+ */
 export async function outlineSuite(): Promise<CaseOutline[]> {
   const indexed = new Map(caseIndex.brokers.map((each) => [each.id, each]));
   const ofFiles = await Promise.all(caseFiles().map((file) => indexed.get(idOfFile(file)) ?? loadFile(file)));
@@ -47,6 +51,7 @@ export async function loadCases(ids: readonly string[]): Promise<CaseDefinition[
   );
 }
 
+/** Imports the case of a file. Throws `BrokenSuite` if that fails, or if its id does not match the path. */
 async function loadFile(file: string): Promise<CaseDefinition> {
   let definition: CaseDefinition | undefined;
   try {

@@ -13,6 +13,10 @@ const countsOf = (results: readonly CaseResult[]): Counts => countBy(results, ({
 const countsBy = (all: readonly CaseResult[], keyOf: (one: CaseResult) => string): Record<string, Counts> =>
   Object.fromEntries([...grouped(all, keyOf)].map(([key, own]) => [key, countsOf(own)]));
 
+/**
+ * Builds the summary of a report: the counts of verdicts, the states of requirements, the slowest cases and
+ * the exit code.
+ */
 export function summarise(
   results: readonly CaseResult[],
   leftovers: readonly string[],
@@ -21,6 +25,7 @@ export function summarise(
 ): Summary {
   const { notRun, leftOut } = run.summary ?? {};
   const { requirements, exitCode, exitReason } = assess({ ...run, cases: results }, { strict });
+
   const none = Object.fromEntries(verdicts.map((verdict) => [verdict, 0])) as Record<Verdict, number>;
   const slowest = [...results]
     .sort((a, b) => b.durationMs - a.durationMs)
@@ -28,6 +33,7 @@ export function summarise(
     .map(({ caseId, durationMs }) => ({ caseId, durationMs }));
   const challenges = challengesTo(results);
   const knownFaults = results.filter(({ knownFault }) => knownFault !== undefined).length;
+
   return {
     counts: { ...none, ...countsOf(results) },
     byLevel: { MUST: {}, SHOULD: {}, MAY: {}, ...countsBy(results, ({ level }) => level) },

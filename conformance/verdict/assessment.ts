@@ -23,7 +23,10 @@ export interface Assessment extends Exit, Pick<Summary, 'requirements'> {
   readonly cuts: readonly string[];
 }
 
-/** Published results have `outcomes` in place of cases. */
+/**
+ * Derives the states of requirements and features, the next stage and the exit code from a report. Published
+ * results have `outcomes` in place of cases.
+ */
 export function assess(
   run: RunFacts & { readonly outcomes?: CaseOutcomes },
   demands: Demands = {},
@@ -31,12 +34,14 @@ export function assess(
   const { outcomes = caseOutcomes(run.cases, run.header?.subject.claims) } = run;
   const quickRun = run.header?.invocation?.quickRun;
   const quick = quickRun && quickOutcome(quickRun, run);
+
   const standingOf = requirementStates(outcomes, hasMutants(run), quick?.met);
   const states = requirementIds.map((id) => {
     const { level, profile } = requirements[id];
     const { state, reason } = standingOf(id);
     return { id, level, profile, state: state as RequirementState, ...(reason && { reason }) };
   });
+
   const features = featureResults({ ...run, requirements: states, outcomes, quick });
   return {
     requirements: states,

@@ -49,11 +49,13 @@ export function judge(definition: CaseFacts, trace: Trace, claims: Claims): Judg
   const ending = enforcedEnding(trace, enforces);
   const checked = { ...trace, definition, ending, enforces };
   const checks = checksOf(checked);
+
   const { extent, contradictions } = trace;
   const decided = { ...verdictOf(checked, checks), checks, ...(extent && { extent }), contradictions };
   const hasNoVerdict = decided.verdict === 'untestable' || decided.verdict === 'inconclusive';
   if (hasNoVerdict && trace.unsettledError) decided.ending &&= { ...decided.ending, isTransient: true };
   if (decided.verdict === 'pass' && !trace.leftOut?.length) return decided;
+
   const hasEnded = ['fail', 'warn'].includes(decided.verdict) && (ending ?? trace.fault) !== undefined;
   const judgement: Judgement = { ...decided, ...(hasEnded && { endedEarly: true }) };
   const held = heldNames(definition.isDrawn ? [] : trace.observations, trace.reached ?? []);
@@ -64,15 +66,21 @@ const worstFirst: readonly Verdict[] = ['fail', 'warn', 'pass'];
 
 type CheckedTrace = Checked & Omit<Trace, 'ending'>;
 
+/**
+ * Derives the verdict and its reason from the worst check, the way in which the case ended, and whether it
+ * has tested all that it declares.
+ */
 function verdictOf(trace: CheckedTrace, checks: readonly CheckResult[]): Omit<Judgement, 'checks'> {
   const { definition, ending, fault, enforces } = trace;
   // Records that were lost before an adapter failed or the case threw are still lost.
   if (fault)
     return { verdict: checks.some(showsWrongData) ? 'fail' : `${fault.of}-fault`, reason: fault.message };
+
   const worst = worstFirst.find((each) => checks.some(({ verdict }) => verdict === each)) ?? 'inapplicable';
   // A violation that was found before the case ended early still counts.
   if (ending && ending.kind !== 'stopped' && ending.kind !== 'unexpected')
-    return worst === 'fail' && ending.kind !== 'gone' ? { verdict: 'fail' } : endedEarly(ending, trace);
+    return worst === 'fail' && ending.kind !== 'gone' ? { verdict: 'fail' } : verdictOfEnding(ending, trace);
+
   // After a failure, an early end or too little evidence the case may rightly have skipped its other checks.
   const lacking = Object.entries(definition.minEvidence ?? {}).filter(
     ([name, need]) => (trace.counters[name] ?? 0) < need,
@@ -81,6 +89,7 @@ function verdictOf(trace: CheckedTrace, checks: readonly CheckResult[]): Omit<Ju
   const unchecked = explained || definition.isDrawn ? undefined : neverChecked(trace);
   if (unchecked) return { verdict: 'kit-fault', reason: unchecked };
   if (worst === 'fail' || worst === 'warn') return { verdict: worst, ...reasonOf(ending) };
+
   const anyEnforced = definition.checks.some(enforces);
   if (lacking.length > 0 && (worst === 'pass' || (ending === undefined && anyEnforced))) {
     const counts = lacking.map(([name, need]) => `${name} ${trace.counters[name] ?? 0} of ${need}`);
@@ -89,13 +98,18 @@ function verdictOf(trace: CheckedTrace, checks: readonly CheckResult[]): Omit<Ju
       `the tested condition occurred too rarely: ${counts.join(', ')}`,
     );
   }
+
   const vacuous = trace.observations.find(({ requirement, isVacuous }) => isVacuous && enforces(requirement));
   if (worst === 'inapplicable' && vacuous)
     return untestable('declined', `the condition that ${vacuous.requirement} describes did not occur`);
   return { verdict: worst, ...reasonOf(ending) };
 }
 
-/** A case cannot go on without a state that the subject has not promised, and nothing is known about its remaining checks. */
+/**
+ * Returns the ending of the trace, but `untestable` in place of an unexpected one whose requirement the
+ * subject does not claim. A case cannot go on without such a state, and nothing is known about its remaining
+ * checks.
+ */
 function enforcedEnding(
   { ending, after = [] }: Trace,
   enforces: (id: RequirementId) => boolean,
@@ -106,16 +120,19 @@ function enforcedEnding(
   return { kind: 'untestable', cause: 'declined', reason };
 }
 
+/** Returns the reason and cause of an unexpected ending, and no fields for any other. */
 const reasonOf = (ending: Ending | undefined): Pick<Judgement, 'reason' | 'ending'> =>
   ending?.kind === 'unexpected' ? { reason: ending.message, ending: { cause: ending.diagnosis } } : {};
 
+/** Builds the verdict `untestable`, marked as `claimedNotExercised` if the cause leaves a claim untested. */
 function untestable(cause: UntestableCause, reason: string): Omit<Judgement, 'checks'> {
   const isClaimed = ['evidence', 'too-little-evidence', 'throttled', 'subject-gone'].includes(cause);
   const claim = isClaimed && { claimedNotExercised: true };
   return { verdict: 'untestable', reason, ending: { cause }, ...claim };
 }
 
-function endedEarly(
+/** Maps an early ending to its verdict. For a crash or a hang it also names the likely trigger. */
+function verdictOfEnding(
   ending: Exclude<Ending, { kind: 'stopped' } | { kind: 'unexpected' }>,
   { definition, after, isAfterFault }: CheckedTrace,
 ): Omit<Judgement, 'checks'> {

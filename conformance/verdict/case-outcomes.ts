@@ -22,16 +22,21 @@ export interface CaseOutcome {
 
 export type CaseOutcomes = ReadonlyMap<string, CaseOutcome>;
 
+/** Whether every result of the case has one of these verdicts. */
 export const hasOnly = ({ counts }: CaseOutcome, ...verdicts: string[]): boolean =>
   Object.keys(counts).every((verdict) => verdicts.includes(verdict));
 
-/** What the checks of these results say. Here `covered-pass` only means that a check has held; assessment.ts says what is met. */
+/**
+ * Returns the state of a requirement by the checks in these results alone. Here `covered-pass` only means
+ * that a check has held; assessment.ts says what is met.
+ */
 export function checkedState(id: string, results: readonly CaseResult[], claims?: Claims): RequirementState {
   const mine = results.filter((result) => result.reqs.includes(id));
   if (mine.length === 0) return 'not-selected';
   const requirement = requirements[id as RequirementId];
   if (claims && !mine.some(({ testedAs }) => isEnforced(requirement, { ...claims, ...testedAs })))
     return 'excluded';
+
   const has = (verdict: string, some = mine): boolean =>
     some.some((result) =>
       result.checks.some(
@@ -42,6 +47,7 @@ export function checkedState(id: string, results: readonly CaseResult[], claims?
   if (has('warn')) return 'covered-warn';
   if (mine.some((result) => result.checks.some((check) => check.req === id && isFollowUp(check, result))))
     return 'undecided';
+
   const ended = mine.filter(
     ({ verdict, endedEarly, isDrawn }) =>
       ['pass', 'warn', 'fail'].includes(verdict) && (!endedEarly || isDrawn),
@@ -50,6 +56,7 @@ export function checkedState(id: string, results: readonly CaseResult[], claims?
   return mine.every((result) => result.verdict === 'inapplicable') ? 'excluded' : 'untestable';
 }
 
+/** Whether the case has run in full, and each failed check is one error code in place of another. */
 function failsOnlyOnCodes(result: CaseResult): boolean {
   const { endedEarly, isDrawn, vacuity } = result;
   if (endedEarly || isDrawn || failedChecks(result).some(({ consequence }) => consequence !== 'code'))
@@ -57,6 +64,7 @@ function failsOnlyOnCodes(result: CaseResult): boolean {
   return Object.entries(vacuity.need).every(([name, need]) => (vacuity.got[name] ?? 0) >= need);
 }
 
+/** Combines the results of one case, one for each set of parameters, into its outcome. */
 function outcomeOf(results: readonly CaseResult[], claims?: Claims): CaseOutcome {
   const ids = [...new Set(results.flatMap(({ reqs }) => reqs))].filter((id) => id in requirements);
   const stateOf = (id: string): RequirementState => {
@@ -65,6 +73,7 @@ function outcomeOf(results: readonly CaseResult[], claims?: Claims): CaseOutcome
     const isOpen = results.some(({ lacks, cannotMeet }) => lacks ?? cannotMeet?.includes(id));
     return state === 'covered-pass' && isOpen ? 'untestable' : state;
   };
+
   const failed = results.filter(({ verdict }) => verdict === 'fail');
   const totals = results.flatMap(({ parameterSets }) => parameterSets ?? []);
   return {
@@ -81,5 +90,6 @@ function outcomeOf(results: readonly CaseResult[], claims?: Claims): CaseOutcome
   };
 }
 
+/** Groups the results by case id, and combines those of each case into its outcome. */
 export const caseOutcomes = (results: readonly CaseResult[], claims?: Claims): CaseOutcomes =>
   new Map([...grouped(results, ({ caseId }) => caseId)].map(([id, own]) => [id, outcomeOf(own, claims)]));

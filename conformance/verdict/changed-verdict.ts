@@ -4,19 +4,29 @@ import { failedChecks } from '../attempts.ts';
 import type { Cause } from '../driver/endings.ts';
 import type { Attribution, CaseResult, CheckResult, Verdict } from '../result.ts';
 
+/**
+ * Returns the party that is responsible for a verdict: the kit, the adapter, the environment or the subject.
+ */
 export function attributionOf(verdict: Verdict): Attribution {
   if (verdict === 'kit-fault') return 'kit';
   if (verdict === 'harness-fault') return 'harness';
   return ['inapplicable', 'untestable', 'inconclusive'].includes(verdict) ? 'environment' : 'subject';
 }
 
+/**
+ * Copies the result with another verdict and the fields of `more`. Attribution and expectation follow the
+ * verdict; `knownFault` and `claimedNotExercised` are dropped.
+ */
 export function withVerdict(result: CaseResult, verdict: Verdict, more: Partial<CaseResult>): CaseResult {
   const { knownFault: _fault, claimedNotExercised: _claimed, ...rest } = result;
   const expectation = verdict === 'pass' ? 'expected' : 'unexpected';
   return { ...rest, ...more, verdict, attribution: attributionOf(verdict), expectation };
 }
 
-/** The failure does not count, although no retry has cleared it. Its checks become inconclusive, and keep what they have found. */
+/**
+ * Turns a failure into an inconclusive result, although no retry has cleared it. Its failed checks become
+ * inconclusive, and keep what they have found.
+ */
 export function undecided(result: CaseResult, cause: Cause<'inconclusive'>, why: string): CaseResult {
   const excusedBy = cause === 'machine' ? cause : 'neighbour';
   const checks = result.checks.map(

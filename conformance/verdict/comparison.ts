@@ -39,15 +39,17 @@ export interface SeenFailure extends Conditions {
   readonly requirement: string;
   /** No check failed: the case ended before it. */
   readonly isEnding: boolean;
-  /** Those of the whole case. */
+  /** The failed checks of the whole case. */
   readonly failed: FailedChecks;
 }
 
+/** Whether the check did not hold, even if it was excused or only warns. */
 const hasFailed = (check: CheckResult): boolean =>
   check.diag !== 'held' && check.verdict !== 'pass' && check.verdict !== 'inapplicable';
 
 const heldCount = ({ held = {} }: CaseResult): number => Object.values(held).reduce((a, b) => a + b, 0);
 
+/** Counts how often the case has made the named check, whether it held or not. */
 function timesMade(result: CaseResult, name: string): number {
   const failed = result.checks.filter((check) => isViolation(check) && nameOfCheck(result, check) === name);
   return (result.held?.[name] ?? 0) + failed.length;
@@ -60,6 +62,7 @@ const endsAfterFault = ({ ending }: CaseResult): boolean => ending?.trigger === 
 export const roundsBegun = ({ isDrawn, vacuity }: CaseResult): number =>
   isDrawn && vacuity.got.rounds ? vacuity.got.rounds + 1 : 0;
 
+/** Extracts the conditions that another run must repeat to show that the failure of this result is fixed. */
 export function conditionsOf(result: CaseResult): Conditions {
   const { leftOut, readBack, checks } = result;
   const violations = checks.filter(isViolation);
@@ -78,6 +81,9 @@ export function conditionsOf(result: CaseResult): Conditions {
   };
 }
 
+/**
+ * Describes the failure of one requirement in a result, or its early end, for comparison with another run.
+ */
 export const seenIn = (result: CaseResult, requirement: string, isEnding = false): SeenFailure => ({
   ...conditionsOf(result),
   requirement,
@@ -117,25 +123,34 @@ export function whyNotRepeated(seen: SeenFailure, result: CaseResult): string | 
       : faults.length > 0
         ? `its records were not read back after ${faults.join(' and ')}`
         : reason;
+
   if (needsFinalRead(seen)) return isChecked(seen, result) && faults.length === 0 ? undefined : why;
   if (parts.length === 0 && hasRunThrough(seen, result)) return undefined;
   // The request that had ended the case may be in the part that it has skipped.
   if (seen.isEnding && parts.length > 0) return why;
-  return hasPassedIt(seen, result) && (parts.length === 0 || faults.length === 0) ? undefined : why;
+  return hasGotPastFailure(seen, result) && (parts.length === 0 || faults.length === 0) ? undefined : why;
 }
 
-const namesOf = ({ failed, requirement }: SeenFailure): string[] =>
+/** Returns the names of the failed checks that belong to the failure's requirement. */
+const failedCheckNamesOf = ({ failed, requirement }: SeenFailure): string[] =>
   Object.keys(failed).filter((name) => requirementIn(name) === requirement);
 
+/**
+ * Whether only a final read can show the failure again: acknowledged data was lost, or wrong after a fault.
+ */
 const needsFinalRead = (seen: SeenFailure): boolean =>
   !seen.isEnding &&
   ofAcknowledgedData.some((id) => id === seen.requirement) &&
-  (seen.faults !== undefined || namesOf(seen).some((name) => seen.failed[name] === 'lost'));
+  (seen.faults !== undefined || failedCheckNamesOf(seen).some((name) => seen.failed[name] === 'lost'));
 
+/** Whether the result has a check of the failure's requirement that has passed or counts as a violation. */
 const isChecked = ({ requirement }: SeenFailure, { checks }: CaseResult): boolean =>
   checks.some((check) => check.req === requirement && (check.verdict === 'pass' || isViolation(check)));
 
-/** A case may return after a failed check, unless it went on after the same one before. */
+/**
+ * Whether the case has run to its end without skipping the failure's requirement. A new failed check of
+ * another requirement rules that out, because a case may return after a failed check.
+ */
 function hasRunThrough(seen: SeenFailure, result: CaseResult): boolean {
   const { verdict, ending, endedEarly, reqs, checks } = result;
   if (ending || endedEarly || !['pass', 'warn', 'fail'].includes(verdict)) return false;
@@ -146,9 +161,10 @@ function hasRunThrough(seen: SeenFailure, result: CaseResult): boolean {
   return !isSkipped && further.every((name) => requirementIn(name) === seen.requirement);
 }
 
-function hasPassedIt(seen: SeenFailure, result: CaseResult): boolean {
+/** Whether the case has made each failed check as often as before, or has got beyond its early end. */
+function hasGotPastFailure(seen: SeenFailure, result: CaseResult): boolean {
   if (seen.isEnding) return heldCount(result) > (seen.endedAfter ?? 0);
-  const names = namesOf(seen);
+  const names = failedCheckNamesOf(seen);
   return names.length > 0 && names.every((name) => timesMade(result, name) >= (seen.made?.[name] ?? 1));
 }
 
@@ -158,19 +174,29 @@ const mostPasses = 10;
 /** How often an unchanged race may be called fixed. */
 const acceptedChance = 0.05;
 
-/** A situation asks the same questions again, but a random history may miss a fault that is still there. */
+/**
+ * Whether the case is a random history, which may miss a bug that is still there. A situation is none,
+ * because it asks the same questions again.
+ */
 export const isRandomScenario = ({ isDrawn, caseId }: CaseResult): boolean =>
   isDrawn === true && !caseId.startsWith('situations/');
 
-/** The case went wrong beside others, and was not seen to do so alone. So no pass of it alone decides anything. */
+/**
+ * Whether the case went wrong beside others, and was not seen to do so alone. No pass of it alone decides
+ * anything then.
+ */
 export const needsOtherCases = (result: CaseResult): boolean =>
   result.ending?.isRace === true ||
   result.ending?.suspects !== undefined ||
   (isSeenOnce(result) && isIntermittent(result));
 
-/** It has failed, but no repetition has confirmed that. */
+/** Whether the case has failed, but no repetition has confirmed that. */
 export const isSeenOnce = ({ ending }: CaseResult): boolean => ending?.cause === 'not-repeated';
 
+/**
+ * Whether the failure may not recur on an unchanged broker: it is intermittent or unconfirmed, needs other
+ * cases, or comes from a random history.
+ */
 export const dependsOnChance = (result: CaseResult): boolean =>
   isIntermittent(result) || isSeenOnce(result) || needsOtherCases(result) || isRandomScenario(result);
 
@@ -189,7 +215,7 @@ export function passesNeeded(requirement: string, failed: CaseResult): number {
   return Math.min(Math.max(passes, fewestPasses), mostPasses);
 }
 
-/** Of a result in which the requirement holds: in how many attempts it does. */
+/** Counts the attempts in which the requirement holds. It must hold in the result itself. */
 export function passesIn(requirement: string, { otherAttempts = [] }: CaseResult): number {
   const holds = ({ verdict, checks }: Attempt): boolean =>
     verdict === 'pass' || checks.some((check) => check.req === requirement && check.verdict === 'pass');

@@ -30,6 +30,7 @@ export interface SharedEnd {
 
 const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 
+/** Whether the case has ended because the cluster stopped serving. */
 export const isOutage = ({ ending }: CaseResult): boolean => ending?.cause === 'stopped-serving';
 
 /** Rates a case as the cause: 2 for an unanswered invalid request, 1 for one of a new kind, and otherwise 0. */
@@ -38,13 +39,17 @@ export function suspicionOf({ askedNewKind, result }: Suspected): number {
   return result.ending?.trigger === 'invalid' ? 2 : 1;
 }
 
-/** The most likely cause if repeating the cases does not show it. Of equal ones it is the first. */
+/**
+ * Picks the most suspicious case, preferring those that saw a crash, and of equal ones the first. It is
+ * blamed if repeating the cases does not show the cause.
+ */
 export function mostLikely<Case extends Suspected>(suspects: readonly Case[]): Case {
   const crashed = suspects.filter(({ result }) => result.verdict === 'crash');
   const candidates = crashed.length > 0 ? crashed : suspects;
   return candidates.toSorted((a, b) => suspicionOf(b) - suspicionOf(a))[0]!;
 }
 
+/** Describes the end of a subject by the names of the running cases, and of its most likely cause. */
 export const sharedEndOf = (
   suspects: readonly Suspected[],
   repetition: SharedEnd['repetition'],
@@ -54,7 +59,10 @@ export const sharedEndOf = (
   repetition,
 });
 
-/** Only the most likely case keeps its verdict, unless a repetition has shown the cause. */
+/**
+ * Adjusts the result of a case that was running when the subject ended. Only the most likely case keeps its
+ * verdict, unless a repetition has shown the cause.
+ */
 export function afterSharedEnd(result: CaseResult, { cases, likeliest, repetition }: SharedEnd): CaseResult {
   if (repetition === 'ended' || nameOf(result) !== likeliest) return besideCrash(result);
   if (repetition === 'needless') return withLastRequest(result);
@@ -66,25 +74,31 @@ export function afterSharedEnd(result: CaseResult, { cases, likeliest, repetitio
   const circumstances =
     cases.length === 1 && !isOutage(result)
       ? 'this did not happen again on a retry'
-      : `these cases were running and ${outcomeOf(result, wereRepeated)}: ${cases.join(', ')}`;
+      : `these cases were running and ${repetitionText(result, wereRepeated)}: ${cases.join(', ')}`;
   const reason = `${result.reason}; ${circumstances}`;
   return { ...result, reason, ending };
 }
 
-/** Adds the first check that got no response, because its label names the request. */
+/**
+ * Appends to the reason the message of the first check that got no response, because it names the request.
+ */
 function withLastRequest(result: CaseResult): CaseResult {
   const unanswered = failedChecks(result).find(({ difference }) => difference?.kind === 'reply');
   return unanswered ? { ...result, reason: `${result.reason}; ${unanswered.message}` } : result;
 }
 
-function outcomeOf(result: CaseResult, wereRepeated: boolean): string {
+/** Says what came of repeating the suspected cases, as the end of a sentence. */
+function repetitionText(result: CaseResult, wereRepeated: boolean): string {
   if (!wereRepeated) return 'were not retried';
   return isOutage(result)
     ? 'did not stop a new cluster, so the cause may be an earlier request'
     : 'did not crash the broker when retried alone';
 }
 
-/** The attempt of a case that was running when another case ended the subject. A wrong answer before that still fails. */
+/**
+ * Makes the result of a case inconclusive because another case has ended the subject. A wrong answer before
+ * that still fails.
+ */
 function besideCrash(result: CaseResult): CaseResult {
   if (failedChecks(result).every(({ isTransient }) => isTransient))
     return undecided(result, 'neighbour', 'another case probably crashed the broker');

@@ -35,9 +35,13 @@ export interface DataFacts {
 
 const mark = '#acknowledged-';
 
+/** Whether the check comes from the checker of acknowledged data, and not from the case. */
 export const isOfChecker = ({ checkId }: CheckResult): boolean => checkId.includes(mark);
 
-/** A user's own case may lose data on purpose, so it only warns unless it declares the requirement. */
+/**
+ * Marks checks as those of the checker of acknowledged data. A user's own case may lose data on purpose, so
+ * it only warns unless it declares the requirement.
+ */
 export const asDataChecks = (
   { id, checks: declared }: CaseFacts,
   checks: readonly CheckResult[],
@@ -53,16 +57,25 @@ export const asDataChecks = (
 
 const isFailed = ({ verdict }: CheckResult): boolean => verdict === 'fail';
 
-/** A start offset above records that are still served is a wrong offset, and no loss. */
+/**
+ * Reclassifies a loss that a check has inferred from an offset as a wrong offset. It is for cases whose
+ * records are all still served.
+ */
 const asWrongOffset = (check: CheckResult): CheckResult =>
   check.consequence === 'lost' &&
   (check.difference?.kind === 'log-start' || check.exchange?.fieldName === 'offset')
     ? { ...check, consequence: 'offset' }
     : check;
 
+/**
+ * Merges the checks and evidence about acknowledged data into the result of a case. Wrong data makes it a
+ * failure, a node that does not restart a crash, unread data inconclusive, and a fault without effect
+ * untestable.
+ */
 export function withData(own: CaseResult, data: DataFacts | undefined): CaseResult {
   if (data === undefined) return own;
   const { evidence, readBack, whyUnread, noEffect, refusal, isPending } = data;
+
   // A user's own case may lose data on purpose.
   const isOwn = isOwnCase(own.caseId);
   const leftOut = [
@@ -71,6 +84,7 @@ export function withData(own: CaseResult, data: DataFacts | undefined): CaseResu
     ...(isPending ? ['the restart with its data, because the run ended before it'] : []),
     ...(isOwn && whyUnread ? [`the final read: ${whyUnread}`] : []),
   ];
+
   // The later output of a node contains the earlier one.
   const earlier = own.evidence.filter(
     ({ of }) => of === undefined || !evidence.some((each) => each.of === of),
@@ -86,7 +100,8 @@ export function withData(own: CaseResult, data: DataFacts | undefined): CaseResu
     ...(whyUnread && !isOwn && { whyUnread }),
     ...(leftOut.length > 0 && { leftOut }),
   };
-  if (refusal && !isOwn) return notStarted(result, refusal);
+
+  if (refusal && !isOwn) return asFailedRestart(result, refusal);
   if (hasFailed(result) || result.verdict === 'kit-fault' || result.verdict === 'harness-fault')
     return result;
   if (result.whyUnread !== undefined) return asUnread(result, result.whyUnread);
@@ -94,17 +109,23 @@ export function withData(own: CaseResult, data: DataFacts | undefined): CaseResu
   return withVerdict(result, 'untestable', { ending: { cause: 'declined' }, reason: noEffect });
 }
 
+/** Makes the result inconclusive because its data could not be read back. */
 export function asUnread(result: CaseResult, reason: string): CaseResult {
   const unread = withVerdict(result, 'inconclusive', { ending: { cause: 'not-read' }, reason });
   return result.ending ? { ...unread, endedEarly: true } : unread;
 }
 
+/**
+ * Appends checks of acknowledged data to a result, and updates its verdict. A known bug stays only if it
+ * explains their failures too.
+ */
 export function withDataChecks(
   result: CaseResult,
   checks: readonly CheckResult[],
   held: CaseResult['held'],
 ): CaseResult {
   if (checks.length === 0) return result;
+
   const { knownFault } = result;
   const verdict = verdictWith(result, checks);
   const added = {
@@ -112,6 +133,7 @@ export function withDataChecks(
     reqs: [...new Set([...result.reqs, ...checks.map(({ req }) => req)])],
     ...(verdict !== 'pass' && !checks.every(isFailed) && { held: { ...result.held, ...held } }),
   };
+
   const isRecorded = checks.filter(isFailed).every((check) => knownFault && causes(knownFault, check));
   if (verdict === result.verdict && isRecorded) return { ...result, ...added };
   // Wrong data does not complete a case that had ended without a verdict.
@@ -119,6 +141,9 @@ export function withDataChecks(
   return withVerdict(result, verdict, added);
 }
 
+/**
+ * Returns the verdict of a result once these checks of acknowledged data are added. A crash or timeout stays.
+ */
 function verdictWith(result: CaseResult, checks: readonly CheckResult[]): CaseResult['verdict'] {
   const { verdict, reqs, reason } = result;
   if (checks.some(isFailed)) return isGone(result) ? verdict : 'fail';
@@ -131,7 +156,8 @@ function verdictWith(result: CaseResult, checks: readonly CheckResult[]): CaseRe
   return checks.some((check) => check.verdict === 'warn') ? 'warn' : 'pass';
 }
 
-function notStarted(
+/** Turns the result into a crash, because a node did not start again with the data of the case. */
+function asFailedRestart(
   result: CaseResult,
   { message, otherCases }: NonNullable<DataFacts['refusal']>,
 ): CaseResult {

@@ -14,7 +14,7 @@ import type { Observation } from '../driver/checks/expectations.ts';
 import type { TranscriptFrame } from '../driver/client/transcript.ts';
 import type { Unexpected } from '../driver/endings.ts';
 import { columnOf } from '../emulated-clients/columns.ts';
-import { isCorrupt, isPassingError } from './rule.ts';
+import { isCorrupt, isTemporaryError } from './rule.ts';
 
 interface CaseState extends Omit<Checked, 'ending'> {
   readonly definition: CaseDefinition;
@@ -31,11 +31,15 @@ const ofDefects = /^(UNKNOWN_SERVER_ERROR|UNSUPPORTED_VERSION)$/;
 /** These answer what a case has asked: something does not exist, has no leader, or needs a second request. */
 const ofAnswers = /^(UNKNOWN_TOPIC_|OFFSET_OUT_OF_RANGE|LEADER_NOT_AVAILABLE|MEMBER_ID_REQ)|_NOT_FOUND$/;
 
-/** The ending in place of the failure, if its own response has failed, or an API that the case needs has returned only errors. */
+/**
+ * Returns an ending that replaces the failure if a valid request has caused it: its own response has failed,
+ * or an API that the case needs has returned only errors.
+ */
 export function failedRequest(state: CaseState, failure: Failure): Unexpected | undefined {
   const { definition, refusals, enforces } = state;
   const { requirement, after = [] } = failure;
   if (!enforces(requirement) || isCorrupt({ diag: '', ...failure })) return undefined;
+
   const earlier = refusalsBefore(refusals, after)
     .filter(({ api }) => api in (definition.apis ?? {}) || impliedApis.test(api))
     // A drawn case starts again after a failure, so an older request may belong to another history.
@@ -43,10 +47,15 @@ export function failedRequest(state: CaseState, failure: Failure): Unexpected | 
   const candidates = [checkedFrames(failure), ...earlier.map(({ frames }) => frames)];
   const frames = candidates.find((each) => isCause(state, failure, each));
   if (frames === undefined) return undefined;
+
   const message = `${frames.at(-1)!.api} returned ${wholeErrorOf(frames)}`;
   return { kind: 'unexpected', diagnosis: 'error-answer', message, consequence: 'error', after: [frames] };
 }
 
+/**
+ * Whether the error in this exchange has caused the failure. It has not if the case may have provoked it, or
+ * if it is the very response that the requirement is about.
+ */
 function isCause(state: CaseState, failure: Failure, frames: readonly TranscriptFrame[]): boolean {
   const { definition, observations, positions } = state;
   const { requirement, difference, isEmpty, after, key } = failure;
@@ -54,6 +63,7 @@ function isCause(state: CaseState, failure: Failure, frames: readonly Transcript
   if (error === undefined || ofAnswers.test(error)) return false;
   // Known bugs refer to checks by their keys.
   if (key && !ofDefects.test(error)) return false;
+
   const isOfInvalid = (id: RequirementId): boolean => triggerIn(definition, id) === 'invalid';
   const mayProvoke = (id: RequirementId): boolean => isOfInvalid(id) || requirements[id].text.includes(error);
   // A model checks every error code, whatever the request is for.
@@ -61,17 +71,19 @@ function isCause(state: CaseState, failure: Failure, frames: readonly Transcript
     return ofDefects.test(error) && (difference?.errors?.includes('NONE') ?? !mayProvoke(requirement));
   if (difference?.kind === 'error' && difference.actual === error)
     return difference.errors?.join() === 'NONE' && !mayBeDecision(definition, requirement, error);
+
   const since = observations.filter((_, at) => positions[at]! > frames.at(-1)!.ordinal);
   // No case expects a result from an invalid request. Any other −1 may be the error code itself.
   const lacksResult = isEmpty && (difference?.kind === 'offset' || difference?.actual !== '-1');
   const isOfValid = lacksResult || failure.trigger === 'ordinary';
   const accepting = [...since.filter(({ passed }) => passed), ...(isOfValid ? [] : [failure])];
   if (ofDefects.test(error)) return !accepting.some((each) => mayProvoke(each.requirement));
+
   // Any other error counts only if the case has not looked at it.
   if (since.length > 0 || difference?.kind === 'error') return false;
   if (frames[0]!.api === checkedFrames(failure)[0]?.api)
     return isEmpty === true && frames === after?.[0] && !isOfInvalid(requirement);
-  const isRefusedChange = !changesNothing(frames[0]!.api) && !isPassingError(error);
+  const isRefusedChange = !changesNothing(frames[0]!.api) && !isTemporaryError(error);
   return isRefusedChange && !definition.checks.some(mayProvoke);
 }
 

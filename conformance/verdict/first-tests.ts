@@ -15,7 +15,10 @@ import type { CaseResult, CheckResult } from '../result.ts';
 export const isFirstTest = (caseId: string): boolean =>
   features.some(({ firstTest }) => firstTest?.case === caseId);
 
-/** A result also lists the requirements of acknowledged data, which are checked after every case. */
+/**
+ * Returns the feature of a result's case. The requirements of acknowledged data count only if it has no
+ * others, because they are checked after every case.
+ */
 export function featureOfResult({ reqs }: Pick<CaseResult, 'reqs'>): Feature | undefined {
   const own = reqs.filter((id) => !ofAcknowledgedData.some((each) => each === id));
   return featureOfCase(own.length > 0 ? own : reqs);
@@ -24,6 +27,7 @@ export function featureOfResult({ reqs }: Pick<CaseResult, 'reqs'>): Feature | u
 export const isSkipped = ({ verdict }: CaseResult): boolean =>
   verdict === 'untestable' || verdict === 'inapplicable';
 
+/** Returns the results of the feature's first test. */
 export const firstResultsOf = ({ firstTest }: Feature, results: readonly CaseResult[]): CaseResult[] =>
   results.filter(({ caseId }) => caseId === firstTest?.case);
 
@@ -47,6 +51,7 @@ export function failsFirstTest(results: readonly CaseResult[]): boolean {
   return test !== undefined && decided.every(violates);
 }
 
+/** Returns the features whose first test shows that they are absent or ignored. */
 export const brokenFeatures = (results: readonly CaseResult[]): Feature[] =>
   features.filter((feature) => failsFirstTest(firstResultsOf(feature, results)));
 

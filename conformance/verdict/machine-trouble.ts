@@ -16,14 +16,21 @@ export interface Trouble {
 
 const ofFullDisk: readonly string[] = ['crash', 'not-acknowledged', 'not-created'];
 
-/** `ending` is the verdict on a node that is gone, or the diagnosis of an early end. */
+/**
+ * Whether this trouble of the machine can cause such an ending. `ending` is the verdict on a node that is
+ * gone, or the diagnosis of an early end.
+ */
 export const explains = ({ kind }: Trouble, ending: string): boolean =>
   ending === 'timeout' || silences.includes(ending) || (kind === 'disk' && ofFullDisk.includes(ending));
 
-/** A failure becomes inconclusive if the trouble explains all of it. Any other only names the trouble. */
+/**
+ * Makes a failure inconclusive if the machine's trouble explains all of it. Any other failed or inconclusive
+ * result only gets the trouble added to its reason.
+ */
 export function resultDuring(trouble: Trouble | undefined, result: CaseResult): CaseResult {
   const { verdict, evidence, knownFault } = result;
   if (!trouble || knownFault || !(hasFailed(result) || verdict === 'inconclusive')) return result;
+
   const failed = failedChecks(result);
   const isExplained =
     (verdict === 'fail' || explains(trouble, verdict)) &&
@@ -32,6 +39,7 @@ export function resultDuring(trouble: Trouble | undefined, result: CaseResult): 
     );
   if (!isExplained)
     return { ...result, reason: `${result.reason ?? failed[0]?.message}; meanwhile ${trouble.cause}` };
+
   // The history does not show the trouble, so `ktck recheck` would blame the subject.
   return {
     ...undecided(result, 'machine', trouble.cause),

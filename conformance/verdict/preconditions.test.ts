@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { makeExpect } from '../driver/checks/expectations.ts';
 import { unmetSetting } from '../runner/execution/unmet-preconditions.ts';
 import { judge } from './attempt.ts';
-import { without } from './preconditions.ts';
+import { withUnmetPrecondition } from './preconditions.ts';
 
 const log = (actual) => (check) => check(actual, 'log').equals(['a', 'b']);
 const failures = {
@@ -19,7 +19,10 @@ function judged(fail, unmet, { id = 'GUA-014', ...facts } = {}) {
   const observations = [];
   const check = makeExpect([id], (each) => observations.push(each));
   fail((actual, meaning) => check(id, actual, 'the value', meaning));
-  const trace = without({ observations, counters: {}, ...facts }, { label: 'setting', ending, ...unmet });
+  const trace = withUnmetPrecondition(
+    { observations, counters: {}, ...facts },
+    { label: 'setting', ending, ...unmet },
+  );
   return judge({ id: 'a/b', checks: [id] }, trace, { profiles: ['protocol'], release: '4.3.1' });
 }
 

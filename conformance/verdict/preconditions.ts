@@ -32,15 +32,20 @@ export interface UnmetPrecondition {
   readonly needsFullWaits?: boolean;
 }
 
-/** The requirements about configurations apply to every setting. */
+/**
+ * Whether the requirement depends on this setting. The requirements about configurations apply to every
+ * setting.
+ */
 export const isAboutSetting = (id: RequirementId, name: string): boolean =>
   id.startsWith('CFG-') || (requirements[id].settings?.includes(name) ?? false);
 
+/** Whether the unmet precondition voids this check or ending. It never voids corrupt data. */
 function dependsOn(unmet: UnmetPrecondition, failure: Observation | Unexpected): boolean {
   const { requirement, diagnosis: diag } = failure;
   if (requirement && unmet.spares?.(requirement)) return false;
   const isCondition = requirement !== undefined && unmet.isConditionOf?.(requirement) === true;
   if ('passed' in failure && failure.passed) return isCondition || unmet.leftOut === undefined;
+
   const { difference } = failure as Partial<Observation>;
   const consequence =
     'passed' in failure ? consequenceOfObservation(failure) : (failure.consequence ?? 'stall');
@@ -51,7 +56,11 @@ function dependsOn(unmet: UnmetPrecondition, failure: Observation | Unexpected):
   );
 }
 
-export function without(trace: Trace, unmet: UnmetPrecondition): Trace {
+/**
+ * Returns the trace with the checks and endings excused that depend on the unmet precondition. The trace gets
+ * the precondition's ending, unless that only makes the case stricter or does not explain how the case ended.
+ */
+export function withUnmetPrecondition(trace: Trace, unmet: UnmetPrecondition): Trace {
   const { label: excusedBy, checksBefore = 0, leftOut } = unmet;
   const { fault, ending, ...facts } = trace;
   const earlierEndings = (trace.earlierEndings ?? []).map((each) =>
@@ -60,8 +69,10 @@ export function without(trace: Trace, unmet: UnmetPrecondition): Trace {
   const observations = trace.observations.map((each, at) =>
     at >= checksBefore && !each.excusedBy && dependsOn(unmet, each) ? { ...each, excusedBy } : each,
   );
+
   if (leftOut && !ending && !fault && observations.some((each) => !each.excusedBy))
     return { ...trace, observations, leftOut: [...(trace.leftOut ?? []), leftOut] };
+
   const ended = { ...facts, observations, earlierEndings, ending: unmet.ending };
   if (ending?.kind === 'gone' || fault?.of === 'harness')
     return unmet.explainsLostNode ? ended : { ...trace, observations };

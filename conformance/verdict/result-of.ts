@@ -14,11 +14,11 @@ import { afterSharedEnd, type SharedEnd } from './crashes.ts';
 import { type CutOffFacts, resultAtCutOff } from './cut-off-attempt.ts';
 import { asUnread, type DataFacts, withData } from './data.ts';
 import { resultDuring, type Trouble } from './machine-trouble.ts';
-import { answerOf, mayMeanLoss, withTransient } from './rule.ts';
+import { classifyResponse, mayMeanLoss, withTransient } from './rule.ts';
 
 /** Everything that is known about one attempt. */
 export interface AttemptFacts {
-  /** By the checks of the case itself. */
+  /** The result by the checks of the case itself. */
   readonly own: CaseResult;
   readonly data?: DataFacts | undefined;
   /** An election or a stall that the case had not caused, as a clause. */
@@ -39,6 +39,10 @@ const mostAttempts = 3;
 /** Attempts that end so say nothing about the subject. */
 const ofTheRunner: readonly (Cause | undefined)[] = ['dismissed', 'neighbour', 'not-started', 'subject-gone'];
 
+/**
+ * Combines the facts of one attempt into its result: it marks the transient failures, and applies a cut-off,
+ * a shared crash, trouble of the machine and the verdict on acknowledged data.
+ */
 export function resultOfAttempt(facts: AttemptFacts): CaseResult {
   const own = facts.cutOff ? resultAtCutOff(facts.own, facts.cutOff) : facts.own;
   const { data, disturbance, hasSharedFault = false, trouble, sharedEnd } = facts;
@@ -51,19 +55,19 @@ export function resultOfAttempt(facts: AttemptFacts): CaseResult {
   return withData(resultDuring(trouble, sharedEnd ? afterSharedEnd(marked, sharedEnd) : marked), data);
 }
 
-/** The attempts are in the order in which they ran. */
+/** Decides the result of a case from all its attempts, which are in the order in which they ran. */
 export function resultOf(attempts: readonly AttemptFacts[]): CaseResult {
   const results = attempts.map(resultOfAttempt);
   // A part of a retry clears nothing.
   if (results.length > 1 && attempts.at(-1)!.cutOff && !hasFailed(results.at(-1)!)) results.pop();
-  return decide(results, (each) => attempts[results.indexOf(each)]!.mayDiffer === true);
+  return combineAttempts(results, (each) => attempts[results.indexOf(each)]!.mayDiffer === true);
 }
 
 /** The result of a case that has run again in a later run on the same subject. A failure that has counted stays. */
 export function resultAcrossRuns(earlier: CaseResult, later: CaseResult): CaseResult {
   const count = attemptsOf(earlier).at(-1)!.attempt;
   const renumbered = <Any extends Attempt>(each: Any): Any => ({ ...each, attempt: count + each.attempt });
-  const result = decide([earlier, renumbered(later)], () => false, earlier);
+  const result = combineAttempts([earlier, renumbered(later)], () => false, earlier);
   const others = [...(earlier.otherAttempts ?? []), ...(later.otherAttempts ?? []).map(renumbered)];
   return { ...result, otherAttempts: [...result.otherAttempts!, ...others] };
 }
@@ -76,32 +80,43 @@ export function needsRetry(attempts: readonly AttemptFacts[]): boolean {
   if (isTransient(last)) return telling.length < mostAttempts;
   const isDoubtfulWarning = last.verdict === 'warn' && last.checks.some((check) => check.isTransient);
   const isUndecided =
-    (last.verdict === 'inconclusive' || last.ending?.isTransient === true) && !isOpenForGood(last);
+    (last.verdict === 'inconclusive' || last.ending?.isTransient === true) && !staysUndecided(last);
   return telling.length === 1 && (isDoubtfulWarning || isUndecided);
 }
 
+/** Whether the attempt says nothing about the subject, because the runner or another case has ended it. */
 export const isVoid = (result: CaseResult): boolean =>
   !hasFailed(result) && !result.whyUnread && ofTheRunner.includes(result.ending?.cause);
 
+/** Whether the attempt has failed only in ways that a successful retry clears. */
 const isTransient = (result: CaseResult): boolean =>
   (result.verdict === 'fail' || result.verdict === 'timeout') &&
   !result.knownFault &&
   !result.ending?.isRace &&
   failedChecks(result).every((check) => check.isTransient);
 
-/** The attempt has no verdict, and has seen something that a pass does not explain. */
-const isOpenForGood = ({ verdict, ending, exchange, whyUnread }: CaseResult): boolean =>
+/**
+ * Whether an attempt without a verdict has seen something that no later pass explains, such as unread data.
+ */
+const staysUndecided = ({ verdict, ending, exchange, whyUnread }: CaseResult): boolean =>
   whyUnread !== undefined ||
   verdict === 'kit-fault' ||
   verdict === 'harness-fault' ||
   (ending?.cause === 'unusable-answers' && !ending.isTransient) ||
   ((ending?.cause === 'refused' || ending?.cause === 'not-reached') && mayMeanLoss(exchange?.error));
 
-/** All missing answers are one failure. */
-const failuresOf = (result: CaseResult): string[] =>
-  failedChecks(result).map((check) => (answerOf(check) === 'missing' ? 'no answer' : check.req));
+/**
+ * Returns a key for each failed check, by which attempts are compared: its requirement, or one common key for
+ * all missing answers.
+ */
+const failureKeysOf = (result: CaseResult): string[] =>
+  failedChecks(result).map((check) => (classifyResponse(check) === 'missing' ? 'no answer' : check.req));
 
-function decide(
+/**
+ * Chooses the attempt that stands for the case, and attaches the others. That is the worst failure that
+ * counts, else an attempt that no pass can clear, else the last. The failure of `settled` always counts.
+ */
+function combineAttempts(
   attempts: readonly CaseResult[],
   mayDiffer: (attempt: CaseResult) => boolean,
   settled?: CaseResult,
@@ -110,26 +125,32 @@ function decide(
   const last =
     telling.findLast(({ attribution }) => attribution === 'subject') ?? telling.at(-1) ?? attempts.at(-1)!;
   const hasPassed = last.attribution === 'subject' && !hasFailed(last);
+
   const failed = telling.filter(hasFailed);
   const isRepeated = (one: CaseResult): boolean =>
-    failed.some((other) => other !== one && failuresOf(other).some((each) => failuresOf(one).includes(each)));
+    failed.some(
+      (other) => other !== one && failureKeysOf(other).some((each) => failureKeysOf(one).includes(each)),
+    );
   const counted = failed.filter(
     (each) =>
       each === settled ||
       !isTransient(each) ||
       (!hasPassed && (isGone(each) || !mayDiffer(each) || isRepeated(each))),
   );
+
   const open =
-    telling.find(({ whyUnread }) => whyUnread) ?? (hasPassed ? telling.find(isOpenForGood) : undefined);
+    telling.find(({ whyUnread }) => whyUnread) ?? (hasPassed ? telling.find(staysUndecided) : undefined);
   // A known bug must not stand for anything else.
   const shown = worstOf(counted.filter(({ knownFault }) => !knownFault)) ?? open ?? counted.at(-1) ?? last;
   const result = counted.includes(shown) ? withFailuresOf(shown, counted) : withoutFailure(shown);
   if (attempts.length === 1) return result;
+
   const readBack = totalReadBack(attempts);
   const otherAttempts = attempts.filter((each) => each !== shown).map(attemptOf);
   return { ...result, ...(readBack && { readBack }), otherAttempts };
 }
 
+/** Makes a failure that no retry has confirmed inconclusive. Other results stay as they are. */
 function withoutFailure(result: CaseResult): CaseResult {
   if (!hasFailed(result)) return result;
   const open = undecided(
@@ -140,11 +161,11 @@ function withoutFailure(result: CaseResult): CaseResult {
   return result.whyUnread === undefined ? open : asUnread(open, result.whyUnread);
 }
 
-/** Of equal ones the last, which has run alone. */
+/** Returns the most severe failure; of equal ones the last, which has run alone. */
 const worstOf = (results: readonly CaseResult[]): CaseResult | undefined =>
   results.toReversed().sort((a, b) => rankOf(a) - rankOf(b))[0];
 
-/** Lower is worse. */
+/** Ranks a failure by severity, from 0 to 3: a crash, a timeout, wrong data, any other. */
 function rankOf(result: CaseResult): number {
   if (isGone(result)) return result.verdict === 'crash' ? 0 : 1;
   return result.checks.some(showsWrongData) ? 2 : 3;

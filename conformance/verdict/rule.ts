@@ -9,7 +9,7 @@ import type { Cause } from '../driver/endings.ts';
 import type { CheckResult } from '../result.ts';
 
 /** The rows of the table. */
-export type Answer = 'missing' | 'cluster-state' | 'less-data' | 'wrong';
+export type ResponseClass = 'missing' | 'cluster-state' | 'less-data' | 'wrong';
 
 /** What the run has observed besides the checks of an attempt. */
 export interface Observed {
@@ -36,15 +36,21 @@ const unknownTopicErrors = words('UNKNOWN_TOPIC_OR_PARTITION UNKNOWN_TOPIC_ID');
 const roleErrors = words(`NOT_LEADER_OR_FOLLOWER NOT_COORDINATOR NOT_CONTROLLER UNKNOWN_LEADER_EPOCH
   NOT_ENOUGH_REPLICAS NOT_ENOUGH_REPLICAS_AFTER_APPEND REQUEST_TIMED_OUT ELECTION_NOT_NEEDED INVALID_REPLICATION_FACTOR`);
 
-/** A broker that returns these is not slow: it lacks a topic or records. */
+/** Whether the error says that the broker lacks a topic or records. Such a broker is not merely slow. */
 export const mayMeanLoss = (error = ''): boolean =>
   unknownTopicErrors.has(error) || error === 'OFFSET_OUT_OF_RANGE';
 
-/** No valid batch becomes corrupt by waiting. */
-export const isPassingError = (error = ''): boolean =>
+/**
+ * Whether a correct broker may return this error for a while: a retriable one, or that of an expired member
+ * or transaction. Errors that may mean a loss are none, and no valid batch becomes corrupt by waiting.
+ */
+export const isTemporaryError = (error = ''): boolean =>
   expiryErrors.has(error) || (isRetriableName(error) && !mayMeanLoss(error) && error !== 'CORRUPT_MESSAGE');
 
-/** Unreadable bytes, and records that were changed or repeated. No state of a correct broker explains them. */
+/**
+ * Whether the failure shows unreadable bytes, or changed or repeated records. No state of a correct broker
+ * explains them.
+ */
 export const isCorrupt = ({ diag, difference }: Failure): boolean =>
   unreadable.includes(diag) || Boolean(difference?.records?.changed || difference?.records?.repeated);
 
@@ -54,37 +60,48 @@ export const isWronglyAccepted = ({ consequence, difference }: Failure): boolean
   difference?.kind === 'error' &&
   !difference.errors?.some((name) => roleErrors.has(name));
 
-export function answerOf(failure: Failure): Answer {
+/**
+ * Classifies the response on which a check has failed: as missing, as another state of the cluster, as less
+ * data than expected, or as wrong. This decides whether a retry can clear the failure.
+ */
+export function classifyResponse(failure: Failure): ResponseClass {
   const { diag, difference, consequence, exchange } = failure;
   const { kind, actual, errors = [], isAbove, records } = difference ?? {};
   if (isCorrupt(failure) || isWronglyAccepted(failure) || records?.extra) return 'wrong';
+
   // A case may compare the empty values of a response that has failed, so the response is asked for its error.
   const error = kind === 'error' ? actual : exchange?.error;
   if (unknownTopicErrors.has(error)) return 'less-data';
   if (mayMeanLoss(error)) return 'wrong';
-  if (isPassingError(error) || (kind === 'duration' && isAbove)) return 'missing';
-  if (kind === 'reply' && actual !== 'answer') return 'missing';
+
+  const isLate = kind === 'duration' && isAbove;
+  const hasNoReply = kind === 'reply' && actual !== 'answer';
+  if (isTemporaryError(error) || isLate || hasNoReply) return 'missing';
   const isSilent = difference ? exchange?.isUnanswered && absentValues.has(actual) : silences.includes(diag);
   if (isSilent && !isAboutData(consequence)) return 'missing';
+
   if ([error, ...errors].some((name) => roleErrors.has(name))) return 'cluster-state';
   // A fenced broker gets no replica. An invalid assignment that was accepted is wrong in any state.
   if (error === 'INVALID_REPLICA_ASSIGNMENT') return 'cluster-state';
+
   // A later commit can cover a lost one, so the log cannot decide about committed offsets.
   const isOfLog =
     exchange?.api !== 'OffsetFetch' && (kind === 'offset' ? isAbove === false : records?.missing);
-  if (isOfLog || (difference === undefined && consequence === 'lost')) return 'less-data';
+  const isStatedLoss = difference === undefined && consequence === 'lost';
+  if (isOfLog || isStatedLoss) return 'less-data';
   return kind === 'cluster-state' ? kind : 'wrong';
 }
 
 /** Marks the failed checks that a successful retry clears. One that follows from another failure shares its fate. */
 export function withTransient(checks: readonly CheckResult[], observed: Observed): CheckResult[] {
   const { isDisturbed, isHeldUp, isLogChecked } = observed;
-  const clears: Readonly<Record<Answer, boolean>> = {
+  const clears: Readonly<Record<ResponseClass, boolean>> = {
     missing: true,
     'cluster-state': isDisturbed || isHeldUp,
     'less-data': isDisturbed && isLogChecked,
     wrong: false,
   };
+
   const failed = checks.filter(({ verdict }) => verdict === 'fail');
   const isTransient = (check: CheckResult): boolean => {
     const causes = check.followUpOf
@@ -93,14 +110,16 @@ export function withTransient(checks: readonly CheckResult[], observed: Observed
     const mayFollow = causes.length > 0 && !isCorrupt(check) && !isWronglyAccepted(check);
     const follows =
       mayFollow && (isLogChecked || !isAboutData(check.consequence)) && causes.every(isTransient);
-    return follows || clears[answerOf(check)];
+    return follows || clears[classifyResponse(check)];
   };
+
   // The case may have taken its expected value from an error response, or relied on a change that was refused.
   const lacksResult = (check: CheckResult): boolean =>
     check.unsettledError !== undefined &&
     (check.verdict === 'fail' || check.verdict === 'warn') &&
     !isCorrupt(check) &&
     (isLogChecked || check.consequence !== 'lost');
+
   return checks.map((check) =>
     lacksResult(check) || (failed.includes(check) && isTransient(check))
       ? { ...check, isTransient: true }
@@ -108,8 +127,13 @@ export function withTransient(checks: readonly CheckResult[], observed: Observed
   );
 }
 
-/** Whether a wait explains all violations that do not follow from others. It closes no connection. */
+/**
+ * Whether a delay explains all violations that do not follow from others. No delay explains a closed
+ * connection.
+ */
 export const areLateOrExpired = (checks: readonly CheckResult[]): boolean =>
   checks
     .filter(({ verdict, followUpOf }) => (verdict === 'fail' || verdict === 'warn') && !followUpOf)
-    .every((check) => check.diag !== 'closed' && ['missing', 'cluster-state'].includes(answerOf(check)));
+    .every(
+      (check) => check.diag !== 'closed' && ['missing', 'cluster-state'].includes(classifyResponse(check)),
+    );

@@ -14,7 +14,7 @@ import { isAboutData } from '../../driver/checks/consequences.ts';
 import { endingCauses } from '../../driver/endings.ts';
 import { grouped } from '../../driver/grouped.ts';
 import type { CaseResult, CheckResult, Exchange, Verdict } from '../../result.ts';
-import { answerOf } from '../../verdict/rule.ts';
+import { classifyResponse } from '../../verdict/rule.ts';
 import { causeTitle } from '../causes.ts';
 
 export interface Failure {
@@ -68,7 +68,7 @@ export function failuresOf(result: CaseResult): FoundFailure[] {
 /** The end of a broker explains missing responses, but no wrong ones. */
 const isWrongAnswer = (check: CheckResult): boolean =>
   check.verdict === 'fail' &&
-  (isAboutData(check.consequence) || (check.difference !== undefined && answerOf(check) === 'wrong'));
+  (isAboutData(check.consequence) || (check.difference !== undefined && classifyResponse(check) === 'wrong'));
 
 export const unreadDiagnosis = 'inconclusive not-read';
 

@@ -17,7 +17,7 @@ import type { WaitWatcher } from '../../driver/waits.ts';
 import { untilEnded } from '../../timeline/node-output.ts';
 import { judge, type Trace } from '../../verdict/attempt.ts';
 import { asDataChecks, type DataFacts, withData } from '../../verdict/data.ts';
-import { answerOf, silences } from '../../verdict/rule.ts';
+import { classifyResponse, silences } from '../../verdict/rule.ts';
 import { caseResult, checkWithoutSecrets } from '../case-result.ts';
 import { type Execution, topicStemOf } from './case-run.ts';
 import type { ClusterHost } from './cluster-host.ts';
@@ -128,7 +128,9 @@ export class DataAttempt {
     // Only the end of the attempt shows what has stopped the case, and which checks it has left out.
     const { ending: _ending, fault: _fault, ...seen } = trace;
     const judgement = judge(definition, { ...seen, unchecked: definition.checks }, options.claims);
-    const isCertain = judgement.checks.some((check) => showsWrongData(check) && answerOf(check) === 'wrong');
+    const isCertain = judgement.checks.some(
+      (check) => showsWrongData(check) && classifyResponse(check) === 'wrong',
+    );
     if (!isCertain && !this.hasFindings) return;
 
     const executed = { trace: seen, frames: [] };

@@ -9,7 +9,7 @@ import { describeTopics } from '../../driver/topics/leaders.ts';
 import { type Learnt, Preconditions } from '../../driver/topics/preconditions.ts';
 import type { EndedWait } from '../../driver/waits.ts';
 import type { Trace } from '../../verdict/attempt.ts';
-import { without } from '../../verdict/preconditions.ts';
+import { withUnmetPrecondition } from '../../verdict/preconditions.ts';
 import { crashEnding, outcomeOf } from './case-outcome.ts';
 import { CaseRun, type Execution } from './case-run.ts';
 import { CutOff, cutOffEnding } from './cut-off.ts';
@@ -68,7 +68,7 @@ async function executeOnce(execution: Execution, preconditions: Preconditions): 
   const unmet = await cutOff.limit(unmetPreconditionsOf(run, seen), [
     { label: 'outage', ending: cutOffEnding, mayBeDown: true },
   ]);
-  const trace = unmet.reduce(without, seen);
+  const trace = unmet.reduce(withUnmetPrecondition, seen);
   if (!mayStartAgain(run, trace)) preconditions.again = undefined;
   if (preconditions.again?.roles) run.names.given.delete(preconditions.again.roles.topic);
   if (!preconditions.again) await cutOff.limit(handOver(run, trace), undefined);

@@ -20,10 +20,11 @@ export interface Exit {
   readonly exitReason?: string;
 }
 
-/** The first row with a reason decides. */
+/** Returns the exit code of a run, and the reason for any code other than 0. */
 export function exitOf(run: RunFacts, features: readonly FeatureResult[], demands: Demands): Exit {
   const { header, cases, summary: { leftOut } = {}, footer: { stoppedEarly } = {} } = run;
   const { strict = false, needsResult = strict && header?.invocation?.shard === undefined } = demands;
+
   const tests = (what: string, isOne: (result: CaseResult) => unknown): string | undefined => {
     const [first, ...more] = cases.filter((each) => !isKnownFailure(each) && isOne(each));
     const why = first && isSkipped(first) && first.reason ? `: ${first.reason}` : '';
@@ -32,11 +33,14 @@ export function exitOf(run: RunFacts, features: readonly FeatureResult[], demand
       `${caseName(first.caseId, first.axes)}${more[0] ? ` and ${more.length} more` : ''} ${what}${why}`
     );
   };
+
   const unmet = features.find(({ isUnmetClaim }) => isUnmetClaim);
   const unproven = header && leftOut?.cases.find((id) => provesClaim(id, header.subject.claims));
   const [wait] = leftOut?.openWaits ?? [];
   const unread = cases.find((each) => hasFailed(each) && each.claimedNotExercised && each.whyUnread);
   const wantsRealClients = header?.invocation?.argv?.includes('--real-clients');
+
+  // The first row with a reason decides.
   const rows: [code: number, reason: string | false | undefined][] = [
     [130, stoppedEarly === 'interrupted' && 'the run was interrupted'],
     [70, tests('hit a bug in ktck', ({ verdict, caseId }) => verdict === 'kit-fault' && !isOwnCase(caseId))],
@@ -73,6 +77,7 @@ export function exitOf(run: RunFacts, features: readonly FeatureResult[], demand
     [2, stoppedEarly && `the run was stopped early: ${stoppedEarly}`],
     [2, needsResult && cases.every(isSkipped) && 'no selected case applies'],
   ];
+
   const [exitCode = 0, exitReason] = rows.find(([, reason]) => reason) ?? [];
   return { exitCode, ...(exitReason && { exitReason }) };
 }

@@ -49,33 +49,39 @@ type Run = RunFacts &
 
 export const ownTitle = 'Own requirements';
 
-/** Only a broker advertises APIs. */
+/**
+ * Returns the API versions that the subject advertises, or `undefined` if there are none, as for a library.
+ */
 export function advertisedBy({ header }: RunFacts): Advertised | undefined {
   const { apiVersions = {} } = header?.subject.identity ?? {};
   return Object.keys(apiVersions).length > 0 ? apiVersions : undefined;
 }
 
-/** In the order of the features. Libraries, clients and directories have only those with a selected case. */
+/**
+ * Returns the state and the counts of requirements of each feature, in the order of the features. Libraries,
+ * clients and directories have only those with a selected case.
+ */
 export function featureResults(run: Run): FeatureResult[] {
   const { header, cases, outcomes } = run;
   const selected = new Map(cases.map((result) => [result.caseId, featureOfResult(result)]));
   const byFeature = grouped(run.requirements, ({ id }) => featureOf(id)?.id ?? '');
   const newlyFailed = cases.filter((result) => !isKnownFailure(result)).flatMap(failedChecks);
+
   const all = [...features, undefined].map((feature): FeatureResult => {
     const own = byFeature.get(feature?.id ?? '') ?? [];
     const having = (state: RequirementState) => own.filter((each) => each.state === state);
     const crashes = cases.filter((result) => isGone(result) && featureOf(result.reqs[0] ?? '') === feature);
     const known = having('covered-fail').filter(({ id }) => !newlyFailed.some(({ req }) => req === id));
     const failed = having('covered-fail').length + crashes.length;
+
     const [first] = feature ? firstResultsOf(feature, cases) : [];
     const absence = feature && absenceOf(feature, run);
     const isOfIt = (id: string): boolean =>
       feature ? selected.get(id) === feature : own.some((each) => each.id in outcomes.get(id)!.states);
     const ran = [...selected.keys()].filter(isOfIt);
-    const reason =
-      first && outcomes.get(first.caseId)!.breaksFeature
-        ? `its first test, ${first.caseId}, fails`
-        : undefined;
+    const isBroken = first && outcomes.get(first.caseId)!.breaksFeature;
+    const reason = isBroken ? `its first test, ${first.caseId}, fails` : undefined;
+
     return {
       feature,
       title: feature?.title ?? ownTitle,
@@ -93,25 +99,32 @@ export function featureResults(run: Run): FeatureResult[] {
       isUnmetClaim: !!first && !!absence && !!header?.subject.claims.features?.includes(feature!.id),
     };
   });
+
   const hasResult = ({ isSelected, state, met, warned }: FeatureResult): boolean =>
     isSelected || state !== 'not tested' || met + warned > 0;
   return all.filter((each) => (advertisedBy(run) && each.feature?.firstTest) || hasResult(each));
 }
 
+/** Whether the requirement is a MUST or SHOULD that is enforced under the subject's claims. */
 function isDemanded(id: string, { header }: RunFacts): boolean {
   const requirement = requirements[id as RequirementId];
   const isBinding = requirement.level !== 'MAY' && !requirement.status;
   return isBinding && header !== undefined && isEnforced(requirement, header.subject.claims);
 }
 
-/** Of a feature that exists and has no failure. `run` has only its requirements. */
+/**
+ * Decides whether a feature that exists and has no failure is conforming, partial or not tested. `run` has
+ * only its requirements.
+ */
 function progressOf(feature: Feature | undefined, ran: readonly string[], run: Run): Standing {
   const { outcomes, quick } = run;
   if (quick) return progressInQuickRun(feature, quick);
+
   const begun =
     run.summary?.leftOut?.unfinished?.filter((id) => casesOfFeature(feature?.id ?? '').includes(id)) ?? [];
   if (begun.length === 0 && ran.every((id) => hasOnly(outcomes.get(id)!, 'inapplicable', 'untestable')))
     return { state: 'not tested' };
+
   const needed = [...new Set([...(feature && hasMutants(run) ? neededCases(feature, run) : []), ...ran])];
   const unfinished = needed.filter((id) => outcomes.get(id)?.isPartial ?? true);
   const undecided = needed.filter(
@@ -120,6 +133,7 @@ function progressOf(feature: Feature | undefined, ran: readonly string[], run: R
   );
   const advertised = advertisedBy(run);
   const lacking = feature && advertised ? lackingVersions([feature], advertised) : [];
+
   const own = [...new Set([...(feature && hasMutants(run) ? casesOfFeature(feature.id) : []), ...ran])];
   const reason = [
     unfinished[0] && extentText(own, begun, unfinished, run),
@@ -158,6 +172,10 @@ function extentText(
   ].join('');
 }
 
+/**
+ * Decides the state of a feature under `npm start`: not tested if none of its requirements is met, partial if
+ * one is undecided, and otherwise conforming.
+ */
 function progressInQuickRun(feature: Feature | undefined, quick: QuickOutcome): Standing {
   const isOwn = (id: string): boolean => featureOf(id) === feature;
   if (![...quick.met].some(isOwn)) return { state: 'not tested' };
@@ -169,7 +187,10 @@ function progressInQuickRun(feature: Feature | undefined, quick: QuickOutcome): 
   };
 }
 
-/** Its own cases, and those of other features that decide one of its requirements. `--select FEATURE` asks only for the former. */
+/**
+ * Returns the cases that a feature needs to conform: its own, and those of other features that decide one of
+ * its open requirements. `--select FEATURE` asks only for the former.
+ */
 function neededCases(feature: Feature, run: Run): string[] {
   const isAskedFor = run.header?.invocation?.select?.includes(feature.id) && stopOf(run) === undefined;
   const deciding = run.requirements.flatMap(({ id, state }) =>
@@ -189,14 +210,17 @@ function absenceOf(feature: Feature, run: Run): Standing | undefined {
   return first[0] && first.every(isSkipped) ? { state: 'not tested', reason: first[0].reason } : undefined;
 }
 
-/** Those without which the feature does not exist, or else those of its prerequisites. */
+/** Returns the essential APIs of the feature that the broker lacks, or else those of its prerequisites. */
 function lackingApis({ apis = {}, needs }: Feature, advertised: Advertised): string[] {
   const own = Object.keys(apis).filter((api) => !(api in advertised));
   const needed = features.filter(({ id }) => needs.includes(id));
   return own.length > 0 ? own : needed.flatMap((feature) => lackingApis(feature, advertised));
 }
 
-/** All that clients use, each with the version that its range must reach. */
+/**
+ * Returns the APIs of these features that the broker lacks in the version that clients need, such as `Fetch
+ * v7`.
+ */
 export function lackingVersions(some: readonly Feature[], advertised: Advertised): string[] {
   const needed = some.flatMap(({ apis, furtherApis }) => Object.entries({ ...apis, ...furtherApis }));
   const highest = (api: string): number => Number(/^\d+-(\d+)$/.exec(advertised[api] ?? '')?.[1] ?? -1);

@@ -19,14 +19,22 @@ export interface NextStage {
   readonly isReached: boolean;
 }
 
-/** Returns `undefined` for a broker that has all stages and passes their first tests. */
+/**
+ * Advises the stage that the broker's author should build next. Returns `undefined` for a broker that has all
+ * stages and passes their first tests.
+ */
 export const nextStage = (run: RunFacts): NextStage | undefined =>
   firstOpenStage({ ...run, cases: run.cases.filter(({ caseId }) => isFirstTest(caseId)) }) &&
   firstOpenStage(run);
 
+/**
+ * Finds the first stage with work left, and describes that work: APIs to implement, cases to fix, features to
+ * make testable or to claim.
+ */
 function firstOpenStage(run: RunFacts): NextStage | undefined {
   const advertised = advertisedBy(run);
   if (advertised === undefined) return undefined;
+
   const { claims, untestableFeatures = {} } = run.header!.subject;
   const open = stages.map((stage) => featuresOf(stage, claims.features));
   for (const [at, own] of open.entries()) {
@@ -42,6 +50,7 @@ function firstOpenStage(run: RunFacts): NextStage | undefined {
       unclaimed[0] && `add ${unclaimed.join(', ')} to claims.features`,
     ].filter((task) => task !== undefined);
     if (tasks.length === 0) continue;
+
     const further = lackingVersions(begun, advertised).filter((api) => !apis.includes(api));
     const rest = further.length > 0 ? ` Later stages also lack ${further.join(', ')}.` : '';
     const earlier = open.slice(0, at).flat();
@@ -62,17 +71,21 @@ function isSettled(feature: Feature, { cases }: RunFacts): boolean {
   );
 }
 
-/** A feature before the last claimed one that is not claimed itself is left out on purpose. */
+/**
+ * Returns the features of a stage. Before the last claimed stage it omits the unclaimed ones, which the
+ * broker leaves out on purpose.
+ */
 function featuresOf(stage: Stage, claimed: readonly string[] = []): Feature[] {
   const last = stages.findLastIndex((each) => each.features.some((id) => claimed.includes(id)));
   const isLeftOut = ({ id }: Feature): boolean => stages.indexOf(stage) < last && !claimed.includes(id);
   return features.filter((feature) => stage.features.includes(feature.id) && !isLeftOut(feature));
 }
 
+/** Whether the feature has essential APIs, and the broker advertises all of them. */
 const isBegun = ({ apis = {} }: Feature, advertised: Advertised): boolean =>
   Object.keys(apis).length > 0 && Object.keys(apis).every((api) => api in advertised);
 
-/** First tests come first. */
+/** Returns the ids of the cases of these features that have a new failure, with first tests first. */
 function failedCases(own: readonly Feature[], { cases }: RunFacts): string[] {
   const ids = cases
     .filter((each) => hasFailed(each) && !isKnownFailure(each) && own.includes(featureOfResult(each)!))

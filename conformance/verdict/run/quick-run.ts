@@ -13,6 +13,10 @@ export interface QuickOutcome {
   readonly open: ReadonlySet<string>;
 }
 
+/**
+ * Divides the requirements of `npm start` into met and open ones, by the tests that its header names for
+ * each.
+ */
 export function quickOutcome({ tests }: QuickRun, run: RunFacts): QuickOutcome {
   const byCase = grouped(run.cases, ({ caseId }) => caseId);
   const resultsOf = (test: string): CaseResult[] => {
@@ -23,10 +27,13 @@ export function quickOutcome({ tests }: QuickRun, run: RunFacts): QuickOutcome {
     const whole = own.filter(({ isShortened }) => !isShortened);
     return caseOutcomes(whole).get(test)?.isPartial ? [] : whole;
   };
+
   const meets = (id: string, results: readonly CaseResult[]): boolean =>
     results.every(({ verdict }) => ['pass', 'warn', 'inapplicable'].includes(verdict)) &&
     checkedState(id, results, run.header?.subject.claims) === 'covered-pass';
-  const [met, open] = [new Set<string>(), new Set<string>()];
+
+  const met = new Set<string>();
+  const open = new Set<string>();
   for (const [id, names] of Object.entries(tests)) {
     const applicable = names.map(resultsOf).filter((own) => own.length === 0 || !own.every(isSkipped));
     if (applicable.length > 0) (applicable.every((own) => meets(id, own)) ? met : open).add(id);

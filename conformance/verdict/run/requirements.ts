@@ -15,7 +15,10 @@ interface Standing {
   readonly reason?: string;
 }
 
-/** One deciding case has passed, and so has one for each further mutant, unless the subject cannot run any of its cases. */
+/**
+ * Whether the deciding cases meet the requirement: one has passed, and so has one for each further mutant,
+ * unless the subject cannot run any of its cases.
+ */
 function hasPassed(id: string, byMutant: readonly (readonly string[])[], outcomes: CaseOutcomes): boolean {
   const hasEnded = (caseId: string, ...verdicts: string[]): boolean => {
     const outcome = outcomes.get(caseId);
@@ -31,7 +34,10 @@ function hasPassed(id: string, byMutant: readonly (readonly string[])[], outcome
   );
 }
 
-/** Libraries, directories and a user's own requirements have no mutants, so that each case with a check decides. */
+/**
+ * Returns a function that gives the state of a requirement by these outcomes. Libraries, directories and a
+ * user's own requirements have no mutants, so that each case with a check decides.
+ */
 export function requirementStates(
   outcomes: CaseOutcomes,
   hasMutants = true,

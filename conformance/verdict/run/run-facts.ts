@@ -17,6 +17,9 @@ export interface RunFacts {
   readonly footer?: { readonly stoppedEarly?: Footer['stoppedEarly'] | undefined };
 }
 
+/**
+ * Whether mutants decide which cases meet a requirement. They do not in runs on libraries and directories.
+ */
 export const hasMutants = ({ cases }: RunFacts): boolean =>
   !cases.some(({ surface }) => surface === 'library' || surface === 'disk');
 
