@@ -43,7 +43,7 @@ const rules = {
 
 export type EpochField = keyof typeof rules;
 
-/** Compares an epoch in a request with the one that the receiver knows. */
+/** Compares an epoch in a request with the receiver's own, and returns the error of that field, or `NONE`. */
 export function fenced(field: EpochField, given: number, own: number): ErrorName {
   const rule: EpochRule = rules[field];
   if (given === own || given === rule.absent) return 'NONE';

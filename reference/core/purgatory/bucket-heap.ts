@@ -7,7 +7,7 @@
  * Source  kafka@1eb7644:server-common/src/main/java/org/apache/kafka/server/util/timer/TimerTaskList.java
  */
 
-/** `dueMs` is −1 while the bucket is not in the heap. */
+/** The timers that are due in one tick of one level. `dueMs` is −1 while the bucket is not in the heap. */
 export interface Bucket<Entry> {
   dueMs: number;
   readonly entries: Set<Entry>;
@@ -16,6 +16,7 @@ export interface Bucket<Entry> {
 export class BucketHeap<Entry> {
   readonly #heap: Bucket<Entry>[] = [];
 
+  /** The time at which the first bucket is due, or `undefined` if the heap is empty. */
   earliest(): number | undefined {
     return this.#heap[0]?.dueMs;
   }
@@ -42,6 +43,7 @@ export class BucketHeap<Entry> {
     return first;
   }
 
+  /** Puts the bucket in place of the root, and moves it down until the heap is ordered again. */
   #sink(bucket: Bucket<Entry>): void {
     const heap = this.#heap;
     let index = 0;

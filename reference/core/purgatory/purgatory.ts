@@ -40,6 +40,7 @@ export class Purgatory implements Actor {
   readonly #watchers = new Map<string, Watched[]>();
   readonly #wheel: TimingWheel<Watched>;
   #completedEntries = 0;
+  /** Counts the calls of `checkAndComplete`. */
   #events = 0;
 
   constructor(name: string, start: MonotonicMs) {
@@ -47,12 +48,12 @@ export class Purgatory implements Actor {
     this.#wheel = new TimingWheel(start);
   }
 
-  /** Operations that have a running timer. */
+  /** The number of operations that have a running timer. */
   get delayed(): number {
     return this.#wheel.size;
   }
 
-  /** Entries in all watcher lists, completed ones that were not yet swept included. */
+  /** The number of entries in all watcher lists, including completed ones that were not yet swept. */
   get watched(): number {
     let count = 0;
     for (const list of this.#watchers.values()) count += list.length;
@@ -60,23 +61,27 @@ export class Purgatory implements Actor {
   }
 
   /**
-   * Completes the operation now or leaves it waiting. True when it was completed.
+   * Completes the operation now if it can, and returns true. Otherwise the operation waits for an event on
+   * one of the keys, or for its deadline.
    */
   tryCompleteElseWatch(operation: DelayedOperation, keys: readonly string[], now: Now): boolean {
     const watched: Watched = { operation, lists: 0, timer: undefined, done: false };
     const eventsBefore = this.#events;
     if (this.#tryComplete(watched, now)) return true; // PURG-005
+
     for (const key of keys) this.#watch(key, watched); // PURG-006
     watched.lists = keys.length;
     // PURG-004: an event between the first try and the registration did not complete the operation, so
     // it is tried again.
     if (this.#events !== eventsBefore && this.#tryComplete(watched, now)) return true;
+
     watched.timer = this.#wheel.start(watched, operation.deadline);
     return false;
   }
 
   /**
-   * The state behind `key` changed: completes what can be completed and returns how many were.
+   * Completes the operations that watch `key` and whose condition now holds, and returns their number. Call
+   * it after the state behind the key has changed.
    * @requirement PURG-007
    */
   checkAndComplete(key: string, now: Now): number {
@@ -99,11 +104,15 @@ export class Purgatory implements Actor {
     return this.#wheel.nextDeadline();
   }
 
+  /**
+   * Expires the operations that are due, and sweeps the watcher lists if they have many completed entries.
+   */
   turn(now: Now): void {
     for (const watched of this.#wheel.advance(now.monotonicMs)) {
       watched.timer = undefined;
       this.#finish(watched, now, 'expired');
     }
+
     if (this.#completedEntries < Math.max(PURGE_INTERVAL, this.#watchers.size)) return;
     this.#completedEntries = 0;
     for (const [key, list] of this.#watchers) this.#sweep(key, list);
@@ -115,7 +124,10 @@ export class Purgatory implements Actor {
     return true;
   }
 
-  /** Sets `done` before it calls the operation, so that a nested call cannot complete it a second time. */
+  /**
+   * Cancels the timer and completes the operation, at most once. It sets `done` first, so that a nested call
+   * cannot complete the operation again.
+   */
   #finish(watched: Watched, now: Now, reason: 'event' | 'expired'): void {
     if (watched.done) return;
     watched.done = true;
@@ -124,12 +136,16 @@ export class Purgatory implements Actor {
     watched.operation.complete(now, reason); // PURG-001
   }
 
+  /** Adds the operation to the watcher list of the key. */
   #watch(key: string, watched: Watched): void {
     const list = this.#watchers.get(key);
     if (list === undefined) this.#watchers.set(key, [watched]);
     else list.push(watched);
   }
 
+  /**
+   * Removes the completed operations from the watcher list of a key, and the list itself once it is empty.
+   */
   #sweep(key: string, list: Watched[]): void {
     let kept = 0;
     for (const watched of list) {

@@ -48,15 +48,16 @@ export class TimingWheel<Task> {
     this.#addLevel(tickMs, startMs);
   }
 
-  /** Running timers. */
+  /** The number of running timers. */
   get size(): number {
     return this.#size;
   }
 
+  /** Starts a timer for the task, and returns the entry with which it can be cancelled. */
   start(task: Task, deadline: MonotonicMs): TimerEntry<Task> {
     const entry = new TimerEntry(task, deadline);
     this.#size += 1;
-    if (!this.#place(entry)) this.#hold(entry, this.#overdueBucket);
+    if (!this.#place(entry)) this.#addToBucket(entry, this.#overdueBucket);
     return entry;
   }
 
@@ -75,6 +76,7 @@ export class TimingWheel<Task> {
     // All entries in the levels are later than the overdue ones, so only those need sorting.
     const due = [...this.#overdue].sort((one, other) => one.deadline - other.deadline);
     this.#overdue.clear();
+
     for (let bucket = this.#heap.popUntil(now); bucket !== undefined; bucket = this.#heap.popUntil(now)) {
       this.#moveClock(bucket.dueMs);
       bucket.dueMs = -1;
@@ -83,6 +85,7 @@ export class TimingWheel<Task> {
       for (const entry of entries) if (!this.#place(entry)) due.push(entry); // PURG-002
     }
     this.#moveClock(now);
+
     this.#size -= due.length;
     for (const entry of due) entry.bucket = undefined;
     return due.map((entry) => entry.task);
@@ -98,6 +101,7 @@ export class TimingWheel<Task> {
   /** Puts the entry into the lowest level that reaches its deadline; `false` when the deadline has passed. */
   #place(entry: TimerEntry<Task>): boolean {
     if (entry.deadline < this.#levels[0]!.currentMs + this.#levels[0]!.tickMs) return false;
+
     for (let index = 0; ; index++) {
       const level = this.#levels[index] ?? this.#addLevelAbove();
       if (entry.deadline >= level.currentMs + level.intervalMs) continue;
@@ -105,7 +109,8 @@ export class TimingWheel<Task> {
       const bucket = level.buckets[slot % this.#wheelSize]!;
       const dueMs = slot * level.tickMs;
       assert(bucket.dueMs === -1 || bucket.dueMs === dueMs, 'a bucket holds one turn of its wheel at a time');
-      this.#hold(entry, bucket);
+
+      this.#addToBucket(entry, bucket);
       if (bucket.dueMs === -1) {
         bucket.dueMs = dueMs;
         this.#heap.push(bucket);
@@ -114,11 +119,12 @@ export class TimingWheel<Task> {
     }
   }
 
-  #hold(entry: TimerEntry<Task>, bucket: Bucket<TimerEntry<Task>>): void {
+  #addToBucket(entry: TimerEntry<Task>, bucket: Bucket<TimerEntry<Task>>): void {
     bucket.entries.add(entry);
     entry.bucket = bucket;
   }
 
+  /** Advances the current time of each level to `nowMs`, rounded down to the tick of that level. */
   #moveClock(nowMs: number): void {
     for (const level of this.#levels) {
       const reached = nowMs - (nowMs % level.tickMs);
