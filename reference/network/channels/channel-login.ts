@@ -18,7 +18,10 @@ export interface LoginRequest {
 
 export type LoginSteps = Generator<LoginRequest, number | Failure, unknown>;
 
-/** @requirement AUN-039 */
+/**
+ * Yields the requests of a SASL login, and returns the session lifetime (0 for no end) or the failure.
+ * @requirement AUN-039
+ */
 export function* loginSteps({ mechanism, begin }: PeerLogin, wallMs: number): LoginSteps {
   const handshake = yield { name: 'SaslHandshake', version: 1, body: { mechanism } };
   const { errorCode } = handshake as Messages['SaslHandshakeResponse'];

@@ -59,7 +59,7 @@ export interface ChannelOptions {
  */
 export type ChannelState = 'idle' | 'opening' | 'open' | 'asking';
 
-interface Question {
+interface PendingRequest {
   readonly name: PeerApi;
   readonly version: number;
   readonly body: unknown;
@@ -91,7 +91,7 @@ export class Channel implements PeerListener {
   isTouched = false;
   readonly #parts: ChannelParts;
   readonly #options: ChannelOptions;
-  readonly #queue: Question[] = [];
+  readonly #queue: PendingRequest[] = [];
   #state: ChannelState = 'idle';
   #connection: ConnectionId | undefined;
   #reader: FrameReader;
@@ -120,7 +120,7 @@ export class Channel implements PeerListener {
     return this.#deadline;
   }
 
-  /** Requests that have no response yet. */
+  /** The number of requests that have no response yet. */
   get waiting(): number {
     return this.#queue.length;
   }
@@ -149,37 +149,45 @@ export class Channel implements PeerListener {
     this.#deadline = later(now.monotonicMs, this.#options.backoffMs.first);
   }
 
+  /** Notes that the host has connected, and schedules a turn. */
   opened(connection: ConnectionId): void {
     if (connection !== this.#connection) return;
     this.#state = 'open';
     this.#parts.touch(this);
   }
 
+  /** The buffer into which the host should read the rest of a large response, if one has begun. */
   readInto(connection: ConnectionId): Uint8Array | undefined {
     const reads = connection === this.#connection && this.#frame === undefined;
     return reads ? this.#reader.wants() : undefined;
   }
 
-  /** Only one response can be in flight, so no bytes may follow it. */
+  /**
+   * Collects the bytes of a response, and schedules a turn when it is complete or malformed. Only one
+   * response can be in flight, so no bytes may follow it.
+   */
   received(connection: ConnectionId, bytes: Uint8Array): void {
     if (connection !== this.#connection) return;
     const taken = this.#frame === undefined ? this.#reader.take(bytes, 0) : 'refused';
     if (taken === 'incomplete') return;
     if (taken !== 'refused') this.#frame = taken;
-    if (taken === 'refused' || this.#reader.position < bytes.length || this.#state !== 'asking')
-      this.#lost = 'malformed';
+
+    const isMalformed =
+      taken === 'refused' || this.#reader.position < bytes.length || this.#state !== 'asking';
+    if (isMalformed) this.#lost = 'malformed';
     this.#parts.touch(this);
   }
 
+  /** Copies a response that is still a view into the host's read buffer, which is about to be overwritten. */
   expire(): void {
     if (this.#frame?.inPlace !== true) return;
     this.#frame = { bytes: new Uint8Array(this.#frame.bytes), inPlace: false, pooled: undefined };
   }
 
-  sent(): void {
-    // The next request waits for the response instead.
-  }
+  /** Does nothing: the next request waits for the response, not for the end of the write. */
+  sent(): void {}
 
+  /** Notes that the connection was refused or lost, which the next turn handles. */
   closed(connection: ConnectionId): void {
     if (connection !== this.#connection) return;
     this.#connection = undefined;
@@ -187,26 +195,30 @@ export class Channel implements PeerListener {
     this.#parts.touch(this);
   }
 
+  /** Handles a response, a lost connection or a timeout, and then connects or sends the next request. */
   turn(now: Now): void {
-    if (this.#frame !== undefined && this.#lost !== 'malformed') this.#answer(now);
+    if (this.#frame !== undefined && this.#lost !== 'malformed') this.#deliverResponse(now);
     if (this.#lost !== undefined) this.#fail(this.#lost, now);
     if (this.#deadline !== undefined && now.monotonicMs >= this.#deadline) {
       this.#deadline = undefined;
       if (this.#state !== 'idle') this.#fail('timeout', now);
     }
+
     if (this.#queue.length === 0) return;
-    if (this.#state === 'open' && now.monotonicMs > (this.#sessionEndsAt ?? now.monotonicMs))
-      this.#disconnect();
+    const needsNewLogin = now.monotonicMs > (this.#sessionEndsAt ?? now.monotonicMs);
+    if (this.#state === 'open' && needsNewLogin) this.#disconnect();
     if (this.#state === 'idle' && this.#deadline === undefined) this.#connect(now);
-    else if (this.#state === 'open') this.#ask(now);
+    else if (this.#state === 'open') this.#sendNext(now);
   }
 
+  /** Opens a connection and prepares its login. Without an address it fails the first request. */
   #connect(now: Now): void {
     const address = this.#options.address();
     if (address === undefined) {
       this.#fail('no address', now);
       return;
     }
+
     this.#state = 'opening';
     this.#deadline = later(now.monotonicMs, this.#options.requestTimeoutMs);
     const { isToController = false } = this.#options;
@@ -228,7 +240,8 @@ export class Channel implements PeerListener {
     } else if (value > 0) this.#sessionEndsAt = later(now.monotonicMs, Math.floor(value * USED_LIFETIME));
   }
 
-  #ask(now: Now): void {
+  /** Sends the request of the login, or else the first queued one, and starts the request timeout. */
+  #sendNext(now: Now): void {
     const { name, version, body } = this.#login?.request ?? this.#queue[0]!;
     this.#lastCorrelationId = (this.#lastCorrelationId + 1) & 0x7fff_ffff;
     const header = { correlationId: this.#lastCorrelationId, clientId: this.#options.clientId };
@@ -237,15 +250,17 @@ export class Channel implements PeerListener {
     this.#parts.network.send(this.#connection!, [encodeRequest(name, version, header, body as never)]);
   }
 
-  #answer(now: Now): void {
+  /** Decodes the received frame, and passes it to the login or to the sender of the request. */
+  #deliverResponse(now: Now): void {
     const frame = this.#frame!;
     const login = this.#login;
     const { name, version } = login?.request ?? this.#queue[0]!;
-    const reply = this.#decoded(name, version, frame.bytes);
+    const reply = this.#decodeResponse(name, version, frame.bytes);
     if (reply === undefined) {
       this.#lost = 'malformed';
       return;
     }
+
     this.#state = 'open';
     this.#deadline = undefined;
     if (login !== undefined) this.#logIn(login.steps, login.of, reply, now);
@@ -256,7 +271,8 @@ export class Channel implements PeerListener {
     this.#dropFrame();
   }
 
-  #decoded(name: PeerApi, version: number, bytes: Uint8Array): unknown {
+  /** Decodes a response, or returns `undefined` if it is malformed or has the wrong correlation id. */
+  #decodeResponse(name: PeerApi, version: number, bytes: Uint8Array): unknown {
     try {
       const { correlationId, end } = decodeResponseHeader(apiKeys[name], version, bytes);
       if (correlationId !== this.#lastCorrelationId) return undefined;
@@ -277,6 +293,7 @@ export class Channel implements PeerListener {
     this.#queue.shift()?.replied(new Disconnected(reason) as never, now);
   }
 
+  /** Closes the connection and resets its state. The queued requests stay. */
   #disconnect(): void {
     const connection = this.#connection;
     this.#connection = undefined;

@@ -22,7 +22,7 @@ export class Channels implements Actor {
   #channels: readonly Channel[] = [];
   #hasTouched = false;
 
-  /** Without `security` all connections are PLAINTEXT. */
+  /** Begins without channels. Without `security` all connections are PLAINTEXT. */
   constructor(network: PeerNetwork, security?: ChannelSecurity) {
     const touch = (channel: Channel): void => {
       channel.isTouched = true;
@@ -31,6 +31,7 @@ export class Channels implements Actor {
     this.#parts = { network, security, pool: new FramePool(), touch };
   }
 
+  /** Creates a channel, which connects with its first request. */
   open(options: ChannelOptions): Channel {
     const channel = new Channel(this.#parts, options);
     this.#channels = [...this.#channels, channel];
@@ -58,6 +59,7 @@ export class Channels implements Actor {
     return nearest;
   }
 
+  /** Gives a turn to each channel that has asked for one, or whose deadline has passed. */
   turn(now: Now): void {
     const due = this.#channels.filter(
       ({ isTouched, nextDeadline }) =>

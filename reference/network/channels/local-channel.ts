@@ -37,6 +37,7 @@ export class LocalChannel implements Actor, Sender {
     this.#apis = apis;
   }
 
+  /** Queues a request for a handler of this node. `replied` gets the response in a later turn. */
   send<Name extends PeerApi>(
     name: Name,
     apiVersion: number,
@@ -44,21 +45,24 @@ export class LocalChannel implements Actor, Sender {
     replied: Replied<Name>,
   ): void {
     const answer = (response: never): void => {
-      const reply = transferred(`${name}Response`, apiVersion, response);
+      const reply = encodeAndDecode(`${name}Response`, apiVersion, response);
       this.#mail.push((now) => replied(reply, now));
     };
     const never = (): void => assert(false, `${name} is always answered`);
+
     this.#mail.push((now) => {
       const apiKey = apiKeys[name];
       const served = this.#apis().find(apiKey);
       assert(served !== undefined, `this node serves ${name}`);
-      const body = transferred(`${name}Request`, apiVersion, draft as never);
+      const body = encodeAndDecode(`${name}Request`, apiVersion, draft as never);
       const request = { ...NO_CLIENT, apiKey, apiVersion, receivedAt: now.monotonicMs, body };
       served.handler(request, { answer, answerParts: never, nothing: never, close: never }, now);
     });
   }
 
-  /** A sender that retries a rejected request backs off, as it would for a new connection. */
+  /**
+   * Pauses all deliveries briefly, so that a sender that retries backs off as it would for a new connection.
+   */
   reconnect(now: Now): void {
     this.#backoffUntil = later(now.monotonicMs, BACKOFF_MS);
   }
@@ -71,22 +75,27 @@ export class LocalChannel implements Actor, Sender {
     return this.#backoffUntil;
   }
 
+  /** Ends the backoff, and delivers the queued requests and responses. */
   turn(now: Now): void {
     this.#backoffUntil = undefined;
     for (const deliver of this.#mail.splice(0)) deliver(now);
   }
 }
 
-/** The message as its receiver reads it. */
-function transferred(name: keyof Messages, version: number, draft: never): never {
+/** Returns the message as its receiver would read it, or `Disconnected` if its records cannot be read. */
+function encodeAndDecode(name: keyof Messages, version: number, draft: never): never {
   const message = codec(name, version);
-  const bytes = joined(message.encodeParts(draft));
+  const bytes = joinParts(message.encodeParts(draft));
   return (bytes === undefined ? new Disconnected('closed') : message.decode(bytes).value) as never;
 }
 
-/** `undefined` if records cannot be read from their file; a connection would be closed then. */
-function joined(parts: readonly OutgoingPart[]): Uint8Array | undefined {
+/**
+ * Joins bytes and file regions into one array, and releases the regions. Returns `undefined` if records
+ * cannot be read from their file; a connection would be closed then.
+ */
+function joinParts(parts: readonly OutgoingPart[]): Uint8Array | undefined {
   if (parts.length === 1 && parts[0] instanceof Uint8Array) return parts[0];
+
   const bytes = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
   let at = 0;
   try {

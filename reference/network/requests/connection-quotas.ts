@@ -58,7 +58,7 @@ export class ConnectionQuotas {
     return this.#total >= this.#current().total;
   }
 
-  /** Connections above a limit that was lowered. */
+  /** The number of connections above a limit that was lowered. */
   get excess(): number {
     return Math.max(0, this.#total - this.#current().total);
   }
@@ -72,6 +72,7 @@ export class ConnectionQuotas {
     return true;
   }
 
+  /** Stops counting a connection that was admitted. */
   leave(address: string): void {
     const count = this.#counts.get(address);
     assert(count !== undefined, 'only an admitted connection leaves');
@@ -85,7 +86,10 @@ export class ConnectionQuotas {
     return overrides.findLast(({ host }) => this.#addressOf(host) === address)?.limit ?? perAddress;
   }
 
-  /** Asks for the addresses of new overrides at once: a name takes time to look up. */
+  /**
+   * Returns the limits in force. It asks for the addresses of new overrides at once: a name takes time to
+   * look up.
+   */
   #current(): ConnectionLimits {
     const limits = this.#limits();
     if (limits === this.#seen) return limits;

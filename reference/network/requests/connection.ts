@@ -81,6 +81,7 @@ export class Connection implements Origin {
     this.reader = reader;
   }
 
+  /** Takes the state transition for this input, and asserts that the table has it. */
   move(input: ConnectionInput): void {
     const next = CONNECTION_TRANSITIONS[this.state][input];
     if (next === undefined) assert(false, `a connection that is ${this.state} sees no ${input}`);

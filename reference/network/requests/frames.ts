@@ -69,7 +69,7 @@ export class FrameReader {
     this.#pool = pool;
   }
 
-  /** The limit is lower while a client logs in. */
+  /** Sets the largest allowed frame. The limit is lower while a client logs in. */
   limitTo(maxBytes: number): void {
     this.#maxBytes = maxBytes;
   }
@@ -105,6 +105,7 @@ export class FrameReader {
     if (buffer !== undefined && this.#size >= POOLED_FROM_BYTES) this.#pool.release(buffer);
   }
 
+  /** Reads the missing bytes of the size field, and returns whether all four have arrived. */
   #readSize(chunk: Uint8Array): boolean {
     while (this.#sizeHave < 4) {
       if (this.position >= chunk.length) return false;
@@ -115,14 +116,16 @@ export class FrameReader {
     return true;
   }
 
+  /** Returns a frame that lies whole in the chunk as a view, without a copy. */
   #cutInPlace(chunk: Uint8Array): Frame {
     const end = this.position + this.#size;
     const bytes = chunk.subarray(this.position, end);
     this.position = end;
-    this.#begin();
+    this.#resetForNextFrame();
     return { bytes, inPlace: true, pooled: undefined };
   }
 
+  /** Adds the bytes of the chunk to the frame's own buffer, and returns the frame once it is complete. */
   #fill(chunk: Uint8Array): Taken {
     const pooled = this.#size >= POOLED_FROM_BYTES;
     let target = this.#buffer ?? this.#firstBuffer(pooled);
@@ -136,17 +139,22 @@ export class FrameReader {
     this.#filled += length;
     this.position += length;
     assert(this.#filled <= this.#size, 'a frame is never overfilled');
+
     if (this.#filled < this.#size) {
       this.#buffer = this.#roomFor(target, this.#filled + 1);
       return 'incomplete';
     }
+
     const bytes = target.subarray(0, this.#size);
     const frame: Frame = { bytes, inPlace: false, pooled: pooled ? target : undefined };
     this.#buffer = undefined;
-    this.#begin();
+    this.#resetForNextFrame();
     return frame;
   }
 
+  /**
+   * The initial buffer of a frame: a pooled one for at least its first MiB, or a new one of its exact size.
+   */
   #firstBuffer(pooled: boolean): Uint8Array {
     return pooled ? this.#pool.acquire(Math.min(this.#size, POOL_STEP_BYTES)) : new Uint8Array(this.#size);
   }
@@ -163,7 +171,7 @@ export class FrameReader {
     return grown;
   }
 
-  #begin(): void {
+  #resetForNextFrame(): void {
     this.#sizeHave = 0;
     this.#size = 0;
     this.#filled = 0;

@@ -62,17 +62,23 @@ class RequestHandler implements Actor {
     }
   }
 
+  /**
+   * Passes a frame through the login, decodes it and calls its handler. An unreadable one closes the
+   * connection.
+   */
   #handle(queued: QueuedRequest, now: Now): void {
     const { server, apis } = this.#options;
     const { connection } = queued;
     // A request whose client has gone is still carried out (PIPE-006); its response is dropped.
     if (connection.state !== 'closed') connection.move('taken');
     if (connection.login?.(queued.frame.bytes, now) === false) return; // AUN-001
+
     const parsed = parseRequest(queued.frame.bytes, apis);
     if ('unreadable' in parsed) {
       server.drop(connection, parsed.unreadable);
       return;
     }
+
     const { apiKey, apiVersion, correlationId, clientId } = parsed.header;
     const request: Request = {
       connection: connection.id,

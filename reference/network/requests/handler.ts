@@ -36,15 +36,16 @@ export interface Request<Body = unknown> {
 
 /** Exactly one of these is called, exactly once. */
 export interface Respond<Answer = unknown> {
-  /** Afterwards the connection is muted for the `throttleTimeMs` of the body. */
+  /** Sends the response. Afterwards the connection is muted for the `throttleTimeMs` of the body. */
   answer(body: Answer): void;
   /**
-   * The body is encoded already, as parts to be sent in order (fetch: bytes and file regions). The header is
-   * put before it by the pipeline.
+   * Sends a body that is encoded already, as parts in order (for Fetch, bytes and file regions). The pipeline
+   * puts the header before it.
    */
   answerParts(parts: readonly OutgoingPart[]): void;
   /** Sends no response and keeps the connection open: Produce with acks=0. */
   nothing(throttleMs?: number): void;
+  /** Closes the connection without a response. */
   close(reason: string): void;
 }
 

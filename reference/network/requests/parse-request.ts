@@ -30,7 +30,11 @@ export interface Unreadable {
   readonly header?: RequestHeader;
 }
 
-/** `frame` is a request with its header, without the length. @requirement WIRE-015 */
+/**
+ * Decodes a request and finds its handler, or says why it is unreadable. `frame` is a request with its
+ * header, without the length.
+ * @requirement WIRE-015
+ */
 export function parseRequest(frame: Uint8Array, apis: ApiRegistry): Parsed | Unreadable {
   let header: RequestHeader | undefined;
   try {
@@ -44,6 +48,10 @@ export function parseRequest(frame: Uint8Array, apis: ApiRegistry): Parsed | Unr
   }
 }
 
+/**
+ * Decodes the body and chooses the handler: that of the API, one that refuses a request above the limits, or
+ * the one for unsupported versions.
+ */
 function parseBody(frame: Uint8Array, header: RequestHeader, api: RegisteredApi): Parsed | Unreadable {
   const { apiKey, apiVersion, correlationId } = header;
   const name = api.responseName;
@@ -68,6 +76,7 @@ function parseBody(frame: Uint8Array, header: RequestHeader, api: RegisteredApi)
       body,
     };
   }
+
   // WIRE-006, WIRE-017
   if (api.unsupported === undefined)
     return { unreadable: `${api.name} ${apiVersion} is not served here`, header };

@@ -46,12 +46,16 @@ export interface Pipeline {
   readonly actors: readonly Actor[];
 }
 
+/**
+ * Creates the socket server, the request queue and the handlers, and an authenticator for secured listeners.
+ */
 export function requestPipeline(options: PipelineOptions): Pipeline {
   const { network, apis, config, authentication } = options;
   const { maxRequestBytes } = config;
   const authenticator = authentication?.listeners.some(({ protocol }) => protocol !== 'PLAINTEXT')
     ? new Authenticator({ ...authentication, network, apis, maxRequestBytes, server: () => server })
     : undefined;
+
   const channel = new RequestChannel(config.queuedMaxRequests);
   const server: SocketServer = new SocketServer({
     network,
@@ -64,6 +68,7 @@ export function requestPipeline(options: PipelineOptions): Pipeline {
     loginOf: authenticator?.loginOf.bind(authenticator),
     explain: options.explain,
   });
+
   const actors = [server, ...handlerPool({ channel, server, apis, handlers: config.handlers })];
   return { server, actors: authenticator === undefined ? actors : [...actors, authenticator] };
 }

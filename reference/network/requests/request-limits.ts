@@ -29,6 +29,7 @@ interface TopicWithPartitions {
   readonly partitionIndexes: readonly number[];
 }
 
+/** Yields a key for each listed partition. Equal keys mean the same partition and owner. */
 function* partitionsIn(topics: readonly TopicWithPartitions[] | null, owner = 0): Iterable<string> {
   const numbers = new Map<string, number>(); // Keys stay short with long names.
   for (const { name, topicId = '', partitionIndexes } of topics ?? []) {
@@ -58,13 +59,15 @@ const described: Named = {
   },
 };
 
+/** Whether a request has too much text or too many config resources, or repeats an entry too often. */
 export function exceedsLimits(api: string, body: unknown, frameBytes: number): boolean {
   if (frameBytes > SMALL_FRAME_BYTES && hasTooMuchText(body)) return true;
-  if (
+
+  const hasTooManyResources =
     api === 'DescribeConfigs' &&
-    (body as Messages['DescribeConfigsRequest']).resources.length > MOST_CONFIG_RESOURCES
-  )
-    return true;
+    (body as Messages['DescribeConfigsRequest']).resources.length > MOST_CONFIG_RESOURCES;
+  if (hasTooManyResources) return true;
+
   const names = described[api]?.(body as never);
   return names !== undefined && isRepeatedTooOften(names);
 }
@@ -90,7 +93,10 @@ function hasTooMuchText(body: unknown): boolean {
   return texts.expandedCharacters > MOST_EXPANDED_CHARACTERS || texts.longTexts > MOST_LONG_TEXTS;
 }
 
-/** Each element of an array counts the texts of the structs around it, which have `above` characters. */
+/**
+ * Adds the long texts and the expanded size of a value to `texts`. Each element of an array counts the texts
+ * of the structs around it, which have `above` characters.
+ */
 function countTexts(value: unknown, above: number, texts: Texts): void {
   if (typeof value === 'string' && value.length >= LONG_TEXT_CHARACTERS) texts.longTexts++;
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return;

@@ -38,17 +38,20 @@ export interface Answers {
  * too, because it repeats a string of the request.
  */
 export function encodedAnswer(answers: Answers, body: unknown): OutgoingPart[] | undefined {
-  const whole = encoded(answers, body);
-  const parts = whole instanceof TextTooLong ? encoded(answers, withShortMessages(body)) : whole;
+  const whole = tryEncode(answers, body);
+  const parts = whole instanceof TextTooLong ? tryEncode(answers, withShortMessages(body)) : whole;
   if (Array.isArray(parts)) return parts;
   releaseRegions(body);
   const { api, request, bodyVersion } = answers;
-  const refusal = encoded(answers, refusalOf(api, request, bodyVersion, errorCodes.UNKNOWN_SERVER_ERROR));
+  const refusal = tryEncode(answers, refusalOf(api, request, bodyVersion, errorCodes.UNKNOWN_SERVER_ERROR));
   return Array.isArray(refusal) ? refusal : undefined;
 }
 
-/** The codec treats a value that it cannot encode as a broken invariant, but in a response a client may have caused it. */
-function encoded(answers: Answers, body: unknown): OutgoingPart[] | InvariantBroken {
+/**
+ * Encodes a response, and returns the codec's error instead of throwing it. The codec treats a value that it
+ * cannot encode as a broken invariant, but in a response a client may have caused it.
+ */
+function tryEncode(answers: Answers, body: unknown): OutgoingPart[] | InvariantBroken {
   const { name, apiKey, apiVersion, bodyVersion, correlationId } = answers;
   try {
     return encodeAnswer(name, apiKey, apiVersion, correlationId, body, bodyVersion); // WIRE-004
@@ -70,8 +73,9 @@ export class Response implements Respond {
     this.#answers = answers;
   }
 
+  /** Encodes and sends the response, or closes the connection if not even an error can be encoded. */
   answer(body: unknown): void {
-    this.#once();
+    this.#markAnswered();
     const parts = encodedAnswer(this.#answers, body);
     const { throttleTimeMs = 0 } = body as { readonly throttleTimeMs?: number };
     if (parts !== undefined)
@@ -79,25 +83,28 @@ export class Response implements Respond {
     else this.#server.drop(this.#connection, 'the response repeats a string that is too long to encode');
   }
 
+  /** Sends an encoded body behind its length and header. */
   answerParts(parts: readonly OutgoingPart[]): void {
-    this.#once();
+    this.#markAnswered();
     const { apiKey, apiVersion, correlationId } = this.#answers;
     const sizeBytes = parts.reduce((sum, part) => sum + part.length, 0);
     const prefix = responsePrefix(apiKey, apiVersion, correlationId, sizeBytes);
     this.#server.reply(this.#connection, [prefix, ...parts]);
   }
 
+  /** Completes the request without a response, and keeps the connection open. */
   nothing(throttleMs = 0): void {
-    this.#once();
+    this.#markAnswered();
     this.#server.skip(this.#connection, throttleMs);
   }
 
   close(reason: string): void {
-    this.#once();
+    this.#markAnswered();
     this.#server.drop(this.#connection, reason);
   }
 
-  #once(): void {
+  /** Marks the request as answered, and asserts that it was not before. */
+  #markAnswered(): void {
     assert(!this.#done, 'a request is answered once');
     this.#done = true;
   }

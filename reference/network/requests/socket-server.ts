@@ -57,7 +57,7 @@ export class SocketServer implements NetworkListener, Actor {
   /** Connections that are not served yet, the oldest first. */
   readonly #waiting = new Map<ConnectionId, Origin>();
   readonly #throttled = new ThrottledConnections((connection, isRefused) =>
-    this.#release(connection, isRefused),
+    this.#endThrottle(connection, isRefused),
   );
 
   constructor(options: SocketServerOptions) {
@@ -70,19 +70,23 @@ export class SocketServer implements NetworkListener, Actor {
     return this.#connections.size;
   }
 
+  /** Buffers the received bytes, and queues the next complete request unless the connection is muted. */
   received(id: ConnectionId, bytes: Uint8Array): void {
     const connection = this.#connections.get(id);
     if (connection === undefined) return;
     connection.add(bytes);
     if (connection.state === 'reading') {
       this.#touch(connection); // PIPE-007: bytes after an unanswered request are not read yet.
-      this.#cut(connection);
+      this.#queueNextFrame(connection);
     }
     if (connection.restBorrowed) this.#behind.push(connection);
   }
 
-  /** Takes the next frame out of what the connection delivered, and mutes the connection. */
-  #cut(connection: Connection): void {
+  /**
+   * Queues the next complete frame of the buffered bytes, and mutes the connection. An invalid size closes
+   * it.
+   */
+  #queueNextFrame(connection: Connection): void {
     const chunk = connection.rest!;
     const borrowed = connection.restBorrowed;
     const taken = connection.reader.take(chunk, connection.restPosition);
@@ -91,11 +95,13 @@ export class SocketServer implements NetworkListener, Actor {
       this.drop(connection, 'the frame is larger than its limit, or its size is negative');
       return;
     }
+
     if (connection.restPosition === chunk.length) {
       connection.rest = undefined;
       connection.restBorrowed = false;
     }
     if (taken === 'incomplete') return;
+
     connection.move('frame');
     const request: QueuedRequest = { connection, frame: taken, borrowed: borrowed && taken.inPlace };
     if (request.borrowed) this.#borrowed.push(request);
@@ -115,6 +121,7 @@ export class SocketServer implements NetworkListener, Actor {
     this.#options.network.send(connection.id, parts); // PIPE-011
   }
 
+  /** Continues after a response was sent: closes the connection, throttles it, or reads the next request. */
   sent(id: ConnectionId): void {
     const connection = this.#connections.get(id);
     if (connection?.state !== 'answering') return;
@@ -124,14 +131,18 @@ export class SocketServer implements NetworkListener, Actor {
     else this.#resumeReadingAfter(connection, connection.throttleMs);
   }
 
+  /** Queues the next buffered request. If there is none, it lets the host read from the connection again. */
   #resumeReading(connection: Connection): void {
-    if (connection.rest !== undefined) this.#cut(connection);
+    if (connection.rest !== undefined) this.#queueNextFrame(connection);
     if (connection.paused && connection.state === 'reading') {
       connection.paused = false;
       this.#options.network.resume(connection.id);
     }
   }
 
+  /**
+   * Admits a new connection. At `max.connections` it waits in the backlog, or is closed if that is full too.
+   */
   opened(id: ConnectionId, address: string, listenerName?: string): void {
     const origin = { address, listenerName };
     assert(!this.#connections.has(id), 'a connection opens once');
@@ -146,6 +157,10 @@ export class SocketServer implements NetworkListener, Actor {
     }
   }
 
+  /**
+   * Begins to serve a connection, or closes it if its address is at its limit. A connection rate may delay
+   * it.
+   */
   #admit(id: ConnectionId, origin: Origin): void {
     const { address } = origin;
     const { maxRequestBytes, network, explain } = this.#options;
@@ -154,6 +169,7 @@ export class SocketServer implements NetworkListener, Actor {
       network.close(id);
       return;
     }
+
     const connection = new Connection(id, origin, new FrameReader(maxRequestBytes, this.#pool));
     connection.login = this.#options.loginOf?.(connection);
     this.#connections.set(id, connection);
@@ -163,12 +179,14 @@ export class SocketServer implements NetworkListener, Actor {
       this.#throttle(connection, (now) => rates.opened(address, origin.listenerName, now));
   }
 
+  /** Mutes the connection for the time that `admission` gives in the next turn. */
   #throttle(connection: Connection, admission: (now: Now) => Admission): void {
     connection.move('throttle');
     this.#throttled.add(connection, admission);
   }
 
-  #release(connection: Connection, isRefused: boolean): void {
+  /** Ends a throttle: reads again, or closes a connection that its connection rate has refused. */
+  #endThrottle(connection: Connection, isRefused: boolean): void {
     if (isRefused) {
       this.drop(connection, `${connection.address} connects faster than its connection_creation_rate allows`);
       return;
@@ -177,7 +195,11 @@ export class SocketServer implements NetworkListener, Actor {
     this.#resumeReading(connection);
   }
 
-  /** The throttle time begins now, and not with the next request. @requirement QTA-003 QTA-007 */
+  /**
+   * Reads from the connection again after `waitMs`. The throttle time begins now, and not with the next
+   * request.
+   * @requirement QTA-003 QTA-007
+   */
   #resumeReadingAfter(connection: Connection, waitMs: number): void {
     if (waitMs > 0) this.#throttle(connection, () => ({ waitMs, isRefused: false }));
     else this.#resumeReading(connection);
@@ -192,12 +214,13 @@ export class SocketServer implements NetworkListener, Actor {
     }
   }
 
-  /** A part of a response was sent, and more follows. */
+  /** Counts a sent part of a long response as activity, so that the connection is not closed as idle. */
   wrote(id: ConnectionId): void {
     const connection = this.#connections.get(id);
     if (connection !== undefined) this.#touch(connection);
   }
 
+  /** Forgets a connection that the host reports as closed, whether it was served or waiting. */
   closed(id: ConnectionId): void {
     const connection = this.#connections.get(id);
     if (connection !== undefined) this.#forget(connection);
@@ -225,7 +248,7 @@ export class SocketServer implements NetworkListener, Actor {
     this.#options.network.close(connection.id); // WIRE-013: only this connection.
   }
 
-  /** A handler is done with the frame: its buffer may be used again. */
+  /** Releases the buffer of a frame after its handler is done with it. */
   giveBack(request: QueuedRequest): void {
     request.borrowed = false;
     if (request.frame.pooled !== undefined) this.#pool.release(request.frame.pooled);
@@ -243,6 +266,10 @@ export class SocketServer implements NetworkListener, Actor {
     return released === undefined || (idle !== undefined && idle < released) ? idle : released;
   }
 
+  /**
+   * Ends due throttles, notes which connections were active, enforces `max.connections`, and closes idle
+   * ones.
+   */
   turn(now: Now): void {
     this.#throttled.turn(now);
     for (const connection of this.#touched) {
@@ -250,8 +277,10 @@ export class SocketServer implements NetworkListener, Actor {
       connection.lastActiveAt = now.monotonicMs;
     }
     this.#touched.length = 0;
+
     if (this.#quotas.excess > 0) this.#closeExcess();
     else this.#admitWaiting();
+
     if (this.#options.maxIdleMs < 0) return;
     if (this.#nextIdleCheck === undefined) {
       if (this.#connections.size > 0) this.#nextIdleCheck = later(now.monotonicMs, this.#options.maxIdleMs);
@@ -266,6 +295,7 @@ export class SocketServer implements NetworkListener, Actor {
     }
   }
 
+  /** Closes the connections that were idle for `connections.max.idle.ms`, and schedules the next check. */
   #closeIdle(now: MonotonicMs): void {
     const { maxIdleMs } = this.#options;
     let next: number = Number.MAX_SAFE_INTEGER;
@@ -276,17 +306,20 @@ export class SocketServer implements NetworkListener, Actor {
       if (idleAt <= now) this.drop(connection, 'idle for connections.max.idle.ms');
       else next = Math.min(next, idleAt);
     }
+
     const soonest = later(now, Math.ceil(maxIdleMs / IDLE_GRAIN));
     this.#nextIdleCheck =
       this.#connections.size === 0 ? undefined : later(now, Math.max(next, soonest) - now);
   }
 
+  /** Marks the connection as active, so that the next turn restarts its idle time. */
   #touch(connection: Connection): void {
     if (connection.touched) return;
     connection.touched = true;
     this.#touched.push(connection);
   }
 
+  /** Releases the state and the quota of a closed connection, and admits waiting ones. */
   #forget(connection: Connection): void {
     connection.move('close');
     connection.reader.drop();
@@ -304,7 +337,10 @@ export class SocketServer implements NetworkListener, Actor {
     return connection?.state === 'reading' ? connection.reader.wants() : undefined;
   }
 
-  /** Copies the bytes that are still needed, because the host is about to overwrite those of earlier `received` calls. */
+  /**
+   * Copies the bytes that are still needed, because the host is about to overwrite those of earlier
+   * `received` calls. It also pauses the connections that have such bytes buffered.
+   */
   expire(): void {
     for (const request of this.#borrowed) {
       if (!request.borrowed) continue;
@@ -312,6 +348,7 @@ export class SocketServer implements NetworkListener, Actor {
       request.borrowed = false;
     }
     this.#borrowed.length = 0;
+
     for (const connection of this.#behind) {
       if (connection.rest === undefined || connection.state === 'closed') continue;
       connection.keepRest();

@@ -26,10 +26,12 @@ export class ThrottledConnections {
     this.#ended = ended;
   }
 
+  /** Begins a wait for the connection in the next turn, when `admission` says how long it is. */
   add(connection: Connection, admission: (now: Now) => Admission): void {
     this.#beginning.set(connection, admission);
   }
 
+  /** Cancels the wait of a connection, without calling `ended`. */
   forget(connection: Connection): void {
     const timer = this.#timers.get(connection);
     if (timer !== undefined) this.#wheel!.cancel(timer);
@@ -45,6 +47,7 @@ export class ThrottledConnections {
     return this.#wheel?.nextDeadline();
   }
 
+  /** Starts the timers of new waits, and calls `ended` for those that are over. */
   turn(now: Now): void {
     if (this.#timers.size === 0 && this.#beginning.size === 0) return;
     this.#wheel ??= new TimingWheel(now.monotonicMs);

@@ -23,6 +23,10 @@ const NOT_COUNTED_HERE: ReadonlySet<string> = new Set([
   'WriteTxnMarkers',
 ]);
 
+/**
+ * Returns a function that wraps the handler of an API, so that its requests count against the client's quotas
+ * and its responses carry the throttle time.
+ */
 export const throttling =
   (quotas: ClientQuotas) =>
   ({ name, handler }: Api): Handler => {
@@ -34,10 +38,14 @@ export const throttling =
     };
   };
 
+/** Counts a request against the quota for request time, and returns the throttle time. */
 const countRequest = (quotas: ClientQuotas, request: Request, now: Now): number =>
   quotas.handled(request, request.frame.length, now);
 
-/** Bytes count even if their records are refused. With acks=0 the request time does not count. */
+/**
+ * Counts a Produce against the quotas for bytes and request time, and returns the longer throttle time. Bytes
+ * count even if their records are refused. With acks=0 the request time does not count.
+ */
 function countProduce(quotas: ClientQuotas, request: Request<{ readonly acks: number }>, now: Now): number {
   const forBytes = quotas.produced(request, request.frame.length, now);
   return request.body.acks === 0 ? forBytes : Math.max(forBytes, countRequest(quotas, request, now));
@@ -47,7 +55,10 @@ interface Answer {
   readonly throttleTimeMs?: number;
 }
 
-/** The controller may have named a throttle time already: the longer one applies. */
+/**
+ * Wraps `respond` so that it applies the throttle time. The controller may have named a throttle time
+ * already: the longer one applies.
+ */
 const throttled = (respond: Respond<Answer>, throttleMs: number): Respond<Answer> => ({
   answer: (body) =>
     respond.answer({ ...body, throttleTimeMs: Math.max(body.throttleTimeMs ?? 0, throttleMs) }),

@@ -57,7 +57,10 @@ export class Authenticator implements Actor {
     this.#options = options;
   }
 
-  /** `undefined` for a connection of a PLAINTEXT listener. */
+  /**
+   * Returns the function that authenticates a connection and says whether each frame may go to a handler, or
+   * `undefined` for a connection of a PLAINTEXT listener.
+   */
   loginOf(connection: Connection): Login | undefined {
     const { listeners, apis, credentials } = this.#options;
     const { listenerName } = connection;
@@ -65,6 +68,7 @@ export class Authenticator implements Actor {
     const listener = isFirst ? listeners[0] : listeners.find(({ name }) => name === listenerName);
     assert(listener !== undefined, `the listener ${listenerName} has security settings`);
     if (listener.protocol === 'PLAINTEXT') return undefined;
+
     const session = listener.sasl && new SaslSession({ settings: listener.sasl, apis, credentials });
     if (session !== undefined) connection.reader.limitTo(session.maxReceiveBytes); // AUN-010
     let isIdentified = listener.tls === undefined;
@@ -74,7 +78,11 @@ export class Authenticator implements Actor {
     };
   }
 
-  /** The TLS handshake is complete when the first frame arrives. */
+  /**
+   * Takes the principal from the client's certificate, unless SASL follows. It closes the connection and
+   * returns false if a required certificate is missing or a certificate maps to no user. Call it with the
+   * first frame: the TLS handshake is complete then.
+   */
   #identify(connection: Connection, { tls, sasl }: ListenerSecurity): boolean {
     const { network, server } = this.#options;
     const certificate = network.certificateOf?.(connection.id);
@@ -83,6 +91,7 @@ export class Authenticator implements Actor {
       server().drop(connection, 'the client has no certificate'); // AUN-030
       return false;
     }
+
     if (sasl !== undefined) return true;
     const user = tls!.userOf(subjectOf(certificate));
     const isUser = user !== undefined && user.length <= LONGEST_USER_NAME;
@@ -92,18 +101,24 @@ export class Authenticator implements Actor {
     return isUser;
   }
 
+  /**
+   * Passes a frame to the SASL session, and returns true if a handler is to serve it. Otherwise it sends the
+   * reply of the login, or closes the connection, which is delayed after a failed login.
+   */
   #receive(connection: Connection, session: SaslSession, frame: Uint8Array, now: Now): boolean {
     const { server, maxRequestBytes, failureDelayMs } = this.#options;
     const outcome = session.receive(frame, now);
     if (outcome === 'serve') return true;
+
     if ('failed' in outcome) {
       // The connection stays muted, so that no later frame is read.
       const dueAt = later(now.monotonicMs, session.isLoggedIn ? 0 : failureDelayMs); // AUN-062
       const failed = { connection, reason: outcome.failed, reply: outcome.reply, dueAt };
-      if (dueAt <= now.monotonicMs) this.#end(failed);
+      if (dueAt <= now.monotonicMs) this.#closeFailed(failed);
       else this.#failed.add(failed);
       return false;
     }
+
     connection.reader.limitTo(session.isLoggedIn ? maxRequestBytes : session.maxReceiveBytes);
     connection.principal = session.principal ?? connection.principal;
     server().reply(connection, outcome.reply); // AUN-011
@@ -118,15 +133,17 @@ export class Authenticator implements Actor {
     return this.#failed.values().next().value?.dueAt;
   }
 
+  /** Closes the connections of the failed logins whose delay is over. */
   turn(now: Now): void {
     for (const failed of this.#failed) {
       if (failed.dueAt > now.monotonicMs) return;
       this.#failed.delete(failed);
-      this.#end(failed);
+      this.#closeFailed(failed);
     }
   }
 
-  #end({ connection, reason, reply }: FailedLogin): void {
+  /** Closes the connection of a failed login, after its reply if it has one. */
+  #closeFailed({ connection, reason, reply }: FailedLogin): void {
     const server = this.#options.server();
     if (reply === undefined) server.drop(connection, reason);
     else server.replyAndClose(connection, reply, reason);

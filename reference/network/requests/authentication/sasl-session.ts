@@ -50,7 +50,7 @@ const LEAST_MS_BETWEEN_LOGINS = 1_000;
 const LENGTH_BYTES = 4;
 
 export class SaslSession {
-  /** Of the last login that has succeeded. */
+  /** The principal of the last login that has succeeded. */
   principal: Principal | undefined;
   readonly #listener: SaslListener;
   #state: State = 'handshake';
@@ -73,14 +73,19 @@ export class SaslSession {
     return this.#listener.settings.maxReceiveBytes;
   }
 
+  /**
+   * Advances the login with one frame, and says whether to serve the frame, reply to it, or close the
+   * connection.
+   */
   receive(frame: Uint8Array, now: Now): Outcome {
     if (this.#state === 'logged in') {
       if (this.#endsAt === undefined) return 'serve';
-      if (!this.#beginsAgain(frame, now))
+      if (!this.#tryReauthentication(frame, now))
         return now.monotonicMs >= this.#endsAt ? { failed: 'the session has expired' } : 'serve'; // AUN-026
     }
     if (this.#state === 'refused') return { failed: 're-authentication must use the same mechanism' };
     if (this.#state === 'bare tokens') return this.#bareToken(frame, now);
+
     const request = parseRequest(frame, this.#listener.apis);
     if ('unreadable' in request) return { failed: request.unreadable };
     if (this.#state === 'tokens') return this.#authenticate(request, now);
@@ -92,8 +97,11 @@ export class SaslSession {
     return 'serve';
   }
 
-  /** @requirement AUN-027 */
-  #beginsAgain(frame: Uint8Array, { monotonicMs }: Now): boolean {
+  /**
+   * Begins a re-authentication and returns true if the frame is a SaslHandshake, at most once a second.
+   * @requirement AUN-027
+   */
+  #tryReauthentication(frame: Uint8Array, { monotonicMs }: Now): boolean {
     const isHandshake = frame[0] === 0 && frame[1] === apiKeys.SaslHandshake;
     if (!isHandshake || monotonicMs - this.#renewedAt < LEAST_MS_BETWEEN_LOGINS) return false; // AUN-052
     this.#renewedAt = monotonicMs;
@@ -101,7 +109,11 @@ export class SaslSession {
     return true;
   }
 
-  /** @requirement AUN-002 */
+  /**
+   * Answers SaslHandshake, and begins the exchange of its mechanism. An unknown mechanism fails the login,
+   * and so does the next frame if a re-authentication changes the mechanism.
+   * @requirement AUN-002
+   */
   #handshake(request: Parsed): Outcome {
     const { settings, credentials } = this.#listener;
     const { mechanism } = request.body as Messages['SaslHandshakeRequest'];
@@ -112,6 +124,7 @@ export class SaslSession {
         errorCode: errorCodes.UNSUPPORTED_SASL_MECHANISM,
         mechanisms,
       });
+
     if (this.principal !== undefined && mechanism !== this.#mechanism)
       this.#state = 'refused'; // AUN-028
     else this.#state = request.header.apiVersion === 0 ? 'bare tokens' : 'tokens'; // AUN-008
@@ -120,12 +133,17 @@ export class SaslSession {
     return answer(request, { errorCode: errorCodes.NONE, mechanisms });
   }
 
+  /**
+   * Answers SaslAuthenticate with the next token, and logs in after the last. Any other request fails the
+   * login.
+   */
   #authenticate(request: Parsed, now: Now): Outcome {
     const { header, answers, body } = request;
     if (header.apiKey !== apiKeys.SaslAuthenticate) {
       const refusal = refusalOf(answers.api, body, header.apiVersion, errorCodes.ILLEGAL_SASL_STATE); // AUN-003
       return failure(request, `${answers.api} during the login`, refusal);
     }
+
     const step = this.#step((body as Messages['SaslAuthenticateRequest']).authBytes, now);
     // AUN-051
     if ('failed' in step)
@@ -133,6 +151,7 @@ export class SaslSession {
         errorCode: errorCodes.SASL_AUTHENTICATION_FAILED,
         errorMessage: step.failed,
       }); // AUN-005
+
     const sessionLifetimeMs = 'principal' in step ? this.#logIn(step, now) : 0;
     return answer(request, {
       errorCode: errorCodes.NONE,
@@ -142,6 +161,9 @@ export class SaslSession {
     });
   }
 
+  /**
+   * Handles a token without a request header, as after handshake v0, and replies with a length and a token.
+   */
   #bareToken(token: Uint8Array, now: Now): Outcome {
     const step = this.#step(token, now);
     if ('failed' in step) return step;
@@ -152,12 +174,17 @@ export class SaslSession {
     return { reply: [frame] };
   }
 
+  /**
+   * Passes a token to the mechanism. It also fails a user name that is too long, or differs from the earlier
+   * login.
+   */
   #step(token: Uint8Array, now: Now): Step {
     const step = this.#exchange!(token, now.wallMs);
     if ('principal' in step && step.principal.name.length > LONGEST_USER_NAME)
       return {
         failed: `Authentication failed: a user name must not exceed ${LONGEST_USER_NAME} characters`,
       };
+
     const before = this.principal;
     if (
       before !== undefined &&
@@ -168,7 +195,10 @@ export class SaslSession {
     return step;
   }
 
-  /** Returns the lifetime of the session, or 0 if it has no end. @requirement AUN-025 */
+  /**
+   * Begins the session of the principal, and returns its lifetime, or 0 if it has no end.
+   * @requirement AUN-025
+   */
   #logIn({ principal, expiresAtWallMs }: LoggedIn, now: Now): number {
     const { maxSessionMs } = this.#listener.settings.mechanisms.get(this.#mechanism)!;
     const limits = maxSessionMs > 0 ? [maxSessionMs] : [];
@@ -182,11 +212,13 @@ export class SaslSession {
   }
 }
 
+/** The outcome that sends this response, or a failure if it cannot be encoded. */
 function answer({ answers }: Parsed, body: object): Outcome {
   const reply = encodedAnswer(answers, body);
   return reply === undefined ? { failed: 'the response cannot be encoded' } : { reply };
 }
 
+/** The outcome that fails the login after sending this response. */
 const failure = ({ answers }: Parsed, failed: string, body: object): Outcome => ({
   failed,
   reply: encodedAnswer(answers, body),

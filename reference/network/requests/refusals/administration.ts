@@ -60,6 +60,7 @@ export const administrativeRefusals: Refusals<AdministrativeApi> = {
   ...securityChangeRefusals,
 };
 
+/** Returns a function that builds the response entry of a config resource, with this error. */
 const resourceWith =
   (fault: Fault) =>
   ({ resourceType, resourceName }: { readonly resourceType: number; readonly resourceName: string }) => ({

@@ -27,7 +27,7 @@ const refusals: Readonly<Record<string, (body: never, fault: Fault, version: num
   ...describeConfigs,
 };
 
-/** The body of the response. */
+/** Builds the body of the response that refuses a whole request with this error code. */
 export function refusalOf(api: string, body: unknown, version: number, errorCode: number): object {
   return refusals[api]?.(body as never, { errorCode, errorMessage: null }, version) ?? { errorCode };
 }
