@@ -123,7 +123,7 @@ const formerDeclarations: Readonly<Record<string, readonly string[]>> = {
   'reference/partitions/fetch/fetch': ['SortedTargets', 'sortTargets'],
   'reference/partitions/fetch/read-partition': ['shownTo'],
   'reference/partitions/produce/entries': ['lastWins'],
-  'reference/partitions/produce/whole-request': ['firstLook'],
+  'reference/partitions/produce/whole-request': ['firstLook', 'producersOf'],
   'reference/storage/log/append': ['endBehind'],
 };
 

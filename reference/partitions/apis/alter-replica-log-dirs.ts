@@ -15,7 +15,10 @@ import type { PartitionContext } from './partition-context.ts';
 
 type Body = Messages['AlterReplicaLogDirsRequest'];
 
-/** @requirement DIR-014 DIR-015 DIR-026 */
+/**
+ * Creates the handler that begins to move each requested replica, and responds without waiting for the copy.
+ * @requirement DIR-014 DIR-015 DIR-026
+ */
 export function alterReplicaLogDirsHandler({
   replicas,
 }: PartitionContext): ApiHandler<'AlterReplicaLogDirs'> {
@@ -26,6 +29,7 @@ export function alterReplicaLogDirsHandler({
       ? errorCodes.KAFKA_STORAGE_ERROR
       : begun;
   };
+
   return ({ body }, respond, now) => {
     const results = [...requestedPaths(body)].map(([topicName, partitions]) => ({
       topicName,

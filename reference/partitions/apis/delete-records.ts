@@ -20,6 +20,10 @@ type DeleteRecordsRequest = Messages['DeleteRecordsRequest'];
 
 const FORBIDDEN = { errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED, lowWatermark: -1 };
 
+/**
+ * Creates the handler that raises and checkpoints the log start offsets. It responds when the live followers
+ * have raised theirs too, or at the timeout.
+ */
 export function deleteRecordsHandler({ replicas }: PartitionContext): ApiHandler<'DeleteRecords'> {
   return (request, respond, now) => {
     const waiting: PendingDeletion[] = [];
@@ -33,11 +37,13 @@ export function deleteRecordsHandler({ replicas }: PartitionContext): ApiHandler
       })),
     }));
     replicas.logs.checkpointLogStarts();
-    const answer = (): void => respond.answer(answerOf(topics));
+
+    const answer = (): void => respond.answer(responseOf(topics));
     if (waiting.length === 0) {
       answer();
       return;
     }
+
     const deadline = later(now.monotonicMs, Math.max(0, request.body.timeoutMs));
     const keys = waiting.map(({ partition }) => partition.key);
     replicas.produces.tryCompleteElseWatch(new DelayedDelete(replicas, waiting, deadline, answer), keys, now);
@@ -49,7 +55,7 @@ interface TopicAnswer {
   readonly partitions: readonly { readonly partitionIndex: number; readonly answer: DeletionAnswer }[];
 }
 
-const answerOf = (topics: readonly TopicAnswer[]): Draft<Messages['DeleteRecordsResponse']> => ({
+const responseOf = (topics: readonly TopicAnswer[]): Draft<Messages['DeleteRecordsResponse']> => ({
   throttleTimeMs: 0,
   topics: topics.map(({ name, partitions }) => ({
     name,
@@ -57,7 +63,10 @@ const answerOf = (topics: readonly TopicAnswer[]): Draft<Messages['DeleteRecords
   })),
 });
 
-/** Topic → partition → offset, the last one named. @requirement DRC-009 */
+/**
+ * Returns the requested offsets by topic and partition. The last one wins if a partition is named twice.
+ * @requirement DRC-009
+ */
 function targetsOf(request: DeleteRecordsRequest): Map<string, Map<number, Int64>> {
   const topics = new Map<string, Map<number, Int64>>();
   for (const { name, partitions } of request.topics) {

@@ -28,15 +28,15 @@ const UNKNOWN_BYTES = -1;
 export function describeLogDirsHandler({ replicas }: PartitionContext): ApiHandler<'DescribeLogDirs'> {
   const { logs } = replicas;
   return ({ body }, respond) => {
-    const asked = askedFor(body);
-    const results = logs.directories().map((state) => describe(logs, state, asked));
+    const isRequested = requestedLogsFilter(body);
+    const results = logs.directories().map((state) => describeDirectory(logs, state, isRequested));
     respond.answer({ throttleTimeMs: 0, errorCode: errorCodes.NONE, results });
   };
 }
 
-type Asked = (log: PartitionLog) => boolean;
+type LogFilter = (log: PartitionLog) => boolean;
 
-function askedFor({ topics }: Body): Asked {
+function requestedLogsFilter({ topics }: Body): LogFilter {
   if (topics === null) return () => true; // DIR-011: null asks for all.
   const keys = new Set(
     topics.flatMap(({ topic, partitions }) => partitions.map((partition) => partitionKey(topic, partition))),
@@ -44,7 +44,10 @@ function askedFor({ topics }: Body): Asked {
   return ({ topic, partition }) => keys.has(partitionKey(topic, partition));
 }
 
-function describe(logs: LogManager, state: DirectoryState, asked: Asked): Result {
+/**
+ * Returns the space of one log directory and its requested replicas, or the error of an offline directory.
+ */
+function describeDirectory(logs: LogManager, state: DirectoryState, isRequested: LogFilter): Result {
   const { directory } = state;
   const logDir = directory.path;
   const space = directory.guard(() => ({
@@ -55,9 +58,10 @@ function describe(logs: LogManager, state: DirectoryState, asked: Asked): Result
     const unknown = { totalBytes: UNKNOWN_BYTES, usableBytes: UNKNOWN_BYTES, isCordoned: false };
     return { errorCode: space.error, logDir, topics: [], ...unknown }; // DIR-013
   }
+
   const topics = new Map<string, Row[]>();
   const add = (log: PartitionLog, offsetLag: number, isFutureKey: boolean): void => {
-    if (!asked(log)) return;
+    if (!isRequested(log)) return;
     const row = { partitionIndex: log.partition, partitionSize: log.sizeBytes(), offsetLag, isFutureKey };
     const rows = topics.get(log.topic);
     if (rows === undefined) topics.set(log.topic, [row]);
@@ -65,6 +69,7 @@ function describe(logs: LogManager, state: DirectoryState, asked: Asked): Result
   };
   for (const log of state.logs) add(log, 0, false);
   for (const copy of state.futures) add(copy, lagOf(logs, copy), true); // DIR-012, DIR-022
+
   return {
     errorCode: errorCodes.NONE,
     logDir,

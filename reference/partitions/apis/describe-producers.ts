@@ -25,13 +25,16 @@ export function describeProducersHandler({ replicas }: PartitionContext): ApiHan
   return (request, respond) => {
     const topics = request.body.topics.map(({ name, partitionIndexes }) => ({
       name,
-      partitions: partitionIndexes.map((index) => describe(replicas, accessOf(request), name, index)),
+      partitions: partitionIndexes.map((index) =>
+        describePartition(replicas, accessOf(request), name, index),
+      ),
     }));
     respond.answer({ throttleTimeMs: 0, topics });
   };
 }
 
-function describe(
+/** Lists the active producers of one partition, or returns its error. */
+function describePartition(
   replicas: ReplicaManager,
   access: Access,
   topic: string,
@@ -44,14 +47,16 @@ function describe(
   }
   if (!access.allows('Read', 'Topic', topic))
     return { partitionIndex, errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED };
+
   const partition = replicas.find(topic, partitionIndex);
   if (!(partition instanceof Partition))
     return { partitionIndex, errorCode: partition, errorMessage: null, activeProducers: [] };
-  const activeProducers = partition.log.producers.entries().map(shown); // MARK-028: also of a follower.
+  const activeProducers = partition.log.producers.entries().map(producerStateOf); // MARK-028: also of a follower.
   return { partitionIndex, errorCode: errorCodes.NONE, errorMessage: null, activeProducers };
 }
 
-const shown = (entry: ProducerEntry) => ({
+/** Converts the state of a producer to its entry in the response. */
+const producerStateOf = (entry: ProducerEntry) => ({
   producerId: entry.producerId,
   producerEpoch: entry.producerEpoch,
   lastSequence: entry.batches.at(-1)?.lastSequence ?? -1,

@@ -48,7 +48,11 @@ const SESSION_IDS = 0x7fff_ffff;
 /** Since this version the response names the current leader (KIP-951). */
 const LEADER_SINCE_VERSION = 16;
 
-/** @requirement FET-046 FET-020 */
+/**
+ * Creates the Fetch handler. It resolves the fetch session and reads the partitions, and then responds at
+ * once, or waits for more records or for the remote tier.
+ * @requirement FET-046 FET-020
+ */
 export function fetchHandler({
   replicas,
   image,
@@ -65,20 +69,23 @@ export function fetchHandler({
   const sessions = new FetchSessions(new SessionCache(slots, drawId), (id) => replicas.topicName(id));
   const throttle = new ReplicationThrottle('leader', replicas.nodeId, config);
   const idleFollowers = new IdleFollowers(replicas, image);
+
   return (request, respond, now) => {
     const { body, apiVersion, listenerName } = request;
     const wanted = paramsOf(body, apiVersion, settingsOf(config()));
     if (wanted === undefined) {
-      respond.answer(wholeError(errorCodes.UNKNOWN_SERVER_ERROR, body, apiVersion));
+      respond.answer(errorResponse(errorCodes.UNKNOWN_SERVER_ERROR, body, apiVersion));
       return;
     }
+
     const isCounted = !quotas.isEmpty && !isFollower(wanted); // QTA-035
     const params = isCounted ? limitedTo(wanted, quotas.mostFetchedBytes(request)) : wanted;
     const session = sessions.begin(body, params, now.monotonicMs);
     if (typeof session === 'number') {
-      respond.answer(wholeError(session));
+      respond.answer(errorResponse(session));
       return;
     }
+
     const access = accessOf(request);
     const follower =
       isFollower(params) && mayReplicate(access) ? idleFollowers.begin(body, params, now) : undefined;
@@ -86,27 +93,31 @@ export function fetchHandler({
       follower?.idle === undefined
         ? splitTargets(replicas, session.asked(), readableBy(access, params))
         : { known: follower.idle.targets, unknown: [] };
+
     const answer = (done: FetchOutcome, then: Now) => {
       if (isFollower(params)) recordSent(replicas, throttle, done.results, then);
       const throttleTimeMs = isCounted ? quotas.fetched(request, responseBytes(done), then) : 0;
       if (throttleTimeMs > 0) {
         releaseAll(done);
-        respond.answer({ ...answerOf(session.throttled(), params.isolation, undefined), throttleTimeMs });
+        respond.answer({ ...responseOf(session.throttled(), params.isolation, undefined), throttleTimeMs });
         return;
       }
+
       const fitted = convert?.(done, apiVersion) ?? done; // OLD-012
       const hints =
         apiVersion >= LEADER_SINCE_VERSION ? new LeaderHints(replicas, image(), listenerName) : undefined;
       const sent = session.answer([...fitted.results, ...unknown]);
       if (follower !== undefined && sent.errorCode === errorCodes.NONE && sent.results.length === 0)
         follower.unchanged = targets;
-      respond.answer(answerOf(sent, params.isolation, hints));
+      respond.answer(responseOf(sent, params.isolation, hints));
     };
+
     const deadline = monotonicMs(now.monotonicMs + params.maxWaitMs);
     if (follower?.idle !== undefined) {
       delayIdleFetch(replicas, params, targets, deadline, answer, now);
       return;
     }
+
     const known = heldBack(replicas, throttle, params, targets, now);
     let hasNews = false;
     const note = isFollower(params)
@@ -115,6 +126,7 @@ export function fetchHandler({
         }
       : undefined;
     const outcome = readAll(replicas, params, known, note);
+
     if (remoteReader !== undefined && outcome.results.some(({ isRemote }) => isRemote)) {
       const fetch = { replicas, params, targets: known, answer };
       if (RemoteFetch.begin(fetch, outcome, remoteReader, now)) {
@@ -122,6 +134,7 @@ export function fetchHandler({
         return;
       }
     }
+
     if (!mustWait(params, outcome)) {
       answer(outcome, now);
       return;
@@ -134,7 +147,7 @@ export function fetchHandler({
 
 const mayReplicate = (access: Access): boolean => access.allows('ClusterAction', 'Cluster', CLUSTER); // ACL-016
 
-/** A follower may read every topic, or none. */
+/** Returns the test of whether the sender may read a topic. A follower may read every topic, or none. */
 const readableBy = (access: Access, params: FetchParams): ((topic: string) => boolean) =>
   isFollower(params) ? () => mayReplicate(access) : (topic) => access.allows('Read', 'Topic', topic);
 
@@ -143,8 +156,12 @@ const settingsOf = (config: BrokerConfig): FetchSettings => ({
   selectsByRack: config.value('replica.selector.class') === RACK_AWARE_SELECTOR,
 });
 
-/** Partitions of one topic that follow each other share its entry, as in the request. @requirement FET-041 */
-function answerOf(
+/**
+ * Builds the Fetch response from the results. Partitions of one topic that follow each other share its entry,
+ * as in the request.
+ * @requirement FET-041
+ */
+function responseOf(
   { results, errorCode, sessionId }: SessionAnswer,
   isolation: Isolation,
   hints: LeaderHints | undefined,
@@ -159,14 +176,14 @@ function answerOf(
       responses.push({ topic: target.topic ?? '', topicId: target.topicId, partitions });
     }
     last = target;
-    partitions.push(partitionOf(result, isolation, hints));
+    partitions.push(partitionResponseOf(result, isolation, hints));
   }
   return { throttleTimeMs: 0, errorCode, sessionId, responses, nodeEndpoints: hints?.nodeEndpoints() };
 }
 
 const NO_RECORDS = new Uint8Array(0);
 
-const partitionOf = (
+const partitionResponseOf = (
   result: PartitionResult,
   isolation: Isolation,
   hints: LeaderHints | undefined,
@@ -180,15 +197,22 @@ const partitionOf = (
   preferredReadReplica: result.preferredReplica ?? -1,
   records: result.records ?? NO_RECORDS, // FET-042
   divergingEpoch: result.diverging,
-  currentLeader: needsLeader(result)
+  currentLeader: needsLeaderHint(result)
     ? hints?.leaderOf(result.target.topic!, result.target.partition)
     : undefined,
 });
 
-/** @requirement FET-037 */
-const needsLeader = ({ errorCode }: PartitionResult): boolean =>
+/**
+ * Whether the partition has an error with which the response names the current leader.
+ * @requirement FET-037
+ */
+const needsLeaderHint = ({ errorCode }: PartitionResult): boolean =>
   errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER || errorCode === errorCodes.FENCED_LEADER_EPOCH;
 
+/**
+ * The value of `abortedTransactions` for one partition: the list for a successful read_committed, an empty
+ * list for an unknown or forbidden topic, and otherwise null.
+ */
 function abortedOf(
   { errorCode, aborted }: PartitionResult,
   isolation: Isolation,
@@ -200,8 +224,11 @@ function abortedOf(
   return isolation === 'read_committed' && errorCode === errorCodes.NONE ? aborted : null;
 }
 
-/** An error of the whole request. Clients that know no field for it find it at each of their partitions. */
-function wholeError(errorCode: number, request?: FetchRequest, version = 0): FetchAnswer {
+/**
+ * Builds the response for an error of the whole request. If `request` is given and names its topics, each
+ * partition repeats the error, for clients that know no top-level field for it.
+ */
+function errorResponse(errorCode: number, request?: FetchRequest, version = 0): FetchAnswer {
   const named = request !== undefined && version < TOPIC_IDS_SINCE_VERSION ? request.topics : [];
   const responses = named.map(({ topic, partitions }) => ({
     topic,

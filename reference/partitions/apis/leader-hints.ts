@@ -27,7 +27,11 @@ export class LeaderHints {
     this.#image = image;
   }
 
-  /** What the replica on this broker knows, or else the metadata. @requirement PRD-034 FET-038 */
+  /**
+   * Returns the leader and its epoch as the local replica knows them, or else from the metadata. It remembers
+   * the leader for `nodeEndpoints`.
+   * @requirement PRD-034 FET-038
+   */
   leaderOf(topic: string, partition: number): CurrentLeader {
     const replica = this.#replicas.find(topic, partition);
     const known =
@@ -37,7 +41,7 @@ export class LeaderHints {
     return { leaderId, leaderEpoch: known?.leaderEpoch ?? -1 };
   }
 
-  /** The leaders that were named, each once, if they are alive. */
+  /** The addresses of the leaders that `leaderOf` has returned, each once, if they are alive. */
   nodeEndpoints(): ClientAddress[] {
     return [...this.#named].flatMap((id) => {
       const broker = this.#image.brokers.get(id);

@@ -30,6 +30,9 @@ type Answer = Draft<Messages['ListOffsetsResponse']>;
 
 const READ_COMMITTED = 1;
 
+/**
+ * Creates the handler that looks up an offset for each partition, and waits for lookups in the remote tier.
+ */
 export function listOffsetsHandler({
   replicas,
   config,
@@ -39,9 +42,10 @@ export function listOffsetsHandler({
     const { body, apiVersion: version } = request;
     const mayDescribe = (topic: string): boolean => accessOf(request).allows('Describe', 'Topic', topic);
     if (version === 0) {
-      respond.answer(oldStyleAnswer(replicas, body, now.wallMs, mayDescribe)); // OLD-028
+      respond.answer(oldStyleResponse(replicas, body, now.wallMs, mayDescribe)); // OLD-028
       return;
     }
+
     const twice = duplicatesOf(body);
     const answers = (
       topic: string,
@@ -64,12 +68,14 @@ export function listOffsetsHandler({
       });
     };
     const found = body.topics.map(({ name, partitions }) => partitions.map((entry) => answers(name, entry))); // RSP-022
+
     const answer = (answerOf: AnswerOf): void => respond.answer(responseOf(body, version, found, answerOf));
     const lookups = remoteReader === undefined ? [] : found.flat().filter(isRemoteLookup);
     if (remoteReader === undefined || lookups.length === 0) {
       answer(() => offsetError(errorCodes.REPLICA_NOT_AVAILABLE));
       return;
     }
+
     const deadline = later(now.monotonicMs, body.timeoutMs > 0 ? body.timeoutMs : defaultTimeoutMs(config()));
     const keys = lookups.map(({ partition }) => partition.key);
     const waiting = new DelayedOffsets(replicas, remoteReader, lookups, deadline, answer);
@@ -79,11 +85,18 @@ export function listOffsetsHandler({
 
 const TIMEOUT_SETTING = 'remote.list.offsets.request.timeout.ms';
 
-/** For requests before version 10. Release 3.9 has no setting for it. */
+/**
+ * The timeout of remote lookups for a request without its own, as before version 10. Release 3.9 has no
+ * setting for it.
+ */
 const defaultTimeoutMs = (config: BrokerConfig): number =>
   config.number(config.definition(TIMEOUT_SETTING) === undefined ? 'request.timeout.ms' : TIMEOUT_SETTING);
 
-/** `found` has an entry for each partition of the request. @requirement LOF-019 */
+/**
+ * Builds the response. `found` has an entry for each partition of the request. `answerOf` gives the results
+ * of those that are remote lookups.
+ * @requirement LOF-019
+ */
 function responseOf(
   request: ListOffsetsRequest,
   version: number,
@@ -94,14 +107,17 @@ function responseOf(
     name,
     partitions: found[topic]!.map((one, index) => ({
       partitionIndex: partitions[index]!.partitionIndex,
-      ...errorForVersion(version, isRemoteLookup(one) ? answerOf(one) : one),
+      ...answerForVersion(version, isRemoteLookup(one) ? answerOf(one) : one),
     })),
   }));
   return { throttleTimeMs: 0, topics };
 }
 
-/** Version 0 knows no duplicates and no isolation: each partition has its list. */
-function oldStyleAnswer(
+/**
+ * Looks up a list of offsets for each partition, and builds the response of version 0. That version checks
+ * neither duplicates nor isolation.
+ */
+function oldStyleResponse(
   replicas: ReplicaManager,
   { replicaId, topics }: ListOffsetsRequest,
   wallMs: number,
@@ -129,7 +145,8 @@ function oldStyleAnswer(
 /** Clients before this version know no leader epoch. */
 const LEADER_EPOCH_SINCE_VERSION = 4;
 
-const errorForVersion = (version: number, answer: OffsetAnswer): Draft<OffsetAnswer> =>
+/** Omits the leader epoch in versions that have no field for it. */
+const answerForVersion = (version: number, answer: OffsetAnswer): Draft<OffsetAnswer> =>
   version < LEADER_EPOCH_SINCE_VERSION ? { ...answer, leaderEpoch: undefined } : answer;
 
 /** Keys of the partitions that are asked for more than once. */

@@ -19,6 +19,6 @@ export interface PartitionContext {
   readonly random: Random;
   readonly admission: TransactionGate;
   readonly quotas: ClientQuotas;
-  /** Of a broker with tiered storage. */
+  /** Set only on a broker with tiered storage. */
   readonly remoteReader?: RemoteReader | undefined;
 }

@@ -22,42 +22,55 @@ import { LeaderHints } from './leader-hints.ts';
 import type { PartitionContext } from './partition-context.ts';
 
 /**
- * Apache Kafka 4.x advertises Produce from version 0, which librdkafka needs, and closes the connection on
- * versions 0 to 2 (AMB-META-1).
+ * The lowest version of Produce that this release serves. Apache Kafka 4.x advertises Produce from version 0,
+ * which librdkafka needs, and closes the connection on versions 0 to 2 (AMB-META-1).
  */
 export const firstServedProduce = ({ config }: PartitionContext): number =>
   config().layers.release === '3.9.2' ? 0 : 3; // OLD-001
 
-/** @requirement PRD-036 */
+/**
+ * Creates the Produce handler. It asks the transaction coordinator first if a batch needs verification, and
+ * then appends and responds.
+ * @requirement PRD-036
+ */
 export function produceHandler(context: PartitionContext): ApiHandler<'Produce'> {
   const { replicas, config, admission } = context;
   return (request, respond, now) => {
     const { acks, topicData: topics } = request.body;
     const access = accessOf(request);
-    const transactionalId = ownTransactionalId(request.body, access);
+    const transactionalId = authorizedTransactionalId(request.body, access);
     const mayWrite = (topic: string): boolean => access.allows('Write', 'Topic', topic);
     const { apiVersion: version, clientId, listenerName } = request;
     const command = { version, clientId, listenerName, transactionalId, acks, topics, mayWrite };
+
     const verifyTransactions = config().boolean('transaction.partition.verification.enable');
     const asked = admissionFor(replicas, { ...command, verifyTransactions });
     const { timeoutMs } = request.body;
     if (asked === undefined) {
-      append(context, { ...command, refusals: noRefusals }, timeoutMs, respond, now);
+      appendAndRespond(context, { ...command, refusals: noRefusals }, timeoutMs, respond, now);
       return;
     }
+
     // A topic that becomes writable meanwhile has not been admitted.
     const writable = new Set(
       topics.map((topic) => replicas.topicName(topic.topicId) ?? topic.name).filter(mayWrite),
     );
-    const kept = { ...command, topics: topics.map(copied), mayWrite: (topic: string) => writable.has(topic) };
+    const kept = {
+      ...command,
+      topics: topics.map(withCopiedRecords),
+      mayWrite: (topic: string) => writable.has(topic),
+    };
     admission.admit(asked, now, (refusals, then) =>
-      append(context, { ...kept, refusals }, timeoutMs, respond, then),
+      appendAndRespond(context, { ...kept, refusals }, timeoutMs, respond, then),
     );
   };
 }
 
-/** An unauthorized id is ignored, so that transactional batches get TRANSACTIONAL_ID_AUTHORIZATION_FAILED. */
-const ownTransactionalId = (
+/**
+ * The transactional id of the request if the client may use it, and otherwise null. Transactional batches
+ * then get TRANSACTIONAL_ID_AUTHORIZATION_FAILED.
+ */
+const authorizedTransactionalId = (
   { transactionalId: id }: Messages['ProduceRequest'],
   access: Access,
 ): string | null => (id !== null && access.allows('Write', 'TransactionalId', id) ? id : null);
@@ -68,8 +81,8 @@ interface ProduceRequest extends ProduceCommand {
 
 const noRefusals = new Map<string, number>();
 
-/** The bytes of the request are valid in its turn only. */
-const copied = (topic: TopicProduceData): TopicProduceData => ({
+/** Copies the records of a topic, because the bytes of a request are valid only in its turn. */
+const withCopiedRecords = (topic: TopicProduceData): TopicProduceData => ({
   ...topic,
   partitionData: topic.partitionData.map((entry) => ({
     ...entry,
@@ -77,7 +90,11 @@ const copied = (topic: TopicProduceData): TopicProduceData => ({
   })),
 });
 
-function append(
+/**
+ * Appends the records, responds as `acks` requires (never, at once or after replication), and wakes the
+ * requests that wait for these partitions.
+ */
+function appendAndRespond(
   context: PartitionContext,
   command: ProduceRequest,
   timeoutMs: number,
@@ -86,7 +103,8 @@ function append(
 ): void {
   const { replicas } = context;
   const outcome = produce(replicas, command, now);
-  const answer = (): void => respond.answer(answerOf(outcome, command, context));
+  const answer = (): void => respond.answer(responseOf(outcome, command, context));
+
   if (command.acks === 0) {
     if (outcome.failed)
       respond.close('a Produce with acks=0 failed'); // PRD-001, ACL-030
@@ -98,6 +116,7 @@ function append(
     const keys = outcome.waiting.map(({ partition }) => partition.key);
     replicas.produces.tryCompleteElseWatch(waiting, keys, now);
   }
+
   for (const partition of outcome.touched) replicas.wake(partition.key, now);
 }
 
@@ -106,14 +125,18 @@ const LEADER_SINCE_VERSION = 10;
 
 const isNotLeader = ({ errorCode }: Verdict): boolean => errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER;
 
-/** @requirement PRD-033 */
-function answerOf(
+/**
+ * Builds the response. From version 10 on, NOT_LEADER_OR_FOLLOWER comes with the current leader.
+ * @requirement PRD-033
+ */
+function responseOf(
   { topics }: ProduceOutcome,
   { version, listenerName }: ProduceRequest,
   { replicas, image }: PartitionContext,
 ): Draft<Messages['ProduceResponse']> {
   const needsHints = topics.some(({ partitionResponses }) => partitionResponses.some(isNotLeader));
   if (!needsHints || version < LEADER_SINCE_VERSION) return { responses: topics, throttleTimeMs: 0 };
+
   const hints = new LeaderHints(replicas, image(), listenerName);
   const responses = topics.map((topic) => {
     const name = replicas.topicName(topic.topicId) ?? topic.name;

@@ -37,30 +37,35 @@ interface Verdict {
 /** Results by producer, topic and partition. A duplicate entry gets only its last result. */
 type Verdicts = Map<Int64, Map<string, Map<number, Verdict>>>;
 
-/** @requirement MARK-029 */
+/**
+ * Creates the handler that appends each marker to its partitions, and responds after their replication.
+ * @requirement MARK-029
+ */
 export function writeTxnMarkersHandler({
   replicas,
   config,
 }: PartitionContext): ApiHandler<'WriteTxnMarkers'> {
   return (request, respond, now) => {
     const { markers } = request.body;
-    const nameless = markers.some((one) => one.producerId < 0 || one.producerEpoch < 0); // MARK-015
+    const lacksProducer = markers.some((one) => one.producerId < 0 || one.producerEpoch < 0); // MARK-015
     const verdicts: Verdicts = new Map();
     const waiting: Waiting[] = [];
     for (const { topics, transactionResult, ...marker } of markers) {
       const asked: MarkerRequest = { ...marker, committed: transactionResult };
-      for (const [topic, index] of namedOnce(topics)) {
-        const verdict = nameless
+      for (const [topic, index] of distinctPartitions(topics)) {
+        const verdict = lacksProducer
           ? { partitionIndex: index, errorCode: errorCodes.UNKNOWN_SERVER_ERROR }
-          : write(replicas, asked, topic, index, waiting, now);
-        note(verdicts, asked.producerId, topic, verdict);
+          : writeMarker(replicas, asked, topic, index, waiting, now);
+        setVerdict(verdicts, asked.producerId, topic, verdict);
       }
     }
-    const answer = (): void => respond.answer(answerOf(verdicts));
+
+    const answer = (): void => respond.answer(responseOf(verdicts));
     if (waiting.length === 0) {
       answer();
       return;
     }
+
     const deadline = later(now.monotonicMs, config().number('request.timeout.ms'));
     const keys = waiting.map(({ partition }) => partition.key);
     replicas.produces.tryCompleteElseWatch(
@@ -72,8 +77,8 @@ export function writeTxnMarkersHandler({
   };
 }
 
-/** Writes one marker into one partition. */
-function write(
+/** Appends one marker to one partition, and adds it to `waiting` if that succeeds. */
+function writeMarker(
   replicas: ReplicaManager,
   marker: MarkerRequest,
   topic: string,
@@ -91,7 +96,7 @@ function write(
 }
 
 /** The partitions of a marker, each once, in their order. */
-function namedOnce(topics: Body['markers'][number]['topics']): Iterable<readonly [string, number]> {
+function distinctPartitions(topics: Body['markers'][number]['topics']): Iterable<readonly [string, number]> {
   const seen = new Map<string, readonly [string, number]>();
   for (const { name, partitionIndexes } of topics) {
     for (const index of partitionIndexes) seen.set(`${name}-${index}`, [name, index]);
@@ -99,7 +104,7 @@ function namedOnce(topics: Body['markers'][number]['topics']): Iterable<readonly
   return seen.values();
 }
 
-function note(verdicts: Verdicts, producerId: Int64, topic: string, verdict: Verdict): void {
+function setVerdict(verdicts: Verdicts, producerId: Int64, topic: string, verdict: Verdict): void {
   const topics = verdicts.get(producerId) ?? new Map<string, Map<number, Verdict>>();
   const partitions = topics.get(topic) ?? new Map<number, Verdict>();
   partitions.set(verdict.partitionIndex, verdict);
@@ -107,7 +112,7 @@ function note(verdicts: Verdicts, producerId: Int64, topic: string, verdict: Ver
   verdicts.set(producerId, topics);
 }
 
-const answerOf = (verdicts: Verdicts): Answer => ({
+const responseOf = (verdicts: Verdicts): Answer => ({
   markers: [...verdicts].map(([producerId, topics]) => ({
     producerId,
     topics: [...topics].map(([name, partitions]) => ({

@@ -12,7 +12,10 @@ import type { PartitionResult } from '../fetch/read-partition.ts';
 export const FIRST_EPOCH = 0;
 const MAX_EPOCH = 0x7fff_ffff;
 
-/** Epoch 0 would open a new session, so the highest epoch is followed by 1. @requirement FSN-020 */
+/**
+ * The session epoch after this one. Epoch 0 would open a new session, so the highest epoch is followed by 1.
+ * @requirement FSN-020
+ */
 export const nextEpoch = (epoch: number): number => (epoch === MAX_EPOCH ? 1 : epoch + 1);
 
 export interface SessionOrigin {
@@ -31,13 +34,16 @@ interface CachedPartition {
   logStartOffset: number;
 }
 
-const named = (asked: AskedPartition, topic: string | undefined): AskedPartition =>
+/** Returns the partition with this topic name and its watch key, or unchanged if the name is unknown. */
+const withTopicName = (asked: AskedPartition, topic: string | undefined): AskedPartition =>
   topic === undefined || topic === asked.topic
     ? asked
     : { ...asked, topic, watchKey: `${topic}-${asked.partition}` };
 
-/** A follower that was throttled in one request is not throttled in all later ones. */
-const asAsked = (target: AskedPartition): AskedPartition => {
+/**
+ * Removes the mark `isHeldBack`, so that a follower is not throttled in all later requests of the session.
+ */
+const withoutThrottle = (target: AskedPartition): AskedPartition => {
   const { isHeldBack, ...asked } = target as FetchTarget;
   return isHeldBack === true ? asked : target;
 };
@@ -49,14 +55,15 @@ export class FetchSession {
   epoch: number = nextEpoch(FIRST_EPOCH);
   readonly #partitions = new Map<string, CachedPartition>();
 
-  /** `results` are the answers to the request that opens the session. */
+  /** Begins a session with the partitions and offsets of its first response. */
   constructor(origin: SessionOrigin, results: readonly PartitionResult[]) {
     this.origin = origin;
     this.lastUsedMs = origin.createdMs;
     for (const { target, highWatermark, logStartOffset } of results)
-      this.#partitions.set(target.key, { asked: asAsked(target), highWatermark, logStartOffset });
+      this.#partitions.set(target.key, { asked: withoutThrottle(target), highWatermark, logStartOffset });
   }
 
+  /** The number of partitions. */
   get size(): number {
     return this.#partitions.size;
   }
@@ -67,7 +74,7 @@ export class FetchSession {
       const cached = this.#partitions.get(asked.key);
       if (cached === undefined)
         this.#partitions.set(asked.key, { asked, highWatermark: -1, logStartOffset: -1 });
-      else cached.asked = named(asked, cached.asked.topic); // FSN-007
+      else cached.asked = withTopicName(asked, cached.asked.topic); // FSN-007
     }
     for (const key of forgotten) this.#partitions.delete(key); // FSN-008
   }
@@ -76,16 +83,21 @@ export class FetchSession {
   asked(topicName: (topicId: string) => string | undefined): AskedPartition[] {
     return Array.from(this.#partitions.values(), (cached) => {
       const { topic, topicId } = cached.asked;
-      if (topic === undefined) cached.asked = named(cached.asked, topicName(topicId)); // FSN-013, FSN-023
+      if (topic === undefined) cached.asked = withTopicName(cached.asked, topicName(topicId)); // FSN-013, FSN-023
       return cached.asked;
     });
   }
 
-  /** True if the client has to be told this result. Remembers it as told. @requirement FSN-004 FSN-005 FSN-006 */
+  /**
+   * Remembers the offsets of a result as sent, and returns whether the incremental response must contain it.
+   * A partition with records moves to the end of the order.
+   * @requirement FSN-004 FSN-005 FSN-006
+   */
   report(result: PartitionResult): boolean {
     const { key } = result.target;
     const cached = this.#partitions.get(key);
     if (cached === undefined) return false;
+
     const { highWatermark, logStartOffset } = result;
     const hasRecords = result.records !== undefined;
     const moved = cached.highWatermark !== highWatermark || cached.logStartOffset !== logStartOffset;
@@ -95,6 +107,7 @@ export class FetchSession {
       this.#partitions.delete(key);
       this.#partitions.set(key, cached); // FSN-019, FSN-026: the others are read before it the next time.
     }
+
     const isSentAway = result.diverging !== undefined || result.preferredReplica !== undefined; // FET-045
     return hasRecords || moved || result.errorCode !== 0 || isSentAway;
   }

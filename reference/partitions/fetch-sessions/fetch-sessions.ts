@@ -34,10 +34,17 @@ export interface SessionAnswer {
 }
 
 export interface SessionFetch {
+  /** The partitions that the request reads. */
   asked(): readonly AskedPartition[];
-  /** Called once, with the results of all partitions. */
+  /**
+   * Chooses the results that the response contains. It is called once, with the results of all partitions.
+   */
   answer(results: readonly PartitionResult[]): SessionAnswer;
-  /** Called instead: no session is opened, and one that is open notes nothing as told. @requirement QTA-009 QTA-010 */
+  /**
+   * Returns an empty answer for a throttled request, in place of `answer`. It opens no session, and an open
+   * session remembers nothing as sent.
+   * @requirement QTA-009 QTA-010
+   */
   throttled(): SessionAnswer;
 }
 
@@ -52,7 +59,11 @@ export class FetchSessions {
     this.#topicName = topicName;
   }
 
-  /** The error code if the request names a session that it cannot use. @requirement FSN-009 */
+  /**
+   * Resolves the session of a request: it continues one, or closes the old one and reads with a new one or
+   * with none. Returns the error code if the request names a session that it cannot use.
+   * @requirement FSN-009
+   */
   begin(request: FetchRequest, params: FetchParams, now: MonotonicMs): SessionFetch | number {
     const { sessionId, sessionEpoch } = request;
     const listed = targetsOf(request, params.version, this.#topicName);
@@ -62,7 +73,10 @@ export class FetchSessions {
     return sessionEpoch === FINAL_EPOCH ? withoutSession(listed) : this.#open(listed, params, now);
   }
 
-  /** The session begins with the response, when it is known what the client was told. */
+  /**
+   * Prepares a full fetch that opens a session. The session begins with the response, when it is known what
+   * the client was told.
+   */
   #open(asked: readonly AskedPartition[], params: FetchParams, createdMs: MonotonicMs): SessionFetch {
     const usesTopicIds = params.version >= TOPIC_IDS_SINCE_VERSION;
     const answer = (results: readonly PartitionResult[]): SessionAnswer => {
@@ -72,6 +86,10 @@ export class FetchSessions {
     return { asked: () => asked, answer, throttled: withoutResults };
   }
 
+  /**
+   * Applies an incremental request to its session and advances the epoch, or returns the error code. A
+   * session that has no partitions left is closed.
+   */
   #continue(
     request: FetchRequest,
     listed: readonly AskedPartition[],
@@ -83,6 +101,7 @@ export class FetchSessions {
     if (session.epoch !== request.sessionEpoch) return errorCodes.INVALID_FETCH_SESSION_EPOCH; // FSN-002, FSN-003
     const byId = version >= TOPIC_IDS_SINCE_VERSION;
     if (session.origin.usesTopicIds !== byId) return errorCodes.FETCH_SESSION_TOPIC_ID_ERROR; // FSN-012
+
     // FSN-024: the session changes only from here on.
     const forgotten = request.forgottenTopicsData.flatMap((topic) =>
       topic.partitions.map((partition) => partitionKey(topic, partition)),
@@ -93,25 +112,31 @@ export class FetchSessions {
       this.#cache.close(request.sessionId); // FSN-011
       return withoutSession(listed);
     }
+
     session.epoch = nextEpoch(session.epoch);
     const answer = incremental(session);
     return { asked: () => session.asked(this.#topicName), answer, throttled: () => answer([]) };
   }
 }
 
+/** An empty answer without an error or a session. */
 const withoutResults = (): SessionAnswer => ({
   errorCode: errorCodes.NONE,
   sessionId: NO_SESSION,
   results: [],
 });
 
+/** A fetch that reads the listed partitions, returns all results and opens no session. */
 const withoutSession = (asked: readonly AskedPartition[]): SessionFetch => ({
   asked: () => asked,
   answer: (results) => ({ errorCode: errorCodes.NONE, sessionId: NO_SESSION, results }),
   throttled: withoutResults,
 });
 
-/** Answers with the partitions that changed, unless another request continued the session meanwhile. */
+/**
+ * Returns a function that answers with the partitions that have changed, or with INVALID_FETCH_SESSION_EPOCH
+ * if another request has continued the session meanwhile.
+ */
 function incremental(session: FetchSession): SessionFetch['answer'] {
   const { id } = session.origin;
   const { epoch } = session;

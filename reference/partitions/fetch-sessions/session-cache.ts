@@ -23,9 +23,10 @@ export class SessionCache {
   readonly #maxPartitions: number;
   /** The session that was not used for the longest time is first. */
   readonly #sessions = new Map<number, FetchSession>();
+  /** The sum of the sizes of all sessions. */
   #partitions = 0;
 
-  /** `drawId` gives random numbers above 0. */
+  /** Creates an empty cache. `drawId` must give random numbers above 0. */
   constructor(slots: number, drawId: () => number, maxPartitions: number = MAX_PARTITIONS) {
     this.#slots = slots - (slots % CACHES_IN_APACHE_KAFKA); // FSN-015
     this.#drawId = drawId;
@@ -43,7 +44,10 @@ export class SessionCache {
     this.#partitions -= session.size;
   }
 
-  /** Changes the partitions of a session in `update`. False if there is no room for them: the session is closed. */
+  /**
+   * Lets `update` change the partitions of a session, and marks the session as used. If there is no room for
+   * them, it closes the session and returns false.
+   */
   use(session: FetchSession, update: () => void, now: MonotonicMs): boolean {
     const { id } = session.origin;
     this.close(id);
@@ -54,6 +58,7 @@ export class SessionCache {
     return true;
   }
 
+  /** Opens a session, and evicts another if all slots are taken. Returns `undefined` if there is no room. */
   open(origin: Omit<SessionOrigin, 'id'>, results: readonly PartitionResult[]): FetchSession | undefined {
     if (this.#partitions + results.length > this.#maxPartitions) return undefined;
     if (this.#sessions.size >= this.#slots && !this.#evictFor(origin, results.length)) return undefined; // FSN-025
@@ -102,5 +107,8 @@ export class SessionCache {
   }
 }
 
-/** Sessions of replicas rank above all sessions of consumers, larger ones above smaller ones. */
+/**
+ * The value of a session for eviction. Sessions of replicas rank above all sessions of consumers, larger ones
+ * above smaller ones.
+ */
 const rankOf = (privileged: boolean, size: number): number => (privileged ? MAX_PARTITIONS + 1 : 0) + size;

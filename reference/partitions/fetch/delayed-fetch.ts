@@ -59,12 +59,14 @@ export class DelayedFetch implements DelayedOperation {
     this.#replicas.fetches.tryCompleteElseWatch(this, keys, now);
   }
 
+  /** Whether `minBytes` are available, or a partition has an error or a change that ends the wait. */
   canComplete(): boolean {
     this.#looks += 1;
     if (this.#looks > 1)
       this.#found = undefined; // Something has happened to a partition.
     // The read has just found nothing for this follower, whose session may have thousands of partitions.
     else if (this.#found !== undefined && isFollower(this.#params)) return false;
+
     let bytes = 0;
     for (const [index, target] of this.#targets.entries()) {
       const partition = servingPartition(this.#replicas, target, this.#params);
@@ -77,11 +79,15 @@ export class DelayedFetch implements DelayedOperation {
     return false;
   }
 
+  /** Responds with a new read, or with the first one if nothing has changed since. */
   complete(now: Now): void {
     this.#answer(this.#found ?? readAll(this.#replicas, this.#params, this.#targets), now);
   }
 
-  /** The bytes that a read would return; `'changed'` if the request must complete because the log was truncated or rolled. */
+  /**
+   * The bytes that a read would return, or just 1 if any record is enough. Returns `'changed'` if the request
+   * must complete because the log was truncated or rolled.
+   */
   #available(partition: Partition, target: FetchTarget, index: number): number | 'changed' {
     if (target.isHeldBack === true) return 0;
     const bound = boundOf(partition, this.#params);
@@ -89,11 +95,13 @@ export class DelayedFetch implements DelayedOperation {
     if (seen.bound === bound) return seen.bytes;
     seen.bound = bound;
     seen.bytes = 0;
+
     if (bound < target.fetchOffset) return partition.log.logEndOffset < target.fetchOffset ? 'changed' : 0;
     if (bound === target.fetchOffset) return 0;
     // Its remote read could not begin, because of the quota or the number of reads: the consumer asks again afterwards.
     if (isOnlyRemote(partition.log, target.fetchOffset) && !isFollower(this.#params)) return 0;
     if (this.#params.minBytes <= 1) return 1; // Any record satisfies min_bytes, so its size is not needed.
+
     const read = partition.log.read(offset(target.fetchOffset), {
       maxBytes: EVERYTHING,
       minOneBatch: true,
@@ -107,7 +115,10 @@ export class DelayedFetch implements DelayedOperation {
   }
 }
 
-/** The Fetch of an idle follower waits under one key, and becomes a `DelayedFetch` when any partition of this broker changes. */
+/**
+ * Delays the Fetch of an idle follower under one key. It becomes a `DelayedFetch` when any partition of this
+ * broker changes, and otherwise gets an empty response at the deadline.
+ */
 export function delayIdleFetch(
   replicas: ReplicaManager,
   params: FetchParams,

@@ -27,13 +27,17 @@ const ZSTD_SINCE_VERSION = 10;
 /** Converts an outcome for the version of its request. */
 export type DownConversion = (outcome: FetchOutcome, version: number) => FetchOutcome;
 
+/**
+ * Returns the function that adapts the results of a Fetch to an old version: it converts or refuses records.
+ */
 export function downConversion(replicas: ReplicaManager, compression: Compression): DownConversion {
   return (outcome, version) => {
     if (version >= ZSTD_SINCE_VERSION) return outcome;
-    return { ...outcome, results: outcome.results.map((result) => fitted(result, version)) };
+    return { ...outcome, results: outcome.results.map((result) => fitToVersion(result, version)) };
   };
 
-  function fitted(result: PartitionResult, version: number): PartitionResult {
+  /** Returns the result unchanged if this version can read it, and otherwise converted or as an error. */
+  function fitToVersion(result: PartitionResult, version: number): PartitionResult {
     const { topic, partition } = result.target;
     const found = topic === undefined ? undefined : replicas.find(topic, partition);
     if (result.errorCode !== errorCodes.NONE || !(found instanceof Partition)) return result;
@@ -41,11 +45,17 @@ export function downConversion(replicas: ReplicaManager, compression: Compressio
     if (compressionType === 'zstd') return refused(result, errorCodes.UNSUPPORTED_COMPRESSION_TYPE); // OLD-021
     if (version >= BATCHES_SINCE_VERSION) return result;
     if (!messageDownconversionEnable) return refused(result, errorCodes.UNSUPPORTED_VERSION); // OLD-018
-    return converted(result, found.log, version);
+    return convertRecords(result, found.log, version);
   }
 
-  /** The first batch is read here, so that a disk may fail here too. */
-  function converted(result: PartitionResult, { logDir }: PartitionLog, version: number): PartitionResult {
+  /**
+   * Converts the records to format 0 or 1. The first batch is read here, so the result may be a disk error.
+   */
+  function convertRecords(
+    result: PartitionResult,
+    { logDir }: PartitionLog,
+    version: number,
+  ): PartitionResult {
     const { records: part, target } = result;
     if (part === undefined) return result;
     const source = part instanceof Uint8Array ? sourceOf(part) : part;

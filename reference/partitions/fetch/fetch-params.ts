@@ -55,7 +55,7 @@ export interface AskedPartition {
   readonly maxBytes: number;
 }
 
-/** One whose topic has a name. */
+/** A requested partition whose topic name is known. */
 export interface FetchTarget extends AskedPartition {
   readonly topic: string;
   /** The follower gets no records in this response, because it is throttled. */
@@ -73,7 +73,10 @@ export interface FetchSettings {
   readonly selectsByRack: boolean;
 }
 
-/** `undefined` when the isolation level does not exist. */
+/**
+ * Extracts the parameters of a request, within the broker's size limit. Returns `undefined` if the isolation
+ * level does not exist.
+ */
 export function paramsOf(
   request: FetchRequest,
   version: number,
@@ -81,6 +84,7 @@ export function paramsOf(
 ): FetchParams | undefined {
   const isolation = ISOLATIONS[request.isolationLevel];
   if (isolation === undefined) return undefined; // FET-020
+
   const maxBytes = Math.min(request.maxBytes, fetchMaxBytes);
   const hasState = version >= REPLICA_STATE_SINCE_VERSION;
   const replicaId = hasState ? request.replicaState.replicaId : request.replicaId;
@@ -146,5 +150,5 @@ export function targetsOf(
 export const partitionKey = (topic: { topic: string; topicId: string }, partition: number): string =>
   `${topic.topicId} ${topic.topic} ${partition}`;
 
-/** No log reaches beyond the safe integers, so a larger offset is out of range like a negative one. */
+/** Replaces an offset beyond the safe integers by −1. No log reaches that far, so both are out of range. */
 const narrowOffset = (value: Int64): number => (typeof value === 'number' ? value : -1);

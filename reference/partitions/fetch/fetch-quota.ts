@@ -11,11 +11,15 @@ import type { FetchParams } from './fetch-params.ts';
 const RESPONSE_BYTES = 20;
 const PARTITION_BYTES = 40;
 
+/** Lowers `maxBytes` and `minBytes` to at most `mostBytes`. */
 export const limitedTo = (params: FetchParams, mostBytes: number): FetchParams =>
   params.maxBytes <= mostBytes
     ? params
     : { ...params, maxBytes: mostBytes, minBytes: Math.min(params.minBytes, mostBytes) };
 
-/** Partitions without records do not count, since an incremental response leaves most of them out. */
+/**
+ * Estimates the size of the response. Partitions without records do not count, since an incremental response
+ * leaves most of them out.
+ */
 export const responseBytes = ({ results, bytes }: FetchOutcome): number =>
   RESPONSE_BYTES + bytes + PARTITION_BYTES * results.filter(({ records }) => records !== undefined).length;

@@ -29,8 +29,9 @@ export interface SplitTargets {
 }
 
 /**
- * Kafka looks up topics and partitions in its metadata before it reads any log. An error found there does not end the wait, remains
- * even if the topic is created meanwhile, and comes last in the response.
+ * Separates the partitions to read from those that are unknown or forbidden, which get their error. Kafka
+ * looks up topics and partitions in its metadata before it reads any log. An error found there does not end
+ * the wait, remains even if the topic is created meanwhile, and comes last in the response.
  */
 export function splitTargets(
   replicas: ReplicaManager,

@@ -39,15 +39,20 @@ export class IdleFollowers {
     this.#image = image;
   }
 
-  /** Called for each Fetch of a follower, before anything is read. */
+  /**
+   * Records a follower's Fetch before anything is read, and returns the record, with `idle` set if the read
+   * can be skipped. Returns `undefined` for a broker that is not registered.
+   */
   begin(request: FetchRequest, params: FetchParams, now: Now): FollowerFetch | undefined {
     const last = this.#lastFetches.get(params.replicaId);
     this.#lastFetches.delete(params.replicaId);
     const registration = this.#image().brokers.get(params.replicaId);
     if (registration === undefined) return undefined;
+
     const fetch: FollowerFetch = { request, params, changes: this.#replicas.changes, registration };
     this.#lastFetches.set(params.replicaId, fetch);
     if (!last?.unchanged?.length || !repeats(fetch, last)) return fetch;
+
     const fetches = last.idle?.fetches ?? this.#markIdle(last.unchanged, params, now);
     if (fetches === undefined) return fetch;
     fetches.lastFetchMs = now.monotonicMs;
@@ -55,7 +60,10 @@ export class IdleFollowers {
     return fetch;
   }
 
-  /** `undefined` unless the follower is in the ISR of every partition, and at its log end offset. */
+  /**
+   * Marks the follower as idle in its partitions, and returns the fetch time that they share. Returns
+   * `undefined` unless the follower is in the ISR of every partition, and at its log end offset.
+   */
   #markIdle(targets: readonly FetchTarget[], params: FetchParams, now: Now): IdleFetches | undefined {
     const fetches = { lastFetchMs: now.monotonicMs };
     const isIdle = targets.every(({ topic, partition: number, fetchOffset, logStartOffset }) => {

@@ -12,7 +12,11 @@ import type { ReplicaManager } from '../replication/replica-manager.ts';
 import { type FetchParams, hasTopic } from './fetch-params.ts';
 import type { PartitionResult } from './read-partition.ts';
 
-/** True if a watermark has moved, so that a second read may differ. @requirement REP-009 */
+/**
+ * Records the follower's position in one partition, unless the result is an error or diverges. If a watermark
+ * has moved, it wakes the waiting requests and returns true: a second read may differ.
+ * @requirement REP-009
+ */
 export function noteFollower(
   replicas: ReplicaManager,
   { replicaId, replicaEpoch: brokerEpoch }: FetchParams,

@@ -73,22 +73,29 @@ export function servingPartition(
   const partition = replicas.find(target.topic, target.partition);
   if (!(partition instanceof Partition)) return failed(target, errorForVersion(params.version, partition));
   if (isOfAnotherTopic(partition, target)) return failed(target, errorCodes.INCONSISTENT_TOPIC_ID);
+
   const refused = partition.checkLeader(target.currentLeaderEpoch); // FET-010
   const isServed = refused === errorCodes.NOT_LEADER_OR_FOLLOWER && mayReadFollower(params);
   if (refused !== errorCodes.NONE && !isServed)
     return failed(target, errorForVersion(params.version, refused));
+
   if (!isFollower(params)) return partition;
   const { replicaId, replicaEpoch } = params;
   const unknown = partition.checkFollower(replicaId, replicaEpoch, target.currentLeaderEpoch >= 0); // FET-028
   return unknown === errorCodes.NONE ? partition : failed(target, unknown);
 }
 
-/** A session or a delayed request keeps the name of a topic that may have been recreated with another id. @requirement FSN-022 */
+/**
+ * Whether the log has another topic id than the request. A session or a delayed request keeps the name of a
+ * topic that may have been recreated with another id.
+ * @requirement FSN-022
+ */
 const isOfAnotherTopic = ({ log }: Partition, { topicId }: FetchTarget): boolean =>
   topicId !== ZERO_UUID && log.topicId !== undefined && log.topicId !== topicId;
 
 /**
- * Reads one partition.
+ * Checks and reads one partition. The result has its offsets and records, or else an error, a diverging epoch
+ * or a preferred replica. `remote` is used for an offset that is only in the remote tier.
  * @requirement FET-016
  */
 export function readPartition(
@@ -102,6 +109,7 @@ export function readPartition(
   if (!(partition instanceof Partition)) return partition;
   const diverging = divergence(partition, target);
   if (typeof diverging === 'number') return failed(target, diverging);
+
   const result: Writable<PartitionResult> = {
     target,
     errorCode: errorCodes.NONE,
@@ -115,10 +123,12 @@ export function readPartition(
     preferredReplica: undefined,
   };
   if (diverging !== undefined || target.isHeldBack === true) return result;
+
   const { clientRack } = params;
   if (clientRack !== undefined)
     result.preferredReplica = partition.closestReplica(clientRack, target.fetchOffset);
   if (result.preferredReplica !== undefined) return result;
+
   const upperBoundOffset = boundOf(partition, params); // FET-003, FET-036
   const fetchOffset = behindGap(partition, target.fetchOffset, remote);
   if (fetchOffset < 0) return failed(target, errorCodes.OFFSET_OUT_OF_RANGE); // FET-001
@@ -127,6 +137,7 @@ export function readPartition(
   if (maxBytes < 0 && fetchOffset >= result.logStartOffset && fetchOffset < upperBoundOffset) {
     return failed(target, errorCodes.UNKNOWN_SERVER_ERROR); // FET-032: only where there are records.
   }
+
   const readLimits = {
     maxBytes: Math.max(0, maxBytes), // FET-044
     minOneBatch: limits.minOneBatch, // FET-004
@@ -146,6 +157,7 @@ export function readPartition(
     return result;
   }
   result.records = read.region;
+
   if (params.isolation === 'read_uncommitted') return result;
   const aborted = partition.log.abortedIn(offset(fetchOffset), read, upperBoundOffset); // MARK-007
   if (isLogError(aborted)) {
@@ -162,7 +174,10 @@ export function boundOf(partition: Partition, params: FetchParams): Offset {
   return params.isolation === 'read_committed' ? partition.lastStableOffset : partition.highWatermark; // MARK-004, GUA-015
 }
 
-/** Where the client's log diverges from this one, given the epoch of its last record; `undefined` if it does not. */
+/**
+ * Where the client's log diverges from this one, given the epoch of its last record; `undefined` if it does
+ * not. A number is the error code OFFSET_OUT_OF_RANGE.
+ */
 function divergence(partition: Partition, target: FetchTarget): DivergingEpoch | number | undefined {
   if (target.lastFetchedEpoch < 0) return undefined;
   if (target.fetchOffset < partition.log.logStartOffset) return errorCodes.OFFSET_OUT_OF_RANGE; // FET-001
@@ -174,7 +189,7 @@ function divergence(partition: Partition, target: FetchTarget): DivergingEpoch |
   return undefined;
 }
 
-/** Old consumers do not know KAFKA_STORAGE_ERROR. */
+/** Replaces KAFKA_STORAGE_ERROR by NOT_LEADER_OR_FOLLOWER for old consumers, which do not know it. */
 export const errorForVersion = (version: number, errorCode: number): number =>
   version <= 5 && errorCode === errorCodes.KAFKA_STORAGE_ERROR
     ? errorCodes.NOT_LEADER_OR_FOLLOWER

@@ -15,7 +15,7 @@ import type { AbortedTransaction } from '../../storage/markers/aborted-transacti
 import { type RemoteRecords, withinLimit } from '../../storage/tiered/read-remote.ts';
 import type { Partition } from '../replication/partition.ts';
 
-/** It counts only for the log and the leader epoch in which the read began. */
+/** The result of a remote read. It counts only for the log and the leader epoch in which the read began. */
 export interface RemoteAnswer {
   readonly log: PartitionLog;
   readonly leaderEpoch: LeaderEpoch;
@@ -29,6 +29,9 @@ interface RemoteFields {
   readonly aborted?: readonly AbortedTransaction[];
 }
 
+/**
+ * The outcome of the remote read, or `undefined` if the log or the leader epoch has changed since it began.
+ */
 const outcomeOf = (
   partition: Partition,
   remote: RemoteAnswer | undefined,
@@ -47,7 +50,10 @@ export function behindGap(
   return isGap ? outcome.nextOffset : fetchOffset;
 }
 
-/** For a consumer whose offset is only in the remote tier; or the error code of its partition. */
+/**
+ * Returns the records of a remote read within the limits, or its error code. Without a usable read it returns
+ * `isRemote`, which asks for one.
+ */
 export function remoteFields(
   partition: Partition,
   remote: RemoteAnswer | undefined,

@@ -40,7 +40,10 @@ export class RemoteFetch implements DelayedOperation {
     this.deadline = later(now.monotonicMs, reader.fetchWaitMs); // TIR-024, TIR-037
   }
 
-  /** Begins the remote reads that the first read has found necessary. False if none can begin now. */
+  /**
+   * Begins the remote reads that the first read has found necessary, and delays the request until they end.
+   * Returns false if none can begin now.
+   */
   static begin(fetch: FetchInProgress, first: FetchOutcome, reader: RemoteReader, now: Now): boolean {
     const operation = new RemoteFetch(fetch, reader, now);
     operation.#beginReads(first, now);
@@ -50,10 +53,12 @@ export class RemoteFetch implements DelayedOperation {
     return true;
   }
 
+  /** Whether all remote reads have ended. */
   canComplete(): boolean {
     return this.#awaited.size === 0;
   }
 
+  /** Stops waiting for unfinished reads, reads all partitions again with what has arrived, and responds. */
   complete(now: Now): void {
     const { replicas, params, targets, answer } = this.#fetch;
     for (const leave of this.#awaited.values()) leave();
@@ -62,7 +67,11 @@ export class RemoteFetch implements DelayedOperation {
     answer(outcome, now);
   }
 
-  /** Each read is charged in advance, so that a request takes no more memory than its limit. @requirement TIR-025 */
+  /**
+   * Begins a read for each remote partition while the request has bytes left. Each read is charged in
+   * advance, so that a request takes no more memory than its limit.
+   * @requirement TIR-025
+   */
   #beginReads({ results }: FetchOutcome, now: Now): void {
     const { replicas, params, targets } = this.#fetch;
     let chargedBytes = 0;
@@ -81,6 +90,7 @@ export class RemoteFetch implements DelayedOperation {
     }
   }
 
+  /** Begins or joins the remote read of one partition, and stores its outcome, at once or when it arrives. */
   #beginRead(partition: Partition, target: FetchTarget, maxBytes: number, now: Now): void {
     const { replicas, params } = this.#fetch;
     const { log, leaderEpoch } = partition;
@@ -95,6 +105,7 @@ export class RemoteFetch implements DelayedOperation {
       this.#answers.set(target, { log, leaderEpoch, outcome });
       replicas.fetches.checkAndComplete(target.watchKey, then);
     };
+
     const read = this.#reader.read(partition, query, arrived, now);
     if (typeof read === 'function') this.#awaited.set(target, read);
     else if (read !== undefined) this.#answers.set(target, { log, leaderEpoch, outcome: read });

@@ -11,7 +11,11 @@ import type { ReplicationThrottle } from '../replication/replication-throttle.ts
 import { type FetchParams, type FetchTarget, hasTopic, isFollower } from './fetch-params.ts';
 import type { PartitionResult } from './read-partition.ts';
 
-/** Marks the partitions of which this request gets no records. @requirement RAS-007 */
+/**
+ * While the leader's quota is exceeded, marks the throttled partitions in which this follower is not in sync.
+ * The request gets no records of those.
+ * @requirement RAS-007
+ */
 export function heldBack(
   replicas: ReplicaManager,
   throttle: ReplicationThrottle,
@@ -31,6 +35,7 @@ export function heldBack(
   });
 }
 
+/** Counts the sent records of throttled partitions against the leader's replication quota. */
 export function recordSent(
   replicas: ReplicaManager,
   throttle: ReplicationThrottle,

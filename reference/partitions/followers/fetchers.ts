@@ -59,6 +59,7 @@ export class Fetchers implements Actor {
     for (const fetcher of this.#byLeader.values()) fetcher.turn(now);
   }
 
+  /** Applies a change of the metadata: stops fetching deleted topics, and follows changed partitions. */
   publish(delta: MetadataDelta, image: MetadataImage, now: Now): void {
     for (const { name, partitions } of delta.deletedTopics)
       for (const number of partitions.keys()) this.stop(name, number);
@@ -94,7 +95,11 @@ export class Fetchers implements Actor {
     this.#leaders.clear();
   }
 
-  /** Restarts the fetch in each new leader epoch, even with the same leader: this follower may have missed another leader in between. */
+  /**
+   * Starts, restarts or stops fetching one partition, as its state requires, and adds its log to `truncated`
+   * if that has cut it. It restarts in each new leader epoch, even with the same leader: this follower may
+   * have missed another leader in between.
+   */
   #update(topic: string, number: number, truncated: PartitionLog[], now: Now): void {
     const partition = this.#options.replicas.find(topic, number);
     const key = `${topic}-${number}`;
@@ -106,8 +111,10 @@ export class Fetchers implements Actor {
       this.#forget(key); // DIR-027: further fetches would make the leader propose it for the ISR again.
       return;
     }
+
     const { leader, leaderEpoch } = partition;
     if (this.#leaders.get(key) === leader && this.#byLeader.get(leader)?.follows(key, leaderEpoch)) return;
+
     this.#forget(key);
     const followed = new FollowedPartition(partition, leaderEpoch, now.monotonicMs, (sentence) =>
       this.#options.replicas.logs.warn(sentence),
@@ -115,10 +122,12 @@ export class Fetchers implements Actor {
     const effect = followed.begin(now); // REP-023
     if (effect === 'stopped') return;
     if (effect === 'truncated') truncated.push(partition.log);
+
     this.#leaders.set(key, leader);
     this.#fetcherOf(leader).follow(followed);
   }
 
+  /** Removes the partition from the fetcher of its leader. */
   #forget(key: string): void {
     const leader = this.#leaders.get(key);
     if (leader === undefined) return;
@@ -126,6 +135,7 @@ export class Fetchers implements Actor {
     this.#byLeader.get(leader)?.forget(key);
   }
 
+  /** The fetcher for this leader, which is created on first use. */
   #fetcherOf(leader: number): ReplicaFetcher {
     const known = this.#byLeader.get(leader);
     if (known !== undefined) return known;

@@ -78,7 +78,10 @@ export class FollowedPartition {
     return this.#truncate(highWatermark, now);
   }
 
-  /** @requirement REP-011 */
+  /**
+   * The fields of this partition in the next Fetch, which reads from the log end offset.
+   * @requirement REP-011
+   */
   position(partitionMaxBytes: number): Position {
     const { logEndOffset, logStartOffset, latestEpoch } = this.#log;
     return {
@@ -101,27 +104,36 @@ export class FollowedPartition {
     );
   }
 
-  /** The answer to a Fetch that was sent when the log ended at `askedFrom`. */
+  /**
+   * Applies the response to a Fetch that was sent when the log ended at `askedFrom`. It truncates a diverging
+   * log, or else appends the records and adopts the leader's high watermark and log start offset.
+   */
   fetched(data: PartitionData, askedFrom: number, now: Now): Effect {
     this.assertFollows();
     if (this.#log.logEndOffset !== askedFrom) return 'retry'; // Something else has changed the log meanwhile.
     if (data.errorCode !== errorCodes.NONE) return this.failed(data.errorCode);
+
     const { epoch, endOffset } = data.divergingEpoch;
     if (epoch >= 0 && isOffset(endOffset) && this.#divergesBelowStart(endOffset, data.logStartOffset))
       return this.#log.restartAt(offset(endOffset), now) === undefined ? 'truncated' : 'stopped'; // GUA-064
     if (epoch >= 0 && isOffset(endOffset)) return this.#truncate(this.#commonEnd(epoch, endOffset), now); // REP-010, GUA-019
+
     const { records, highWatermark, logStartOffset } = data;
     if (records !== null && records.length > 0) {
       const refused = this.#log.appendFetched(records, this.epoch, now);
       if (refused !== undefined) this.#warnOfRefusal(refused.reason);
       if (refused !== undefined) return this.failed(refused.error); // REP-004
     }
+
     this.isInSync = highWatermark <= this.#log.logEndOffset;
-    const hasMoved = this.#follow(highWatermark, logStartOffset);
+    const hasMoved = this.#adoptLeaderOffsets(highWatermark, logStartOffset);
     return hasMoved || this.#log.logEndOffset > askedFrom ? 'progress' : 'nothing-new';
   }
 
-  /** The answer to ListOffsets: where the log of the leader ends, and after that where it begins. */
+  /**
+   * Applies a ListOffsets response after OFFSET_OUT_OF_RANGE. If the leader's log ends before this one, it
+   * truncates. Otherwise it asks for the leader's start next, and restarts the log there if that is ahead.
+   */
   foundEnd(
     { errorCode, offset: found }: { readonly errorCode: number; readonly offset: Int64 },
     now: Now,
@@ -129,6 +141,7 @@ export class FollowedPartition {
     this.assertFollows();
     if (errorCode !== errorCodes.NONE) return this.failed(errorCode);
     if (!isOffset(found)) return 'retry';
+
     const asked = this.#missing;
     const { logEndOffset } = this.#log;
     this.#missing = undefined;
@@ -137,6 +150,7 @@ export class FollowedPartition {
       this.#missing = EARLIEST;
       return 'progress';
     }
+
     if (found <= logEndOffset) return 'progress';
     const refused = this.#log.restartAt(offset(found), now); // REP-002
     return refused === undefined ? 'truncated' : 'stopped';
@@ -149,7 +163,10 @@ export class FollowedPartition {
     );
   }
 
-  /** A damaged batch in the leader's log stops the replication for good. */
+  /**
+   * Warns once that the log has refused a fetched batch. A damaged batch in the leader's log stops the
+   * replication for good.
+   */
   #warnOfRefusal(reason: string): void {
     if (this.#hasWarned || this.#log.offline) return;
     this.#hasWarned = true;
@@ -159,8 +176,12 @@ export class FollowedPartition {
     );
   }
 
-  /** Applies the leader's high watermark and log start offset, limited to the local log. @requirement REP-012 */
-  #follow(highWatermark: Int64, logStartOffset: Int64): boolean {
+  /**
+   * Applies the leader's high watermark and log start offset, limited to the local log. Returns whether the
+   * high watermark has changed.
+   * @requirement REP-012
+   */
+  #adoptLeaderOffsets(highWatermark: Int64, logStartOffset: Int64): boolean {
     const log = this.#log;
     const before = log.highWatermark;
     if (isOffset(highWatermark)) log.updateHighWatermark(offset(highWatermark));
@@ -187,13 +208,15 @@ export class FollowedPartition {
   }
 
   /**
-   * The leader has deleted the end of the common epoch, and names its log start offset instead. Uncommitted records
-   * below it may differ from the deleted ones, so neither they nor their producers may stay.
+   * Whether the logs may diverge below the leader's log start offset. The leader has then deleted the end of
+   * the common epoch, and names its log start offset instead. Uncommitted records below it may differ from
+   * the deleted ones, so neither they nor their producers may stay.
    */
   #divergesBelowStart(leaderEnd: number, leaderStart: Int64): boolean {
     return leaderEnd === leaderStart && this.#log.highWatermark < leaderEnd;
   }
 
+  /** Truncates the log. The effect is `retry` if nothing has changed, and `stopped` if the log refuses. */
   #truncate(to: Offset, now: Now): Effect {
     const { logEndOffset, latestEpoch } = this.#log;
     const refused = this.#log.truncateTo(to, now);
@@ -202,7 +225,10 @@ export class FollowedPartition {
     return isSame ? 'retry' : 'truncated'; // A faulty leader could repeat this response forever.
   }
 
-  /** The effect of an error response. */
+  /**
+   * Handles an error code: after OFFSET_OUT_OF_RANGE it asks for the leader's end next, a fenced epoch or an
+   * offline log stops the partition, and any other error is retried.
+   */
   failed(errorCode: number): Effect {
     switch (errorCode) {
       case errorCodes.OFFSET_OUT_OF_RANGE:
@@ -216,5 +242,5 @@ export class FollowedPartition {
   }
 }
 
-/** A faulty leader may send any number. */
+/** Whether the value is a non-negative safe integer. A faulty leader may send any number. */
 export const isOffset = (value: Int64): value is number => typeof value === 'number' && value >= 0;

@@ -51,12 +51,16 @@ export class FollowerSession {
     return Array.from(this.#asked.values(), ({ followed }) => followed);
   }
 
+  /** Marks a partition whose response was not applied, so that the next request for it is a full fetch. */
   doubt(key: string): void {
     const asked = this.#asked.get(key);
     if (asked !== undefined) asked.isDoubtful = true;
   }
 
-  /** The request for these partitions and no others. @requirement REP-016 REP-024 */
+  /**
+   * Builds the full or incremental request for exactly these partitions, and remembers their positions.
+   * @requirement REP-016 REP-024
+   */
   next(wanted: readonly FollowedPartition[], partitionMaxBytes: number): SessionRequest {
     const changed = this.#epoch === FIRST_EPOCH ? undefined : this.#changed(wanted);
     const isFull = changed === undefined;
@@ -65,11 +69,13 @@ export class FollowerSession {
       this.#usesTopicIds = wanted.every(hasTopicId);
       this.#asked.clear();
     }
+
     const listed = (changed ?? wanted).map((followed): Asked => {
       const asked = { followed, position: followed.position(partitionMaxBytes) };
       this.#asked.set(followed.partition.key, asked);
       return asked;
     });
+
     const fields = {
       sessionId: this.#id,
       sessionEpoch: this.#epoch,
@@ -85,7 +91,11 @@ export class FollowerSession {
     return { fields, isFull: false, usesTopicIds: this.#usesTopicIds };
   }
 
-  /** True if the response can be used. Without one it is unknown whether the leader has continued the session. @requirement REP-017 */
+  /**
+   * Advances the session after a successful response, and returns true. After an error it begins a new
+   * session, and also without a response: it is then unknown whether the leader has continued the old one.
+   * @requirement REP-017
+   */
   answered(response: Pick<Messages['FetchResponse'], 'errorCode' | 'sessionId'> | undefined): boolean {
     const isAccepted = response?.errorCode === errorCodes.NONE;
     if (isAccepted) this.#id = response.sessionId;
@@ -104,14 +114,15 @@ export class FollowerSession {
     for (const followed of wanted) {
       const asked = this.#asked.get(followed.partition.key);
       // A different object means a recreated topic, or a replica that was removed and added again.
-      if (asked?.isDoubtful || (asked !== undefined && asked.followed.partition !== followed.partition))
-        return undefined;
+      const isReplaced = asked !== undefined && asked.followed.partition !== followed.partition;
+      if (asked?.isDoubtful || isReplaced) return undefined;
       if (asked?.followed !== followed || !followed.isAt(asked.position)) changed.push(followed);
       if (!hasTopicId(followed)) usesTopicIds = false;
     }
     return usesTopicIds === this.#usesTopicIds ? changed : undefined;
   }
 
+  /** Removes the partitions that are no longer wanted from the session, and returns them. */
   #forgetOthers(wanted: readonly FollowedPartition[]): Asked[] {
     if (this.#asked.size === wanted.length) return []; // The session has all that are wanted, and no others.
     const kept = new Set(wanted.map(({ partition }) => partition.key));
@@ -124,7 +135,7 @@ export class FollowerSession {
 
 const hasTopicId = ({ partition }: FollowedPartition): boolean => partition.topicId !== ZERO_UUID;
 
-/** Requests group partitions by topic. */
+/** Groups the partitions by topic, as a request lists them. */
 function byTopic<T>(all: readonly Asked[], entryOf: (asked: Asked) => T) {
   const topics = new Map<string, { topic: string; topicId: string; partitions: T[] }>();
   for (const asked of all) {

@@ -10,7 +10,10 @@ import type { Draft, Messages } from '../../core/protocol/codec.ts';
 export type FollowerApi = 'Fetch' | 'ListOffsets' | 'OffsetForLeaderEpoch';
 
 export interface PeerChannel {
-  /** `answered` is called once. Bytes in the answer are valid only until it returns. */
+  /**
+   * Sends a request to the leader. `answered` is called once. Bytes in the answer are valid only until it
+   * returns.
+   */
   ask<Api extends FollowerApi>(
     api: Api,
     version: number,

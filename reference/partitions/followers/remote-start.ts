@@ -24,7 +24,7 @@ export type StartStep =
   | { readonly asks: 'state'; readonly segment: RemoteSegment };
 
 export class RemoteStart {
-  /** The leader's, from its response with that error. */
+  /** The leader's log start offset, from its response with that error. */
   readonly logStartOffset: Offset;
   step: StartStep;
   readonly #segmentsWith: (at: Offset) => RemoteSegment[];
@@ -42,6 +42,10 @@ export class RemoteStart {
     this.step = { asks: 'offset', timestamp: this.#timestamp };
   }
 
+  /**
+   * Takes the offset from ListOffsets, finds the segments with the last remote offset, and asks about the
+   * first of them next. Returns false if the attempt cannot go on.
+   */
   foundOffset(found: number): boolean {
     const lastRemote = this.#timestamp === EARLIEST_LOCAL_TIMESTAMP ? found - 1 : found;
     if (lastRemote < this.logStartOffset) return false;
@@ -49,7 +53,12 @@ export class RemoteStart {
     return this.#candidates.length > 0 && this.#tryNext();
   }
 
-  /** Two logs with the same epoch at an offset are equal up to it. @requirement TIR-047 */
+  /**
+   * Accepts the candidate segment if the leader's log has its last epoch up to its end, and otherwise tries
+   * the next one. Two logs with the same epoch at an offset are equal up to it. Returns false if the attempt
+   * cannot go on.
+   * @requirement TIR-047
+   */
   foundEpochEnd({ leaderEpoch, endOffset }: EpochEndOffset): boolean {
     if (this.step.asks !== 'epoch') return false;
     const { epoch, segment } = this.step;
@@ -58,6 +67,10 @@ export class RemoteStart {
     return true;
   }
 
+  /**
+   * Sets the next step: checking the next candidate segment, or else asking for the last tiered offset.
+   * Returns false if neither is left.
+   */
   #tryNext(): boolean {
     const segment = this.#candidates.shift();
     if (segment !== undefined) {

@@ -30,7 +30,7 @@ export class RemoteStarts {
     this.#config = config;
   }
 
-  /** `undefined` for a partition that fetches. */
+  /** The next step of the partition's attempt, or `undefined` for a partition that fetches. */
   stepOf(followed: FollowedPartition): StartStep | undefined {
     return this.#attempts.get(followed)?.step;
   }
@@ -45,6 +45,7 @@ export class RemoteStarts {
     const { log } = partition;
     const reader = this.#reader;
     if (reader === undefined || !log.config.tiered || !isOffset(logStartOffset)) return false;
+
     const config = this.#config();
     const isEnabled =
       config.definition(LAST_TIERED_OFFSET) !== undefined && config.boolean(LAST_TIERED_OFFSET);
@@ -82,6 +83,7 @@ export class RemoteStarts {
     return refused === undefined ? 'truncated' : followed.failed(refused.error);
   }
 
+  /** Takes one step of the attempt. If the response is an error or the step fails, it ends the attempt. */
   #continue(followed: FollowedPartition, errorCode: number, step: (start: RemoteStart) => boolean): Effect {
     const start = this.#attempts.get(followed);
     if (errorCode === errorCodes.NONE && start !== undefined && step(start)) return 'progress';

@@ -37,11 +37,11 @@ export interface FetcherOptions {
   readonly replicas: ReplicaManager;
   readonly channel: PeerChannel;
   readonly config: () => BrokerConfig;
-  /** Of this broker; −1 while it is not registered. */
+  /** The epoch of this broker; −1 while it is not registered. */
   readonly brokerEpoch: () => number;
-  /** Of all fetchers of this node. */
+  /** Shared by all fetchers of this node. */
   readonly throttle: ReplicationThrottle;
-  /** Of a broker with tiered storage. */
+  /** Set only on a broker with tiered storage. */
   readonly remoteReader?: RemoteReader | undefined;
 }
 
@@ -65,6 +65,7 @@ export class ReplicaFetcher {
     this.#remoteStarts = new RemoteStarts(options.remoteReader, options.config);
   }
 
+  /** The number of partitions that it follows. */
   get size(): number {
     return this.#followed.size;
   }
@@ -78,6 +79,7 @@ export class ReplicaFetcher {
     this.#idleAtChanges = undefined;
   }
 
+  /** Stops fetching the partition, and cancels its download from the remote tier. */
   forget(key: string): void {
     this.#followed.delete(key);
     this.#idleAtChanges = undefined;
@@ -99,6 +101,10 @@ export class ReplicaFetcher {
     return next;
   }
 
+  /**
+   * Sends the next request for the ready partitions, unless one is in flight. ListOffsets goes before
+   * OffsetForLeaderEpoch, and that before Fetch.
+   */
   turn(now: Now): void {
     if (this.#isAsking) return;
     this.#holdBack(now);
@@ -106,12 +112,13 @@ export class ReplicaFetcher {
       this.#send(this.#session.repeat(), now);
       return;
     }
+
     const ready = [...this.#followed.values()].filter(
       (followed) => followed.readyAt <= now.monotonicMs && !this.#isDownloading(followed),
     );
     const lost = ready.filter((followed) => this.#timestampToFind(followed) !== undefined);
     const starting = ready.filter((followed) => this.#remoteStarts.stepOf(followed)?.asks === 'epoch');
-    if (lost.length > 0) this.#findEnds(lost, now);
+    if (lost.length > 0) this.#listOffsets(lost, now);
     else if (starting.length > 0) this.#findEpochEnds(starting, now);
     else if (ready.length > 0) this.#fetch(ready, now);
   }
@@ -120,7 +127,9 @@ export class ReplicaFetcher {
     return this.#remoteStarts.stepOf(followed)?.asks === 'state';
   }
 
-  /** Set while the partition's next request is ListOffsets. */
+  /**
+   * The timestamp that the partition needs from ListOffsets, or `undefined` if its next request is another.
+   */
   #timestampToFind(followed: FollowedPartition): number | undefined {
     const step = this.#remoteStarts.stepOf(followed);
     return step?.asks === 'offset' ? step.timestamp : followed.missingEnd;
@@ -140,6 +149,7 @@ export class ReplicaFetcher {
     }
   }
 
+  /** Sends the session's next Fetch for these partitions. */
   #fetch(ready: readonly FollowedPartition[], now: Now): void {
     const { replicas, config } = this.#options;
     const partitionMaxBytes = config().number('replica.fetch.max.bytes');
@@ -147,6 +157,7 @@ export class ReplicaFetcher {
     this.#send(this.#session.next(ready, partitionMaxBytes), now);
   }
 
+  /** Builds a Fetch request around the fields of the session, and sends it to the leader. */
   #send({ fields, isFull, usesTopicIds }: SessionRequest, now: Now): void {
     const { nodeId, channel, config, brokerEpoch } = this.#options;
     const settings = config();
@@ -162,32 +173,51 @@ export class ReplicaFetcher {
       rackId: '',
       ...fields,
     };
+
     const newest = settings.layers.release === '3.9.2' ? FETCH_VERSION_3_9 : FETCH_VERSION;
     const version = usesTopicIds ? newest : FETCH_VERSION_WITH_NAMES;
     this.#isAsking = true;
-    channel.ask('Fetch', version, request, (answer, then) => this.#fetched(isFull, answer, then), now);
+    channel.ask(
+      'Fetch',
+      version,
+      request,
+      (answer, then) => this.#handleFetchResponse(isFull, answer, then),
+      now,
+    );
   }
 
-  #fetched(isFull: boolean, answer: Messages['FetchResponse'] | undefined, now: Now): void {
+  /**
+   * Applies a Fetch response to the session and its partitions. The partitions back off if there is no
+   * response, or if a full one omits them.
+   */
+  #handleFetchResponse(isFull: boolean, answer: Messages['FetchResponse'] | undefined, now: Now): void {
     this.#isAsking = false;
     const isEmpty = answer?.errorCode === errorCodes.NONE && answer.responses.length === 0;
     if (isFull || !isEmpty || answer.sessionId === NO_SESSION) this.#idleAtChanges = undefined;
+
     const effects = new Map<FollowedPartition, Effect>();
     if (this.#session.answered(answer)) {
       for (const { topic, topicId, partitions } of answer!.responses) {
         const name = topic || this.#options.replicas.topicName(topicId);
-        for (const data of partitions) this.#take(`${name}-${data.partitionIndex}`, data, effects, now);
+        for (const data of partitions)
+          this.#applyPartitionData(`${name}-${data.partitionIndex}`, data, effects, now);
       }
     }
+
     // A session that the leader has lost is replaced without a backoff.
     if (isFull || answer === undefined)
       for (const followed of this.#session.followed())
         if (!effects.has(followed)) effects.set(followed, 'retry');
-    this.#apply(effects, now);
+    this.#applyEffects(effects, now);
   }
 
   /** Applies the response for one partition. Duplicates and partitions that were not requested are ignored. */
-  #take(key: string, data: PartitionData, effects: Map<FollowedPartition, Effect>, now: Now): void {
+  #applyPartitionData(
+    key: string,
+    data: PartitionData,
+    effects: Map<FollowedPartition, Effect>,
+    now: Now,
+  ): void {
     const asked = this.#session.asked(key);
     if (asked === undefined || effects.has(asked.followed)) return;
     const { followed, position } = asked;
@@ -201,7 +231,11 @@ export class ReplicaFetcher {
     this.#options.throttle.record(followed.partition.log, data.records?.length ?? 0, now);
   }
 
-  #findEnds(lost: readonly FollowedPartition[], now: Now): void {
+  /**
+   * Sends ListOffsets for partitions that are out of range or start in the remote tier, and applies the
+   * response.
+   */
+  #listOffsets(lost: readonly FollowedPartition[], now: Now): void {
     const { nodeId, channel } = this.#options;
     const waiting = new Map(lost.map((followed) => [followed.partition.key, followed]));
     const topics = lost.map((followed) => {
@@ -212,6 +246,7 @@ export class ReplicaFetcher {
         partitions: [{ partitionIndex: partition, currentLeaderEpoch: followed.epoch, timestamp }],
       };
     });
+
     this.#isAsking = true;
     const request = { replicaId: nodeId, isolationLevel: 0, topics };
     channel.ask(
@@ -232,12 +267,13 @@ export class ReplicaFetcher {
             );
           }
         }
-        this.#apply(effects, then);
+        this.#applyEffects(effects, then);
       },
       now,
     );
   }
 
+  /** Sends OffsetForLeaderEpoch for partitions that check a remote segment, and applies the response. */
   #findEpochEnds(starting: readonly FollowedPartition[], now: Now): void {
     const { nodeId, channel } = this.#options;
     const waiting = new Map(starting.map((followed) => [followed.partition.key, followed]));
@@ -248,6 +284,7 @@ export class ReplicaFetcher {
         ? { topic, partitions: [{ partition, currentLeaderEpoch: followed.epoch, leaderEpoch: step.epoch }] }
         : [];
     });
+
     const answered = (answer: Messages['OffsetForLeaderEpochResponse'] | undefined, then: Now): void => {
       this.#isAsking = false;
       const effects = new Map<FollowedPartition, Effect>(starting.map((followed) => [followed, 'retry']));
@@ -259,17 +296,19 @@ export class ReplicaFetcher {
             effects.set(followed, this.#remoteStarts.foundEpochEnd(followed, found));
         }
       }
-      this.#apply(effects, then);
+      this.#applyEffects(effects, then);
     };
+
     this.#isAsking = true;
     channel.ask('OffsetForLeaderEpoch', LEADER_EPOCH_VERSION, { replicaId: nodeId, topics }, answered, now);
   }
 
+  /** Downloads the epochs and producers at the end of a remote segment, and then restarts the log there. */
   #download(followed: FollowedPartition, segment: RemoteSegment): void {
     const { partition } = followed;
     const task = this.#options.remoteReader!.stateAfter(partition, segment, (state, now) => {
       this.#downloads.delete(partition.key);
-      this.#apply(new Map([[followed, this.#remoteStarts.foundState(followed, state, now)]]), now);
+      this.#applyEffects(new Map([[followed, this.#remoteStarts.foundState(followed, state, now)]]), now);
     });
     this.#downloads.set(partition.key, task);
   }
@@ -279,11 +318,16 @@ export class ReplicaFetcher {
     return this.#followed.get(followed.partition.key) === followed;
   }
 
-  /** @requirement REP-003 */
-  #apply(effects: ReadonlyMap<FollowedPartition, Effect>, now: Now): void {
+  /**
+   * Carries out the effects of a response, and sends the next request. A partition backs off, is dropped, has
+   * its truncation reported, or moves to the end of the order and wakes its consumers.
+   * @requirement REP-003
+   */
+  #applyEffects(effects: ReadonlyMap<FollowedPartition, Effect>, now: Now): void {
     const { replicas, config } = this.#options;
     const retryAt = later(now.monotonicMs, config().number('replica.fetch.backoff.ms'));
     const truncated = [];
+
     for (const [followed, effect] of effects) {
       if (!this.#isCurrent(followed)) continue;
       const { partition } = followed;
@@ -300,6 +344,7 @@ export class ReplicaFetcher {
         if (step?.asks === 'state') this.#download(followed, step.segment);
       }
     }
+
     if (truncated.length > 0) replicas.logs.truncated(truncated, now);
     replicas.logs.checkpointLogStarts(); // The leader completes DeleteRecords when the next Fetch reports them.
     this.turn(now); // The next request goes out at once: acks=all waits for the offsets in it.

@@ -14,7 +14,11 @@ export interface ReadableFollower {
   readonly lastCaughtUpMs: number;
 }
 
-/** @requirement FET-034 FET-040 */
+/**
+ * Returns the most advanced follower in the client's rack. Returns `undefined`, which means the leader, if
+ * there is none, if the leader is in that rack, or if the client names no rack.
+ * @requirement FET-034 FET-040
+ */
 export function closestReplica(
   clientRack: string,
   leaderRack: string | null | undefined,

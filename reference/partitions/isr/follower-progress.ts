@@ -26,7 +26,10 @@ export class FollowerProgress {
   #lastCaughtUpMs: number;
   #idle: IdleFetches | undefined;
 
-  /** A replica that is in the ISR at the election counts as caught up at that time. */
+  /**
+   * Begins with an unknown position. A replica that is in the ISR at the election counts as caught up at that
+   * time.
+   */
   constructor(inSync: boolean, nowMs: number) {
     this.#lastCaughtUpMs = inSync ? nowMs : Number.NEGATIVE_INFINITY;
   }
@@ -47,11 +50,15 @@ export class FollowerProgress {
     return this.#idle?.lastFetchMs ?? this.#lastCaughtUpMs;
   }
 
-  /** The follower is at the log end offset, and its further fetches from there are noted only in `fetches`. */
+  /**
+   * Takes the caught-up time from `fetches` until the next normal Fetch. The follower must be at the log end
+   * offset.
+   */
   markIdle(fetches: IdleFetches): void {
     this.#idle = fetches;
   }
 
+  /** Whether the follower's last Fetch had exactly this position. */
   isAt({ fetchOffset, logStartOffset, brokerEpoch }: FollowerPosition): boolean {
     const known = this.#position;
     return (
@@ -62,8 +69,9 @@ export class FollowerProgress {
   }
 
   /**
-   * A follower of a busy partition never reaches the end, but it is caught up if it now has everything that the leader
-   * had at its last Fetch.
+   * Records the position of a Fetch, and updates the time at which the follower was last caught up. A
+   * follower of a busy partition never reaches the end, but it is caught up if it now has everything that the
+   * leader had at its last Fetch.
    */
   fetched(position: FollowerPosition, leaderEndOffset: number, nowMs: number): void {
     const { fetchOffset } = position;
@@ -77,7 +85,10 @@ export class FollowerProgress {
     this.#lastFetchMs = nowMs;
   }
 
-  /** @requirement ISR-001 */
+  /**
+   * Whether the follower is at the leader's log end offset, or was caught up within `lagTimeMaxMs`.
+   * @requirement ISR-001
+   */
   isCaughtUp(leaderEndOffset: number, nowMs: number, lagTimeMaxMs: number): boolean {
     return this.logEndOffset === leaderEndOffset || nowMs - this.lastCaughtUpMs <= lagTimeMaxMs;
   }

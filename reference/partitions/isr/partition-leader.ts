@@ -50,7 +50,9 @@ export class PartitionLeader {
   readonly #context: LeaderContext;
   #followers: ReadonlyMap<number, FollowerProgress> = NO_FOLLOWERS;
   #image: PartitionImage;
+  /** The one proposal whose outcome is not known yet. */
   #pending: IsrProposal | undefined;
+  /** The committed ISR together with that of the pending proposal. */
   #maximalIsr: readonly number[];
   /** The highest high watermark of this leadership. */
   #highWatermark = 0;
@@ -65,7 +67,7 @@ export class PartitionLeader {
     this.#followReplicas(nowMs);
   }
 
-  /** As the controller has committed it. */
+  /** The ISR as the controller has committed it. */
   get isr(): readonly number[] {
     return this.#image.isr;
   }
@@ -119,7 +121,10 @@ export class PartitionLeader {
     return follower !== undefined;
   }
 
-  /** Like `fetchedAgain`, for a follower at the log end offset: until its next normal Fetch it is caught up at the time in `fetches`. */
+  /**
+   * Marks an in-sync follower as idle if its position is unchanged and at the log end offset, and returns
+   * whether it did. Until its next normal Fetch the follower is caught up at the time in `fetches`.
+   */
   markIdle(replicaId: number, position: FollowerPosition, log: PartitionLog, fetches: IdleFetches): boolean {
     const follower = this.#unchangedFollower(replicaId, position, log);
     if (follower === undefined || position.fetchOffset !== log.logEndOffset) return false;
@@ -127,6 +132,10 @@ export class PartitionLeader {
     return true;
   }
 
+  /**
+   * Returns the follower if its Fetch changes nothing: it is in the ISR, has the same position as before, and
+   * all records are committed.
+   */
   #unchangedFollower(
     id: number,
     position: FollowerPosition,
@@ -160,8 +169,13 @@ export class PartitionLeader {
     if (kept.length < this.isr.length) this.#propose(kept, log, now);
   }
 
+  /**
+   * Handles the controller's answer to the pending proposal. It adopts an accepted ISR and withdraws a
+   * refused proposal. After other errors it waits for newer metadata, or sends the proposal again.
+   */
   answered(proposal: IsrProposal, answer: IsrAnswer, now: Now): void {
     if (proposal !== this.#pending) return; // The metadata has arrived first, or the proposal is from an earlier leader epoch.
+
     const { errorCode, leaderEpoch, partitionEpoch, isr } = answer;
     if (errorCode === errorCodes.NONE) {
       const isNewer = partitionEpoch >= this.#image.partitionEpoch;
@@ -183,9 +197,11 @@ export class PartitionLeader {
   advanceHighWatermark(log: PartitionLog, now: Now): boolean {
     assert(log.logEndOffset >= this.startOffset, 'the log of a leader is never truncated');
     assert(log.highWatermark >= this.#highWatermark, 'the high watermark of a leader never goes back');
+
     // OURS: in ZooKeeper mode a reassignment removes a replica before it shrinks the ISR. Until then a new controller could still elect it.
     if (this.isr.some((id) => !this.#image.replicas.includes(id))) return false;
     if (this.partitionEpoch < this.#awaitedEpoch) return false;
+
     const next = nextHighWatermark({
       highWatermark: log.highWatermark,
       logEndOffset: log.logEndOffset,
@@ -231,23 +247,33 @@ export class PartitionLeader {
     return follower.isCaughtUp(log.logEndOffset, nowMs, this.#context.lagTimeMaxMs());
   }
 
-  /** @requirement ISR-007 */
+  /**
+   * Whether the follower may join the ISR: its broker is registered, not fenced and not shutting down, and
+   * its last Fetch had no other broker epoch than the registration.
+   * @requirement ISR-007
+   */
   #isEligible(id: number, { brokerEpoch }: FollowerProgress): boolean {
     const broker = this.#context.broker(id);
     if (broker === undefined || broker.fenced || broker.inControlledShutdown) return false;
     return brokerEpoch === -1 || broker.epoch === UNKNOWN_EPOCH || brokerEpoch === broker.epoch;
   }
 
+  /**
+   * Sends a new ISR to the controller, and widens the maximal ISR. It does nothing while a proposal is
+   * pending.
+   */
   #propose(isr: readonly number[], { topic, topicId = ZERO_UUID }: PartitionLog, now: Now): void {
     const { isr: port, nodeId, broker } = this.#context;
     // With two open proposals the leader would not know which replicas the controller may count as in sync.
     if (port === undefined || this.#pending !== undefined) return; // ISR-006
+
     const changed = [...isr, ...this.isr].filter((id) => isr.includes(id) !== this.isr.includes(id));
     assert(
       changed.length > 0 &&
         changed.every((id) => this.#followers.has(id) || (id !== nodeId && this.isr.includes(id))),
       'a leader proposes to add or remove followers, and never itself',
     );
+
     const { partition, leaderEpoch, partitionEpoch } = this.#image;
     const epochOf = (id: number): number => {
       const registered = broker(id)?.epoch;
@@ -263,12 +289,14 @@ export class PartitionLeader {
       recoveryState: 0,
       isr: isr.map((brokerId) => ({ brokerId, brokerEpoch: epochOf(brokerId) })),
     };
+
     this.#pending = proposal;
     // The controller may elect a joining replica, or keep a leaving one, before its response arrives: both must have every record.
     this.#maximalIsr = [...new Set([...this.isr, ...isr])]; // ISR-004
     port.propose(proposal, now);
   }
 
+  /** Adopts a state that the controller has committed, and forgets the pending proposal. */
   #commit(image: PartitionImage): void {
     assert(image.leaderEpoch === this.#image.leaderEpoch, 'a leadership has one leader epoch');
     assert(image.partitionEpoch >= this.#image.partitionEpoch, 'an ISR never replaces a newer one');

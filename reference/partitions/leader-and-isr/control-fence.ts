@@ -28,7 +28,10 @@ export class ControlFence {
   /** The epochs of the last request that was accepted. */
   #lastEpochs = '';
 
-  /** `kraftEpoch`: that of the registration with the KRaft controllers, of a broker that migrates. */
+  /**
+   * Begins at controller epoch 0. A broker that migrates also passes `kraftEpoch`, the epoch of its
+   * registration with the KRaft controllers.
+   */
   constructor(brokerEpoch: () => number, kraftEpoch?: () => number) {
     this.#brokerEpoch = brokerEpoch;
     this.#kraftEpoch = kraftEpoch;
@@ -38,7 +41,10 @@ export class ControlFence {
     return this.#controllerEpoch;
   }
 
-  /** NONE, or the error with which the whole request is rejected. */
+  /**
+   * Checks the broker epoch and the controller epoch, and adopts the latter if both are valid. Returns NONE,
+   * or the error with which the whole request is rejected.
+   */
   check({ isKRaftController, controllerEpoch, brokerEpoch }: ControlRequest): number {
     const ownEpoch = this.#ownEpochFor(isKRaftController);
     if (ownEpoch === undefined) return errorCodes.INVALID_REQUEST;
@@ -46,17 +52,23 @@ export class ControlFence {
     if (life !== 'NONE') return errorCodes[life]; // CTL-010
     const controller = fenced('control.controllerEpoch', controllerEpoch, this.#controllerEpoch);
     if (controller === 'NONE') this.#controllerEpoch = controllerEpoch; // CTL-011
-    if (controller === 'NONE') this.#accepted(`${controllerEpoch} ${brokerEpoch}`);
+    if (controller === 'NONE') this.#noteAcceptedEpochs(`${controllerEpoch} ${brokerEpoch}`);
     return errorCodes[controller];
   }
 
-  /** A controller repeats leader epochs on purpose after its election, and after this broker has registered again. */
-  #accepted(epochs: string): void {
+  /**
+   * Forgets the obeyed leader epochs if the controller epoch or the broker epoch has changed. A controller
+   * repeats leader epochs on purpose after its election, and after this broker has registered again.
+   */
+  #noteAcceptedEpochs(epochs: string): void {
     if (epochs !== this.#lastEpochs) this.obeyed.clear();
     this.#lastEpochs = epochs;
   }
 
-  /** A broker that migrates has a second broker epoch, from its registration with the KRaft controllers. */
+  /**
+   * Returns the getter of the broker epoch that this kind of controller knows. A broker that migrates has a
+   * second broker epoch, from its registration with the KRaft controllers.
+   */
   #ownEpochFor(isKRaftController: boolean): (() => number) | undefined {
     return isKRaftController ? this.#kraftEpoch : this.#brokerEpoch; // MIG-014
   }

@@ -11,7 +11,9 @@ import { later, type MonotonicMs } from '../../core/base/ids.ts';
 
 export type Sliced = Generator<void, void, Now>;
 
-/** Calls `apply` at least once. */
+/**
+ * Calls `apply` for each slice of the partitions, and pauses between slices. It calls `apply` at least once.
+ */
 export function* inSlices<Partition>(
   partitions: readonly Partition[],
   now: Now,
@@ -31,6 +33,7 @@ export class ControlQueue implements Actor {
   /** A deadline, not mail: the host reads its sockets only when no actor has mail. */
   #wakeAt: MonotonicMs | undefined;
 
+  /** Queues the work, and begins it at once unless earlier work is paused. */
   run(work: Work, now: Now): void {
     this.#waiting.push(work);
     if (this.#paused === undefined) this.#continue(now);
@@ -48,6 +51,7 @@ export class ControlQueue implements Actor {
     if (this.#wakeAt !== undefined && now.monotonicMs >= this.#wakeAt) this.#continue(now);
   }
 
+  /** Runs the paused and the queued work in order. Work that pauses continues a millisecond later. */
   #continue(now: Now): void {
     while (this.#paused !== undefined || this.#waiting.length > 0) {
       const work = this.#paused ?? this.#waiting.shift()!(now);

@@ -40,6 +40,7 @@ const FULL = 2;
 /** From this version on the response names topics by their ids. */
 const FIRST_VERSION_BY_ID = 5;
 
+/** Creates the handler that queues each request, checks its epochs, and applies its partitions in slices. */
 export function leaderAndIsrHandler(context: ControlContext): ApiHandler<'LeaderAndIsr'> {
   return ({ apiVersion, body }, respond, received) =>
     context.queue.run(function* (now) {
@@ -55,6 +56,10 @@ export function leaderAndIsrHandler(context: ControlContext): ApiHandler<'Leader
     }, received);
 }
 
+/**
+ * Validates and applies the states of these partitions, leaders first, and sets their error codes. It also
+ * updates the fetchers and announces the change.
+ */
 function becomeLeaderOrFollower(
   context: ControlContext,
   assigned: readonly Assigned[],
@@ -68,19 +73,24 @@ function becomeLeaderOrFollower(
     if (verdict === undefined) accepted.push(one);
     else one.errorCode = verdict;
   }
+
   const leads = accepted.filter(({ state }) => state.leader === nodeId);
   const follows = accepted.filter(({ state }) => state.leader !== nodeId);
   for (const { topic, partition } of leads) fetchers.stop(topic, partition);
   for (const one of [...leads, ...follows]) one.errorCode = applyPartitionState(context, one, now);
   if (isStopping()) for (const { topic, partition } of follows) fetchers.stop(topic, partition);
   else fetchers.follow(follows, now);
+
   const delta = new MetadataDelta();
   for (const { topic, partition } of accepted)
     delta.partitionChanged(context.replicas.topicId(topic) ?? ZERO_UUID, partition);
   changed(delta, now);
 }
 
-/** Only a higher leader epoch changes a partition. Returns `undefined` for such a state, and otherwise the code to answer with. */
+/**
+ * Returns `undefined` if the state is to be applied, and otherwise the code to answer with. Only a higher
+ * leader epoch changes a partition.
+ */
 function validatePartitionState(
   context: ControlContext,
   assigned: Assigned,
@@ -93,10 +103,12 @@ function validatePartitionState(
   const known = found instanceof Partition ? found : undefined;
   if (found === errorCodes.KAFKA_STORAGE_ERROR || known?.log.offline === true)
     return errorCodes.KAFKA_STORAGE_ERROR;
+
   const knownId = known?.topicId ?? ZERO_UUID;
   const hasId = topicId !== ZERO_UUID;
   const hadId = knownId !== ZERO_UUID;
   if (hasId && hadId && topicId !== knownId) return errorCodes.INCONSISTENT_TOPIC_ID; // CTL-013
+
   const epoch = known?.leaderEpoch ?? fence.obeyed.of(topicId, partition);
   if (state.leaderEpoch > epoch || isRepeatedInMigration(state, epoch, isKRaftController))
     return state.replicas.includes(nodeId) ? undefined : errorCodes.UNKNOWN_TOPIC_OR_PARTITION; // CTL-014
@@ -115,6 +127,7 @@ function applyPartitionState(
   const partition = replicas.open(identityOf(replicas, assigned), number, now, state.isNew);
   if (partition === undefined) return errorCodes.KAFKA_STORAGE_ERROR;
   fence.obeyed.add(assigned.topicId, number, state.leaderEpoch);
+
   const hasLeader = state.leader === nodeId || cache.image.brokers.has(state.leader);
   // The AlterPartition response may have arrived before this request.
   if (!hasLeader || state.partitionEpoch < partition.partitionEpoch) return errorCodes.NONE;
@@ -123,7 +136,10 @@ function applyPartitionState(
   return failed?.error ?? errorCodes.NONE;
 }
 
-/** The topic with the id that either side knows. */
+/**
+ * Returns the topic with the id that the request or this broker knows. A local topic or log without an id
+ * gets that of the request.
+ */
 function identityOf(replicas: ReplicaManager, { topic, topicId, partition }: Assigned): TopicIdentity {
   const log = replicas.logs.get(topic, partition);
   if (topicId === ZERO_UUID) return { name: topic, id: log?.topicId ?? replicas.topicId(topic) ?? ZERO_UUID };
@@ -144,7 +160,11 @@ const imageOf = (state: PartitionState): PartitionImage => ({
   directories: [],
 });
 
-/** If a partition occurs twice, the later state wins. @requirement CTL-016 */
+/**
+ * Lists the partitions of a request of any version, each with `errorCode` as its result. If a partition
+ * occurs twice, the later state wins.
+ * @requirement CTL-016
+ */
 function partitionsIn(
   { ungroupedPartitionStates, topicStates }: LeaderAndIsr,
   errorCode: number,
@@ -161,6 +181,9 @@ function partitionsIn(
   return [...assigned.values()];
 }
 
+/**
+ * The error codes of the partitions in the form of the response: by topic id, or by name before version 5.
+ */
 function resultsOf(assigned: readonly Assigned[], apiVersion: number): Answer {
   if (apiVersion < FIRST_VERSION_BY_ID) return resultsByName(assigned);
   const topics = new Map<string, { partitionIndex: number; errorCode: number }[]>();
@@ -182,12 +205,15 @@ function resultsByName(assigned: readonly Assigned[]): Answer {
   return { partitionErrors };
 }
 
-/** Versions 0 and 1 do not group the partitions by topic, and lack some fields. */
+/** Adds the fields that a state lacks in versions 0 and 1, which do not group the partitions by topic. */
 function fromUngroupedState(state: Omit<UngroupedState, 'topicName'>): PartitionState {
   return { addingReplicas: [], removingReplicas: [], leaderRecoveryState: 0, ...state };
 }
 
-/** The current leader epoch is stale too, unless the controller has begun or ceased to send topic ids, after a change of its protocol. */
+/**
+ * Returns the code for a state that repeats the current leader epoch. It is stale, unless the controller has
+ * begun or ceased to send topic ids, after a change of its protocol. A new id is stored.
+ */
 function sameEpochResult(
   { replicas, nodeId }: ControlContext,
   { topic, topicId, state }: Assigned,
@@ -201,12 +227,12 @@ function sameEpochResult(
   return !hasId && hadId && state.leader !== nodeId ? errorCodes.NONE : errorCodes.STALE_CONTROLLER_EPOCH;
 }
 
-/** During the migration a KRaft controller repeats the leader epochs of its predecessor. */
+/** Whether a KRaft controller repeats the current leader epoch, as it does during the migration. */
 function isRepeatedInMigration(state: PartitionState, epoch: number, isKRaftController: boolean): boolean {
   return isKRaftController && state.leaderEpoch === epoch;
 }
 
-/** Only a KRaft controller says that a request names all replicas of the broker. */
+/** Whether the request says that it names all replicas of the broker. Only a KRaft controller does. */
 function isFullStateOfMigration({ isKRaftController, type }: LeaderAndIsr): boolean {
   return isKRaftController && type === FULL;
 }

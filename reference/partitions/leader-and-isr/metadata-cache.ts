@@ -52,7 +52,7 @@ export class MetadataCache {
     return delta;
   }
 
-  /** A topic with the name of one of these and another id was deleted, too. */
+  /** Removes the topics whose ids are not among these, also those that have the name of one of them. */
   #removeOthers(topics: readonly TopicState[], delta: MetadataDelta): void {
     const named = new Set(topics.map(({ topicId }) => topicId));
     for (const topic of [...this.image.topicsById.values()])
@@ -65,19 +65,22 @@ export class MetadataCache {
     delta.deletedTopics.push(topic);
   }
 
+  /** Stores or deletes the named partitions of a topic, and removes the topic if none is left. */
   #updateTopic({ topicName, topicId, partitionStates }: TopicState, delta: MetadataDelta): void {
-    const topic = this.#topic(topicName, topicId);
+    const topic = this.#findOrAddTopic(topicName, topicId);
     for (const state of partitionStates) {
       if (state.leader === LEADER_DURING_DELETE) topic.partitions.delete(state.partitionIndex);
-      else topic.partitions.set(state.partitionIndex, partitionOf(state));
+      else topic.partitions.set(state.partitionIndex, partitionImageOf(state));
       delta.partitionChanged(topic.id, state.partitionIndex);
     }
     if (topic.partitions.size === 0) this.#remove(topic, delta);
-    else inOrder(topic.partitions);
+    else sortByNumber(topic.partitions);
   }
 
-  /** The topic with this name; a different id replaces its previous one. */
-  #topic(name: string, id: string): MutableTopic {
+  /**
+   * Returns the topic with this name, and creates it if necessary. A different id replaces its previous one.
+   */
+  #findOrAddTopic(name: string, id: string): MutableTopic {
     const { topics, topicsById } = this.image;
     const known = topics.get(name);
     if (known?.id === id) return known;
@@ -89,7 +92,10 @@ export class MetadataCache {
   }
 }
 
-/** Versions before 5 name the topic with each partition. */
+/**
+ * The partition states of a request of any version, grouped by topic. Versions before 5 name the topic with
+ * each partition.
+ */
 function topicsIn({ topicStates, ungroupedPartitionStates }: UpdateMetadata): Iterable<TopicState> {
   const topics = new Map<string, { topicName: string; topicId: string; partitionStates: PartitionState[] }>();
   for (const { topicName, ...state } of ungroupedPartitionStates) {
@@ -100,7 +106,7 @@ function topicsIn({ topicStates, ungroupedPartitionStates }: UpdateMetadata): It
   return [...topicStates, ...topics.values()];
 }
 
-const partitionOf = (state: PartitionState) => ({
+const partitionImageOf = (state: PartitionState) => ({
   partition: state.partitionIndex,
   replicas: state.replicas,
   isr: state.isr,
@@ -111,6 +117,7 @@ const partitionOf = (state: PartitionState) => ({
   offlineReplicas: state.offlineReplicas,
 });
 
+/** Converts a live broker of the request to its image, with the listener for clients first. */
 function brokerOf({
   id,
   rack,
@@ -126,6 +133,7 @@ function brokerOf({
   const first = (listeners.length === 0 ? [only] : listeners).toSorted(
     (one, other) => Number(one.name !== CLIENT_LISTENER) - Number(other.name !== CLIENT_LISTENER),
   );
+
   return {
     id,
     rack,
@@ -138,8 +146,8 @@ function brokerOf({
   };
 }
 
-/** Keeps the partitions of a topic sorted by number. */
-function inOrder<Value>(partitions: ChangeableMap<number, Value>): void {
+/** Sorts the partitions of a topic by number, in place. */
+function sortByNumber<Value>(partitions: ChangeableMap<number, Value>): void {
   const numbers = [...partitions.keys()];
   if (numbers.every((number, at) => at === 0 || numbers[at - 1]! < number)) return;
   const sorted = [...partitions].sort(([one], [other]) => one - other);

@@ -15,11 +15,12 @@ const MOST_PARTITIONS = 100_000;
 export class ObeyedEpochs {
   readonly #epochs = new Map<string, number>();
 
-  /** −1 if none was sent. */
+  /** The latest leader epoch that the controller has sent for the partition, or −1. */
   of(topicId: string, partition: number): number {
     return this.#epochs.get(`${topicId}-${partition}`) ?? NO_LEADER_EPOCH;
   }
 
+  /** Remembers the leader epoch of a partition, if its topic has an id. */
   add(topicId: string, partition: number, leaderEpoch: number): void {
     if (topicId === ZERO_UUID) return; // Without an id the next topic of a name cannot be told from the deleted one.
     const key = `${topicId}-${partition}`;

@@ -29,6 +29,7 @@ interface Stopped {
 const NO_EPOCH = -1;
 const EPOCH_DURING_DELETE = -2;
 
+/** Creates the handler that queues each request, checks its epochs, and stops its partitions in slices. */
 export function stopReplicaHandler(context: ControlContext): ApiHandler<'StopReplica'> {
   const { fence, replicas, changed, queue } = context;
   return ({ body }, respond, received) =>
@@ -39,7 +40,7 @@ export function stopReplicaHandler(context: ControlContext): ApiHandler<'StopRep
         yield* inSlices(partitionsIn(body), now, (slice, then) => {
           const delta = new MetadataDelta();
           for (const one of slice) {
-            const refused = verdictOn(replicas, one);
+            const refused = checkStop(replicas, one);
             if (refused === errorCodes.NONE) {
               delta.partitionChanged(replicas.topicId(one.topic) ?? ZERO_UUID, one.partition);
               stop(context, one, then);
@@ -48,6 +49,7 @@ export function stopReplicaHandler(context: ControlContext): ApiHandler<'StopRep
           }
           changed(delta, then);
         });
+
       respond.answer({ errorCode, partitionErrors });
     }, received);
 }
@@ -75,7 +77,10 @@ function partitionsIn(body: Messages['StopReplicaRequest']): Stopped[] {
   ];
 }
 
-function verdictOn(replicas: ReplicaManager, { topic, partition, leaderEpoch }: Stopped): number {
+/**
+ * Returns NONE if the replica may be stopped, or the error for an offline directory or an older leader epoch.
+ */
+function checkStop(replicas: ReplicaManager, { topic, partition, leaderEpoch }: Stopped): number {
   const found = replicas.find(topic, partition);
   if (!(found instanceof Partition))
     return found === errorCodes.KAFKA_STORAGE_ERROR ? found : errorCodes.NONE; // CTL-022
@@ -84,6 +89,7 @@ function verdictOn(replicas: ReplicaManager, { topic, partition, leaderEpoch }: 
   return errorCodes[fenced('StopReplica.leaderEpoch', given, found.leaderEpoch)]; // CTL-020
 }
 
+/** Stops fetching the partition, deletes its log if the request says so, and wakes the waiting requests. */
 function stop({ replicas, fetchers }: ControlContext, stopped: Stopped, now: Now): void {
   const { topic, partition, isDeleted } = stopped;
   fetchers.stop(topic, partition);

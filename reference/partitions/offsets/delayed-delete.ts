@@ -45,10 +45,12 @@ export class DelayedDelete implements DelayedOperation {
     this.#answer = answer;
   }
 
+  /** Whether each partition has an error, or its low watermark has reached the target. */
   canComplete(): boolean {
     return this.#pending.every((one) => this.#resultOf(one) !== undefined);
   }
 
+  /** Sets the error code and the low watermark of each partition, and responds. Unfinished ones time out. */
   complete(): void {
     for (const one of this.#pending) {
       one.answer.errorCode = this.#resultOf(one) ?? errorCodes.REQUEST_TIMED_OUT; // DRC-008
@@ -57,7 +59,10 @@ export class DelayedDelete implements DelayedOperation {
     this.#answer();
   }
 
-  /** `undefined` while a follower begins earlier. @requirement DRC-007 */
+  /**
+   * The error code of one partition, or `undefined` while a follower's log begins before the target.
+   * @requirement DRC-007
+   */
   #resultOf({ partition, target }: PendingDeletion): number | undefined {
     const current = this.#replicas.find(partition.topic, partition.partition);
     if (current !== partition)

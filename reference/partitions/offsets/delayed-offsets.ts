@@ -46,6 +46,7 @@ export class DelayedOffsets implements DelayedOperation {
     return this.#answers.size === this.#tasks.length;
   }
 
+  /** Cancels the unfinished lookups, and responds, with REQUEST_TIMED_OUT for those. */
   complete(): void {
     for (const task of this.#tasks) task.cancel();
     this.#respond((lookup) => this.#answers.get(lookup) ?? offsetError(errorCodes.REQUEST_TIMED_OUT)); // TIR-037

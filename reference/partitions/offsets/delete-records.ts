@@ -25,7 +25,8 @@ export interface DeletionTarget {
 }
 
 /**
- * Moves the start of one partition. If its followers have to follow first, it is added to `waiting`.
+ * Checks the request for one partition, and raises its log start offset. The partition is added to `waiting`
+ * if its followers have yet to raise theirs.
  */
 export function deleteRecords(
   replicas: ReplicaManager,
@@ -39,11 +40,13 @@ export function deleteRecords(
   if (refused !== errorCodes.NONE) return refusal(refused);
   const { config } = partition.log;
   if (config.compact && !config.delete) return refusal(errorCodes.POLICY_VIOLATION); // DRC-005, RET-015
+
   const target = asked.target === HIGH_WATERMARK ? partition.highWatermark : asked.target; // DRC-004
   // DRC-004: beyond the high watermark, or beyond every offset there can be.
   if (typeof target === 'bigint' || target < 0) return refusal(errorCodes.OFFSET_OUT_OF_RANGE);
   const failed = partition.log.raiseLogStartOffset(offset(target));
   if (failed !== undefined) return refusal(failed.error);
+
   const answer = { errorCode: errorCodes.NONE, lowWatermark: partition.lowWatermark }; // DRC-001, DRC-003
   if (answer.lowWatermark < target) waiting.push({ partition, target, answer }); // DRC-007
   return answer;

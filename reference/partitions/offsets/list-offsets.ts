@@ -73,11 +73,12 @@ const NOTHING: OffsetAnswer = {
   leaderEpoch: NO_LEADER_EPOCH,
 };
 
-/** The answer of a partition that could not be asked. */
+/** An answer with this error code and no offset. */
 export const offsetError = (errorCode: number): OffsetAnswer => ({ ...NOTHING, errorCode });
 
 /**
- * Answers for one partition.
+ * Finds the offset for a time or a special timestamp in one partition. Returns a `RemoteLookup` if the search
+ * must begin in the remote tier.
  */
 export function listOffset(replicas: ReplicaManager, query: OffsetQuery): OffsetAnswer | RemoteLookup {
   // LOF-006
@@ -87,6 +88,7 @@ export function listOffset(replicas: ReplicaManager, query: OffsetQuery): Offset
   const refused = partition.checkLeader(query.currentLeaderEpoch);
   const isServed = refused === errorCodes.NOT_LEADER_OR_FOLLOWER && query.replicaId === DEBUGGER_REPLICA_ID; // LOF-020
   if (refused !== errorCodes.NONE && !isServed) return offsetError(refused); // ISR-026
+
   switch (query.timestamp) {
     case LATEST_TIMESTAMP:
       if (isUncertain(partition, query)) return notAvailable(query); // GUA-022
@@ -127,6 +129,7 @@ export function afterRemoteLookup(
   return found === undefined ? recordByTime(partition, query) : recordAnswer(found, partition, query); // TIR-034
 }
 
+/** An answer with this offset and the leader epoch that the log has there. */
 const offsetAnswer = ({ log }: Partition, offset: number): OffsetAnswer => ({
   ...NOTHING,
   offset,
@@ -142,10 +145,15 @@ function copiedBoundary(partition: Partition, query: OffsetQuery): OffsetAnswer 
   return isUnknown || pending >= boundOf(partition, query) ? NOTHING : offsetAnswer(partition, pending);
 }
 
+/** Answers with the first local record at or after the timestamp, if the client may read it. */
 function recordByTime(partition: Partition, query: OffsetQuery): OffsetAnswer {
   return recordAnswer(partition.log.offsetForTimestamp(query.timestamp), partition, query); // LOF-003
 }
 
+/**
+ * Converts the result of a search to an answer. A record that the client may not read yet counts as not
+ * found, and that is a retriable error while the high watermark is uncertain.
+ */
 function recordAnswer(
   found: TimestampedOffset | LogError | undefined,
   partition: Partition,
@@ -161,12 +169,14 @@ function recordAnswer(
 }
 
 /**
- * A new leader's high watermark may be lower than one that clients have already seen, until its followers have fetched.
+ * Whether a consumer asks a leader that does not know its high watermark yet. A new leader's high watermark
+ * may be lower than one that clients have already seen, until its followers have fetched.
  * @requirement LOF-016
  */
 const isUncertain = (partition: Partition, { replicaId }: OffsetQuery): boolean =>
   replicaId === CONSUMER_REPLICA_ID && !partition.knowsHighWatermark;
 
+/** An answer with OFFSET_NOT_AVAILABLE, or with LEADER_NOT_AVAILABLE in versions that lack that error. */
 const notAvailable = ({ version }: OffsetQuery): OffsetAnswer =>
   offsetError(
     version >= OFFSET_NOT_AVAILABLE_SINCE_VERSION
@@ -180,7 +190,7 @@ function boundOf(partition: Partition, query: OffsetQuery): number {
   return query.readCommitted ? partition.lastStableOffset : partition.highWatermark;
 }
 
-/** A time, or a special value that this version knows. */
+/** Whether the value is a time, or a special timestamp that this version knows. */
 function isKnownTimestamp(timestamp: Int64, version: number): boolean {
   if (timestamp >= 0) return true;
   if (typeof timestamp === 'bigint') return false;

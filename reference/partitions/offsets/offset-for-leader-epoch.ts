@@ -28,7 +28,7 @@ export interface EpochAnswer {
 }
 
 /**
- * Answers for one partition.
+ * Returns where the requested epoch, or the last one before it, ends in the leader's log, or an error.
  * @requirement OLE-001 OLE-003 OLE-004
  */
 export function offsetForLeaderEpoch(replicas: ReplicaManager, query: EpochQuery): EpochAnswer {

@@ -35,22 +35,28 @@ export interface OldStyleAnswer {
 
 const failed = (errorCode: number): OldStyleAnswer => ({ errorCode, oldStyleOffsets: [] });
 
+/** Lists up to `maxNumOffsets` segment boundaries that are not newer than the timestamp, newest first. */
 export function oldStyleOffsets(replicas: ReplicaManager, query: OldStyleQuery): OldStyleAnswer {
   if (query.timestamp < EARLIEST_TIMESTAMP) return failed(errorCodes.UNSUPPORTED_VERSION);
   const partition = replicas.find(query.topic, query.partition);
   if (!(partition instanceof Partition)) return failed(partition); // OLD-028
   const refused = partition.checkLeader(NO_EPOCH);
   if (refused !== errorCodes.NONE) return failed(refused);
+
   const dated = partition.log.logDir.guard(() => datedOffsets(partition, query.wallMs));
   if (isLogError(dated)) return failed(dated.error); // DIR-005
   if (query.maxNumOffsets < 0) return failed(errorCodes.UNKNOWN_SERVER_ERROR); // LOF-015
+
   const upTo = lastNotAfter(dated, query.timestamp);
   const offsets = dated
     .slice(0, upTo + 1)
     .map(({ offset }) => offset)
     .reverse()
     .slice(0, query.maxNumOffsets); // OLD-028
-  return { errorCode: errorCodes.NONE, oldStyleOffsets: visible(offsets, partition, query.replicaId) };
+  return {
+    errorCode: errorCodes.NONE,
+    oldStyleOffsets: limitToHighWatermark(offsets, partition, query.replicaId),
+  };
 }
 
 interface DatedOffset {
@@ -78,7 +84,11 @@ function lastNotAfter(dated: readonly DatedOffset[], timestamp: Int64): number {
 }
 
 /** For a consumer, replaces the offsets above the high watermark by the high watermark. */
-function visible(offsets: readonly number[], partition: Partition, replicaId: number): readonly number[] {
+function limitToHighWatermark(
+  offsets: readonly number[],
+  partition: Partition,
+  replicaId: number,
+): readonly number[] {
   const { highWatermark } = partition;
   if (replicaId !== CONSUMER_REPLICA_ID || offsets.every((offset) => offset <= highWatermark)) return offsets;
   return [highWatermark, ...offsets.filter((offset) => offset <= highWatermark)];

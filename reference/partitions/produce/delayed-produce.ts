@@ -33,11 +33,13 @@ export class DelayedProduce implements DelayedOperation {
     this.#answer = answer;
   }
 
+  /** Whether each partition has replicated its records, or has an error. */
   canComplete(): boolean {
     for (const waiting of this.#waiting) if (this.#resultOf(waiting) === undefined) return false;
     return true;
   }
 
+  /** Sets the error code of each partition, and responds. Those that still wait get REQUEST_TIMED_OUT. */
   complete(_now: Now): void {
     for (const waiting of this.#waiting) {
       // PRD-019: replicated records are a success even if the timeout was 0. PRD-031: the offset stays.
@@ -46,6 +48,7 @@ export class DelayedProduce implements DelayedOperation {
     this.#answer();
   }
 
+  /** The error code of one partition, which may be NONE, or `undefined` while it waits for replication. */
   #resultOf({ partition, requiredOffset }: Waiting): number | undefined {
     const current = this.#replicas.find(partition.topic, partition.partition);
     if (typeof current === 'number') return current; // ISR-024

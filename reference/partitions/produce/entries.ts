@@ -46,19 +46,22 @@ function isOneAscendingTopic(topics: readonly TopicProduceData[]): boolean {
 }
 
 /**
- * Whether the bytes are exactly one batch of format 2 that this version may carry.
+ * Returns a refusal unless the bytes are exactly one batch of format 2 that this version may carry. Before
+ * version 3 it refuses only null records.
  */
 export function checkEntry(entry: PartitionProduceData, version: number): Verdict | undefined {
   const { records, index } = entry;
   // OURS: Apache Kafka never answers null records, and the connection hangs.
   if (records === null) return refused(index, errorCodes.INVALID_RECORD); // PRD-027
   if (version < ONE_BATCH_SINCE_VERSION) return undefined; // OLD-001, OLD-010, OLD-011
+
   const size = batchSizeAt(records, 0);
   if (size < 0) return refused(index, errorCodes.INVALID_RECORD); // PRD-013, PRD-026
   if (magic(records, 0) !== 2) return refused(index, errorCodes.INVALID_RECORD); // PRD-011
   if (version < ZSTD_SINCE_VERSION && compressionOf(records, 0) === 'zstd') {
     return refused(index, errorCodes.UNSUPPORTED_COMPRESSION_TYPE); // PRD-014
   }
+
   const second = batchSizeAt(records, size);
   if (second === END_OF_BATCHES) return undefined; // PRD-012: a truncated tail is ignored.
   // PRD-012, PRD-024

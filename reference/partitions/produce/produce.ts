@@ -25,7 +25,7 @@ import type { ReplicaManager } from '../replication/replica-manager.ts';
 import { checkEntry, withoutDuplicates } from './entries.ts';
 import { beginsAtZero, type Refusals, refusalIn } from './transactional.ts';
 import { appended, refused, refusedByLog, type Verdict } from './verdict.ts';
-import { producersOf, validateRequest, type WholeRequestError } from './whole-request.ts';
+import { validateProducers, validateRequest, type WholeRequestError } from './whole-request.ts';
 
 export interface ProduceCommand {
   readonly version: number;
@@ -78,16 +78,21 @@ const ADMIN_CLIENT_ID = '__admin_client';
 /** From this version on topics are named by id. */
 const TOPIC_IDS_SINCE_VERSION = 13;
 
+/**
+ * Validates a request and appends its records. It returns the verdicts, and does not wait for replication.
+ */
 export function produce(replicas: ReplicaManager, command: ProduceCommand, now: Now): ProduceOutcome {
   const whole = validateRequest(command.topics, command.transactionalId);
   if (whole !== undefined) return allRefused(command.topics, whole);
+
   const topics = withoutDuplicates(command.topics);
   const answers: TopicVerdicts[] = [];
   const entries: Entry[] = [];
   for (const topic of topics) answers.push(checkPartitions(replicas, command, topic, entries));
   if (entries.length === 0) return outcomeOf(answers, [], []); // Invalid acks are then not reported.
-  const producers = producersOf(entries.map((entry) => entry.records));
+  const producers = validateProducers(entries.map((entry) => entry.records));
   if (producers !== undefined) return allRefused(command.topics, producers);
+
   const waiting: Waiting[] = [];
   const touched: Partition[] = [];
   for (const entry of entries) appendEntry(replicas, command, entry, waiting, touched, now); // PRD-008
@@ -104,6 +109,7 @@ function checkPartitions(
   const byId = version >= TOPIC_IDS_SINCE_VERSION;
   const name = byId ? replicas.topicName(topic.topicId) : topic.name;
   const isForbidden = name !== undefined && !mayWrite(name); // ACL-009
+
   const verdicts: Verdict[] = [];
   for (const entry of topic.partitionData) {
     const position = verdicts.length;
@@ -130,7 +136,11 @@ function setResult(entry: Entry, verdict: Verdict): Verdict {
   return verdict;
 }
 
-/** @requirement PRD-022 */
+/**
+ * Makes the remaining checks of one partition, appends its records and sets its verdict. After an append it
+ * adds the partition to `touched`, and with acks=−1 to `waiting`.
+ * @requirement PRD-022
+ */
 function appendEntry(
   replicas: ReplicaManager,
   command: ProduceCommand,
@@ -153,6 +163,7 @@ function appendEntry(
     setResult(entry, refused(index, errorCodes.INVALID_TOPIC_EXCEPTION)); // PRD-015
     return;
   }
+
   const partition = replicas.find(topic, index);
   if (!(partition instanceof Partition)) {
     setResult(entry, refused(index, partition));
@@ -162,16 +173,18 @@ function appendEntry(
     setResult(entry, refused(index, partition.checkLeader(NO_LEADER_EPOCH))); // OLD-010: NONE on the leader, without an offset.
     return;
   }
-  if (isMissingBeginning(partition, records, command.version)) {
+  if (lacksFirstSequence(partition, records, command.version)) {
     setResult(entry, refused(index, errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER));
     return;
   }
+
   const info = partition.append(records, command.acks, now);
   if (isLogError(info)) {
     // PRD-021: the log has changed nothing.
     setResult(entry, refusedByLog(index, info, partition));
     return;
   }
+
   const verdict = setResult(entry, appended(index, info));
   touched.push(partition);
   if (command.acks === -1) {
@@ -179,14 +192,17 @@ function appendEntry(
   }
 }
 
-/** @requirement IDM-018 */
-const isMissingBeginning = ({ log }: Partition, records: Uint8Array, version: number): boolean =>
+/**
+ * Whether a transactional batch of an unknown producer lacks sequence 0, in a version that requires it.
+ * @requirement IDM-018
+ */
+const lacksFirstSequence = ({ log }: Partition, records: Uint8Array, version: number): boolean =>
   beginsAtZero(version) &&
   isTransactional(records, 0) &&
   baseSequence(records, 0) !== 0 &&
   !log.knowsProducer(exactProducerId(records, 0));
 
-/** One code for every partition of the request. */
+/** The outcome in which every partition of the request has the same error. */
 function allRefused(topics: readonly TopicProduceData[], whole: WholeRequestError): ProduceOutcome {
   const answers = topics.map(({ name, topicId, partitionData }) => ({
     name,
@@ -196,6 +212,7 @@ function allRefused(topics: readonly TopicProduceData[], whole: WholeRequestErro
   return { topics: answers, failed: true, waiting: [], touched: [] };
 }
 
+/** Assembles the outcome, which has failed if any partition has an error. */
 function outcomeOf(
   topics: readonly TopicVerdicts[],
   waiting: readonly Waiting[],

@@ -23,7 +23,7 @@ import type { PartitionLog } from '../../storage/log/partition-log.ts';
 import { Partition } from '../replication/partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import { checkEntry, withoutDuplicates } from './entries.ts';
-import { producersOf, validateRequest } from './whole-request.ts';
+import { validateProducers, validateRequest } from './whole-request.ts';
 
 /** From this version on a transaction that cannot go on is a TRANSACTION_ABORTABLE. */
 const ABORTABLE_SINCE_VERSION = 11;
@@ -59,10 +59,14 @@ export interface Admission extends ProducerName {
 export type Refusals = ReadonlyMap<string, number>;
 
 export interface TransactionGate {
-  /** `answered` is called once, at once or in a later turn. */
+  /**
+   * Asks the coordinator to verify or add the partitions. `answered` is called once, at once or in a later
+   * turn.
+   */
   admit(asked: Admission, now: Now, answered: (refusals: Refusals, now: Now) => void): void;
 }
 
+/** Builds the request that verifies or adds these partitions in the producer's transaction. */
 export const admissionOf = (
   { transactionalId, producerId, producerEpoch: epoch }: ProducerName,
   partitions: readonly AskedPartition[],
@@ -79,12 +83,17 @@ interface Asked {
   readonly verifyTransactions: boolean;
 }
 
-/** `undefined` if nothing has to be asked: also where the request is refused as a whole. @requirement TXN-016 */
+/**
+ * Builds the verification request for the transactional batches of a Produce. Returns `undefined` if no
+ * partition needs one, or if the Produce will be refused as a whole.
+ * @requirement TXN-016
+ */
 export function admissionFor(replicas: ReplicaManager, command: Asked): Admission | undefined {
   const { version, transactionalId, topics, verifyTransactions } = command;
   const adds = version >= ADDED_BY_BROKER_SINCE_VERSION;
   if (transactionalId === null || (!verifyTransactions && !adds)) return undefined; // MARK-024
   if (validateRequest(topics, transactionalId) !== undefined) return undefined;
+
   const partitions: AskedPartition[] = [];
   const batches: Uint8Array[] = [];
   for (const { name, topicId, partitionData } of withoutDuplicates(topics)) {
@@ -92,12 +101,14 @@ export function admissionFor(replicas: ReplicaManager, command: Asked): Admissio
     for (const entry of topic === undefined || !command.mayWrite(topic) ? [] : partitionData) {
       if (checkEntry(entry, version) !== undefined) continue;
       batches.push(entry.records!);
-      const asked = toBeAsked(replicas, { topic: topic!, partition: entry.index }, entry.records!);
+      const asked = partitionToVerify(replicas, { topic: topic!, partition: entry.index }, entry.records!);
       if (asked !== undefined) partitions.push(asked);
     }
   }
+
   const [first] = batches;
-  if (first === undefined || partitions.length === 0 || producersOf(batches) !== undefined) return undefined;
+  if (first === undefined || partitions.length === 0 || validateProducers(batches) !== undefined)
+    return undefined;
   const batch = batches.find(isInTransaction)!;
   const producer = { producerId: exactProducerId(batch, 0), producerEpoch: producerEpoch(batch, 0) };
   return admissionOf({ transactionalId, ...producer }, partitions, adds);
@@ -106,7 +117,11 @@ export function admissionFor(replicas: ReplicaManager, command: Asked): Admissio
 const isInTransaction = (records: Uint8Array): boolean =>
   records.length > 0 && magic(records, 0) === 2 && isTransactional(records, 0);
 
-function toBeAsked(
+/**
+ * Describes a partition for the verification. Returns `undefined` if the batch is not transactional, the
+ * partition is not hosted here, or the transaction is already open in it.
+ */
+function partitionToVerify(
   replicas: ReplicaManager,
   name: PartitionName,
   records: Uint8Array,
@@ -116,6 +131,7 @@ function toBeAsked(
   if (!(partition instanceof Partition)) return undefined;
   const producerId = exactProducerId(records, 0);
   if (partition.log.hasOpenTransaction(producerId, producerEpoch(records, 0))) return undefined;
+
   const firstSequence = partition.log.knowsProducer(producerId) ? undefined : baseSequence(records, 0);
   return {
     ...name,
@@ -135,7 +151,11 @@ export function watchForMarker(log: PartitionLog, producerId: Int64, epoch: numb
   };
 }
 
-/** The code for a partition that is not in the transaction, as the version knows it. @requirement TXN-009 */
+/**
+ * Replaces TRANSACTION_ABORTABLE, the code for a partition that is not in the transaction, by
+ * INVALID_TXN_STATE in versions that do not know it.
+ * @requirement TXN-009
+ */
 export const refusalIn = (code: number, version: number): number =>
   code === errorCodes.TRANSACTION_ABORTABLE && version < ABORTABLE_SINCE_VERSION
     ? errorCodes.INVALID_TXN_STATE

@@ -35,7 +35,7 @@ const WITHOUT_LOG_START: ReadonlySet<number> = new Set([
   errorCodes.KAFKA_STORAGE_ERROR,
 ]);
 
-/** The batch is in the log. */
+/** The verdict for a batch that is in the log. */
 export const appended = (index: number, info: AppendInfo): Verdict => ({
   index,
   errorCode: errorCodes.NONE,
@@ -46,7 +46,7 @@ export const appended = (index: number, info: AppendInfo): Verdict => ({
   errorMessage: null,
 });
 
-/** Rejected before it has reached a log. */
+/** The verdict for a batch that was rejected before it reached a log. */
 export const refused = (index: number, errorCode: number, errorMessage: string | null = null): Verdict => ({
   index,
   errorCode,
@@ -57,7 +57,7 @@ export const refused = (index: number, errorCode: number, errorMessage: string |
   errorMessage,
 });
 
-/** Refused by the partition or its log. */
+/** The verdict for a batch that the partition or its log has refused, with the errors of its records. */
 export function refusedByLog(index: number, error: LogError, partition: Partition): Verdict {
   return {
     index,

@@ -26,7 +26,11 @@ export interface WholeRequestError {
   readonly errorMessage: string | null;
 }
 
-/** The first check: reads the first batch of every partition to see whether it is transactional. @requirement PRD-024 PRD-035 */
+/**
+ * Returns an error for the whole request if the first batch of any partition is corrupt, or is transactional
+ * without a transactional id. This check comes first.
+ * @requirement PRD-024 PRD-035
+ */
 export function validateRequest(
   topics: readonly TopicProduceData[],
   transactionalId: string | null,
@@ -52,10 +56,10 @@ function whyCorrupt(records: Uint8Array): string {
 }
 
 /**
- * Before the appends Kafka reads the producer id of every batch that is left, and counts those of
- * transactions.
+ * Returns an error for the whole request if its transactional batches have different producers, or a batch is
+ * too short to name one. Kafka makes this check before the appends, on the batches that are left.
  */
-export function producersOf(batches: Iterable<Uint8Array>): WholeRequestError | undefined {
+export function validateProducers(batches: Iterable<Uint8Array>): WholeRequestError | undefined {
   let first: Uint8Array | undefined;
   for (const records of batches) {
     if (isEmptySet(records) || magic(records, 0) < 2) continue; // OLD-001, OLD-010: they have no producer.
@@ -72,6 +76,7 @@ export function producersOf(batches: Iterable<Uint8Array>): WholeRequestError | 
   return undefined;
 }
 
+/** Whether two batches have the same producer id and epoch. */
 function sameProducer(one: Uint8Array, other: Uint8Array): boolean {
   for (let at = PRODUCER_ID_AT; at < PRODUCER_EPOCH_AT + 2; at++) if (one[at] !== other[at]) return false;
   return true;

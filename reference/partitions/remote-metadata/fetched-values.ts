@@ -14,12 +14,13 @@ import { readRecords, type StoredRecord } from '../../core/records/read-batch.ts
 export interface FetchedValues {
   readonly records: readonly Pick<StoredRecord, 'offset' | 'value'>[];
   readonly nextOffset: number;
-  /** Of the last batch that was read. */
+  /** The leader epoch of the last batch that was read. */
   readonly lastEpoch: number | undefined;
   /** The batch at `nextOffset` cannot be read. */
   readonly isDamaged: boolean;
 }
 
+/** Decodes the records from `fetchOffset` on, up to the first incomplete or damaged batch. */
 export function fetchedValues(bytes: Uint8Array, fetchOffset: number, ports: BatchPorts): FetchedValues {
   const records: StoredRecord[] = [];
   let next = fetchOffset;
@@ -36,6 +37,7 @@ export function fetchedValues(bytes: Uint8Array, fetchOffset: number, ports: Bat
   }
 }
 
+/** Decodes one batch. Returns no records for a control batch, and `undefined` for damage or an old format. */
 function recordsOf(
   batch: Uint8Array,
   { digest, compression }: BatchPorts,

@@ -12,6 +12,7 @@ export class KnownSegments {
   isComplete = false;
   readonly #byPartition = new Map<string, RemoteSegments>();
 
+  /** The remote segments of the partition, which begin empty on first use. */
   of(partition: RemotePartition): RemoteSegments {
     const key = `${partition.topicId}-${partition.partition}`;
     const known = this.#byPartition.get(key);

@@ -53,7 +53,7 @@ export class MetadataConsumer {
     this.#positions = Array.from({ length: options.partitions }, (_, number) => new ReadPosition(number));
   }
 
-  /** A turn would send a request, or tell a waiter. */
+  /** Whether a turn may have a request to send, or a waiter to notify. */
   get hasNews(): boolean {
     return this.#hasNews;
   }
@@ -64,11 +64,18 @@ export class MetadataConsumer {
     return next;
   }
 
+  /**
+   * Registers a waiter, which is notified when the partition is read up to its end offset, or at its
+   * deadline.
+   */
   wait(partition: number, waiter: Waiter): void {
     this.#positions[partition]!.add(waiter);
     this.#hasNews = true;
   }
 
+  /**
+   * Notifies the waiters that are done, and sends ListOffsets and Fetch for the partitions that are ready.
+   */
   turn(now: Now): void {
     this.#hasNews = false;
     for (const position of this.#positions) {
@@ -76,13 +83,14 @@ export class MetadataConsumer {
       if (position.retryAt !== undefined && position.retryAt <= now.monotonicMs) position.retryAt = undefined;
     }
     const needsOffset = ({ isValid, withoutEnd }: ReadPosition): boolean => !isValid || withoutEnd.length > 0;
-    for (const [leader, positions] of this.#ready('ListOffsets', needsOffset)) this.#list(leader, positions);
-    for (const [leader, positions] of this.#ready('Fetch', ({ isValid }) => isValid))
+    for (const [leader, positions] of this.#takeReady('ListOffsets', needsOffset))
+      this.#listOffsets(leader, positions);
+    for (const [leader, positions] of this.#takeReady('Fetch', ({ isValid }) => isValid))
       this.#fetch(leader, positions);
   }
 
   /** The partitions that can be asked about now, by their leaders. They count as asked from here on. */
-  #ready(api: Api, isWanted: (position: ReadPosition) => boolean): Map<number, ReadPosition[]> {
+  #takeReady(api: Api, isWanted: (position: ReadPosition) => boolean): Map<number, ReadPosition[]> {
     const byLeader = new Map<number, ReadPosition[]>();
     for (const position of this.#positions) {
       const leader = this.#options.imageOf(position.partition)?.leader ?? -1;
@@ -96,8 +104,10 @@ export class MetadataConsumer {
     return byLeader;
   }
 
-  /** The partitions whose leader is still the one that was asked. */
-  #answeredBy(api: Api, leader: number, positions: readonly ReadPosition[]): ReadPosition[] {
+  /**
+   * Ends the request to this leader, and returns the partitions that no other leader was asked about since.
+   */
+  #endRequest(api: Api, leader: number, positions: readonly ReadPosition[]): ReadPosition[] {
     this.#asked[api].delete(leader);
     this.#hasNews = true;
     const current = positions.filter(({ askedAt }) => askedAt[api] === leader);
@@ -105,21 +115,26 @@ export class MetadataConsumer {
     return current;
   }
 
-  #epochOf({ partition }: ReadPosition): number {
+  #leaderEpochOf({ partition }: ReadPosition): number {
     return this.#options.imageOf(partition)?.leaderEpoch ?? -1;
   }
 
-  #list(leader: number, positions: readonly ReadPosition[]): void {
+  /**
+   * Asks the leader for the end offsets that waiters need, and for the start offsets of positions that are
+   * out of range, and applies the response.
+   */
+  #listOffsets(leader: number, positions: readonly ReadPosition[]): void {
     const waiters = new Map(positions.map((one) => [one, one.isValid ? one.withoutEnd : undefined]));
     const partitions = positions.map((position) => ({
       partitionIndex: position.partition,
-      currentLeaderEpoch: this.#epochOf(position),
+      currentLeaderEpoch: this.#leaderEpochOf(position),
       timestamp: position.isValid ? LATEST : EARLIEST,
     }));
     const request = { replicaId: CONSUMER, topics: [{ name: REMOTE_METADATA_TOPIC, partitions }] };
+
     this.#options.link.ask(leader, 'ListOffsets', LIST_OFFSETS_VERSION, request, (answer, now) => {
       const found = byPartition(answer?.topics[0]?.partitions);
-      for (const position of this.#answeredBy('ListOffsets', leader, positions)) {
+      for (const position of this.#endRequest('ListOffsets', leader, positions)) {
         const { errorCode, offset = -1 } = found.get(position.partition) ?? {};
         if (errorCode !== undefined) this.#options.answered(errorCode);
         const waiting = waiters.get(position);
@@ -130,28 +145,34 @@ export class MetadataConsumer {
     });
   }
 
+  /** Fetches these partitions from their leader, and applies the response. */
   #fetch(leader: number, positions: readonly ReadPosition[]): void {
     const partitions = positions.map((position) => ({
       partition: position.partition,
-      currentLeaderEpoch: this.#epochOf(position),
+      currentLeaderEpoch: this.#leaderEpochOf(position),
       fetchOffset: position.offset,
       lastFetchedEpoch: position.lastEpoch,
       partitionMaxBytes: PARTITION_MAX_BYTES,
     }));
     const topics = [{ topic: REMOTE_METADATA_TOPIC, partitions }];
     const request = { replicaId: CONSUMER, maxWaitMs: MAX_WAIT_MS, minBytes: 1, maxBytes: MAX_BYTES, topics };
+
     const asked = new Map(positions.map((position) => [position, position.offset]));
     this.#options.link.ask(leader, 'Fetch', FETCH_VERSION, request, (answer, now) => {
       const found = byPartition(answer?.responses[0]?.partitions);
-      for (const position of this.#answeredBy('Fetch', leader, positions)) {
+      for (const position of this.#endRequest('Fetch', leader, positions)) {
         const data = found.get(position.partition);
         if (data === undefined) pause(position, now, answer?.throttleTimeMs);
-        else if (position.offset === asked.get(position)) this.#take(position, data, now);
+        else if (position.offset === asked.get(position)) this.#applyPartitionData(position, data, now);
       }
     });
   }
 
-  #take(position: ReadPosition, data: PartitionData, now: Now): void {
+  /**
+   * Applies the Fetch response of one partition: pauses after an error, goes back if the log has diverged, or
+   * else advances the position and passes the records on.
+   */
+  #applyPartitionData(position: ReadPosition, data: PartitionData, now: Now): void {
     const { errorCode, divergingEpoch, records } = data;
     this.#options.answered(errorCode);
     if (errorCode === errorCodes.OFFSET_OUT_OF_RANGE) position.isValid = false;
@@ -167,6 +188,7 @@ export class MetadataConsumer {
   }
 }
 
+/** Delays the next request for the partition by the backoff, or by a longer throttle time. */
 function pause(position: ReadPosition, now: Now, throttleTimeMs = 0): void {
   position.retryAt = later(now.monotonicMs, Math.max(BACKOFF_MS, throttleTimeMs));
 }

@@ -20,7 +20,7 @@ export interface ProducerOptions {
   readonly nodeId: number;
   readonly link: ClientLink;
   readonly ports: BatchPorts;
-  /** −1 if there is none. */
+  /** The leader of a partition of the topic, or −1. */
   readonly leaderOf: (partition: number) => number;
   /** Receives every error code of a response, also 0. */
   readonly answered: (errorCode: number) => void;
@@ -77,6 +77,7 @@ export class MetadataProducer {
     return next;
   }
 
+  /** Queues the record, which a later turn sends. */
   send(partition: number, record: OutgoingRecord, now: Now): void {
     const queue = this.#queues.get(partition) ?? newQueue(partition);
     this.#queues.set(partition, queue);
@@ -84,6 +85,10 @@ export class MetadataProducer {
     queue.retryAt ??= queue.isSending ? undefined : now.monotonicMs;
   }
 
+  /**
+   * For each queue that is due, gives up the overdue records, and then asks for a producer id or sends a
+   * batch.
+   */
   turn(now: Now): void {
     for (const queue of this.#queues.values()) {
       if (queue.retryAt === undefined || queue.retryAt > now.monotonicMs) continue;
@@ -92,11 +97,12 @@ export class MetadataProducer {
       if (queue.waiting.length === 0) continue;
       const leader = this.#options.leaderOf(queue.partition);
       if (leader < 0) queue.retryAt = later(now.monotonicMs, BACKOFF_MS);
-      else if (queue.producer === undefined) this.#askForId(queue);
+      else if (queue.producer === undefined) this.#initProducerId(queue);
       else this.#produce(queue, leader, now);
     }
   }
 
+  /** Fails the records whose deadline has passed. If their batch was sent, the next one gets a new epoch. */
   #giveUpOverdue(queue: PartitionQueue, now: Now): void {
     const inTime = queue.waiting.findIndex(({ deadline }) => deadline >= now.monotonicMs);
     const overdue = queue.waiting.splice(0, inTime === -1 ? queue.waiting.length : inTime);
@@ -104,17 +110,18 @@ export class MetadataProducer {
     for (const { done } of overdue) done(undefined, now);
   }
 
-  #askForId(queue: PartitionQueue): void {
+  #initProducerId(queue: PartitionQueue): void {
     const { nodeId, link } = this.#options;
     const request = { transactionalId: null, transactionTimeoutMs: 0, producerId: -1, producerEpoch: -1 };
     queue.isSending = true;
     link.ask(nodeId, 'InitProducerId', INIT_PRODUCER_ID_VERSION, request, (answer, now) => {
       if (answer?.errorCode === errorCodes.NONE)
         queue.producer = { id: answer.producerId, epoch: answer.producerEpoch, sequence: 0 };
-      goOn(queue, queue.producer !== undefined, now);
+      scheduleNextRequest(queue, queue.producer !== undefined, now);
     });
   }
 
+  /** Sends the unacknowledged batch again, or else the next one. */
   #produce(queue: PartitionQueue, leader: number, now: Now): void {
     queue.batch ??= this.#nextBatch(queue, now);
     const partitionData = [{ index: queue.partition, records: queue.batch.bytes }];
@@ -122,7 +129,7 @@ export class MetadataProducer {
     const request = { transactionalId: null, acks: -1, timeoutMs: PRODUCE_TIMEOUT_MS, topicData };
     queue.isSending = true;
     this.#options.link.ask(leader, 'Produce', PRODUCE_VERSION, request, (answer, then) =>
-      this.#produced(queue, answer, then),
+      this.#handleProduceResponse(queue, answer, then),
     );
   }
 
@@ -139,10 +146,15 @@ export class MetadataProducer {
     return { bytes, count: records.length };
   }
 
-  #produced(queue: PartitionQueue, answer: Messages['ProduceResponse'] | undefined, now: Now): void {
+  /** Acknowledges the records of the batch, or schedules a retry, with a new epoch if the error needs one. */
+  #handleProduceResponse(
+    queue: PartitionQueue,
+    answer: Messages['ProduceResponse'] | undefined,
+    now: Now,
+  ): void {
     const verdict = answer?.responses[0]?.partitionResponses[0];
     if (verdict !== undefined) this.#options.answered(verdict.errorCode);
-    goOn(queue, verdict?.errorCode === errorCodes.NONE, now);
+    scheduleNextRequest(queue, verdict?.errorCode === errorCodes.NONE, now);
     if (verdict?.errorCode !== errorCodes.NONE) {
       if (verdict !== undefined && NEEDS_NEW_EPOCH.has(verdict.errorCode)) beginNextEpoch(queue);
       return;
@@ -163,11 +175,15 @@ const newQueue = (partition: number): PartitionQueue => ({
   producer: undefined,
 });
 
-function goOn(queue: PartitionQueue, hasSucceeded: boolean, now: Now): void {
+/**
+ * Ends the request in flight. The next one is due at once after a success, and otherwise after the backoff.
+ */
+function scheduleNextRequest(queue: PartitionQueue, hasSucceeded: boolean, now: Now): void {
   queue.isSending = false;
   queue.retryAt = later(now.monotonicMs, hasSucceeded ? 0 : BACKOFF_MS);
 }
 
+/** Discards the current batch and raises the producer epoch. After the last epoch a new id is needed. */
 function beginNextEpoch(queue: PartitionQueue): void {
   const { id, epoch } = queue.producer!;
   queue.producer = epoch + 1 < LAST_EPOCH ? { id, epoch: epoch + 1, sequence: 0 } : undefined;

@@ -26,7 +26,10 @@ const UPDATE_TYPE = 1;
 const VERSION = 0;
 const FRAME_BYTES = 3;
 
-/** @requirement TIR-048 */
+/**
+ * Encodes an event as a record value: the whole segment for `copy-started`, and otherwise an update.
+ * @requirement TIR-048
+ */
 export function encodeEvent(event: SegmentEvent, brokerId: number, eventTimestampMs: number): Uint8Array {
   const common = {
     remoteLogSegmentId: {
@@ -40,6 +43,7 @@ export function encodeEvent(event: SegmentEvent, brokerId: number, eventTimestam
   };
   if (event.state !== 'copy-started')
     return framed(UPDATE_TYPE, codec('RemoteLogSegmentMetadataUpdateRecord', VERSION).encode(common));
+
   const message = codec('RemoteLogSegmentMetadataRecord', VERSION).encode({
     ...common,
     startOffset: event.startOffset,
@@ -55,10 +59,14 @@ export function encodeEvent(event: SegmentEvent, brokerId: number, eventTimestam
   return framed(SEGMENT_TYPE, message);
 }
 
+/** Puts the frame version, the type and the version before the message. */
 const framed = (type: number, message: Uint8Array): Uint8Array =>
   Uint8Array.from([FRAME_VERSION, type, VERSION, ...message]);
 
-/** Apache Kafka defines two more types, and writes neither. */
+/**
+ * Decodes a new segment or an update, and returns `undefined` for any other value. Apache Kafka defines two
+ * more types, and writes neither.
+ */
 export function decodeEvent(value: Uint8Array): SegmentEvent | undefined {
   const [frameVersion, type, version] = value;
   if (frameVersion !== FRAME_VERSION || version !== VERSION) return undefined;
@@ -73,6 +81,7 @@ export function decodeEvent(value: Uint8Array): SegmentEvent | undefined {
   }
 }
 
+/** The change of state that the record describes, or `undefined` if it is invalid. */
 function updateIn(record: UpdateRecord): SegmentEvent | undefined {
   const id = idIn(record);
   const state = SEGMENT_STATES[record.remoteLogSegmentState];
@@ -80,6 +89,7 @@ function updateIn(record: UpdateRecord): SegmentEvent | undefined {
   return { ...id, state, customMetadata: customMetadataIn(record) };
 }
 
+/** The `copy-started` event that the record describes, or `undefined` if it is invalid. */
 function newSegmentIn(record: SegmentRecord): SegmentEvent | undefined {
   const id = idIn(record);
   const { startOffset: first, endOffset: last, segmentSizeInBytes: sizeBytes } = record;
@@ -87,6 +97,7 @@ function newSegmentIn(record: SegmentRecord): SegmentEvent | undefined {
   if (!isOffset(first) || !isOffset(last) || last < first) return undefined;
   const leaderEpochs = epochsIn(record);
   if (leaderEpochs === undefined) return undefined;
+
   return {
     ...id,
     state: 'copy-started',
@@ -101,14 +112,20 @@ function newSegmentIn(record: SegmentRecord): SegmentEvent | undefined {
   };
 }
 
-/** The name of the topic becomes part of a path. */
+/**
+ * The segment id of a record, or `undefined` if its topic name or partition is illegal. The name of the topic
+ * becomes part of a path.
+ */
 function idIn({ remoteLogSegmentId }: UpdateRecord): RemoteSegmentId | undefined {
   const { name: topic, id: topicId, partition } = remoteLogSegmentId.topicIdPartition;
   const isLegal = topicNameFault(topic) === undefined && partition >= 0;
   return isLegal ? { topic, topicId, partition, id: remoteLogSegmentId.id } : undefined;
 }
 
-/** At least one, with rising epochs. An epoch without records begins where the next one does. */
+/**
+ * The sorted leader epochs of a segment, or `undefined` if it has none or they contradict each other. An
+ * epoch without records begins where the next one does.
+ */
 function epochsIn({ segmentLeaderEpochs, endOffset }: SegmentRecord): EpochEntry[] | undefined {
   const entries: EpochEntry[] = [];
   for (const entry of segmentLeaderEpochs.toSorted((one, other) => one.leaderEpoch - other.leaderEpoch)) {
@@ -120,11 +137,12 @@ function epochsIn({ segmentLeaderEpochs, endOffset }: SegmentRecord): EpochEntry
   return entries.length > 0 ? entries : undefined;
 }
 
-/** A copy, because the bytes of a response are valid for one turn. */
+/** Copies the custom metadata of a record, because the bytes of a response are valid for one turn. */
 const customMetadataIn = ({ customMetadata }: UpdateRecord): Uint8Array | undefined =>
   customMetadata === null ? undefined : new Uint8Array(customMetadata);
 
 const isOffset = (value: Int64): value is number =>
   typeof value === 'number' && value >= 0 && value < Number.MAX_SAFE_INTEGER;
 
+/** The lowest or the highest safe integer, for a value beyond them. */
 const nearestSafe = (value: Int64): number => (value < 0 ? Number.MIN_SAFE_INTEGER : Number.MAX_SAFE_INTEGER);

@@ -34,7 +34,11 @@ export interface ClientLink {
 export const BACKOFF_MS = 100;
 const WARN_AFTER_MS = 10_000;
 
-/** OURS: Kafka's defaults are lowered to the number of brokers. Values that the operator has set are not. @requirement TIR-049 TIR-061 */
+/**
+ * Describes the topic for CreateTopics. OURS: Kafka's defaults are lowered to the number of brokers. Values
+ * that the operator has set are not.
+ * @requirement TIR-049 TIR-061
+ */
 export function metadataTopic(config: BrokerConfig, brokers: number): NewTopic {
   const { partitions, replicationFactor, minIsr, retentionMs, stated } = remoteMetadataSettings(config);
   const wanted = stated.has('minIsr') ? Math.max(brokers, minIsr) : brokers;
@@ -76,20 +80,21 @@ export class TopicCreation {
     return this.#retryAt;
   }
 
-  /** A tiered partition waits for the topic. Returns whether this is news. */
+  /** Notes that a tiered partition waits for the topic. Returns true the first time. */
   need(): boolean {
     const isNews = !this.#isNeeded;
     this.#isNeeded = true;
     return isNews;
   }
 
-  /** Asks the controller if the topic is missing. */
+  /** Asks the controller to create the topic if it is missing, enough brokers run, and a retry is due. */
   advance(now: Now): void {
     const { image, config } = this.#options;
     if (image().topics.has(REMOTE_METADATA_TOPIC)) {
       this.#retryAt = undefined;
       return;
     }
+
     const settings = remoteMetadataSettings(config());
     const brokers = [...liveBrokers(image())].length;
     // OURS: Kafka insists on the replication factor, by default 3. Without the setting this broker waits only until the topic is needed.
@@ -98,12 +103,13 @@ export class TopicCreation {
     else if (now.monotonicMs >= (this.#retryAt ?? now.monotonicMs)) {
       this.#retryAt = later(now.monotonicMs, Math.max(1, settings.retryIntervalMs));
       this.#warnAt ??= later(now.monotonicMs, WARN_AFTER_MS);
-      if (now.monotonicMs >= this.#warnAt) this.#warn();
-      if (!this.#isAsking) this.#ask(metadataTopic(config(), brokers));
+      if (now.monotonicMs >= this.#warnAt) this.#warnOfRefusal();
+      if (!this.#isAsking) this.#create(metadataTopic(config(), brokers));
     }
   }
 
-  #ask(topic: NewTopic): void {
+  /** Sends CreateTopics to the controller, and remembers the reason of a refusal. */
+  #create(topic: NewTopic): void {
     this.#isAsking = true;
     this.#options.controller.createTopics({ topics: [topic], validateOnly: false }, ([created]) => {
       this.#isAsking = false;
@@ -114,6 +120,7 @@ export class TopicCreation {
     });
   }
 
+  /** Warns if the topic has fewer replicas than the setting asks for. */
   #warnIfLowered(replicas: number): void {
     const config = this.#options.config();
     if (replicas >= remoteMetadataSettings(config).replicationFactor) return;
@@ -122,7 +129,8 @@ export class TopicCreation {
     );
   }
 
-  #warn(): void {
+  /** Warns once that the controller refuses to create the topic. */
+  #warnOfRefusal(): void {
     if (this.#refusal === undefined) return;
     const sentence = `No segment is copied to the remote tier, because ${REMOTE_METADATA_TOPIC} cannot be created: ${this.#refusal}`;
     this.#options.config().layers.warn?.(sentence);

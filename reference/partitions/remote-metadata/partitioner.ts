@@ -8,7 +8,10 @@ import { readInt32 } from '../../core/protocol/int64.ts';
 import { uuidBytes } from '../../core/protocol/uuid.ts';
 import type { RemotePartition } from '../../storage/tiered/remote-segment.ts';
 
-/** @requirement TIR-048 */
+/**
+ * Hashes a topic id and partition to a partition of the metadata topic, as Apache Kafka does.
+ * @requirement TIR-048
+ */
 export function metadataPartitionOf({ topicId, partition }: RemotePartition, partitions: number): number {
   const id = uuidBytes(topicId);
   const halves = [8, 0].map((at) => readInt32(id, at) ^ readInt32(id, at + 4));

@@ -18,9 +18,9 @@ export interface Waiter {
 
 export class ReadPosition {
   readonly partition: number;
-  /** Of the next record. */
+  /** The offset of the next record. */
   offset = 0;
-  /** Of the batch before it, so that the leader can tell if its log differs. */
+  /** The leader epoch of the batch before `offset`, so that the leader can tell if its log differs. */
   lastEpoch = -1;
   /** False while the start of the log has to be asked for. */
   isValid = true;
@@ -38,7 +38,7 @@ export class ReadPosition {
     return this.#waiters.reduce((next, { deadline }) => earliest(next, deadline), this.retryAt);
   }
 
-  /** They need an end offset that the leader tells from now on. */
+  /** The waiters that still need an end offset, which the leader must give from now on. */
   get withoutEnd(): Waiter[] {
     return this.#waiters.filter(({ endOffset }) => endOffset === undefined);
   }
@@ -47,7 +47,10 @@ export class ReadPosition {
     this.#waiters.push(waiter);
   }
 
-  /** The log has lost records, or its start has passed the position. Ends that were told before may never be reached. */
+  /**
+   * Continues at `offset`, after the log has lost records or its start has passed the position. Known end
+   * offsets may never be reached, so waiters with a deadline fail, and the others need a new end offset.
+   */
   restart(offset: number, now: Now): void {
     this.offset = offset;
     this.lastEpoch = -1;
@@ -58,7 +61,7 @@ export class ReadPosition {
     for (const { done } of limited) done(false, now);
   }
 
-  /** Tells the waiters whose end is read, or whose time is over. */
+  /** Removes and notifies the waiters whose end offset is read, or whose time is over. */
   settle(now: Now): void {
     if (this.#waiters.length === 0) return;
     const isRead = ({ endOffset }: Waiter): boolean => endOffset !== undefined && endOffset <= this.offset;

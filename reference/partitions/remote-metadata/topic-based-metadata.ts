@@ -64,21 +64,24 @@ export class TopicBasedMetadata implements RemoteMetadata, Actor {
     this.#creation = new TopicCreation(options);
   }
 
+  /** The remote segments of a partition, or `undefined` until its stored records have been read. */
   segmentsOf(partition: RemotePartition): RemoteSegments | undefined {
-    const known = this.#clients?.known[this.#numberOf(partition)];
+    const known = this.#clients?.known[this.#metadataPartitionOf(partition)];
     if (this.#creation.need()) this.#hasNews = true;
     return known?.isComplete === true ? known.of(partition) : undefined; // TIR-040
   }
 
+  /** The partitions that are read completely and have remote segments. */
   *partitions(): Iterable<RemoteSegments> {
     for (const known of this.#clients?.known ?? [])
       if (known.isComplete) for (const segments of known.all()) if (segments.count > 0) yield segments;
   }
 
+  /** Produces the event. `done` succeeds when this broker has read it back, and fails at the deadline. */
   write(event: SegmentEvent, done: Done, now: Now): void {
     const clients = this.#clientsFor(done);
     if (clients === undefined) return;
-    const number = this.#numberOf(event);
+    const number = this.#metadataPartitionOf(event);
     const deadline = this.#deadlineFrom(now);
     const stored = (endOffset: number | undefined, then: Now): void => {
       if (endOffset === undefined) done(false, then);
@@ -88,16 +91,22 @@ export class TopicBasedMetadata implements RemoteMetadata, Actor {
     clients.producer.send(number, { value, deadline, done: stored }, now);
   }
 
+  /**
+   * Calls `done` when this broker has read the partition's metadata up to its current end, or has given up.
+   */
   catchUp(partition: RemotePartition, done: Done, now: Now): void {
     const waiter = { endOffset: undefined, deadline: this.#deadlineFrom(now), done };
-    this.#clientsFor(done)?.consumer.wait(this.#numberOf(partition), waiter);
+    this.#clientsFor(done)?.consumer.wait(this.#metadataPartitionOf(partition), waiter);
   }
 
   onChange(listener: (segments: RemoteSegments, now: Now) => void): void {
     this.#listeners.push(listener);
   }
 
-  /** The metadata of the cluster has changed: the topic may exist now, or have other leaders. */
+  /**
+   * Asks for a turn after a change of the cluster's metadata: the topic may exist now, or have other leaders.
+   * It also forgets the empty partitions of deleted topics.
+   */
   publish({ deletedTopics }: MetadataDelta): void {
     this.#isStarted = true;
     this.#hasNews = true;
@@ -115,6 +124,10 @@ export class TopicBasedMetadata implements RemoteMetadata, Actor {
     return earliest(this.#creation.nextDeadline, earliest(producer?.nextDeadline, consumer?.nextDeadline));
   }
 
+  /**
+   * Fails the calls that came too early, creates the topic if it is missing, and runs its producer and
+   * consumer.
+   */
   turn(now: Now): void {
     this.#hasNews = false;
     for (const done of this.#refused.splice(0)) done(false, now);
@@ -125,7 +138,7 @@ export class TopicBasedMetadata implements RemoteMetadata, Actor {
     this.#clients?.consumer.turn(now);
   }
 
-  /** Without them the call fails in the next turn. */
+  /** Returns the producer and the consumer. If they do not exist yet, `done` fails in the next turn. */
   #clientsFor(done: Done): Clients | undefined {
     this.#creation.need();
     if (this.#clients === undefined) this.#refused.push(done);
@@ -133,7 +146,7 @@ export class TopicBasedMetadata implements RemoteMetadata, Actor {
     return this.#clients;
   }
 
-  #numberOf(partition: RemotePartition): number {
+  #metadataPartitionOf(partition: RemotePartition): number {
     return metadataPartitionOf(partition, this.#clients?.known.length ?? 1);
   }
 
@@ -141,54 +154,66 @@ export class TopicBasedMetadata implements RemoteMetadata, Actor {
     return later(now.monotonicMs, remoteMetadataSettings(this.#options.config()).consumeWaitMs);
   }
 
+  /**
+   * Creates the producer and the consumer, and begins the first read. Returns `undefined` without a usable
+   * topic.
+   */
   #openClients(): Clients | undefined {
     const { nodeId, link, ports, image } = this.#options;
     const partitions = this.#partitionCount();
     if (partitions === undefined) return undefined;
+
     const imageOf = (partition: number): PartitionImage | undefined =>
       image().topics.get(REMOTE_METADATA_TOPIC)?.partitions.get(partition);
     const leaderOf = (partition: number): number => imageOf(partition)?.leader ?? -1;
-    const answered = this.#answered.bind(this);
-    const received = this.#received.bind(this);
+    const answered = this.#warnIfUnauthorized.bind(this);
+    const received = this.#applyRecords.bind(this);
     const producer = new MetadataProducer({ nodeId, link, ports, leaderOf, answered });
     const consumer = new MetadataConsumer({ partitions, link, ports, imageOf, received, answered });
+
     const known = Array.from({ length: partitions }, () => new KnownSegments());
     for (const [number, one] of known.entries())
       consumer.wait(number, {
         endOffset: undefined,
         deadline: undefined,
-        done: (_, now) => this.#complete(one, now),
+        done: (_, now) => this.#markComplete(one, now),
       });
     return { producer, consumer, known };
   }
 
-  /** With another number than before, the records of a partition would be looked for in the wrong place. */
+  /**
+   * The number of partitions of the topic. Returns `undefined` if the topic is missing, and also, with a
+   * warning, if it contradicts the setting: records would then be looked for in the wrong partition.
+   */
   #partitionCount(): number | undefined {
     const { image, config } = this.#options;
     const actual = image().topics.get(REMOTE_METADATA_TOPIC)?.partitions.size;
     const { partitions, stated } = remoteMetadataSettings(config());
     if (actual === undefined || actual === partitions || (!stated.has('partitions') && actual < partitions))
       return actual;
-    this.#warn(
+    this.#warnOnce(
       'partitions',
       `The remote tier is not used, because ${REMOTE_METADATA_TOPIC} has ${actual} partitions and not ${partitions}. Correct rlmm.config.remote.log.metadata.topic.num.partitions`,
     );
     return undefined;
   }
 
-  #complete(known: KnownSegments, now: Now): void {
+  /** Marks one partition of the topic as read completely, and notifies the listeners of all its segments. */
+  #markComplete(known: KnownSegments, now: Now): void {
     known.isComplete = true;
-    this.#changed(known, [...known.all()], now);
+    this.#notifyListeners(known, [...known.all()], now);
   }
 
-  #received(number: number, { records, isDamaged, nextOffset }: FetchedValues, now: Now): void {
+  /** Applies fetched events to the known segments, warns of unusable records, and notifies the listeners. */
+  #applyRecords(number: number, { records, isDamaged, nextOffset }: FetchedValues, now: Now): void {
     const known = this.#clients!.known[number]!;
     const changed = new Set<RemoteSegments>();
     const place = `${REMOTE_METADATA_TOPIC}-${number}`;
+
     for (const { offset, value } of records) {
       const event = value === null ? undefined : decodeEvent(value);
-      if (event === undefined || this.#numberOf(event) !== number) {
-        this.#warn(
+      if (event === undefined || this.#metadataPartitionOf(event) !== number) {
+        this.#warnOnce(
           `record ${number}`,
           `The record ${offset} of ${place} does not describe a remote segment of this partition, and is skipped`,
         );
@@ -198,31 +223,33 @@ export class TopicBasedMetadata implements RemoteMetadata, Actor {
       segments.apply(event);
       changed.add(segments);
     }
+
     if (isDamaged)
-      this.#warn(
+      this.#warnOnce(
         `batch ${number}`,
         `${place} has a damaged batch at offset ${nextOffset}. The remote segments that it describes from there on cannot be used`,
       );
-    if (known.isComplete) this.#changed(known, changed, now);
+    if (known.isComplete) this.#notifyListeners(known, changed, now);
   }
 
-  #changed(known: KnownSegments, changed: Iterable<RemoteSegments>, now: Now): void {
+  /** Calls the listeners for each changed partition, and forgets those that are empty and deleted. */
+  #notifyListeners(known: KnownSegments, changed: Iterable<RemoteSegments>, now: Now): void {
     for (const segments of changed) {
       for (const listener of this.#listeners) listener(segments, now);
       known.tidy(segments, this.#options.image().topicsById);
     }
   }
 
-  #answered(errorCode: number): void {
+  #warnIfUnauthorized(errorCode: number): void {
     if (errorCode !== errorCodes.TOPIC_AUTHORIZATION_FAILED) return;
-    this.#warn(
+    this.#warnOnce(
       'access',
       `This broker cannot use the remote tier until its principal may read and write ${REMOTE_METADATA_TOPIC}. Add it to super.users, or give it these ACLs`,
     );
   }
 
-  /** Once for each subject. */
-  #warn(subject: string, sentence: string): void {
+  /** Logs the warning, unless there has been one about this subject. */
+  #warnOnce(subject: string, sentence: string): void {
     if (!this.#warned.has(subject)) this.#options.config().layers.warn?.(sentence);
     this.#warned.add(subject);
   }

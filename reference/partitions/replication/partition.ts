@@ -39,7 +39,7 @@ export class Partition {
   #partitionEpoch: PartitionEpoch = partitionEpoch(-1);
   /** Set by the coordinator that stores its records in this partition, which applies each marker at once. */
   markerAppended: ((marker: MarkerRequest, endOffset: number) => void) | undefined;
-  /** While this replica leads. */
+  /** Set only while this replica leads. */
   #leadership: PartitionLeader | undefined;
 
   constructor(context: LeaderContext, log: PartitionLog) {
@@ -50,12 +50,12 @@ export class Partition {
     this.#log = log;
   }
 
-  /** Zeros if the topic has none, as before Kafka 2.8. */
+  /** The id of the topic, or zeros if it has none, as before Kafka 2.8. */
   get topicId(): string {
     return this.#log.topicId ?? ZERO_UUID;
   }
 
-  /** A move to another log directory replaces this object. */
+  /** The current log. A move to another log directory replaces this object. */
   get log(): PartitionLog {
     return this.#log;
   }
@@ -73,7 +73,7 @@ export class Partition {
     return this.#leader === this.#context.nodeId;
   }
 
-  /** −1 when there is none. */
+  /** The broker id of the leader, or −1 when there is none. */
   get leader(): number {
     return this.#leader;
   }
@@ -82,7 +82,7 @@ export class Partition {
     return this.#leaderEpoch;
   }
 
-  /** −1 before the first state. */
+  /** The latest partition epoch that this replica knows, or −1 before the first state. */
   get partitionEpoch(): PartitionEpoch {
     return this.#leadership?.partitionEpoch ?? this.#partitionEpoch;
   }
@@ -91,12 +91,15 @@ export class Partition {
     return this.log.highWatermark;
   }
 
-  /** Below it every transaction is decided. */
+  /** The offset below which every transaction is decided. */
   get lastStableOffset(): Offset {
     return this.log.lastStableOffset;
   }
 
-  /** A new leader may not know yet that records of earlier leaders are committed. */
+  /**
+   * False for a leader whose high watermark is still below the start of its epoch. A new leader may not know
+   * yet that records of earlier leaders are committed.
+   */
   get knowsHighWatermark(): boolean {
     return this.#leadership === undefined || this.highWatermark >= this.#leadership.startOffset;
   }
@@ -112,6 +115,7 @@ export class Partition {
       this.#leadership = undefined;
       return undefined;
     }
+
     if (sameEpoch && this.#leadership !== undefined) this.#leadership.update(image, now);
     else {
       this.#leadership = undefined; // The former one ends even if the disk refuses the new epoch.
@@ -124,7 +128,7 @@ export class Partition {
     return undefined;
   }
 
-  /** See `PartitionLeader.awaitEpoch`. */
+  /** Keeps a leader's high watermark from advancing until this partition epoch has been applied. */
   awaitEpoch(epoch: PartitionEpoch): void {
     this.#leadership?.awaitEpoch(epoch);
   }
@@ -168,7 +172,10 @@ export class Partition {
     return hasMoved || leadership.lowWatermark(this.log) > before;
   }
 
-  /** See `PartitionLeader.markIdle`. */
+  /**
+   * Marks an unchanged in-sync follower at the log end as idle, and returns whether it did. See
+   * `PartitionLeader.markIdle`.
+   */
   markIdle(replicaId: number, position: FollowerPosition, fetches: IdleFetches): boolean {
     return this.#leadership?.markIdle(replicaId, position, this.log, fetches) === true;
   }
@@ -178,7 +185,7 @@ export class Partition {
     this.#leadership?.removeLagging(this.log, now);
   }
 
-  /** The controller's response to a proposed ISR. */
+  /** Applies the controller's response to a proposed ISR, and advances the high watermark if it can. */
   isrAnswered(proposal: IsrProposal, answer: IsrAnswer, now: Now): void {
     this.#leadership?.answered(proposal, answer, now);
     this.#leadership?.advanceHighWatermark(this.log, now); // A smaller ISR may let it advance.
@@ -214,6 +221,10 @@ export class Partition {
     return info;
   }
 
+  /**
+   * Calls `append` if this replica leads and, for acks=−1, the ISR is large enough. Then it advances the high
+   * watermark.
+   */
   #append(acks: number, now: Now, append: () => AppendInfo | LogError): AppendInfo | LogError {
     const refused = this.checkLeader(NO_LEADER_EPOCH);
     const leadership = this.#leadership;
@@ -227,6 +238,7 @@ export class Partition {
       // ISR-021: checked before the append, so that a rejected batch is not in the log.
       return logError(errorCodes.NOT_ENOUGH_REPLICAS, 'fewer in-sync replicas than min.insync.replicas');
     }
+
     const info = append();
     // PRD-009, FET-029: with one replica the record is readable at once.
     if (!isLogError(info)) leadership.advanceHighWatermark(this.log, now);

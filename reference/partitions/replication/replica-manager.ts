@@ -103,7 +103,9 @@ export class ReplicaManager {
     return this.#options.logs;
   }
 
-  /** Stays the same as long as no partition changes its leader, its ISR or one of its offsets. */
+  /**
+   * A counter that stays the same as long as no partition changes its leader, its ISR or one of its offsets.
+   */
   get changes(): number {
     return this.#wakeCount + this.logs.changes;
   }
@@ -129,7 +131,7 @@ export class ReplicaManager {
     }
   }
 
-  /** The controller has answered a proposal of this node. */
+  /** Passes the controller's answer to the partition of the proposal, and wakes its waiting requests. */
   isrAnswered(proposal: IsrProposal, answer: IsrAnswer, now: Now): void {
     const partition = this.find(proposal.topic, proposal.partition);
     if (!(partition instanceof Partition)) return;
@@ -168,7 +170,7 @@ export class ReplicaManager {
   /** Follows the metadata log: deletions first, then configuration, then leadership. */
   publish(delta: MetadataDelta, image: MetadataImage, now: Now): void {
     this.#image = image;
-    for (const topic of delta.deletedTopics) this.#delete(topic, now);
+    for (const topic of delta.deletedTopics) this.#deleteTopic(topic, now);
 
     // OURS: with a new ISR and the old minimum, a leader would commit what eligible replicas lack (ELE-035).
     if (delta.changedBrokerConfigs.size > 0) this.reconfigure(); // CFG-022, GUA-091
@@ -182,7 +184,7 @@ export class ReplicaManager {
     this.#published = true;
   }
 
-  /** Called after a replica has moved to another log directory. */
+  /** Switches a partition to its log in another directory after a move, and wakes its waiting requests. */
   moved(log: PartitionLog, now: Now): void {
     const partition = this.find(log.topic, log.partition);
     if (!(partition instanceof Partition)) return;
@@ -192,7 +194,7 @@ export class ReplicaManager {
 
   /** Opens the partition; `undefined` if its directory is offline. `isNew`: its log cannot exist in any directory yet. */
   open(topic: TopicIdentity, number: number, now: Now, isNew: boolean): Partition | undefined {
-    const { partitions } = this.#host(topic);
+    const { partitions } = this.#findOrAddTopic(topic);
     const known = partitions.get(number);
     // DIR-017: a partition that was found offline does not become new by a later change, such as an election.
     const partition =
@@ -222,7 +224,7 @@ export class ReplicaManager {
     if (known instanceof Partition) this.wake(known.key, now);
   }
 
-  /** A topic that had no id has one now. */
+  /** Gives an id to a hosted topic that had none, and to its logs. */
   identify(topic: string, topicId: string): void {
     const hosted = this.#byName.get(topic);
     if (hosted === undefined) return;
@@ -233,20 +235,25 @@ export class ReplicaManager {
         partition.log.identify(topicId);
   }
 
+  /**
+   * Applies the state of one partition: opens and updates its replica, or removes it if this node has none
+   * now.
+   */
   #update(topic: TopicImage, image: PartitionImage, now: Now): void {
     if (!image.replicas.includes(this.#options.nodeId)) {
-      this.#remove(topic, image.partition, now);
+      this.#removeReplica(topic, image.partition, now);
       return;
     }
     // Partitions in the first publication may have logs from an earlier process. Later ones are new.
-    const isNew = this.#published && !this.#host(topic).undeleted.has(image.partition);
+    const isNew = this.#published && !this.#findOrAddTopic(topic).undeleted.has(image.partition);
     const partition = this.open(topic, image.partition, now, isNew);
     if (partition === undefined) return;
     partition.update(image, now);
     this.wake(partition.key, now);
   }
 
-  #host({ name, id }: TopicIdentity): HostedTopic {
+  /** Returns the entry of a hosted topic, and creates it if necessary. */
+  #findOrAddTopic({ name, id }: TopicIdentity): HostedTopic {
     const known = id === ZERO_UUID ? this.#byName.get(name) : this.#byId.get(id);
     if (known !== undefined) return known;
     const hosted: HostedTopic = { name, id, partitions: new Map(), undeleted: new Set() };
@@ -255,6 +262,7 @@ export class ReplicaManager {
     return hosted;
   }
 
+  /** Removes the topic from the maps by id and by name. Its logs stay. */
   #forget(hosted: HostedTopic): void {
     this.#byId.delete(hosted.id);
     if (this.#byName.get(hosted.name) === hosted) this.#byName.delete(hosted.name);
@@ -278,18 +286,22 @@ export class ReplicaManager {
     return new Partition(this.#leaderContext, log);
   }
 
-  /** The partition has replicas on other nodes only. @requirement REP-007 */
-  #remove(topic: TopicImage, partition: number, now: Now): void {
+  /**
+   * Stops hosting a partition that has replicas on other nodes only, and deletes its log.
+   * @requirement REP-007
+   */
+  #removeReplica(topic: TopicImage, partition: number, now: Now): void {
     const hosted = this.#byId.get(topic.id)?.partitions;
     const known = hosted?.get(partition);
     const log = this.#options.logs.get(topic.name, partition);
     if (log?.topicId === topic.id) this.#options.logs.deleteLog(topic.name, partition, now);
-    if (known === 'offline' || known?.log.offline) this.#host(topic).undeleted.add(partition);
+    if (known === 'offline' || known?.log.offline) this.#findOrAddTopic(topic).undeleted.add(partition);
     hosted?.delete(partition);
     if (known instanceof Partition) this.wake(known.key, now);
   }
 
-  #delete(topic: TopicImage, now: Now): void {
+  /** Notifies the watchers of a deleted topic, deletes all its local logs, and wakes the waiting requests. */
+  #deleteTopic(topic: TopicImage, now: Now): void {
     const hosted = this.#byId.get(topic.id);
     if (hosted === undefined) return;
     for (const number of hosted.partitions.keys()) this.announceDeletion(topic.name, number);
@@ -301,8 +313,9 @@ export class ReplicaManager {
   }
 
   /**
-   * Keeps a leader in KRaft mode from combining a new min.insync.replicas with an old ISR. Large changes are
-   * published in slices, so the state of a partition can follow its configuration by several turns.
+   * Stops a leader's high watermark in KRaft mode until it has the newest state of its partition, so that it
+   * never combines a new min.insync.replicas with an old ISR. Large changes are published in slices, so the
+   * state of a partition can follow its configuration by several turns.
    */
   #awaitCurrentState(partition: Partition): void {
     if (!this.#image?.features.has(METADATA_VERSION)) return;
@@ -310,6 +323,7 @@ export class ReplicaManager {
     if (state !== undefined) partition.awaitEpoch(state.partitionEpoch);
   }
 
+  /** Applies the current configuration of a topic to its logs, and notifies the watchers. */
   #reconfigure(topic: string): void {
     const hosted = this.#byName.get(topic);
     if (hosted === undefined) return;

@@ -29,7 +29,10 @@ export class ReplicationThrottle {
     return throttled[0] === '*' || throttled.includes(`${partition}:${this.#nodeId}`);
   }
 
-  /** Replicas that are in sync count too, although they never wait. */
+  /**
+   * Counts the bytes against the quota if the replica is throttled. Replicas that are in sync count too,
+   * although they never wait.
+   */
   record(log: PartitionLog, bytes: number, now: Now): void {
     if (bytes > 0 && this.lists(log)) this.quota.record(bytes, now);
   }

@@ -44,14 +44,18 @@ export class DeletedTopics {
     this.#options = options;
   }
 
-  /** The topic of a replica of this broker was deleted. */
+  /** Registers a partition whose topic was deleted. Its last leader begins to delete the segments at once. */
   add(partition: RemotePartition, wasLeader: boolean): void {
     if (this.#deletions.has(keyOf(partition))) return;
     const deletion = { partition, wasLeader, isRunning: false };
     this.#deletions.set(keyOf(partition), deletion);
-    if (wasLeader) this.#begin(deletion);
+    if (wasLeader) this.#queueDeletion(deletion);
   }
 
+  /**
+   * Finds deleted topics with segments of this broker, and begins the deletions that are its own or have
+   * stalled.
+   */
   pass(now: Now): void {
     const { nodeId, metadata, isUnknownTopic } = this.#options;
     for (const segments of metadata.partitions()) {
@@ -62,9 +66,12 @@ export class DeletedTopics {
     }
     for (const deletion of this.#deletions.values())
       if (!deletion.isRunning && (deletion.wasLeader || this.#isStalled(deletion, now)))
-        this.#begin(deletion);
+        this.#queueDeletion(deletion);
   }
 
+  /**
+   * Records the number of remaining segments, and returns whether it has stayed the same for `PATIENCE_MS`.
+   */
   #isStalled(deletion: Deletion, now: Now): boolean {
     const count = this.#options.metadata.segmentsOf(deletion.partition)?.count;
     if (count === undefined) return false;
@@ -73,12 +80,15 @@ export class DeletedTopics {
     return deletion.progress.patientUntil <= now.monotonicMs;
   }
 
-  #begin(deletion: Deletion): void {
+  #queueDeletion(deletion: Deletion): void {
     deletion.isRunning = true;
     this.#options.pool.add(() => this.#deleteOne(deletion));
   }
 
-  /** One segment in each job, so that a large topic does not hold up the retention of others. */
+  /**
+   * Deletes one segment and queues the next, or ends the deletion if none is left. Each segment has its own
+   * job, so that a large topic does not hold up the retention of others.
+   */
   *#deleteOne(deletion: Deletion): Steps {
     const { metadata, writer } = this.#options;
     const segments = metadata.segmentsOf(deletion.partition);
@@ -86,11 +96,11 @@ export class DeletedTopics {
     const hasGone =
       segment !== undefined && (yield* writer.delete(segment, { kind: 'topic-deleted' })) === undefined; // TIR-015
     deletion.isRunning = false;
-    if (hasGone) this.#begin(deletion);
+    if (hasGone) this.#queueDeletion(deletion);
     else if (segments?.count === 0) this.#deletions.delete(keyOf(deletion.partition));
   }
 
-  /** A copy that is under way ends by itself. */
+  /** The first segment that this broker is not copying. A copy that is under way ends by itself. */
   #firstIdle(segments: Iterable<RemoteSegment>): RemoteSegment | undefined {
     for (const segment of segments) if (!this.#options.writer.isCopying(segment)) return segment;
     return undefined;

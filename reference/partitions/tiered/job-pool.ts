@@ -48,6 +48,7 @@ export class JobPool {
     return next;
   }
 
+  /** Continues the jobs whose wait has ended, and starts queued ones while the pool has room. */
   turn(now: Now): void {
     this.#hasMail = false;
     for (const [steps, { deadline, isResumed }] of [...this.#running])
@@ -66,6 +67,7 @@ export class JobPool {
     this.#queued.clear();
   }
 
+  /** Runs a job up to its next wait and begins that wait, or removes the job if it has ended. */
   #advance(steps: Steps, now: Now): void {
     const next = steps.next(now);
     if (next.done) {

@@ -39,10 +39,12 @@ export class RemoteLogManager implements Actor {
   readonly #due = new Set<Partition>();
   #passAt: MonotonicMs;
 
+  /** Creates the writer and the job pools, and subscribes to changes of replicas and of remote metadata. */
   constructor(options: RemoteLogManagerOptions, now: Now) {
     const { nodeId, replicas, metadata, reader, config, isZooKeeperMode } = options;
     this.#options = options;
     this.#passAt = now.monotonicMs;
+
     const writer = new SegmentWriter(options);
     const pools = {
       copy: new JobPool(() => this.#poolSize('remote.log.manager.copier.thread.pool.size')),
@@ -54,8 +56,10 @@ export class RemoteLogManager implements Actor {
     const copyQuota = new ByteQuota('remote.log.manager.copy.max.bytes.per.second', config);
     const warn = (sentence: string): void => config().layers.warn?.(sentence);
     this.#tools = { replicas, metadata, writer, reader, pools, copyQuota, revisit, warn };
+
     const isUnknownTopic = (topicId: string): boolean => !isZooKeeperMode && replicas.lacksTopic(topicId);
     this.#deleted = new DeletedTopics({ nodeId, metadata, writer, pool: pools.delete, isUnknownTopic });
+
     replicas.watch({
       changed: revisit,
       topicDeleted: (log, wasLeader) => this.#topicDeleted(log, wasLeader),
@@ -76,6 +80,7 @@ export class RemoteLogManager implements Actor {
     return earliest(this.#passAt, earliest(pools.copy.nextDeadline(), pools.delete.nextDeadline()));
   }
 
+  /** Makes the periodic pass if it is due, visits the replicas that need it, and runs the jobs. */
   turn(now: Now): void {
     if (this.#passAt <= now.monotonicMs) this.#pass(now);
     const due = [...this.#due];
@@ -91,6 +96,10 @@ export class RemoteLogManager implements Actor {
     this.#tools.pools.delete.close();
   }
 
+  /**
+   * Does the periodic work: resumes and revisits all tiered replicas, continues with deleted topics, and
+   * removes the objects of abandoned copies again.
+   */
   #pass(now: Now): void {
     const { replicas, config } = this.#options;
     const { writer, pools, revisit } = this.#tools;
@@ -113,13 +122,16 @@ export class RemoteLogManager implements Actor {
     return replica;
   }
 
+  /** Registers a partition of a deleted topic for the deletion of its remote segments, if it may have any. */
   #topicDeleted({ topic, topicId, partition, config }: PartitionLog, wasLeader: boolean): void {
     if (topicId === undefined) return;
     const id = { topic, topicId, partition };
     if (config.tiered || this.#options.metadata.segmentsOf(id)?.count) this.#deleted.add(id, wasLeader);
   }
 
-  /** Until release 4 a pool has the common size unless it has its own. */
+  /**
+   * The size of a pool from this setting. Until release 4 a pool has the common size unless it has its own.
+   */
   #poolSize(name: string): number {
     const config = this.#options.config();
     return config.number(name) > 0

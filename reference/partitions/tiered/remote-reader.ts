@@ -35,7 +35,7 @@ import { type Leave, type ReadListener, SharedReads } from './shared-reads.ts';
 
 export interface RemoteReaderOptions {
   readonly store: RemoteStore;
-  /** `undefined` until the metadata of the partition is read completely. */
+  /** The remote segments of a partition, or `undefined` until its metadata is read completely. */
   readonly segmentsOf: (partition: Partition) => RemoteSegments | undefined;
   readonly config: () => BrokerConfig;
   readonly ports: Pick<LogPorts, 'disk' | 'digest' | 'compression'>;
@@ -104,8 +104,9 @@ export class RemoteReader implements Actor {
   }
 
   /**
-   * The records at once, if they were read for an earlier request. Otherwise the listener gets them. `undefined` if no
-   * read begins, because of the quota or because too many wait.
+   * Begins or joins a remote read for the listener, and returns the function that stops waiting for it.
+   * Records that were read for an earlier request are returned at once. Returns `undefined` if no read
+   * begins, because of the quota or because too many wait.
    */
   read(
     partition: Partition,
@@ -117,10 +118,11 @@ export class RemoteReader implements Actor {
     const key = `${topicId} ${name} ${leaderEpoch} ${query.from} ${query.listsAborted}`;
     const kept = this.#reads.take(key);
     if (kept !== undefined) return kept;
+
     if (!this.#reads.isRunning(key)) {
       if (this.#isFull() || this.#quota.isExceeded(now)) return undefined;
       this.#reads.begin(key, (done) =>
-        this.#run(partition, this.#on(partition, readRemote, query), (outcome, then) => {
+        this.#run(partition, this.#withTieredLog(partition, readRemote, query), (outcome, then) => {
           if (!isLogError(outcome)) this.#quota.record(outcome.batches.length, then);
           done(outcome, then);
         }),
@@ -129,20 +131,20 @@ export class RemoteReader implements Actor {
     return this.#reads.join(key, listener);
   }
 
-  /** A read from this offset gives no more than so many bytes, apart from a larger first batch. */
+  /** The most bytes that a read from this offset can return, apart from a larger first batch. */
   mostBytesAt(partition: Partition, from: Offset): number {
     const epoch = partition.log.epochAt(from);
     const segment = epoch === undefined ? undefined : this.#options.segmentsOf(partition)?.find(epoch, from);
     return Math.min(segment?.sizeBytes ?? 0, LARGEST_RANGE_BYTES);
   }
 
-  /** Searches the records below the local start. */
+  /** Searches the records below the local start for the first one at or after the timestamp. */
   findByTimestamp(
     partition: Partition,
     target: Int64,
     done: Done<TimestampedOffset | undefined>,
   ): RemoteTask {
-    return this.#run(partition, this.#on(partition, findRemoteByTimestamp, target), done);
+    return this.#run(partition, this.#withTieredLog(partition, findRemoteByTimestamp, target), done);
   }
 
   /** The finished segments with this offset, of any lineage; those that end first come first. */
@@ -155,13 +157,14 @@ export class RemoteReader implements Actor {
     return found.sort((one, other) => one.endOffset - other.endOffset);
   }
 
+  /** Downloads the leader epochs and the producers at the end of the segment. */
   stateAfter(partition: Partition, segment: RemoteSegment, done: Done<StateAfterSegment>): RemoteTask {
     return this.#run(partition, stateAfter(segment, this.#options.ports.digest), done);
   }
 
-  /** The producers at an offset, as the bytes of a snapshot file. */
+  /** Reads the producers at an offset from the remote tier, as the bytes of a snapshot file. */
   snapshotAt(partition: Partition, at: Offset, done: Done<Uint8Array>): RemoteTask {
-    return this.#run(partition, this.#on(partition, remoteSnapshotAt, at), done);
+    return this.#run(partition, this.#withTieredLog(partition, remoteSnapshotAt, at), done);
   }
 
   #isFull(): boolean {
@@ -171,8 +174,10 @@ export class RemoteReader implements Actor {
     return this.#tasks.count >= most;
   }
 
-  /** Work that needs all remote segments of the partition. */
-  *#on<Query, Result>(
+  /**
+   * Runs `work` on the partition's log and remote segments. Throws a `RemoteFault` if these are not read yet.
+   */
+  *#withTieredLog<Query, Result>(
     partition: Partition,
     work: (tiered: TieredLog, query: Query) => RemoteWork<Result>,
     query: Query,
@@ -181,6 +186,7 @@ export class RemoteReader implements Actor {
     const segments = segmentsOf(partition);
     if (segments === undefined)
       throw new RemoteFault('the remote metadata has not been read yet', errorCodes.REPLICA_NOT_AVAILABLE); // TIR-040
+
     const { digest, compression } = ports;
     const tiered = {
       log: partition.log,
@@ -193,6 +199,9 @@ export class RemoteReader implements Actor {
     return yield* work(tiered, query);
   }
 
+  /**
+   * Queues the work as a task that ends if the log or the leader epoch changes, and warns if the store fails.
+   */
   #run<Result extends object | undefined>(
     partition: Partition,
     work: RemoteWork<Result>,
@@ -209,6 +218,7 @@ export class RemoteReader implements Actor {
     });
   }
 
+  /** Logs a warning if a read has failed in the store or timed out. */
   #warnOf({ key }: Partition, { error, reason }: LogError): void {
     if (error === errorCodes.UNKNOWN_SERVER_ERROR || error === errorCodes.REQUEST_TIMED_OUT)
       this.#options.config().layers.warn?.(`A remote read of ${key} has failed: ${reason}`);

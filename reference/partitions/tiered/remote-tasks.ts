@@ -23,14 +23,17 @@ export interface RemoteTasksOptions {
 
 export interface RemoteJob<Result> {
   readonly work: RemoteWork<Result>;
-  /** Checked before each step. Work on a log that was replaced, or has another leader, ends with NOT_LEADER_OR_FOLLOWER. */
+  /**
+   * Whether the work may take its next step. Work on a log that was replaced, or has another leader, ends
+   * with NOT_LEADER_OR_FOLLOWER.
+   */
   isCurrent(): boolean;
   done(outcome: Result | LogError, now: Now): void;
 }
 
 export interface RemoteTask {
   readonly hasBegun: () => boolean;
-  /** `done` is not called any more. */
+  /** Ends the task without calling `done`. */
   cancel(): void;
 }
 
@@ -50,11 +53,12 @@ export class RemoteTasks {
     this.#options = options;
   }
 
-  /** The tasks that run or wait. */
+  /** The number of tasks that run or wait. */
   get count(): number {
     return this.#waiting.size + this.#running.size;
   }
 
+  /** Queues the job, which begins in a later turn. */
   run<Result>(job: RemoteJob<Result>): RemoteTask {
     this.#waiting.add(job);
     return { hasBegun: () => !this.#waiting.has(job), cancel: () => this.#drop(job) };
@@ -70,8 +74,11 @@ export class RemoteTasks {
     return next;
   }
 
+  /**
+   * Continues the jobs that have an answer, fails overdue ones, and starts waiting ones while there is room.
+   */
   turn(now: Now): void {
-    for (const [job, answer] of this.#answers) this.#answered(job, answer, now);
+    for (const [job, answer] of this.#answers) this.#handleAnswer(job, answer, now);
     for (const [job, { key, deadline }] of this.#running) {
       if (deadline > now.monotonicMs) continue;
       this.#end(
@@ -97,7 +104,8 @@ export class RemoteTasks {
     return this.#running.size < this.#options.mostRunning();
   }
 
-  #answered(job: RemoteJob<unknown>, answer: RemoteReadResult, now: Now): void {
+  /** Continues the job with the store's answer, or ends it with an error if the read has failed. */
+  #handleAnswer(job: RemoteJob<unknown>, answer: RemoteReadResult, now: Now): void {
     this.#answers.delete(job);
     if (answer.kind !== 'failed') {
       this.#step(job, answer.kind === 'done' ? answer.bytes : undefined, now);
@@ -107,8 +115,9 @@ export class RemoteTasks {
     this.#end(job, logError(errorCodes.UNKNOWN_SERVER_ERROR, reason), now);
   }
 
+  /** Gives the bytes to the job, and then sends its next read to the store, or ends it with its result. */
   #step(job: RemoteJob<unknown>, bytes: Uint8Array | undefined, now: Now): void {
-    const step = stepOf(job, bytes);
+    const step = resumeWork(job, bytes);
     if (step.done === true) {
       this.#end(job, step.value, now);
       return;
@@ -119,11 +128,13 @@ export class RemoteTasks {
     this.#running.set(job, { key, handle, deadline: later(now.monotonicMs, callTimeoutMs()) });
   }
 
+  /** Removes the job, and calls its `done` with the outcome. */
   #end(job: RemoteJob<unknown>, outcome: unknown, now: Now): void {
     this.#drop(job);
     job.done(outcome, now);
   }
 
+  /** Removes the job and cancels its call to the store, without calling `done`. */
   #drop(job: RemoteJob<unknown>): void {
     this.#running.get(job)?.handle.cancel();
     this.#running.delete(job);
@@ -132,7 +143,11 @@ export class RemoteTasks {
   }
 }
 
-function stepOf(job: RemoteJob<unknown>, bytes: Uint8Array | undefined): IteratorResult<RemoteGet, unknown> {
+/** Runs the work up to its next read. A `RemoteFault` or a changed replica ends it with a `LogError`. */
+function resumeWork(
+  job: RemoteJob<unknown>,
+  bytes: Uint8Array | undefined,
+): IteratorResult<RemoteGet, unknown> {
   if (!job.isCurrent())
     return { done: true, value: logError(errorCodes.NOT_LEADER_OR_FOLLOWER, 'the replica has changed') };
   try {

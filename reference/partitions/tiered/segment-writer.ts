@@ -67,7 +67,11 @@ export class SegmentWriter {
     return this.#copying.has(id);
   }
 
-  /** `isWanted` is false when the log may have changed under the copy, or must not be copied any more. */
+  /**
+   * Copies a segment to the remote tier, and records that in the metadata. A failed or unwanted upload is
+   * deleted again. `isWanted` is false when the log may have changed under the copy, or must not be copied
+   * any more.
+   */
   *copy(partition: RemotePartition, copy: SegmentCopy, isWanted: () => boolean): Steps<Failure> {
     const { nodeId, ports } = this.#options;
     const id = readUuid(ports.random.bytes('remote-segment', 16), 0); // TIR-009: a new one for each attempt.
@@ -85,7 +89,10 @@ export class SegmentWriter {
     }
   }
 
-  /** Also completes a deletion that another broker has begun. */
+  /**
+   * Deletes a remote segment, and records that in the metadata. It also completes a deletion that another
+   * broker has begun.
+   */
   *delete(segment: RemoteSegment, evidence: DeletionEvidence): Steps<Failure> {
     assert(deletionReason(segment, evidence) !== undefined, 'a remote segment is deleted only for a reason');
     const before = this.#stateOf(segment);
@@ -97,7 +104,7 @@ export class SegmentWriter {
     return (yield* this.#write(updateOf(segment, 'delete-finished'))) ? undefined : NOT_STORED;
   }
 
-  /** Of a segment whose deletion has begun. @requirement TIR-015 */
+  /** Removes from the store all objects of a segment whose deletion has begun. @requirement TIR-015 */
   removeObjects(segment: RemoteSegment): Steps<Failure> {
     const { store } = this.#options;
     const calls = OBJECT_KINDS.map(
@@ -108,7 +115,10 @@ export class SegmentWriter {
     return callAll(calls, CALL_TIMEOUT_MS);
   }
 
-  /** The unfinished copies whose objects are to be removed again now. */
+  /**
+   * Schedules late removals for newly abandoned copies, and takes those whose objects are due for removal
+   * now.
+   */
   takeAbandoned(now: Now): RemoteSegment[] {
     for (const segment of this.#abandoned.splice(0))
       for (const delayMs of LATE_PUT_DELAYS_MS)
@@ -118,6 +128,7 @@ export class SegmentWriter {
     return due.map(({ segment }) => segment);
   }
 
+  /** Uploads the records and the other objects of a segment, all at once. */
   #put(segment: RemoteSegment, { records, objects }: SegmentCopy): Steps<Failure> {
     const { store } = this.#options;
     const calls = OBJECT_KINDS.flatMap((kind): StoreCall[] => {
@@ -127,6 +138,9 @@ export class SegmentWriter {
     return callAll(calls, CALL_TIMEOUT_MS + Math.ceil(segment.sizeBytes / SLOWEST_BYTES_PER_MS));
   }
 
+  /**
+   * Records the copy as finished, with its checksums. It deletes the copy if a later leader has given it up.
+   */
   *#finish(segment: RemoteSegment, { objects }: SegmentCopy): Steps<Failure> {
     const { config, metadata, ports } = this.#options;
     const checksums = encodeChecksums(objects, ports.digest);
@@ -139,6 +153,7 @@ export class SegmentWriter {
     return isDeleted ? yield* this.delete(segment, OWN_COPY) : undefined;
   }
 
+  /** Writes an event to the metadata, waits, and returns whether it was stored. */
   *#write(event: SegmentEvent): Steps<boolean> {
     let isStored = false;
     yield {
@@ -163,7 +178,7 @@ function updateOf(segment: RemoteSegment, state: SegmentUpdate['state']): Segmen
   return { topic, topicId, partition, id, state, customMetadata };
 }
 
-/** Makes all calls at once, and waits for all of them. */
+/** Makes all calls at once, waits for all of them or for the timeout, and returns the first failure. */
 function* callAll(calls: readonly StoreCall[], timeoutMs: number): Steps<Failure> {
   const results: RemoteWriteResult[] = [];
   let running: RemoteCall[] = [];
@@ -180,6 +195,7 @@ function* callAll(calls: readonly StoreCall[], timeoutMs: number): Steps<Failure
   } finally {
     for (const call of running) call.cancel();
   }
+
   if (results.length < calls.length) return `the remote tier did not respond within ${timeoutMs} ms`;
   return results.find((result) => result.kind === 'failed')?.reason;
 }

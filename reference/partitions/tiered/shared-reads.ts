@@ -28,7 +28,7 @@ export class SharedReads {
   /** The oldest first. */
   readonly #kept = new Map<string, { readonly records: RemoteRecords; readonly until: MonotonicMs }>();
 
-  /** The records of a read that ended when no request waited for it. */
+  /** Removes and returns the records of a read that ended when no request waited for it. */
   take(key: string): RemoteRecords | undefined {
     const kept = this.#kept.get(key);
     this.#kept.delete(key);
@@ -39,12 +39,16 @@ export class SharedReads {
     return this.#running.has(key);
   }
 
+  /** Starts a read under this key, without listeners. */
   begin(key: string, run: (done: ReadListener) => RemoteTask): void {
     const task = run((outcome, now) => this.#ended(key, outcome, now));
     this.#running.set(key, { task, listeners: new Set() });
   }
 
-  /** The read is running. */
+  /**
+   * Adds a listener to a running read, and returns the function that removes it. A read that has not begun is
+   * cancelled with its last listener.
+   */
   join(key: string, listener: ReadListener): Leave {
     const { task, listeners } = this.#running.get(key)!;
     listeners.add(listener);
@@ -59,6 +63,7 @@ export class SharedReads {
     return this.#kept.values().next().value?.until;
   }
 
+  /** Drops the kept records that are too old or too many. */
   expire(now: Now): void {
     for (const [key, { until }] of this.#kept) {
       if (until > now.monotonicMs && this.#kept.size <= MOST_KEPT) return;
@@ -66,6 +71,7 @@ export class SharedReads {
     }
   }
 
+  /** Passes the outcome of a read to its listeners, or keeps the records for a while if it has none. */
   #ended(key: string, outcome: RemoteRecords | LogError, now: Now): void {
     const { listeners } = this.#running.get(key)!;
     this.#running.delete(key);

@@ -56,6 +56,7 @@ export class TieredLeader {
     return isAllowed && isLeader && leaderEpoch === this.leaderEpoch && !log.offline;
   }
 
+  /** The next closed segment to copy, or `undefined` if there is none or copying must wait. */
   nextToCopy(segments: RemoteSegments): ClosedSegment | undefined {
     const { log } = this.#partition;
     return this.isCopying && !log.lacksProducers && !this.#isUnsettled(segments)
@@ -74,6 +75,7 @@ export class TieredLeader {
     return undefined;
   }
 
+  /** The state of this leader from which `deletionReason` decides whether a segment may be deleted. */
   viewOf(segments: RemoteSegments): LeaderView {
     return {
       kind: 'leader',
@@ -86,18 +88,24 @@ export class TieredLeader {
     };
   }
 
-  /** The deletion of this segment begins. */
+  /** Remembers the segment whose deletion begins. */
   doom({ id }: RemoteSegment): void {
     this.#doomedId = id;
   }
 
-  /** Tiering was turned off and on again, and a segment that is about to be deleted still looks like a copy. */
+  /**
+   * Whether a segment that is about to be deleted still looks like a copy of the log. That happens when
+   * tiering was turned off and on again.
+   */
   #isUnsettled(segments: RemoteSegments): boolean {
     const doomed = segments.get(this.#doomedId);
     return doomed?.state === 'copy-finished' && doomed.endOffset > this.#partition.log.logStartOffset; // TIR-019
   }
 
-  /** The few segments that are worth asking about. */
+  /**
+   * Yields the segments that may be due for deletion: the doomed one, unfinished ones, those that begin below
+   * the log start, and one of an earlier epoch. With tiering turned off it yields all.
+   */
   *#candidates(segments: RemoteSegments): Iterable<RemoteSegment> {
     const { config, logStartOffset } = this.#partition.log;
     const doomed = segments.get(this.#doomedId);
@@ -112,6 +120,7 @@ export class TieredLeader {
     if (ofEarlierEpoch !== undefined) yield ofEarlierEpoch;
   }
 
+  /** Returns one finished segment that ends in an epoch before the first one of the log, if there is any. */
   #ofEarlierEpoch(segments: RemoteSegments): RemoteSegment | undefined {
     const firstEpoch = this.#partition.log.epochs[0]?.epoch ?? -1;
     if (this.#ofEarlierEpochs?.firstEpoch !== firstEpoch) {

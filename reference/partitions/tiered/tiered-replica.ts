@@ -36,7 +36,7 @@ export interface TierTools {
   readonly reader: RemoteReader;
   readonly pools: Readonly<Record<Work, JobPool>>;
   readonly copyQuota: ByteQuota;
-  /** The partition is visited in the next turn. */
+  /** Schedules a visit of the partition in the next turn. */
   readonly revisit: (partition: Partition) => void;
   readonly warn: (sentence: string) => void;
 }
@@ -62,7 +62,10 @@ export class TieredReplica {
     this.#openedStartOffset = partition.log.logStartOffset;
   }
 
-  /** Work that has failed is tried again. @requirement TIR-009 */
+  /**
+   * Allows failed work to be tried again. While the tier is down, copies are retried much less often.
+   * @requirement TIR-009
+   */
   resume(): void {
     // Without a deletion to repeat, nothing would show that the tier is back.
     const isDown = this.#isFailing.copy && this.#isFailing.delete && this.#jobs.delete !== 'idle';
@@ -73,35 +76,48 @@ export class TieredReplica {
     if (this.#restoring === 'paused') this.#restoring = 'idle';
   }
 
+  /**
+   * Brings the log's view of the remote tier up to date, and restores lost epochs and producers. A leader
+   * first catches up with the metadata; then it applies retention, and queues the next copy and deletion.
+   */
   visit(now: Now): void {
     const { log, isLeader, leaderEpoch, key } = this.#partition;
     const segments = this.#segments();
     if (segments === undefined) return;
+
     if (log.config.tiered) log.restoreEpochs(forgottenEpochs(log, segments));
     if (log.lacksProducers) this.#restoreProducers();
+
     if (!isLeader || this.#caughtUpEpoch !== leaderEpoch) {
       this.#leader = undefined;
       if (log.config.tiered) log.highestCopiedOffset = highestCopiedOffset(log, segments);
       if (isLeader) this.#catchUp(now);
       return;
     }
+
     if (this.#leader?.leaderEpoch !== leaderEpoch)
       this.#leader = new TieredLeader(this.#partition, this.#openedStartOffset);
     const leader = this.#leader;
     const { logStartOffset } = log;
     leader.update(segments, now);
     if (log.logStartOffset > logStartOffset) this.#tools.replicas.wake(key, now);
+
     if (leader.nextToCopy(segments) !== undefined) this.#queue('copy', (then) => this.#copy(leader, then));
     if (this.#nextToDelete(leader) !== undefined) this.#queue('delete', () => this.#delete(leader));
   }
 
-  /** `undefined` while they are not read, and when the replica has left this broker. */
+  /**
+   * The remote segments, or `undefined` while they are not read, and when the replica has left this broker.
+   */
   #segments(): RemoteSegments | undefined {
     const { topic, partition, log } = this.#partition;
     const isHere = this.#tools.replicas.find(topic, partition) === this.#partition && !log.offline;
     return isHere ? this.#tools.metadata.segmentsOf(this.#id) : undefined;
   }
 
+  /**
+   * Downloads the producers at the local log start and gives them to the log, with one attempt in each pass.
+   */
   #restoreProducers(): void {
     if (this.#restoring !== 'idle') return;
     this.#restoring = 'running';
@@ -115,6 +131,10 @@ export class TieredReplica {
     });
   }
 
+  /**
+   * Waits until this broker has read all metadata that earlier leaders wrote, and then revisits the
+   * partition.
+   */
   #catchUp(now: Now): void {
     if (this.#isCatchingUp) return;
     this.#isCatchingUp = true;
@@ -128,12 +148,17 @@ export class TieredReplica {
     this.#tools.metadata.catchUp(this.#id, done, now);
   }
 
+  /** Adds the job to its pool, unless one of this kind is queued or paused. */
   #queue(work: Work, job: (now: Now) => Steps<Failure>): void {
     if (this.#jobs[work] !== 'idle') return;
     this.#jobs[work] = 'queued';
     this.#tools.pools[work].add((now) => this.#run(work, job(now)));
   }
 
+  /**
+   * Runs the job and revisits the partition. A failure pauses this kind of work; the first in a row is
+   * logged.
+   */
   *#run(work: Work, job: Steps<Failure>): Steps {
     const failure = yield* job;
     if (failure !== undefined && !this.#isFailing[work])
@@ -145,10 +170,12 @@ export class TieredReplica {
     this.#tools.revisit(this.#partition);
   }
 
+  /** Waits for the copy quota, and then copies the next closed segment, if there is one. */
   *#copy(leader: TieredLeader, began: Now): Steps<Failure> {
     const { copyQuota, writer } = this.#tools;
     let now = began;
     while (copyQuota.isExceeded(now)) now = yield { timeoutMs: copyQuota.freeAt - now.monotonicMs };
+
     const segments = this.#segments();
     const closed = segments && leader.nextToCopy(segments);
     if (closed === undefined) return undefined;
@@ -156,12 +183,14 @@ export class TieredReplica {
     extendFirstEpoch(log, closed);
     if (log.epochAt(firstUncopiedOffset(log)) === undefined)
       return `the records from offset ${firstUncopiedOffset(log)} on have an old format without leader epochs. Delete them with DeleteRecords`;
+
     const copy = readSegmentCopy(log, closed);
     if (isLogError(copy)) return copy.reason;
     copyQuota.record(copy.metadata.sizeBytes, now);
     return yield* writer.copy(this.#id, copy, () => leader.isCopying && this.#segments() !== undefined);
   }
 
+  /** Checkpoints the log start offsets, and then deletes the next remote segment that no replica needs. */
   *#delete(leader: TieredLeader): Steps<Failure> {
     this.#tools.replicas.logs.checkpointLogStarts(); // The reason is durable before anything follows from it.
     const segment = this.#nextToDelete(leader);
