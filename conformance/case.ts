@@ -31,6 +31,7 @@ export interface CaseFacts<Id = RequirementId> {
   readonly id: string;
   /** The reason for the case, in one sentence. */
   readonly why: string;
+  /** The requirements that the case checks. */
   readonly checks: readonly Id[];
   readonly since?: string;
   readonly until?: string;
@@ -88,6 +89,7 @@ export interface CaseDefinition<Id = RequirementId, Need = Capability> extends C
   readonly mayLoseData?: string;
   /** Runs under the same id on a subject that lacks something above. It states all its needs itself. */
   readonly fallback?: Fallback<Id, Need>;
+  /** Sends the requests of the case, and checks the results with `expect`. */
   run(context: CaseContext<Id>): Promise<void>;
 }
 
@@ -129,6 +131,7 @@ export interface CaseContext<Id = RequirementId> {
   readonly client: Client;
   readonly cluster: Cluster;
   readonly security: Security;
+  /** Begins a check of a value, for one of the requirements in `checks`. */
   readonly expect: CaseExpect<Id>;
   /** The broker configurations that the runner has set; it shows which of `optionalConfig` are in effect. */
   readonly config: Readonly<Record<string, string>>;
@@ -144,7 +147,10 @@ export interface CaseContext<Id = RequirementId> {
     examples: Iterable<Example>,
     run: (example: Example) => Promise<unknown>,
   ): Promise<void>;
-  /** The same for examples on which later steps rely: if one ends early, the case ends with the last example. */
+  /**
+   * Like `eachExample`, for examples on which later steps rely: if one ends early, the case ends with the
+   * last example.
+   */
   readonly eachRequiredExample: CaseContext['eachExample'];
   /** Increases an evidence counter. */
   evidence(counter: string, amount?: number): void;
@@ -163,15 +169,20 @@ export interface CaseContext<Id = RequirementId> {
   canCheck(apis: Readonly<Record<string, number>>, ...requirements: readonly Id[]): boolean;
   /** Whether a violation of the requirement counts against the subject. */
   enforces(requirement: RequirementId): boolean;
-  /** The report gets the scenario as a file in its folder `scenarios`. */
+  /** Saves the scenario as a file in the folder `scenarios` of the report. */
   keepScenario<Scenario extends { readonly model: string }>(scenario: Scenario): void;
   /** @internal */
   readonly openEnded?: OpenEnded;
-  /** For `after` of a check that is made later than its requests. */
+  /**
+   * Returns the latest requests and responses, for `after` of a check that is made later than its requests.
+   */
   recentExchanges(): RecentExchanges;
-  /** `conclude` is called if the case reaches its time limit, to make the checks that the case has put off. */
+  /**
+   * Registers a function that is called if the case reaches its time limit, to make the checks that the case
+   * has put off.
+   */
   atTimeLimit(conclude: () => void): void;
-  /** The time limit of the case begins anew, for a case whose number of steps is not its own choice. */
+  /** Restarts the time limit, for a case whose number of steps is not its own choice. */
   renewTimeLimit(): void;
   /** Ends the case as `untestable` with a reason. In a case of `--cases`, the report shows `error 3` as `UNKNOWN_TOPIC_OR_PARTITION (3)`. */
   untestable(reason: string): never;

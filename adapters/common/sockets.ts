@@ -62,13 +62,16 @@ class Listener {
 
 type Locate = (node: number, opening: Operations['wire.open']['args']) => Endpoint | Promise<Endpoint>;
 
-/** The handlers, and a way to end all connections. */
+/** The result of `socketOperations`: its handlers, and a way to end all connections. */
 export interface SocketOperations {
   readonly handlers: Handlers;
   closeAll(): void;
 }
 
-/** Creates the handlers for the nodes that `locate` knows. */
+/**
+ * Creates the handlers of `wire.*` and `time.*`, on real sockets and in real time. `locate` gives the address
+ * of a node.
+ */
 export function socketOperations(locate: Locate): SocketOperations {
   const lines = new Map<number, Channel>();
   const listeners = new Map<number, Listener>();

@@ -25,10 +25,11 @@ export type Handlers = {
   readonly [Name in OperationName]?: (args: Operations[Name]['args']) => Promise<Operations[Name]['ok']>;
 };
 
-/** An operation that could not be performed, for a reason that has a code. */
+/** A handler throws this if its operation has failed, for a reason that has a code. */
 export class Refused extends Error {
   override readonly name = 'Refused';
   readonly code: string;
+  /** False if the operation may still have taken effect. */
   readonly definite: boolean;
 
   constructor(code: string, message: string, definite = true) {
@@ -38,7 +39,9 @@ export class Refused extends Error {
   }
 }
 
-/** An operation that the subject has, but not with these arguments or not in this state. */
+/**
+ * A handler throws this if the subject has the operation, but not with these arguments or not in this state.
+ */
 export class Unsupported extends Error {
   override readonly name = 'Unsupported';
   readonly feature: string;
@@ -49,7 +52,7 @@ export class Unsupported extends Error {
   }
 }
 
-/** All properties of a subject except `call`. */
+/** The argument of `subjectOf`: the properties of a subject, with `handlers` in place of `call`. */
 export interface SubjectFacts extends Omit<Subject, 'call' | 'capabilities'> {
   readonly capabilities: readonly Capability[];
   readonly handlers: Handlers;

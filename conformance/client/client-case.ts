@@ -15,11 +15,12 @@ import type { TestBed } from './test-bed.ts';
 /** A requirement of the specification, or one of a user. */
 export type CheckedId = RequirementId | OwnRequirementId;
 
+/** A case for a client library: what it needs of the adapter, and its function `run`. */
 export interface ClientCase extends CaseFacts {
   /** The operations that the adapter must offer. */
   readonly operations: readonly ClientOperation[];
   readonly features?: readonly ClientFeature[];
-  /** For a case that may take longer than three minutes. */
+  /** The time limit, for a case that may take longer than three minutes. */
   readonly limitMs?: number;
   /** It checks the invariants itself, so that a scenario which breaks one is shrunk too. */
   readonly checksInvariants?: boolean;
@@ -38,16 +39,19 @@ export interface Variation {
   readonly streamRecords?: number;
 }
 
-/** `client` is the runner's own client, which reaches the brokers without the proxy. */
+/**
+ * The argument of a client case's `run`. `client` is the runner's own client, which reaches the brokers
+ * without the proxy.
+ */
 export interface ClientContext extends CaseContext<CheckedId> {
   readonly proxy: BrokerProxy;
   /** The client under test. */
   readonly subject: RunningClient;
-  /** For a case that needs further clients or proxies. */
+  /** Opens further clients or proxies. */
   readonly testBed: TestBed;
-  /** There is time to shrink a scenario that fails. */
+  /** Whether there is time to shrink a scenario that fails. */
   readonly shrinks: boolean;
-  /** The run is to end, so a long case leaves out its other parts. */
+  /** Aborted when the run is to end, so that a long case can leave out its other parts. */
   readonly signal: AbortSignal | undefined;
   /** In a repetition: the `failedParts` of the first attempt. */
   readonly failedBefore: ReadonlySet<string>;
@@ -77,6 +81,9 @@ const caseWith =
   (definition: Written): ClientCase =>
     ({ ...definition, operations }) as ClientCase;
 
+/** Defines a case for a library that can consume. */
 export const consumerCase = caseWith('consumer.open');
+/** Defines a case for a library that can produce. */
 export const producerCase = caseWith('producer.open', 'producer.send');
+/** Defines a case for a library that can produce in transactions. */
 export const transactionCase = caseWith('producer.open', 'producer.send', 'producer.transaction');

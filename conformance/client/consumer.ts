@@ -11,12 +11,16 @@ import { rowsOf } from './proxy/answers.ts';
 import { commonSettings } from './settings.ts';
 import type { Topic, TopicRecord } from './topic.ts';
 
+/**
+ * Drives the client under test as a consumer in a group of its own, and checks the records that it delivers.
+ */
 export class Consumer {
   readonly group: string;
   readonly #context: ClientContext;
   readonly #topic: Topic;
   #hasFailed = false;
 
+  /** Names the group, and registers a final check of the position. The client starts with `open`. */
   constructor(context: ClientContext, topic: Topic) {
     this.#context = context;
     this.#topic = topic;
@@ -24,7 +28,7 @@ export class Consumer {
     context.testBed.finalChecks.push(() => this.#checkPosition());
   }
 
-  /** A consumer that reads the topic from now on. */
+  /** Opens a consumer of the topic, without waiting for records. */
   static async open(
     context: ClientContext,
     topic: Topic,
@@ -35,7 +39,7 @@ export class Consumer {
     return consumer;
   }
 
-  /** A consumer that has read three records of each partition. */
+  /** Writes three records to each partition, opens a consumer, and waits until it has read them. */
   static async reading(...[context, topic, settings]: Parameters<typeof Consumer.open>): Promise<Consumer> {
     for (let partition = 0; partition < topic.partitions; partition++) await topic.write(3, partition);
     const consumer = await Consumer.open(context, topic, settings);
@@ -43,6 +47,7 @@ export class Consumer {
     return consumer;
   }
 
+  /** Tells the client to consume the topic, by default with `read_uncommitted` and the reset `earliest`. */
   async open(settings: Partial<ClientArgs<'consumer.open'>> = {}): Promise<void> {
     await this.#context.subject.call('consumer.open', {
       ...commonSettings(this.#context, this.#topic, 'consumer'),
@@ -54,6 +59,7 @@ export class Consumer {
     });
   }
 
+  /** The records that the client has delivered so far. */
   get delivered(): TopicRecord[] {
     return this.#context.subject.named('record');
   }
@@ -70,26 +76,35 @@ export class Consumer {
     return this.#topic.records.find(({ partition, offset }) => offset >= positions[partition]!.offset);
   }
 
+  /** The violations of the partitions in which it has delivered a record at the wrong position. */
   get #misplaced(): Violation[] {
     return positionsOf(this.#context.subject, this.#topic).flatMap(({ violation }) => violation ?? []);
   }
 
+  /** The first delivered record that the topic has never had. */
   get #foreign(): TopicRecord | undefined {
     const known = [...this.#topic.records, ...this.#topic.truncated];
     return this.delivered.find((record) => !known.some((one) => isSame(one, record)));
   }
 
-  /** For a case that is about something else. If it has replaced records, only the case can judge them. */
+  /**
+   * Reports a wrong position under CLT-097, in a case that is about something else. If the case has replaced
+   * records, only the case can judge them.
+   */
   #checkPosition(): void {
     if (this.#hasFailed || this.#foreign || this.#misplaced.length === 0) return;
     expectNone(this.#context.expect.undeclared as Expect<CheckedId>, 'CLT-097', this.#misplaced);
   }
 
+  /** Waits until it has delivered all records of the topic, as a preparation of the case. */
   async catchUp(): Promise<void> {
     await this.#context.subject.prepares('read the records of the topic', () => this.missing.length === 0);
   }
 
-  /** An earlier member has read partition 0 up to this offset, so that the records below it must not be delivered. */
+  /**
+   * Commits this offset of partition 0 for the group, as an earlier member would have. The records below it
+   * must then not be delivered.
+   */
   async startsAt(offset: number): Promise<void> {
     const { client } = this.#context;
     const partitions = [{ partitionIndex: 0, committedOffset: BigInt(offset) }];
@@ -134,7 +149,10 @@ export class Consumer {
     };
   }
 
-  /** The requirement holds if the consumer delivers the right records or reports an error. CLT-001 asks for the records. */
+  /**
+   * Checks the requirement, which holds if the consumer delivers the right records or reports an error. An
+   * error in place of the records violates CLT-001.
+   */
   async continues(requirement: CheckedId): Promise<void> {
     const { expect, subject } = this.#context;
     const { violations, instead } = await this.outcome();
@@ -144,7 +162,10 @@ export class Consumer {
     expectNone(expect, 'CLT-001', [violation('error', hasError && instead)]);
   }
 
-  /** The requirement holds if the consumer comes to do this, or reports an error. CLT-001 asks that it does. */
+  /**
+   * Waits for `isDone`, and returns whether it came true. If not, the requirement is violated, or CLT-001 if
+   * the consumer has reported an error.
+   */
   async comesTo(
     requirement: CheckedId,
     what: string,
@@ -158,13 +179,15 @@ export class Consumer {
     return instead === undefined;
   }
 
-  /** The requirement asks for the right records, whatever the consumer reports. */
+  /**
+   * Checks the requirement, which holds only if the consumer delivers the right records, whatever it reports.
+   */
   async delivers(requirement: CheckedId): Promise<void> {
     const { violations, instead } = await this.outcome();
     expectNone(this.#context.expect, requirement, [...violations, violation('stall', instead)]);
   }
 
-  /** The requirement asks for an error, and for no record. */
+  /** Checks the requirement, which holds if the consumer reports an error and delivers no record. */
   async reportsError(requirement: CheckedId): Promise<void> {
     const { expect, subject } = this.#context;
     const instead = await subject.until(() => subject.errors.length > 0 || this.delivered.length > 0);

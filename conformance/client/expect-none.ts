@@ -16,13 +16,17 @@ export interface Violation {
 /** A sentence, or another value if nothing was wrong. */
 type Sentence = string | false | undefined;
 
+/** Makes a violation for `expectNone`, or returns `undefined` if `message` is not a string. */
 export const violation = (consequence: Consequence, message: Sentence): Violation | undefined =>
   typeof message === 'string' ? { message, consequence } : undefined;
 
 export const worstFirst = (one: Violation, other: Violation): number =>
   consequences.indexOf(one.consequence) - consequences.indexOf(other.consequence);
 
-/** Checks a requirement, which fails with the first violation of each consequence, and with the first sentence. */
+/**
+ * Checks that `faults` has no violation and no sentence. Otherwise the requirement fails with the first
+ * violation of each consequence, and with the first sentence.
+ */
 export function expectNone(
   expect: Expect<CheckedId>,
   requirement: CheckedId,

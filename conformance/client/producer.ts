@@ -12,6 +12,7 @@ import type { Topic } from './topic.ts';
 type Settings = Partial<ClientArgs<'producer.open'>>;
 type Action = ClientArgs<'producer.transaction'>['action'];
 
+/** Drives the client under test as a producer, and checks its results against the log. */
 export class Producer {
   sent: NewRecord[] = [];
   readonly #context: ClientContext;
@@ -24,6 +25,7 @@ export class Producer {
     this.#idempotent = idempotent;
   }
 
+  /** Tells the client to open a producer, which by default is idempotent only with a transactional id. */
   static async open(context: ClientContext, topic: Topic, settings: Settings = {}): Promise<Producer> {
     const { transactionalId = null, idempotent = transactionalId !== null } = settings;
     await context.subject.call('producer.open', {
@@ -37,7 +39,9 @@ export class Producer {
     return new Producer(context, topic, idempotent);
   }
 
-  /** A producer that has stored a record in each partition, so that it has its metadata and its producer id. */
+  /**
+   * Opens a producer and stores a record in each partition, so that it has its metadata and its producer id.
+   */
   static async writing(context: ClientContext, topic: Topic, settings: Settings = {}): Promise<Producer> {
     const producer = await Producer.open(context, topic, settings);
     await producer.store(...Array.from({ length: topic.partitions }, (_, partition) => partition));
@@ -55,18 +59,24 @@ export class Producer {
     return records.map(({ value }) => value);
   }
 
-  /** Their values must differ from all earlier ones. */
+  /**
+   * Tells the client to send these records, without waiting for their results. Their values must differ from
+   * all earlier ones.
+   */
   async sendRecords(records: readonly NewRecord[]): Promise<void> {
     this.sent.push(...records);
     await this.#context.subject.call('producer.send', { topic: this.#topic.name, records });
   }
 
-  /** The records that it has sent so far do not count any more, because their topic is gone. */
+  /** Excludes the records sent so far from later checks, for a case that has deleted their topic. */
   forget(): void {
     this.sent = [];
   }
 
-  /** Sends records that the case needs. */
+  /**
+   * Sends new values as `send` does, and waits for their acknowledgement. If one fails, the case is
+   * inconclusive.
+   */
   async store(...partitions: readonly number[]): Promise<string[]> {
     const values = await this.send(...partitions);
     await this.#context.subject.prepares('send a record', () => this.#open.length === 0);
@@ -79,11 +89,12 @@ export class Producer {
     });
   }
 
+  /** The error that the client has reported for the record with this value, if any. */
   failureOf(value: string | null): string | undefined {
     return this.#context.subject.named('failed').find((event) => event.value === value)?.message;
   }
 
-  /** Those that have neither succeeded nor failed. */
+  /** The sent records that have neither succeeded nor failed. */
   get #open(): NewRecord[] {
     const { events } = this.#context.subject;
     return this.sent.filter(
@@ -91,6 +102,7 @@ export class Producer {
     );
   }
 
+  /** Whether each sent record has succeeded or failed. */
   get isSettled(): boolean {
     return this.#open.length === 0;
   }
@@ -103,7 +115,9 @@ export class Producer {
     return `it had to report a result for ${shown(this.#open[0]!.value)}, but ${instead}`;
   }
 
-  /** The requirement holds if each record has a result, and the log agrees with the results. */
+  /**
+   * Checks the requirement, which holds if each record gets a result, and the log agrees with the results.
+   */
   async reportsTruly(requirement: CheckedId): Promise<void> {
     const { expect, subject } = this.#context;
     const instead = await this.results();
@@ -115,7 +129,10 @@ export class Producer {
     ]);
   }
 
-  /** The same after a fault that passes: CLT-002 asks that no record fails, or none of these values. */
+  /**
+   * Checks `reportsTruly` after a transient fault, and also CLT-002: no record may fail, or none of these
+   * values.
+   */
   async continues(requirement: CheckedId, values?: readonly (string | null)[]): Promise<void> {
     const { expect, subject } = this.#context;
     await this.reportsTruly(requirement);
@@ -142,7 +159,7 @@ export class Producer {
     return isDone() ? 'done' : 'error';
   }
 
-  /** A step of a transaction that the case needs. */
+  /** Begins or ends a transaction as a preparation. Unless the client succeeds, the case is inconclusive. */
   async performs(action: Action): Promise<void> {
     const result = await this.transaction(action);
     if (result === 'done') return;

@@ -3,17 +3,23 @@ import { lastOffset, readBatches } from '../wire/batch.ts';
 import { type ErrorName, errorsIn, rowsOf } from './proxy/answers.ts';
 import type { SituationFacts } from './proxy/situation.ts';
 
+/** Describes any answer to one of these APIs, for `proxy.situation`. */
 export const answerTo = (...apis: readonly string[]): SituationFacts => ({
   what: `an answer to ${apis.join(' or ')}`,
   isIn: ({ api }) => apis.includes(api),
 });
 
+/** Describes an answer with one of these errors, for `proxy.situation`. */
 export const answerWith = (...errors: readonly ErrorName[]): SituationFacts => ({
   what: `an answer with ${errors.join(' or ')}`,
   isIn: ({ answer }) => errorsIn(answer).some((name) => errors.includes(name as ErrorName)),
 });
 
-/** A broker refuses to send zstd to a client whose version of Fetch is too old for it. */
+/**
+ * Describes a Fetch answer with the batch that has this offset, for `proxy.situation`.
+ * UNSUPPORTED_COMPRESSION_TYPE counts too: a broker refuses to send zstd to a client whose version of Fetch
+ * is too old for it.
+ */
 export const batchAt = (offset: number): SituationFacts => ({
   what: `the batch with offset ${offset}`,
   isIn: ({ api, answer }) =>

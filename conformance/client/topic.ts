@@ -17,6 +17,7 @@ const EARLIEST = -2n;
 const notReached = (reason: string): CaseEnded =>
   new CaseEnded({ kind: 'inconclusive', cause: 'not-reached', reason });
 
+/** The topic of a client case, which the runner writes, reads and moves without the proxy. */
 export class Topic {
   readonly name: string;
   /** The first leader of all partitions, and the other brokers. The client starts with the last one. */
@@ -39,6 +40,7 @@ export class Topic {
     this.partitions = partitions;
   }
 
+  /** Creates an empty topic whose partitions have their only replica on the first broker. */
   static async create(
     context: ClientContext,
     partitions = 1,
@@ -50,7 +52,10 @@ export class Topic {
     return topic;
   }
 
-  /** Each partition has two replicas, a deleted head, and three records from an earlier leader epoch. */
+  /**
+   * Creates a topic with a history. Each partition has two replicas, a deleted head, and three records from
+   * an earlier leader epoch.
+   */
   static async used(context: ClientContext, partitions = 1): Promise<Topic> {
     const topic = new Topic(context, partitions);
     const [leader, second] = topic.brokers;
@@ -65,10 +70,12 @@ export class Topic {
     return topic;
   }
 
+  /** The numbers of all partitions. */
   get indexes(): number[] {
     return Array.from({ length: this.partitions }, (_, partition) => partition);
   }
 
+  /** Deletes the records below this offset in all partitions, with DeleteRecords. */
   async deleteBefore(offset: number): Promise<void> {
     const partitions = this.indexes.map((partitionIndex) => ({ partitionIndex, offset: BigInt(offset) }));
     const body = { topics: [{ name: this.name, partitions }], timeoutMs: 30_000 };
@@ -77,6 +84,7 @@ export class Topic {
     this.records = this.records.filter((record) => record.offset >= offset);
   }
 
+  /** The records of one partition that a consumer has to deliver. */
   recordsIn(partition: number): TopicRecord[] {
     return this.records.filter((record) => record.partition === partition);
   }
@@ -120,7 +128,10 @@ export class Topic {
     for (const offset of [...copies, baseOffset]) this.note(values, offset, partition);
   }
 
-  /** A write is repeated after NOT_LEADER_OR_FOLLOWER, although the next leader may have the batch. Only this batch has `firstValue`. */
+  /**
+   * The offsets of earlier copies of a batch. A write is repeated after NOT_LEADER_OR_FOLLOWER, although the
+   * next leader may have the batch. Only this batch has `firstValue`.
+   */
   async #copiesBefore(baseOffset: bigint, partition: number, firstValue: string | null): Promise<bigint[]> {
     const lastOffset = this.recordsIn(partition).at(-1)?.offset ?? -1;
     if (Number(baseOffset) <= lastOffset + 1) return [];
@@ -129,7 +140,7 @@ export class Topic {
       .map((each) => each.baseOffset);
   }
 
-  /** A consumer has to deliver these records. */
+  /** Adds records to those that a consumer has to deliver, without writing them. */
   note(values: readonly (string | null)[], baseOffset: bigint, partition = 0): void {
     this.records.push(...values.map((value, at) => ({ partition, offset: Number(baseOffset) + at, value })));
   }
@@ -150,6 +161,7 @@ export class Topic {
     return found;
   }
 
+  /** Fetches all batches of a partition, from its log start offset. */
   async batches(partition = 0): Promise<ParsedBatch[]> {
     const { client } = this.#context;
     const { offset } = await client.listOffset(this.name, partition, EARLIEST);
@@ -169,7 +181,9 @@ export class Topic {
     ]);
   }
 
-  /** The first replica becomes the leader. */
+  /**
+   * Reassigns the partitions to these replicas, and waits until all brokers name the first one as the leader.
+   */
   async assign(replicas: readonly number[], indexes: readonly number[] = this.indexes): Promise<void> {
     const { client, proxy } = this.#context;
     proxy.note(
@@ -191,6 +205,7 @@ export class Topic {
     }
   }
 
+  /** The replicas that the case has given the partition, the leader first. */
   replicasOf(partition: number): readonly number[] {
     return this.#replicas.get(partition) ?? [this.brokers[0]];
   }
@@ -199,6 +214,7 @@ export class Topic {
     return this.replicasOf(partition)[0]!;
   }
 
+  /** A broker that has no replica of the partition. */
   brokerWithout(partition: number): number {
     return this.brokers.find((id) => !this.replicasOf(partition).includes(id))!;
   }
@@ -215,6 +231,7 @@ export class Topic {
     await this.#untilLed([leader], this.partitions - 1);
   }
 
+  /** Waits until each broker shows these replicas, led by the first. Otherwise the case is inconclusive. */
   async #untilLed(replicas: readonly number[], partition: number): Promise<void> {
     const { client } = this.#context;
     const isThere = (state: PartitionState): boolean =>

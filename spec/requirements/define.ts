@@ -5,6 +5,8 @@
  * Errors  a malformed id or an empty text throws at load; `npm run check` runs the gates of the ledger over the rest.
  * Source  RFC 2119, RFC 8174 for the levels.
  */
+
+/** The RFC 2119 keyword of a requirement. */
 export type Level = 'MUST' | 'SHOULD' | 'MAY';
 /**
  * Which subjects have to meet it: `protocol` every implementation, because clients depend on it; `isr` brokers that replicate with an ISR,
@@ -38,7 +40,7 @@ export interface RequirementText {
   readonly why: string;
   readonly profile: Profile;
   readonly harm: Harm;
-  /** Model-labelled. A case or a check may state another one. */
+  /** What it takes to violate the requirement. Model-labelled. A case or a check may state another one. */
   readonly trigger: Trigger;
   /** More basic requirements whose violation makes the cases of this one fail too. */
   readonly followsFrom?: readonly string[];

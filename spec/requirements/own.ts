@@ -14,9 +14,9 @@ export interface OwnRequirement {
   readonly title: string;
   readonly text: string;
   readonly why: string;
-  /** Orders the failures of a report; by default `other`. */
+  /** The worst direct effect of a violation, which orders the failures of a report; by default `other`. */
   readonly harm?: Harm;
-  /** Orders them too; by default `fault`. */
+  /** What it takes to violate the requirement, which also orders the failures; by default `fault`. */
   readonly trigger?: Trigger;
 }
 

@@ -182,6 +182,10 @@ const byApi: Readonly<Record<string, Faults>> = {
   EndTxn: ofTransaction,
 };
 
+/**
+ * The transient faults that a real cluster may show to a client, by API and name, as reactions for
+ * `proxy.on`.
+ */
 export const faultTable: Readonly<Record<string, Faults>> = Object.fromEntries(
   Object.entries(byApi).map(([api, faults]) => [api, { ...ofAnyApi, ...faults }]),
 );

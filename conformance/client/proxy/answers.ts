@@ -6,6 +6,7 @@ import type { Call } from './fault.ts';
 
 export type ErrorName = keyof typeof errorCodes;
 
+/** Reads a field of a message as a list of rows, which is empty if the field is absent or null. */
 export const rowsOf = (value: Value | undefined): readonly Tree[] => (value ?? []) as readonly Tree[];
 
 /** The entries for partitions in a request or response of any API. One that is only a number has an empty `row`. */
@@ -50,7 +51,7 @@ const notAdded = (topics: Value | undefined, partitionErrorCode: number): Tree[]
     })),
   }));
 
-/** The answer of a broker that has done nothing. The error stands where Apache Kafka puts it. */
+/** Builds the response that refuses a request with this error, in the fields where Apache Kafka puts it. */
 export function refusal(
   { api, version, request }: Pick<Call, 'api' | 'version' | 'request'>,
   name: ErrorName,
@@ -162,7 +163,10 @@ export const withPartitions = (answer: Tree, change: (partition: Tree) => Tree):
 export const fetchOffsetOf = ({ request }: Pick<Call, 'request'>): bigint | undefined =>
   rowsOf(rowsOf(request.topics)[0]?.partitions)[0]?.fetchOffset as bigint | undefined;
 
-/** The answer to a Fetch with other bytes in place of its batches; `undefined` if it has none, or `change` returns none. */
+/**
+ * Forwards a Fetch, and returns its answer with other bytes in place of its batches. Returns `undefined` if
+ * it has no batches, or `change` returns no bytes.
+ */
 export async function withRecords(
   call: Call,
   change: (batches: readonly ParsedBatch[]) => Uint8Array | undefined,

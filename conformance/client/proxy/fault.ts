@@ -8,7 +8,10 @@ export interface Call {
   readonly version: number;
   readonly node: number;
   readonly request: Tree;
-  /** The answer of this broker or another one, to this request or another one. It is sent once, however often this is called. */
+  /**
+   * Sends the request to the broker and returns its answer; the arguments choose another broker or request.
+   * It is sent once, however often this is called.
+   */
   forward(node?: number, request?: Tree): Promise<Tree>;
 }
 
@@ -26,6 +29,7 @@ export interface FaultOptions {
   readonly isFallback?: boolean;
 }
 
+/** A change of the proxy's answers to one API, as `proxy.on` returns it. */
 export class Fault {
   readonly api: string;
   readonly react: (call: Call) => Reaction | Promise<Reaction>;
@@ -47,10 +51,12 @@ export class Fault {
     this.#times = times;
   }
 
+  /** Whether it still applies: it was not ended, and has occurred fewer than `times` times. */
   get isActive(): boolean {
     return this.count < this.#times;
   }
 
+  /** Ends the fault, so that later requests are left alone. */
   end(): void {
     this.#times = 0;
   }

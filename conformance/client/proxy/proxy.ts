@@ -16,6 +16,7 @@ import { Situation, type SituationFacts } from './situation.ts';
 
 const host = '127.0.0.1';
 
+/** A proxy between the client under test and the brokers, which records requests and applies faults. */
 export class BrokerProxy implements ProxyState {
   readonly nodes: readonly NodeAddress[];
   readonly delay: RunnerDelay;
@@ -26,7 +27,10 @@ export class BrokerProxy implements ProxyState {
   readonly faults: Fault[] = [];
   readonly situations: Situation[] = [];
   readonly ports = new Map<number, number>();
-  /** Otherwise brokers answer as if their cache of fetch sessions were full, so that each Fetch stands alone. */
+  /**
+   * Whether the client may get fetch sessions. Otherwise brokers answer as if their cache of fetch sessions
+   * were full, so that each Fetch stands alone.
+   */
   grantsSessions = false;
   failure: unknown;
   outage: Outage | undefined;
@@ -43,12 +47,14 @@ export class BrokerProxy implements ProxyState {
     this.delay = delay;
   }
 
+  /** Starts a proxy with one local port for each broker. */
   static async open(nodes: readonly NodeAddress[], delay: RunnerDelay): Promise<BrokerProxy> {
     const proxy = new BrokerProxy(nodes, delay);
     for (const { id } of nodes) await proxy.#listen(id);
     return proxy;
   }
 
+  /** The `host:port` at which the client reaches this broker through the proxy. */
   addressOf(node: number): string {
     return `${host}:${this.ports.get(node)}`;
   }
@@ -62,7 +68,7 @@ export class BrokerProxy implements ProxyState {
     return fault;
   }
 
-  /** The case is about something that the client has to receive from now on. */
+  /** Registers something that the client has to receive from now on, or the case gets no verdict. */
   situation(facts: SituationFacts): Situation {
     const situation = new Situation(facts);
     this.situations.push(situation);
@@ -103,7 +109,10 @@ export class BrokerProxy implements ProxyState {
     );
   }
 
-  /** No broker can be reached until the returned function is called: connections are closed, or get no answer ever again. */
+  /**
+   * Makes all brokers unreachable until the returned function is called: connections are closed, or get no
+   * answer ever again.
+   */
   beginOutage(kind: Outage): () => void {
     this.note('no broker can be reached');
     this.outage = kind;
@@ -114,7 +123,7 @@ export class BrokerProxy implements ProxyState {
     };
   }
 
-  /** The broker stays down: its port refuses connections, or they get no answer. */
+  /** Makes one broker unreachable for good: its port refuses connections, or they get no answer. */
   async takeDown(node: number, kind: Outage): Promise<void> {
     this.note(`broker ${node} ${kind === 'close' ? 'refuses connections' : 'falls silent'}`);
     this.#down.set(node, kind);
@@ -123,11 +132,15 @@ export class BrokerProxy implements ProxyState {
     if (kind === 'close') await this.#stopListening(this.ports.get(node)!);
   }
 
+  /** How this broker is unreachable, or `undefined` if it can be reached. */
   outageOf(node: number): Outage | undefined {
     return this.#down.get(node) ?? this.outage;
   }
 
-  /** A connection to itself keeps the port taken, or the proxy of another case could get it. */
+  /**
+   * Makes the port refuse connections. A connection to itself keeps the port taken, or the proxy of another
+   * case could get it.
+   */
   async #stopListening(port: number): Promise<void> {
     const server = this.#servers.find((each) => (each.address() as AddressInfo | null)?.port === port)!;
     const holder = connect(port, host);
@@ -144,12 +157,14 @@ export class BrokerProxy implements ProxyState {
     server.close();
   }
 
+  /** Closes or silences these connections, and notes that the client has lost one. */
   #affect(connections: readonly ProxyConnection[], kind: Outage): void {
     const lost = this.situation({ what: 'a lost connection' });
     if (connections.length > 0) lost.receive();
     for (const connection of connections) connection.lose(kind);
   }
 
+  /** Opens a new port for the broker, and serves its connections. */
   async #listen(node: number): Promise<void> {
     const server = createServer({ noDelay: true }, (socket) => {
       if (socket.localPort !== this.ports.get(node)) return void socket.destroy();
@@ -165,7 +180,10 @@ export class BrokerProxy implements ProxyState {
     this.ports.set(node, (server.address() as AddressInfo).port);
   }
 
-  /** The address of a broker that is down, behind a load balancer that still accepts connections. */
+  /**
+   * Opens a port that closes each connection at once, and returns its address. It stands for a broker that is
+   * down, behind a load balancer that still accepts connections.
+   */
   async closingAddress(): Promise<string> {
     this.#closing ??= this.situation({
       what: 'a closed connection',
@@ -180,11 +198,13 @@ export class BrokerProxy implements ProxyState {
     return `${host}:${(server.address() as AddressInfo).port}`;
   }
 
+  /** Closes the open connections of the client, which can connect again. */
   closeConnections(): void {
     this.note('all connections are closed');
     for (const connection of this.#open) connection.lose('close');
   }
 
+  /** Closes all ports and connections. */
   close(): void {
     for (const server of this.#servers) server.close();
     for (const socket of this.#portHolders) socket.destroy();

@@ -81,8 +81,9 @@ export class Member extends ClassicRequests {
   }
 
   /**
-   * For the steps after a restart, when the coordinator can move at any time. From now on the client routes and repeats the requests,
-   * so a JoinGroup or SyncGroup is sent only when the case waits for its response.
+   * Lets the client route and repeat the requests from now on, for the steps after a restart, when the
+   * coordinator can move at any time. A JoinGroup or SyncGroup is then sent only when the case waits for its
+   * response.
    */
   followCoordinator(): this {
     this.#followsCoordinator = true;
@@ -121,6 +122,7 @@ export class Member extends ClassicRequests {
     await this.#send(this.joinRequest(this.#joinVersion));
   }
 
+  /** Waits for the response to `sendJoin`, and takes the member id and the generation from it. */
   async receiveJoin(): Promise<Joined> {
     return this.took(await this.#receive('JoinGroup', this.#joinVersion));
   }
@@ -136,12 +138,13 @@ export class Member extends ClassicRequests {
     return joined;
   }
 
-  /** `assignments` by member id, from the leader. */
+  /** Sends SyncGroup and returns its response. The leader passes `assignments`, by member id. */
   async sync(assignments?: Assignments, changes?: RequestOf<'SyncGroup'>): Promise<ResponseOf<'SyncGroup'>> {
     await this.sendSync(assignments, changes);
     return await this.receiveSync();
   }
 
+  /** Sends SyncGroup without waiting for its response. */
   async sendSync(byMember: Assignments = {}, changes: RequestOf<'SyncGroup'> = {}): Promise<void> {
     const version = this.#client.version('SyncGroup');
     const assignments = Object.entries(byMember).map(([memberId, assignment]) => ({ memberId, assignment }));
@@ -158,16 +161,20 @@ export class Member extends ClassicRequests {
     return reply.kind === 'answer' ? reply.body : undefined;
   }
 
+  /** Waits for the response to `sendSync`. */
   async receiveSync(): Promise<ResponseOf<'SyncGroup'>> {
     return await this.#receive('SyncGroup', this.#client.version('SyncGroup'));
   }
 
-  /** The error code. */
+  /** Sends one Heartbeat, and returns its error code. */
   async heartbeat(changes?: RequestOf<'Heartbeat'>): Promise<number> {
     return (await this.#call(this.heartbeatRequest(this.#client.version('Heartbeat'), changes))).errorCode;
   }
 
-  /** The first error, or NONE after five seconds: a request on another connection may take a moment to have its effect. */
+  /**
+   * Sends heartbeats until one fails and returns its error, or NONE after five seconds: a request on another
+   * connection may take a moment to have its effect.
+   */
   async heartbeatUntilError(): Promise<number> {
     return await this.#client.within(
       5_000,
@@ -176,27 +183,32 @@ export class Member extends ClassicRequests {
     );
   }
 
-  /** The error code of this member. */
+  /** Sends LeaveGroup, and returns the error code of the request, or else that of this member. */
   async leave(): Promise<number | undefined> {
     const version = this.#client.version('LeaveGroup');
     const response = await this.#call(this.leaveRequest(version));
     return version >= 3 && !response.errorCode ? response.members?.[0]?.errorCode : response.errorCode;
   }
 
-  /** This method and the next two prepare a state. After an error the case is inconclusive. */
+  /** Joins as a preparation: after an error the case is inconclusive. */
   async mustJoin(): Promise<void> {
     mustSucceed('JoinGroup', (await this.join()).errorCode);
   }
 
+  /** Syncs as a preparation: after an error the case is inconclusive. */
   async mustSync(assignments?: Assignments): Promise<void> {
     mustSucceed('SyncGroup', (await this.sync(assignments)).errorCode);
   }
 
+  /** Leaves as a preparation: after an error the case is inconclusive. */
   async mustLeave(): Promise<void> {
     mustSucceed('LeaveGroup', await this.leave());
   }
 
-  /** For a loop that repeats it until the group is stable, because another rebalance may begin meanwhile. */
+  /**
+   * Joins and syncs once, and tolerates all errors except those of an unavailable coordinator. Repeat it
+   * until the group is stable, because another rebalance may begin meanwhile.
+   */
   async tryRebalance(): Promise<void> {
     const joined = await this.join();
     if (coordinatorErrors.has(joined.errorCode)) mustSucceed('JoinGroup', joined.errorCode);
@@ -210,7 +222,7 @@ export class Member extends ClassicRequests {
     return errorCodeOf('OffsetCommit', await this.#call(this.commitRequest(version, topic, offset, changes)));
   }
 
-  /** Commits an offset that the case needs. */
+  /** Commits an offset of partition 0 that the case needs, and retries while the coordinator is not ready. */
   async storeOffset(topic: string, offset: bigint): Promise<void> {
     await untilCommitted(this.#client, async () => [await this.commit(topic, offset)]);
   }
@@ -220,11 +232,13 @@ export class Member extends ClassicRequests {
     return await requester.call(...request, { timeoutMs: responseTimeoutMs });
   }
 
+  /** Sends the request without waiting, or keeps it for `#reply` if the member follows the coordinator. */
   async #send(request: Request<'JoinGroup' | 'SyncGroup'>): Promise<void> {
     if (this.#followsCoordinator) this.#unsent = request;
     else await this.connection.send(...request);
   }
 
+  /** Waits for the next reply, after sending the request that `#send` has kept, if any. */
   async #reply(timeoutMs: number): Promise<Reply> {
     const request = this.#unsent;
     this.#unsent = undefined;
@@ -233,6 +247,7 @@ export class Member extends ClassicRequests {
       : this.connection.receive(timeoutMs));
   }
 
+  /** Returns the next response, or ends the case if none comes. */
   async #receive<Name extends Api>(api: Name, version: number): Promise<ResponseOf<Name>> {
     const reply = await this.#reply(responseTimeoutMs);
     if (reply.kind === 'answer') return reply.body as ResponseOf<Name>;
@@ -242,6 +257,7 @@ export class Member extends ClassicRequests {
   }
 }
 
+/** A group with the classic protocol and its coordinator, as `findGroup` returns it. */
 export class Group {
   readonly id: string;
   readonly #client: Client;
@@ -253,11 +269,15 @@ export class Group {
     this.#node = node;
   }
 
+  /** Creates a member with its own connection to the coordinator. It has not joined yet. */
   async member(options: MemberOptions = {}): Promise<Member> {
     return new Member(this.#client, await this.#client.connect(this.#node), this.id, options);
   }
 
-  /** Members of a stable group with the assignments `m0`, `m1` and so on. */
+  /**
+   * Creates a member for each of the options, and makes the group stable with the assignments `m0`, `m1` and
+   * so on.
+   */
   async stable(...options: readonly MemberOptions[]): Promise<Member[]> {
     const members: Member[] = [];
     for (const each of options) members.push(await this.member(each));
@@ -287,7 +307,7 @@ export class Group {
     return members;
   }
 
-  /** New members join one after the other, until all are in one generation. Nobody has sent SyncGroup for it. */
+  /** Lets new members join one after the other, until all are in one generation. It sends no SyncGroup. */
   async gather(members: readonly Member[]): Promise<void> {
     for (const [index, newcomer] of members.entries()) {
       const present = members.slice(0, index);
@@ -315,7 +335,10 @@ export class Group {
     return await member.poll(await timeToArriveMs(this.#client, askAgain));
   }
 
-  /** Goes on once the member's last request is seen to wait. */
+  /**
+   * Returns once the member's last request is seen to wait. An early response ends the case without a
+   * verdict.
+   */
   async requireWaiting(member: Member, api: 'JoinGroup' | 'SyncGroup'): Promise<void> {
     const early = await this.responseUnlessWaiting(member, api);
     // A coordinator that has moved ends every wait, and a retry can still decide the case.
@@ -357,7 +380,7 @@ async function rejoinIfGroupDeleted(client: Client, member: Member): Promise<voi
 
 type Surroundings = Pick<CaseContext, 'client' | 'topicName' | 'untestable'>;
 
-/** A new group and its coordinator, once that answers. */
+/** Names a new group, and waits until its coordinator answers. Without one the case is untestable. */
 export async function findGroup(
   { client, topicName, untestable }: Surroundings,
   suffix = 'group',

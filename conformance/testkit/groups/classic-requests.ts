@@ -29,7 +29,10 @@ export interface MemberOptions {
   readonly joinVersion?: number;
 }
 
-/** In each method `changes` replace fields of the request. */
+/**
+ * Builds the requests of one member, without sending them. In each method `changes` replace fields of the
+ * request.
+ */
 export class ClassicRequests {
   /** The member id, once the coordinator has given one. */
   id = '';
@@ -73,7 +76,7 @@ export class ClassicRequests {
     return ['Heartbeat', version, { ...this.#name(version >= 3), ...changes }];
   }
 
-  /** For partition 0. */
+  /** Builds an OffsetCommit request for partition 0. */
   commitRequest(
     version: number,
     topic: string,
@@ -94,6 +97,7 @@ export class ClassicRequests {
     ];
   }
 
+  /** The member id as a field of a request, and the instance id if it is wanted and set. */
   #member(hasInstanceId: boolean): { memberId: string; groupInstanceId?: string } {
     const { instanceId: groupInstanceId } = this.options;
     return {
@@ -102,6 +106,7 @@ export class ClassicRequests {
     };
   }
 
+  /** The fields that name the group, the generation and the member. */
   #name(hasInstanceId: boolean) {
     return { groupId: this.groupId, generationId: this.generation, ...this.#member(hasInstanceId) };
   }

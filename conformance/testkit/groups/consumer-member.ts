@@ -44,9 +44,9 @@ export class Consumer {
   id: string;
   epoch = 0;
   options: ConsumerOptions;
-  /** What the client reads now. */
+  /** The partitions that the member owns now. */
   owned: readonly Part[] = [];
-  /** A client that hangs sends heartbeats, and does not give up what it was told to. */
+  /** Whether the member ignores new assignments, as a client that hangs but still sends heartbeats. */
   hangs = false;
   readonly groupId: string;
   connection: Connection;
@@ -71,12 +71,17 @@ export class Consumer {
     this.options = options;
   }
 
-  /** For the steps after a restart, when the coordinator can move at any time: from now on the client routes and repeats the heartbeats. */
+  /**
+   * Lets the client route and repeat the heartbeats from now on, for the steps after a restart, when the
+   * coordinator can move at any time.
+   */
   followCoordinator(): void {
     this.#followsCoordinator = true;
   }
 
-  /** One heartbeat. Returns the answer. */
+  /**
+   * Sends one heartbeat and returns its response. After a success the member adopts its epoch and assignment.
+   */
   async beat(changes: RequestOf<'ConsumerGroupHeartbeat'> = {}): Promise<Heartbeat> {
     const version = this.#client.version('ConsumerGroupHeartbeat');
     const { topics = [], expression, instanceId, assignor, rebalanceTimeoutMs = 60_000 } = this.options;
@@ -101,31 +106,34 @@ export class Consumer {
     return answer;
   }
 
+  /** Adopts the epoch of a response, and its assignment unless the member hangs. */
   #take({ memberEpoch, assignment }: Heartbeat): void {
     this.epoch = memberEpoch;
     if (assignment && !this.hangs) this.owned = assignment.topicPartitions;
   }
 
-  /** Leaves with this member epoch. */
+  /**
+   * Sends the heartbeat that leaves the group with this epoch, resets the member, and returns the error code.
+   */
   async leave(memberEpoch = -1): Promise<number> {
     const { errorCode } = await this.beat({ memberEpoch });
     this.begin();
     return errorCode;
   }
 
-  /** Prepares a state. After an error the case is inconclusive. */
+  /** Leaves as a preparation: after an error the case is inconclusive. */
   async mustLeave(memberEpoch?: number): Promise<void> {
     mustSucceed('ConsumerGroupHeartbeat', await this.leave(memberEpoch));
   }
 
-  /** A client that begins anew has nothing. */
+  /** Resets the member to epoch 0 without partitions, so that its next heartbeat joins. It sends nothing. */
   begin(id = this.id): void {
     this.id = id;
     this.epoch = 0;
     this.owned = [];
   }
 
-  /** Its partitions, sorted. */
+  /** The partitions that it owns, as sorted texts such as `orders-0`. */
   has(): string[] {
     return this.owned
       .flatMap(({ topicId, partitions }) =>
@@ -135,7 +143,7 @@ export class Consumer {
   }
 }
 
-/** Members of a new group that have not joined yet. The topics exist. */
+/** Creates members of a new group that have not joined yet. Their topics must exist. */
 export async function openConsumers(
   context: CaseContext,
   count: number,

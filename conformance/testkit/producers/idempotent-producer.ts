@@ -67,7 +67,10 @@ export class IdempotentProducer implements ProducerId {
     );
   }
 
-  /** The same for a case that chooses sequences and epochs with `bytes` and `send`. */
+  /**
+   * Opens a producer with a new producer id, for a case that chooses sequences and epochs with `bytes` and
+   * `send`.
+   */
   static async openManual(client: Client, topic: string): Promise<IdempotentProducer> {
     const producer = new IdempotentProducer(client, topic, await client.initProducerId());
     producer.#fixedTimestamp = await wallClock(client);
@@ -89,7 +92,7 @@ export class IdempotentProducer implements ProducerId {
     return this.producerEpoch + above;
   }
 
-  /** A batch with the next sequences, for a caller that sends it itself. */
+  /** Builds the next batch and advances the sequence, for a caller that sends the batch itself. */
   nextBatch(content: readonly RecordSpec[]): Uint8Array {
     const { producerId, producerEpoch } = this;
     if (this.#isPlain) return batchFor(this.#client, content);
@@ -121,7 +124,10 @@ export class IdempotentProducer implements ProducerId {
     return result;
   }
 
-  /** An attempt that got an error may have been stored too. */
+  /**
+   * Ends the case as untestable if the log has a copy of the batch before it. An attempt that got an error
+   * may have been stored too.
+   */
   async #requireStoredOnce(content: readonly RecordSpec[], baseOffset: bigint): Promise<void> {
     if (baseOffset <= 0n) return;
     const { batches } = await this.#client.fetch(this.#topic, 0, baseOffset - 1n);
@@ -146,7 +152,7 @@ export class IdempotentProducer implements ProducerId {
     });
   }
 
-  /** Sends such a batch once; the case checks the response. */
+  /** Sends the batch of `bytes` once, and returns the result for the case to check. */
   async send(baseSequence: number, options: BatchOptions = {}): Promise<ProduceResult> {
     const { partition = 0, version, transactional } = options;
     return await this.#client.produce(this.#topic, partition, this.bytes(baseSequence, options), {

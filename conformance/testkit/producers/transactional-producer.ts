@@ -80,16 +80,21 @@ export class TransactionalProducer implements ProducerId {
     this.#options = options;
   }
 
+  /** The connection from the options. It throws if there is none. */
   get connection(): Connection {
     if (this.#options.connection === undefined) throw new Error('this producer has no connection of its own');
     return this.#options.connection;
   }
 
+  /** The producer id and the epoch as a text for messages. */
   get identity(): string {
     return `producer id ${this.producerId}, epoch ${this.producerEpoch}`;
   }
 
-  /** For the steps after a restart, when the coordinator can move at any time: from now on the client routes and repeats the requests. */
+  /**
+   * Lets the client route and repeat the requests from now on, for the steps after a restart, when the
+   * coordinator can move at any time.
+   */
   followCoordinator(): this {
     const { connection: _, ...options } = this.#options;
     this.#options = options;
@@ -116,7 +121,10 @@ export class TransactionalProducer implements ProducerId {
     return other;
   }
 
-  /** `known` is the identity that the producer had before, from version 3 on. */
+  /**
+   * Builds an InitProducerId request. `known` is the identity that the producer had before, from version 3
+   * on.
+   */
   initRequest(version = this.#version('InitProducerId'), known?: ProducerId): Request<'InitProducerId'> {
     const body = {
       transactionalId: this.transactionalId,
@@ -126,7 +134,7 @@ export class TransactionalProducer implements ProducerId {
     return ['InitProducerId', version, body];
   }
 
-  /** The producer keeps its identity. */
+  /** Sends InitProducerId once and returns the result, without adopting the new identity. */
   async tryInit(version?: number, known?: ProducerId): Promise<Initialized> {
     const { errorCode, producerId, producerEpoch } = await this.#send(this.initRequest(version, known));
     return { errorCode, producerId, producerEpoch };
@@ -137,6 +145,7 @@ export class TransactionalProducer implements ProducerId {
     this.take(await this.#retry('InitProducerId', async () => await this.tryInit(version)));
   }
 
+  /** Builds an AddPartitionsToTxn request. */
   addRequest(
     partitions: Partitions,
     version = this.#version('AddPartitionsToTxn'),
@@ -154,7 +163,7 @@ export class TransactionalProducer implements ProducerId {
     return ['AddPartitionsToTxn', version, body];
   }
 
-  /** The error code of each partition, by `topic-partition`. */
+  /** Sends AddPartitionsToTxn once, and returns the error code of each partition, by `topic-partition`. */
   async tryAdd(partitions: Partitions, version?: number): Promise<Record<string, number>> {
     const { resultsByTopicV3AndBelow: topics = [] } = await this.#send(this.addRequest(partitions, version));
     return Object.fromEntries(
@@ -164,17 +173,21 @@ export class TransactionalProducer implements ProducerId {
     );
   }
 
+  /** Sends AddPartitionsToTxn once for one partition, and returns its error code. */
   async tryAddOne(topic: string, partition = 0): Promise<number> {
     return await this.#errorCode(this.addRequest([[topic, partition]]));
   }
 
-  /** Adds partitions of one topic, by default its first. */
+  /** Adds partitions of one topic to the transaction, by default its first, with retries. */
   async add(topic: string, ...partitions: readonly number[]): Promise<void> {
     const added = (partitions.length === 0 ? [0] : partitions).map((each) => [topic, each] as const);
     await this.#succeed(this.addRequest(added));
   }
 
-  /** Does not advance the sequence. From version 13 on it needs `topicId`. */
+  /**
+   * Builds a Produce request with one batch, without advancing the sequence. From version 13 on it needs
+   * `topicId`.
+   */
   produceRequest(
     topic: string,
     content: readonly RecordSpec[],
@@ -194,7 +207,10 @@ export class TransactionalProducer implements ProducerId {
     return ['Produce', version, body];
   }
 
-  /** One batch. A text is the prefix of the value of its only record. */
+  /**
+   * Sends one batch once, and advances the sequence after a success. A text is the prefix of the value of its
+   * only record.
+   */
   async tryWrite(
     topic: string,
     content: string | readonly RecordSpec[],
@@ -212,22 +228,27 @@ export class TransactionalProducer implements ProducerId {
     return result;
   }
 
+  /** Writes one batch as `tryWrite` does, with retries. */
   async write(...written: Parameters<TransactionalProducer['tryWrite']>): Promise<ProduceResult> {
     return await this.#retry('Produce', async () => await this.tryWrite(...written));
   }
 
+  /** Builds an AddOffsetsToTxn request. */
   addOffsetsRequest(groupId: string, version = this.#version('AddOffsetsToTxn')): Request<'AddOffsetsToTxn'> {
     return ['AddOffsetsToTxn', version, { ...this.#name, groupId }];
   }
 
+  /** Sends AddOffsetsToTxn once, and returns its error code. */
   async tryAddOffsets(groupId: string): Promise<number> {
     return await this.#errorCode(this.addOffsetsRequest(groupId));
   }
 
+  /** Adds the offsets of a group to the transaction, with retries. */
   async addOffsets(groupId: string, version?: number): Promise<void> {
     await this.#succeed(this.addOffsetsRequest(groupId, version));
   }
 
+  /** Builds a TxnOffsetCommit request. */
   commitOffsetsRequest(
     fields: RequestOf<'TxnOffsetCommit'>,
     version = this.#version('TxnOffsetCommit'),
@@ -240,11 +261,14 @@ export class TransactionalProducer implements ProducerId {
     await this.#succeed(this.commitOffsetsRequest({ groupId, topics }, version));
   }
 
+  /** Builds an EndTxn request that commits or aborts. */
   endRequest(committed: boolean, version = this.#version('EndTxn')): Request<'EndTxn'> {
     return ['EndTxn', version, { ...this.#name, committed }];
   }
 
-  /** From version 5 on the result has a new identity. */
+  /**
+   * Sends EndTxn once, and returns the result. From version 5 on it has a new identity, which is not adopted.
+   */
   async tryEnd(committed: boolean, version?: number): Promise<Initialized> {
     const response = await this.#send(this.endRequest(committed, version));
     const { errorCode, producerId = -1n, producerEpoch = -1 } = response;
@@ -257,7 +281,10 @@ export class TransactionalProducer implements ProducerId {
     if (version > classic.EndTxn) this.take(result);
   }
 
-  /** Also waits for the markers: until then a repeated EndTxn of a `classic` version gets CONCURRENT_TRANSACTIONS. */
+  /**
+   * Commits or aborts, and waits for the markers: until then a repeated EndTxn of a `classic` version gets
+   * CONCURRENT_TRANSACTIONS.
+   */
   async finish(committed: boolean): Promise<void> {
     await this.end(committed);
     await this.end(committed);
@@ -276,6 +303,7 @@ export class TransactionalProducer implements ProducerId {
     return this.#client.version(api, this.#options.versions?.[api] ?? classic[api]);
   }
 
+  /** Sends a request with `options.send`, or else on the coordinator's connection or through the client. */
   async #send<Name extends TransactionApi>(request: Request<Name>): Promise<ResponseOf<Name>> {
     const { send, connection = this.#client } = this.#options;
     if (send) return await send(request);
@@ -283,10 +311,12 @@ export class TransactionalProducer implements ProducerId {
     return await (isForCoordinator ? connection : this.#client).call(...request);
   }
 
+  /** Sends a request once, and returns its error code. */
   async #errorCode<Name extends TransactionApi>(request: Request<Name>): Promise<number> {
     return errorCodeOf(request[0], await this.#send(request));
   }
 
+  /** Repeats a request until it succeeds. */
   async #succeed<Name extends TransactionApi>(request: Request<Name>): Promise<void> {
     await this.#retry(request[0], async () => ({ errorCode: await this.#errorCode(request) }));
   }

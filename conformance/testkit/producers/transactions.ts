@@ -59,7 +59,8 @@ export async function newProducer(
 }
 
 /**
- * A producer that can begin its first transaction.
+ * Opens a producer with a new transactional id, and initializes it, so that it can begin its first
+ * transaction.
  *
  * @example
  * ```ts

@@ -4,7 +4,7 @@ import type { Messages } from '../../core/protocol/codec.ts';
 import type { Handler, Request, Respond } from '../../network/requests/handler.ts';
 import { refusalOf, refusing } from '../../network/requests/refusals/refuse.ts';
 
-/** Every API that the broker serves can fail with an error code. */
+/** The name of an API for `failRequest`. Every API that the broker serves can fail with an error code. */
 export type FailingApi = ApiName;
 
 /** Stands in for the handler of the API. The requests have no effect. */

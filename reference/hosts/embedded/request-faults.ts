@@ -31,7 +31,7 @@ export interface WhichRequests {
 export interface PlannedFault {
   /** How many requests have had the fault. */
   readonly count: number;
-  /** No further request has it. */
+  /** Ends the fault, so that no further request has it. */
   end(): void;
 }
 

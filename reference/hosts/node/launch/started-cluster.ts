@@ -29,7 +29,7 @@ export interface ClusterOptions extends SecurityOptions {
    * Topics use it with `remote.storage.enable=true`. `stop` removes nothing from it.
    */
   readonly remote?: string;
-  /** 0, the default, takes a free one. */
+  /** The port for clients. 0, the default, takes a free one. */
   readonly port?: number;
   readonly host?: string;
   readonly nodeId?: number;
@@ -40,11 +40,14 @@ export interface ClusterOptions extends SecurityOptions {
   readonly brokers?: number;
   /** With several brokers: the number of controllers, by default 1. One of three can fail. */
   readonly controllers?: number;
-  /** For a fresh directory; 22 characters of base64url. */
+  /** The cluster id for a fresh directory; 22 characters of base64url. */
   readonly clusterId?: string;
-  /** Kafka's names and values, as in server.properties. Unlike in Kafka, `group.initial.rebalance.delay.ms` is 0 by default. */
+  /**
+   * Broker settings, with Kafka's names and values, as in server.properties. Unlike in Kafka,
+   * `group.initial.rebalance.delay.ms` is 0 by default.
+   */
   readonly config?: Readonly<Record<string, string | number | bigint | boolean>>;
-  /** Whose APIs are served, in its versions; 4.3 unless said otherwise. */
+  /** The release of Apache Kafka whose APIs and versions are served; by default 4.3. */
   readonly release?: '4.3' | '3.9' | ReleaseName;
 }
 
@@ -52,7 +55,7 @@ export interface ClusterOptions extends SecurityOptions {
 export interface StartedNode {
   readonly id: number;
   readonly port: number;
-  /** That of this process: use `killBroker` to end one broker. */
+  /** The id of this process, which all nodes share: use `killBroker` to end one broker. */
   readonly pid: number;
   /** The first log directory. */
   readonly dataDir: string;
@@ -60,13 +63,19 @@ export interface StartedNode {
   readonly listeners?: Readonly<Record<string, string>>;
 }
 
-/** A broker keeps its port and its data. A call for a broker that is in the wanted state already does nothing. */
+/**
+ * Stops and starts single brokers, and moves leaders. A broker keeps its port and its data. A call for a
+ * broker that is in the wanted state already does nothing.
+ */
 export interface BrokerControls {
-  /** Other replicas take over what the broker leads; then it stops. */
+  /** Stops the broker cleanly, after other replicas have taken over the partitions that it leads. */
   stopBroker(id: number): Promise<void>;
   /** Ends the broker at once, as SIGKILL does. The controller notices it after `broker.session.timeout.ms`. */
   killBroker(id: number): Promise<void>;
-  /** Resolves when all running brokers know each other. After a kill the old session must end first. */
+  /**
+   * Starts a stopped broker, and resolves when all running brokers know each other. After a kill the old
+   * session must end first.
+   */
   startBroker(id: number): Promise<void>;
   /** `stopBroker`, then `startBroker`. */
   restartBroker(id: number): Promise<void>;
@@ -97,7 +106,7 @@ export interface StartedCluster extends BrokerControls {
   readonly faults: ClusterFaults;
   /** Resolves when the cluster has failed by itself; never when it is stopped. */
   readonly failed: Promise<Error>;
-  /** Stops in good order. A second call waits for the first. */
+  /** Stops all nodes cleanly, and removes a temporary directory. A second call waits for the first. */
   stop(): Promise<void>;
   /** `stop`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>;

@@ -27,12 +27,14 @@ export interface AclOption {
     | 'AlterConfigs'
     | 'IdempotentWrite'
   )[];
-  /** `*` stands for all names, here and in the next two. */
+  /** The name of a topic, or `*` for all. */
   readonly topic?: string;
+  /** The id of a group, or `*` for all. */
   readonly group?: string;
+  /** A transactional id, or `*` for all. */
   readonly transactionalId?: string;
   readonly cluster?: true;
-  /** The name is the beginning of the names that are meant. */
+  /** Whether the ACL applies to all resources whose names begin with the given one. */
   readonly prefixed?: boolean;
   /** The ACL refuses the operations, also where another one allows them. */
   readonly deny?: boolean;
