@@ -163,7 +163,8 @@ export class ClusterView {
   #checkReplicas(exchange: Exchange, row: Tree, brokers: readonly (Value | undefined)[]): void {
     const wrong = reporterOf(this.#report, exchange, row, stall);
     const { leaderId } = row;
-    const [replicas, isr] = [row.replicaNodes, row.isrNodes] as [Value[], Value[]];
+    const replicas = row.replicaNodes as Value[];
+    const isr = row.isrNodes as Value[];
     const race = { needsFailure: true };
     if (leaderId === -1) wrong('META-017.1', 'leaderId', 'a leader, or an error for the partition', race);
     else if (!brokers.includes(leaderId) && replicas.includes(leaderId!) && brokers.length > 0)

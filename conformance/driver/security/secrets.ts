@@ -6,7 +6,8 @@
  *         as a whole word, and one below 4 is not searched for: it would be found in every text.
  */
 
-const [shortest, shortestInWords] = [4, 8];
+const shortest = 4;
+const shortestInWords = 8;
 const forms = new Set<string>();
 /** Marks the hash of the first four characters of each form, so that most texts are read once instead of once for each form. */
 const beginnings = new Uint8Array(2 ** 20);

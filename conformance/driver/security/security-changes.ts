@@ -7,7 +7,9 @@ import type { Tree } from '../../wire/tree.ts';
 import { rowsOf } from '../client/destinations.ts';
 
 /** In each enumeration of an ACL, 0 is unknown and 1 is "any"; the pattern type 2 is "match". As a filter they would match other ACLs. */
-const [any, literal, prefixed] = [1, 3, 4];
+const any = 1;
+const literal = 3;
+const prefixed = 4;
 
 export interface Removal {
   readonly api: string;

@@ -106,7 +106,8 @@ export function onlyRemovedVersions(
   }: { readonly advertised: ReadonlyMap<string, VersionRange>; readonly release: string },
   api: string,
 ): string | undefined {
-  const [offered, specified] = [advertised.get(api), specifiedRange(api, release)];
+  const offered = advertised.get(api);
+  const specified = specifiedRange(api, release);
   if (!offered || !specified || offered.max < 0 || offered.max >= specified.min) return undefined;
   const orOlder = api in lowestUsedVersion ? '' : ', or set claims.release to 3.9.2 in the subject file';
   return `the subject offers ${api} only up to v${offered.max}, which Kafka ${release} no longer has; implement v${specified.min}${orOlder}`;

@@ -8,7 +8,8 @@
 export function compareReleases(a: string, b: string): number {
   const parts = (release: string): number[] =>
     release.split('.').map((part) => Number.parseInt(part, 10) || 0);
-  const [left, right] = [parts(a), parts(b)];
+  const left = parts(a);
+  const right = parts(b);
   for (let i = 0; i < Math.max(left.length, right.length); i++) {
     const difference = (left[i] ?? 0) - (right[i] ?? 0);
     if (difference !== 0) return difference;
