@@ -15,10 +15,15 @@ import { afterLoss, undisturbed } from './workload/rules.ts';
 import { needsIsr } from './workload/topics.ts';
 import type { Workload } from './workload/workload.ts';
 
-const [writeAttempts, attemptMs] = [6, 500];
+const writeAttempts = 6;
+const attemptMs = 500;
 
 export type Questions = Readonly<Record<string, Question>>;
 
+/**
+ * Makes one situation or a pair, asks the questions before, during and after it, and audits the records. It
+ * stops early after lost records, and always tries to bring the nodes back.
+ */
 export async function play(
   scene: Scene,
   questions: Questions,
@@ -29,6 +34,7 @@ export async function play(
   const before = await describe(brokers, workload.intact);
   for (const log of workload.logs) log.wasAsked = false;
   scene.next = second;
+
   try {
     await workload.untilInSync();
     if (brokers.hasIncompleteIsr) doWithoutIsr(workload);
@@ -40,6 +46,7 @@ export async function play(
         );
     if (scene.options.asksBefore && workload.rules === undisturbed) await askBefore(scene);
     if (workload.hasLostRecords) return;
+
     await makeAndRecover(scene, first);
     if (scene.next && isHealthy(workload)) {
       scene.next = undefined;
@@ -47,10 +54,12 @@ export async function play(
       await moveLeaders(workload, (_candidates, _leader, log) => before.get(log)?.leader);
       await makeAndRecover(scene, second!);
     }
+
     await scene.askSettled();
     if (isHealthy(workload) && !workload.hasLostRecords)
       await askVictimAsLeader(scene, first.needs.length > 0);
     if (workload.hasLostRecords) return;
+
     await awaitStalled(workload);
     await endTransactions(workload, 'commit');
     if (isHealthy(workload)) await scene.ask('atEnd');
@@ -63,6 +72,7 @@ export async function play(
   }
 }
 
+/** Retires the partitions that need a complete ISR, and reports that their checks are left out. */
 function doWithoutIsr({ logs, judge }: Workload): void {
   for (const log of logs) log.isRetired ||= needsIsr(log.state);
   judge.leaveOut(
@@ -70,7 +80,10 @@ function doWithoutIsr({ logs, judge }: Workload): void {
   );
 }
 
-/** What fails without a fault is not blamed on it. The simplest partition and the one with most features show that. */
+/**
+ * Asks the questions before the fault, so that their failures are not blamed on it. It asks about the
+ * simplest partition and about the one with the most features.
+ */
 async function askBefore(scene: Scene): Promise<void> {
   const { workload } = scene;
   const [simplest, ...others] = workload.intact;
@@ -88,21 +101,25 @@ async function askBefore(scene: Scene): Promise<void> {
 export const isHealthy = ({ endings, intact }: Workload): boolean =>
   !endings.has('failover') && !endings.has('recovery') && intact.length > 0;
 
-/** A cluster that does not recover comes first, and a preparation that did not succeed last. */
+/**
+ * Throws the most important of the collected endings, if there is one. A cluster that does not recover comes
+ * first, and a preparation that did not succeed last.
+ */
 export function throwFirstEnding({ endings }: Workload): void {
   const all = [endings.get('failover') ?? [], endings.get('recovery') ?? [], ...endings.values()].flat();
   const first = all.find(({ ending }) => ending.kind === 'unexpected') ?? all[0];
   if (first) throw first;
 }
 
-/** Waits until a failover may be expected. */
-async function prepare(scene: Scene): Promise<void> {
+/** Waits until the partitions and the coordinators are replicated, so that a failover may be expected. */
+async function prepareForFailover(scene: Scene): Promise<void> {
   const { workload, brokers } = scene;
   for (const log of workload.intact) for (const writer of workload.idempotent) await writer.settle(log);
   await workload.untilInSync();
   // A new partition may get its followers after its leader.
   for (const [log, { replicas }] of await describe(brokers, workload.intact))
     if (replicas.length > log.replicas.length && !log.wasReassigned) log.replicas = replicas;
+
   await workload.attempt('coordinators', async () => {
     for (const coordinator of workload.coordinators) {
       await coordinator.node();
@@ -110,15 +127,17 @@ async function prepare(scene: Scene): Promise<void> {
       await coordinator.node();
     }
   });
+
   const kinds = Number(workload.group !== undefined) + Number(workload.transactional.length > 0);
   scene.coordinatorsFailOver =
     brokers.replicatedTopics.size >= kinds && !['GUA-029', 'GUA-060'].some((id) => workload.violated.has(id));
 }
 
+/** Opens transactions, waits for replication, makes the situation, and lets the cluster recover. */
 async function makeAndRecover(scene: Scene, { needs, make }: Situation): Promise<void> {
   const { workload } = scene;
   await openTransactions(workload, scene.options.open);
-  await prepare(scene);
+  await prepareForFailover(scene);
   await scene.ask('anyTime');
   scene.hasBegun = true;
   if (needs.length > 0 && workload.logs[0]!.state.replicas > 1) workload.rules = afterLoss();
@@ -126,6 +145,10 @@ async function makeAndRecover(scene: Scene, { needs, make }: Situation): Promise
   await recover(scene);
 }
 
+/**
+ * Brings all nodes back, waits until the replicas are in sync, and marks the partitions that accept no record
+ * as stalled.
+ */
 async function recover(scene: Scene): Promise<void> {
   const { workload, brokers, killed } = scene;
   await scene.repair();
@@ -137,12 +160,14 @@ async function recover(scene: Scene): Promise<void> {
       endAfterTimeout(preparation('all replicas in sync'), 'after the fault');
   });
   for (const log of workload.logs) log.divergesAt = undefined;
+
   // A follower learns the log start offset from a response of its leader, which these records bring about.
   let stalled = workload.intact.filter(({ state }) => !state.isIdle);
   for (let count = 0; count < writeAttempts && stalled.length > 0; count++) {
     if (count > 0) await scene.judge.client.sleep(attemptMs);
     stalled = await workload.plain.tryWriteAll(stalled, attemptMs);
   }
+
   const views = await describe(brokers, workload.intact);
   for (const log of workload.intact) {
     log.isStalled = stalled.includes(log);
@@ -153,7 +178,10 @@ async function recover(scene: Scene): Promise<void> {
   }
 }
 
-/** A replica that has the wrong records may stall its partition. The full wait comes after it has been read. */
+/**
+ * Waits until each stalled partition accepts a record again. A replica that has the wrong records may stall
+ * its partition. The full wait comes after it has been read.
+ */
 export async function awaitStalled(workload: Workload): Promise<void> {
   let stalled = workload.intact.filter(({ isStalled }) => isStalled);
   await workload.untilNone(
@@ -166,16 +194,21 @@ export async function awaitStalled(workload: Workload): Promise<void> {
   for (const log of workload.logs) log.isStalled = false;
 }
 
-/** Where no request moves a leader, the broker takes over from one that is killed. */
+/**
+ * Makes the disturbed broker the leader, and asks the questions again. Where no request moves a leader, it
+ * may kill the current one, so that the broker can take over.
+ */
 async function askVictimAsLeader(scene: Scene, mayKill: boolean): Promise<void> {
   const { workload, brokers, victim } = scene;
   const moved = await moveLeaders(workload, () => victim);
   if (moved.length > 0) return await scene.askSettled(moved);
+
   const [first] = durableLogs(scene);
   const leader = (await first?.partition.untilLed())?.leader ?? victim;
   if (!mayKill || scene.options.keepsLeaders || leader === victim) return;
+
   const led = await ledBy(brokers, workload.intact, leader);
-  await prepare(scene);
+  await prepareForFailover(scene);
   await scene.lose('kill', leader);
   await workload.attempt('failover', async () => {
     const logs = workload.available.filter((log) => led.includes(log));

@@ -10,31 +10,35 @@ import { cleaning } from './questions/cleaning.ts';
 import { groups, producerIds } from './questions/coordinators.ts';
 import type { Derivation } from './questions/derived-answers.ts';
 import { elections } from './questions/elections.ts';
-import { currentEpoch, divergence, emptyEpochs, epochs, fencing } from './questions/epochs.ts';
+import { currentEpoch, divergence, emptyEpochs, epochEnds, fencing } from './questions/epochs.ts';
 import { followers, latestOffsets, metadata, nonLeaders } from './questions/every-broker.ts';
 import { oldConnections, sessions, waitingRequests } from './questions/open-requests.ts';
-import { committedRecords, ends, producers, singleBatches, times } from './questions/reads.ts';
+import { committedRecords, logEnds, producers, singleBatches, timestampLookups } from './questions/reads.ts';
 import { topicChanges } from './questions/topic-changes.ts';
 import { belowMinimum, sizeLimit, timedOutWrites, writes } from './questions/writes.ts';
 import type { Question } from './scene.ts';
 
-const derived = (checks: readonly RequirementId[], ...atLeader: Derivation[]): Question => ({
+/** Builds a question that only compares a leader's answers with the batches that it has returned. */
+const derivedQuestion = (checks: readonly RequirementId[], ...atLeader: Derivation[]): Question => ({
   checks,
   open: () => ({ atLeader }),
 });
 
 export const questions: Readonly<Record<string, Question>> = {
-  ends: derived(['LOF-001', 'FET-001', 'FET-009'], ends),
-  'single-batches': derived(['FET-016', 'FET-005', 'CMP-009', 'MARK-008'], singleBatches),
-  'read-committed': derived(['MARK-003', 'MARK-008'], committedRecords),
-  times: derived(['LOF-003', 'LOF-004', 'LOF-005', 'LOF-008', 'LOF-017', 'IDX-008'], times),
-  epochs: derived(['OLE-001', 'OLE-002', 'OLE-003', 'REP-028'], epochs, emptyEpochs, divergence),
-  fencing: derived(
+  ends: derivedQuestion(['LOF-001', 'FET-001', 'FET-009'], logEnds),
+  'single-batches': derivedQuestion(['FET-016', 'FET-005', 'CMP-009', 'MARK-008'], singleBatches),
+  'read-committed': derivedQuestion(['MARK-003', 'MARK-008'], committedRecords),
+  times: derivedQuestion(
+    ['LOF-003', 'LOF-004', 'LOF-005', 'LOF-008', 'LOF-017', 'IDX-008'],
+    timestampLookups,
+  ),
+  epochs: derivedQuestion(['OLE-001', 'OLE-002', 'OLE-003', 'REP-028'], epochEnds, emptyEpochs, divergence),
+  fencing: derivedQuestion(
     ['META-008', 'LOF-009', 'LOF-017', 'FET-010', 'LOF-011', 'OLE-006'],
     currentEpoch,
     fencing,
   ),
-  producers: derived(['MARK-021'], producers),
+  producers: derivedQuestion(['MARK-021'], producers),
   metadata: { checks: ['ELE-001', 'ELE-034', 'ISR-010', 'GUA-023'], needsReplicas: true, open: metadata },
   'latest-offsets': { checks: ['GUA-022'], needsReplicas: true, open: latestOffsets },
   followers: { checks: ['GUA-019', 'FET-033', 'REP-012'], needsReplicas: true, open: followers },

@@ -28,13 +28,15 @@ export interface Situation {
 
 /** When a question is asked. */
 export interface Moments {
-  /** At each leader, with the batches that it has just returned. */
+  /** Run at each leader, with the batches that it has just returned. */
   readonly atLeader?: readonly Derivation[];
-  /** No response is due, but each one must be true. It must not wait. */
+  /**
+   * Called at any time, also during a fault. No response is due, but each one must be true. It must not wait.
+   */
   anyTime?(): Promise<void>;
-  /** At most one broker is away, and these partitions have leaders. */
+  /** Called when at most one broker is away, and these partitions have leaders. */
   settled?(logs: Logs): Promise<void>;
-  /** All replicas are in sync again, and no transaction is open. */
+  /** Called when all replicas are in sync again, and no transaction is open. */
   atEnd?(): Promise<void>;
   close?(): Promise<void>;
 }
@@ -44,7 +46,7 @@ export interface Question {
   readonly checks: readonly RequirementId[];
   /** It is not asked about a workload without replication. */
   readonly needsReplicas?: boolean;
-  /** Called before the situation. */
+  /** Prepares the question before the situation, and returns what to do at each moment. */
   open(scene: Scene): Promise<Moments> | Moments;
 }
 
@@ -102,15 +104,18 @@ export class Scene {
     this.victim = options.victim;
   }
 
+  /** A broker other than the victim, if possible the one that the options name. */
   get other(): number {
     const others = this.judge.cluster.nodes.filter((node) => node !== this.victim);
     return others.find((node) => node === this.options.other) ?? others[0]!;
   }
 
+  /** The nodes that `lose` has taken away and that have not been brought back. */
   get away(): number[] {
     return [...this.#lost.keys()];
   }
 
+  /** Whether coordinators must be available: no broker is away, or they can fail over. */
   get hasCoordinators(): boolean {
     return this.brokers.isWhole || this.coordinatorsFailOver;
   }
@@ -121,6 +126,7 @@ export class Scene {
     this.judge.leaveOut(what);
   }
 
+  /** Applies the fault to the nodes, and remembers how to bring them back. */
   async lose(how: Loss, ...nodes: number[]): Promise<void> {
     const isKill = how === 'kill' || how === 'power';
     for (const node of nodes) {
@@ -134,7 +140,10 @@ export class Scene {
     await (how === 'power' ? this.brokers.cutPower('cut', ...nodes) : this.brokers[how](...nodes));
   }
 
-  /** Starts come last, because a broker may need the others to start. */
+  /**
+   * Resumes, reconnects or starts the nodes, according to how each was lost. Starts come last, because a
+   * broker may need the others to start.
+   */
   async bringBack(...nodes: number[]): Promise<void> {
     for (const back of ['resume', 'rejoin', 'start'] as const) {
       const due = nodes.filter((node) => returns[this.#lost.get(node)!] === back);
@@ -143,6 +152,7 @@ export class Scene {
     }
   }
 
+  /** Brings back all lost nodes, and then runs the `afterRepair` callbacks. */
   async repair(): Promise<void> {
     await this.bringBack(...this.away);
     while (this.afterRepair.length > 0) await this.afterRepair.shift()!();
@@ -162,11 +172,15 @@ export class Scene {
     return true;
   }
 
+  /** Asks each question that has something to do at this moment. */
   async ask(moment: 'anyTime' | 'atEnd'): Promise<void> {
     for (const [name, moments] of this.questions) await this.#askOne(name, () => moments[moment]?.());
   }
 
-  /** The records come first, whichever questions are selected. */
+  /**
+   * Audits the logs, whichever questions are selected, and then asks the questions for `anyTime` and
+   * `settled`.
+   */
   async askSettled(logs: Logs = this.workload.available): Promise<void> {
     await this.audit(
       logs,
@@ -179,6 +193,10 @@ export class Scene {
       );
   }
 
+  /**
+   * Checks each log that is not retired at its leader, and notes which questions the derivations have
+   * answered.
+   */
   async audit(logs: Logs, derivations: readonly Derivation[] = []): Promise<void> {
     this.workload.audits += 1;
     for (const log of logs) {
@@ -188,7 +206,10 @@ export class Scene {
     }
   }
 
-  /** Reads until each log that is in the result has the expected value. An answer may take as long as a failover. */
+  /**
+   * Reads until each log in the result has the expected value, and reports the outcome under the requirement.
+   * A missing answer may take as long as a failover.
+   */
   async expectSoon(
     named: WithClause<RequirementId>,
     what: string,
@@ -199,6 +220,7 @@ export class Scene {
     const { violated } = this.workload;
     const { requirement } = splitClause<RequirementId>(named);
     if (!this.judge.enforces(requirement) || violated.has(requirement)) return;
+
     const wrongIn = (values: ByLog<unknown>) =>
       [...values].find(([log, value]) => !log.isRetired && !isDeepStrictEqual(value, expected));
     const isAnswered = (found: ByLog<unknown>): boolean => !isUnanswered(wrongIn(found)?.[1]);
@@ -206,6 +228,7 @@ export class Scene {
     const values = isAnswered(soon)
       ? soon
       : await this.brokers.lastWithin(this.brokers.failoverMs, read, isAnswered);
+
     if (wrongIn(values)) violated.add(requirement);
     const [log, value] = wrongIn(values) ?? [...values][0] ?? [];
     log?.advise(
@@ -217,6 +240,7 @@ export class Scene {
     );
   }
 
+  /** Runs one question so that its ending stops no other, and notes whether it has compared a response. */
   async #askOne(name: string, ask: () => Promise<void> | undefined): Promise<void> {
     const { compared } = this.workload;
     const { checks } = this.questions.get(name)!;

@@ -10,7 +10,10 @@ import { advance, openTransactions, writeLargeBatches } from './workload/progres
 import { afterRestart, idsOf } from './workload/rules.ts';
 import { isDurable } from './workload/state.ts';
 
-/** A broker may keep only what it has written before its first restart. */
+/**
+ * Wraps a situation so that an audit and further writes come before it. A broker may keep only what it has
+ * written before its first restart.
+ */
 const afterMoreWrites = ({ needs, make }: Situation): Situation => ({
   needs,
   async make(scene) {
@@ -24,11 +27,13 @@ const afterMoreWrites = ({ needs, make }: Situation): Situation => ({
   },
 });
 
+/** Builds the fallback of a case for one broker, which asks the questions around two restarts. */
 export function onSingleNode(name: 'restarted' | 'restarted-cleanly'): Fallback {
   const isKill = name === 'restarted';
   const offered = states
     .filter((state) => isDurable(state) || state.replicas === 1)
     .map((state) => (isKill ? onOneBroker(state) : onOneBroker(state, {})));
+
   return {
     ...tableFacts,
     nodes: 1,

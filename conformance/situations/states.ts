@@ -23,6 +23,9 @@ const compacted = {
 /** A record that only one broker has must be on its disk (RCV-001). */
 const flushed = { 'flush.messages': '1' };
 
+/**
+ * Builds a state, by default with three replicas, a minimum ISR of two, idempotent producers and no cleanup.
+ */
 const state = (name: string, own: Partial<State> = {}): State => ({
   name,
   replicas: 3,

@@ -25,6 +25,7 @@ import { afterLoss, afterMove, afterRestart, idsOf, undisturbed } from './worklo
 import type { State } from './workload/state.ts';
 import { Workload } from './workload/workload.ts';
 
+/** Lists the requirements of the questions that need replicas, or of those that do not. */
 const checksOfQuestions = (needsReplicas: boolean): RequirementId[] =>
   Object.values(questions).flatMap((one) =>
     (one.needsReplicas ?? false) === needsReplicas ? one.checks : [],
@@ -51,8 +52,8 @@ export const faultChecks: readonly RequirementId[] = [
   ...(['GUA-012', 'GUA-016', 'GUA-017', 'GUA-018', 'GUA-085', 'REP-018'] as const),
 ].filter((id) => !workloadChecks.includes(id));
 
-/** For one batch to each partition. */
-const mostRoundMs = 300;
+/** The longest time for writing one batch to each partition. */
+const longestWriteMs = 300;
 const fewestLogs = 6;
 
 /** Cleanings, deletions and snapshots of the metadata should happen during a situation. */
@@ -88,6 +89,10 @@ export const tableOf = (
     await runCells(context, String(context.axis.situation).split('+') as SituationName[]),
 });
 
+/**
+ * Plays the named situation or pair on all states. The case is inapplicable if the subject lacks one of its
+ * APIs.
+ */
 export async function runCells(context: CaseContext, names: readonly SituationName[]): Promise<void> {
   const rows: Situation[] = names.map((name) => situations[name]);
   const [api] = rows.flatMap((row) => missingApis(context.client, row));
@@ -95,6 +100,10 @@ export async function runCells(context: CaseContext, names: readonly SituationNa
   await playCells(context, rows, states);
 }
 
+/**
+ * Fills partitions in the selected states, plays the situation or pair with the selected questions, and
+ * deletes the topics unless a check has failed.
+ */
 export async function playCells(
   context: CaseContext,
   rows: readonly Situation[],
@@ -102,20 +111,27 @@ export async function playCells(
 ): Promise<void> {
   const { question } = context.axis;
   const failed = new Set<string>();
-  const workload: Workload = new Workload(judgeOf(context, failed, () => workload.rules === undisturbed));
+  const workload: Workload = new Workload(
+    createCaseJudge(context, failed, () => workload.rules === undisturbed),
+  );
   const wanted = wantedStates(context, offered);
   const scene = new Scene(workload, { ...(await fillStates(workload, wanted)), asksBefore: true });
+
   const asked = Object.entries(questions).filter(([name]) => name === (question ?? name));
   await workload.attempt('situation', () => play(scene, Object.fromEntries(asked), rows[0]!, rows[1]));
+
   context.evidence('partitions', workload.logs.length);
-  nameUnanswered(scene);
+  reportUnanswered(scene);
   throwFirstEnding(workload);
   // The files of a failure stay, for --keep-data. The first topic stays for the final read of the runner.
   if (failed.size === 0) await workload.topics.delete(workload.topics.created.slice(1));
   if (scene.missed && rows.length === 1) context.untestable(`the case needs ${scene.missed}`);
 }
 
-/** The first state shows when the cluster has failed over. The short form has a drawn quarter of the others. */
+/**
+ * Selects the states for the case's parameters. The first one always stays, because it shows when the cluster
+ * has failed over. The short form has a drawn quarter of the others.
+ */
 function wantedStates({ axis, random, leaveOut }: CaseContext, offered: readonly State[]): State[] {
   if (axis.form !== 'short' || axis.state !== undefined)
     return offered.filter(({ name }, at) => at === 0 || name === (axis.state ?? name));
@@ -124,7 +140,8 @@ function wantedStates({ axis, random, leaveOut }: CaseContext, offered: readonly
   return offered.filter((_, at) => at === 0 || at % 4 === quarter);
 }
 
-function nameUnanswered({ questions: asked, answered, judge }: Scene): void {
+/** Reports the questions that have compared no response as left out. */
+function reportUnanswered({ questions: asked, answered, judge }: Scene): void {
   const names = [...asked]
     .filter(
       ([name, { checks }]) => !answered.has(name) && (checks.length === 0 || checks.some(judge.enforces)),
@@ -146,6 +163,7 @@ export async function fillStates(
     partitions: isReplicated ? (replicas === 2 ? 6 : 3) : 1,
     replicationFactor: isReplicated ? replicas : workload.judge.client.replicationFactor,
   }));
+
   const leaders = topics[0]!.partitions.map(({ leader }) => leader);
   const [victim, other] = [...new Set([...leaders, ...workload.brokers.running])] as [number, number];
   for (const topic of topics) {
@@ -154,9 +172,10 @@ export async function fillStates(
     const led = find(victim, other) ?? find(victim, victim) ?? topic.partitions[0]!;
     for (const view of new Set([led, find(other, victim) ?? led])) workload.add(topic, view);
   }
+
   await workload.plain.write(workload.logs[0]!, 1);
   await workload.attemptOrKeepPlain('first records', async () => {
-    await fitToSpeed(workload);
+    await dropLogsIfSlow(workload);
     if (withClients) await workload.openClients(victim);
     await openTransactions(workload);
     await advance(workload, workload.intact, true);
@@ -164,27 +183,34 @@ export async function fillStates(
   return { victim, other };
 }
 
-/** A situation has about a hundred rounds of writes. Where these are slow, it keeps only the first states. */
-async function fitToSpeed({ judge, plain, logs }: Workload): Promise<void> {
+/**
+ * Measures a write to all partitions, and keeps only the first ones if that is slow. A situation has about a
+ * hundred such writes.
+ */
+async function dropLogsIfSlow({ judge, plain, logs }: Workload): Promise<void> {
   const { client } = judge;
   let fastestMs = Number.POSITIVE_INFINITY;
-  for (let count = 0; count < 4 && fastestMs > mostRoundMs; count++) {
+  for (let count = 0; count < 4 && fastestMs > longestWriteMs; count++) {
     const { monotonicMs } = await client.now();
     await plain.writeAll(logs, 1);
     fastestMs = Math.min(fastestMs, (await client.now()).monotonicMs - monotonicMs);
   }
-  if (fastestMs <= mostRoundMs || client.clock !== 'real') return;
+  if (fastestMs <= longestWriteMs || client.clock !== 'real') return;
   const { length } = logs;
-  const dropped = logs.splice(Math.max(fewestLogs, Math.floor((length * mostRoundMs) / fastestMs)));
+  const dropped = logs.splice(Math.max(fewestLogs, Math.floor((length * longestWriteMs) / fastestMs)));
   if (dropped.length > 0)
     judge.leaveOut(`${dropped.length} of ${length} partitions, because writes are slow`);
 }
 
-/** Each requirement fails once for each key and consequence, however many cells show it. */
-function judgeOf(context: CaseContext, failed: Set<string>, isUndisturbed: () => boolean): Judge {
+/**
+ * Creates the `Judge` that passes the workload's checks to the case's `expect`. Each requirement fails once
+ * for each key and consequence, however many cells show it.
+ */
+function createCaseJudge(context: CaseContext, failed: Set<string>, isUndisturbed: () => boolean): Judge {
   const check: Check = (named, what, actual, expected, stated) => {
     if (isDeepStrictEqual(actual, expected))
       return void context.expect(named, true, what, stated).equals(true);
+
     const { requirement } = splitClause<RequirementId>(named);
     const { harm, trigger } = requirements[requirement];
     const meaning = { ...(isUndisturbed() && { trigger }), ...meaningOf(stated) };
@@ -193,6 +219,7 @@ function judgeOf(context: CaseContext, failed: Set<string>, isUndisturbed: () =>
     if (!failed.has(cause)) context.expect(named, actual, what, meaning).equals(expected);
     if (context.enforces(requirement)) failed.add(cause);
   };
+
   const eventually: Judge['eventually'] = async (read, isDone) =>
     await context.client.eventually(read, isDone, { timeoutMs: 60_000, intervalMs: 200 });
   return { ...context, check, advise: check, eventually };

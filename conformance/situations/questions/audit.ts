@@ -18,14 +18,17 @@ import { type Comparison, type Derivation, derivedAnswers, requirementOf } from 
 /** After this time a write decides whether records are lost, or whether the high watermark is late. */
 const quietMs = 2_000;
 
-/** Returns the derivations that have compared something. */
+/**
+ * Reads the partition from its leader, and checks its start, records, timestamps, transactions and derived
+ * answers. Returns the derivations that have compared something.
+ */
 export async function auditLog(
   workload: Workload,
   log: KnownLog,
   derivations: readonly Derivation[],
 ): Promise<Derivation[]> {
   const stableFrom = workload.stableFrom(log);
-  const snapshot = await caughtUp(workload, log, stableFrom);
+  const snapshot = await awaitCaughtUpSnapshot(workload, log, stableFrom);
   if (log.isRetired) return [];
   if (typeof snapshot === 'string') {
     await workload.requireTopics();
@@ -34,15 +37,21 @@ export async function auditLog(
       `because ${snapshot}`,
     );
   }
+
   checkStart(log, snapshot);
   checkRecords(log, snapshot);
   checkAppendTimes(log, snapshot);
-  checkTransactions(log, snapshot, stableFrom);
+  checkLastStableOffset(log, snapshot, stableFrom);
   // The other partitions would each wait as long.
   if (!hasCaughtUp(log, snapshot, stableFrom) && log.isRetired) throw new CaseEnded({ kind: 'stopped' });
   return await checkDerived(workload, log, snapshot, derivations);
 }
 
+/**
+ * Runs the derivations, unless this leader has already answered them, and reports their comparisons.
+ * Differences count only if the log has stayed the same. Returns the derivations that have compared
+ * something.
+ */
 async function checkDerived(
   workload: Workload,
   log: KnownLog,
@@ -52,11 +61,13 @@ async function checkDerived(
   const { leader, leaderEpoch } = snapshot;
   const wasAsked = log.wasAsked && isDeepStrictEqual(log.lastLeader, { leader, leaderEpoch });
   if (log.isRetired || wasAsked || derivations.length === 0) return [];
+
   const answers: Comparison[][] = [];
   for (const each of derivations) answers.push(await derivedAnswers(workload, log, snapshot, each));
   const comparisons = answers.flat();
   const differences = comparisons.filter(([, , actual, expected]) => !isDeepStrictEqual(actual, expected));
   if (differences.length > 0 && !(await staysTheSame(log, snapshot))) return [];
+
   for (const comparison of comparisons) log.advise(...comparison);
   for (const difference of differences) workload.violated.add(requirementOf(difference));
   log.lastLeader = { leader, leaderEpoch };
@@ -64,7 +75,10 @@ async function checkDerived(
   return derivations.filter((_, at) => answers[at]!.length > 0);
 }
 
-/** Checks only the records, and needs only a leader. Returns how many are acknowledged, if it serves them all. */
+/**
+ * Reads the partition from its leader, and checks only its start and its records. Returns how many of these
+ * are acknowledged, or `undefined` if no leader serves the whole log.
+ */
 export async function readBack(log: KnownLog): Promise<number | undefined> {
   const snapshot = await snapshotOf(log);
   if (typeof snapshot === 'string' || snapshot.end < log.end) return undefined;
@@ -74,11 +88,18 @@ export async function readBack(log: KnownLog): Promise<number | undefined> {
   return snapshot.records.filter(({ value }) => log.sent.get(value ?? '')?.isAcknowledged).length;
 }
 
-/** `stableFrom` is the lowest last stable offset that the open transactions explain, if there are any. */
+/**
+ * Whether the snapshot's high watermark and last stable offset have reached their expected values.
+ * `stableFrom` is the lowest last stable offset that the open transactions explain, if there are any.
+ */
 const hasCaughtUp = (log: KnownLog, found: Snapshot | string, stableFrom: bigint | undefined): boolean =>
   typeof found !== 'string' && found.end >= log.end && found.stable >= (stableFrom ?? found.end);
 
-async function caughtUp(
+/**
+ * Reads snapshots until one has caught up, and returns the last. After two seconds it writes a record, which
+ * moves a late high watermark.
+ */
+async function awaitCaughtUpSnapshot(
   { judge, plain }: Workload,
   log: KnownLog,
   stableFrom: bigint | undefined,
@@ -91,7 +112,10 @@ async function caughtUp(
   return await judge.eventually(read, isDone);
 }
 
-/** The pause lets records and markers that the leader already had get below the high watermark. */
+/**
+ * Whether a new snapshot after a short pause equals the earlier one. The pause lets records and markers that
+ * the leader already had get below the high watermark.
+ */
 async function staysTheSame(log: KnownLog, before: Snapshot): Promise<boolean> {
   await log.partition.brokers.client.sleep(500);
   const outline = (found: Snapshot | string): unknown =>
@@ -106,6 +130,7 @@ const startRules = {
   retention: 'RET-002',
 } as const;
 
+/** Checks that the log start offset lies within the bounds that deletions and retention explain. */
 function checkStart(log: KnownLog, { start }: Snapshot): void {
   // Retention by size leaves at least the last segment.
   const atMost = log.state.cleanup === 'retention' && log.end > 0n ? log.end : log.startAtMost;
@@ -121,11 +146,14 @@ function checkStart(log: KnownLog, { start }: Snapshot): void {
   log.wasCleaned ||= log.state.cleanup === 'retention' && start > 0n;
 }
 
+/** Checks the records for wrong checksums, wrong order, duplicates, changes and losses. */
 function checkRecords(log: KnownLog, { leader, start, batches, records }: Snapshot): void {
   const damaged = batches.filter(({ crcValid }) => !crcValid).map(({ baseOffset }) => baseOffset);
   log.advise('FET-015', `the batches of ${log.name} with a wrong checksum`, damaged, []);
+
   const unordered = records.filter(({ offset }, at) => at > 0 && offset <= records[at - 1]!.offset);
   log.check('PRD-007.1', `the records of ${log.name} that are out of order`, unordered, [], 'records');
+
   const offsets = new Map(records.map(({ value, offset }) => [value, offset]));
   const repeated = records.filter(({ value, offset }) => offsets.get(value) !== offset);
   // Only a retry shows that the leader recognises one.
@@ -136,6 +164,7 @@ function checkRecords(log: KnownLog, { leader, start, batches, records }: Snapsh
     [],
     { compares: 'records', isVacuous: true },
   );
+
   const changed = records.filter(({ key, value, timestamp }) => {
     const sent = log.sent.get(value ?? '')?.records.find((record) => record.value === value);
     return sent?.key !== key || (sent.timestamp !== timestamp && log.state.timestamps !== 'of-broker');
@@ -155,6 +184,7 @@ function checkRecords(log: KnownLog, { leader, start, batches, records }: Snapsh
     const keptBy = isCleaned ? 'CMP-001' : requirement;
     lost.set(keptBy, [...(lost.get(keptBy) ?? []), ...(isKept ? [] : [offset])]);
   }
+
   for (const [keptBy, missing] of lost)
     log.check(keptBy, `the offsets that ${log.name} has lost`, missing, [], {
       compares: 'lost-records',
@@ -169,7 +199,7 @@ function isOneGap(missing: readonly bigint[], records: Snapshot['records']): boo
   return next !== undefined && missing.every((each) => each < next.offset);
 }
 
-/** The time that a leader has given a record is the same at each later leader. */
+/** Checks that the time which a leader has given a record is the same in each later snapshot. */
 function checkAppendTimes(log: KnownLog, { records }: Snapshot): void {
   for (const { offset, value, timestamp } of log.state.timestamps === 'of-broker' ? records : []) {
     const earlier = log.appendTimes.get(`${offset} ${value}`) ?? timestamp;
@@ -178,7 +208,10 @@ function checkAppendTimes(log: KnownLog, { records }: Snapshot): void {
   }
 }
 
-/** Compaction removes aborted records, and those whose key has a later committed record. */
+/**
+ * Returns a predicate for the records that compaction may have removed: those that may be aborted, and those
+ * whose key has a later committed record.
+ */
 function removable(log: KnownLog, records: Snapshot['records']): (offset: bigint, value: string) => boolean {
   if (log.state.cleanup !== 'compaction') return () => false;
   const mayCount = (value: string | null): boolean => ['committed', 'unknown'].includes(log.outcomeOf(value));
@@ -193,7 +226,8 @@ function removable(log: KnownLog, records: Snapshot['records']): (offset: bigint
   };
 }
 
-function checkTransactions(
+/** Checks that the last stable offset passes no open transaction, and has passed all that have ended. */
+function checkLastStableOffset(
   log: KnownLog,
   { stable, end, records }: Snapshot,
   stableFrom: bigint | undefined,

@@ -16,23 +16,27 @@ async function dueIn(log: KnownLog, end: bigint): Promise<bigint[] | undefined> 
     .map(({ offset }) => offset);
 }
 
+/** Checks at the end that compaction and retention still remove the records that are due. */
 export function cleaning({ workload, judge }: Scene): Moments {
   const { compactionMs, retentionMs } = judge.cluster.waits;
   const isFrequent = ({ state }: KnownLog): boolean =>
     ((state.cleanup === 'compaction' ? compactionMs : retentionMs) ?? Number.POSITIVE_INFINITY) <= 15_000 ||
     (state.cleanup === 'compaction' ? 'log.cleaner.backoff.ms' : 'log.retention.check.interval.ms') in
       judge.config;
+
   return {
     async atEnd() {
       const logs = workload.intact.filter(
         (log) => log.wasCleaned && isFrequent(log) && workload.stableFrom(log) === undefined,
       );
       if (workload.violated.has('CMP-019') || workload.violated.has('RET-002')) return;
+
       const ends = logs.map(({ end }) => end);
       // A broker may measure the age of a segment with its own clock.
       if (logs.length > 0) await judge.client.sleep(compactedSegmentMs);
       // More than retention keeps, and so more than the active segment.
       await workload.fill(logs, 28);
+
       for (const [at, log] of logs.entries()) {
         if (log.isStalled) continue;
         const due = await judge.eventually(

@@ -9,9 +9,10 @@ import { committedOffset } from '../workload/group.ts';
 import { undisturbed } from '../workload/rules.ts';
 import { noResponse } from '../workload/writers.ts';
 
+/** Checks that the group keeps its member and its committed offsets, also those of transactions. */
 export function groups(scene: Scene): Moments {
   const { workload, brokers, judge } = scene;
-  const reaches = async (
+  const expectOffset = async (
     requirement: RequirementId,
     what: string,
     [coordinator, partition]: readonly [Coordinator, Partition],
@@ -27,6 +28,7 @@ export function groups(scene: Scene): Moments {
     judge.check(requirement, what, found ?? noResponse, isAllowed(found) ? found : allowed[0], meaning);
     return isAllowed(found);
   };
+
   // After a wrong offset the next question would wait as long.
   let keepsTransactionalOffsets = true;
   return {
@@ -37,13 +39,15 @@ export function groups(scene: Scene): Moments {
       if (group.offsets.size > 0) await group.heartbeat(rules);
       for (const [partition, { last, repeated }] of group.offsets) {
         const place = [group.coordinator, partition] as const;
-        if (await reaches(rules.keepsOffset, 'the committed offset', place, [last, ...repeated])) continue;
+        if (await expectOffset(rules.keepsOffset, 'the committed offset', place, [last, ...repeated]))
+          continue;
         workload.group = undefined;
         return;
       }
+
       for (const writer of workload.endings.has('transactions') ? [] : transactional)
         if (keepsTransactionalOffsets)
-          keepsTransactionalOffsets = await reaches(
+          keepsTransactionalOffsets = await expectOffset(
             rules.keepsTransactionalOffset,
             'the offset of the committed transactions',
             [writer.group, first],
@@ -53,7 +57,10 @@ export function groups(scene: Scene): Moments {
   };
 }
 
-/** A broker that is asked at a bad time must still have ids later. */
+/**
+ * Checks that each broker issues new producer ids, also after it was asked for one while the controller was
+ * away.
+ */
 export function producerIds(scene: Scene): Moments {
   const { workload, brokers, judge } = scene;
   if (workload.idempotent.length === 0 || workload.violated.has('TOP-024')) return {};

@@ -25,7 +25,7 @@ export interface Asked extends Snapshot {
   readonly isAfterKill: boolean;
   /** A few of the items, spread over the list. */
   sample<Item>(items: readonly Item[], count: number): Item[];
-  /** An error or a missing response takes the place of the actual value. */
+  /** Notes a comparison. An error or a missing response in `row` takes the place of the actual value. */
   compare(row: { readonly errorCode: number } | undefined, ...comparison: Comparison): void;
 }
 
@@ -33,7 +33,10 @@ export type Derivation = (asked: Asked) => Promise<void>;
 
 export const requirementOf = ([named]: Comparison): string => splitClause(named).requirement;
 
-/** Without the requirements that are violated already. */
+/**
+ * Runs a derivation, and again while the same leader leaves a request unanswered. Returns its comparisons,
+ * without those of requirements that are already violated.
+ */
 export async function derivedAnswers(
   workload: Workload,
   log: KnownLog,
@@ -52,6 +55,7 @@ export async function derivedAnswers(
   return comparisons;
 }
 
+/** Runs a derivation once, and collects its comparisons without reporting them. */
 async function askOnce(
   workload: Workload,
   log: KnownLog,
@@ -80,6 +84,7 @@ async function askOnce(
       comparisons.push([requirement, `${what} in ${log.name}`, found, expected, { ...ofValue, ...meaning }]);
     },
   };
+
   await derivation(asked);
   return comparisons;
 }

@@ -9,7 +9,10 @@ import type { KnownLog } from '../workload/known-log.ts';
 import { describe, logsWhere } from '../workload/requests.ts';
 import { nameOf } from '../workload/writers.ts';
 
-/** Metadata can lag behind a reassignment that has made another replica the preferred one. */
+/**
+ * Whether Metadata soon names a preferred replica that is not away. Metadata can lag behind a reassignment
+ * that has made another replica the preferred one.
+ */
 async function prefersRunningBroker({ brokers, away }: Scene, log: KnownLog): Promise<boolean> {
   const read = async (): Promise<boolean> => {
     const [preferred] = (await describe(brokers, [log])).get(log)?.replicas ?? [];
@@ -18,14 +21,20 @@ async function prefersRunningBroker({ brokers, away }: Scene, log: KnownLog): Pr
   return await brokers.client.within(thresholds.settleMs, read, Boolean);
 }
 
+/**
+ * Requests preferred elections during and right after a fault, and checks that an absent preferred leader
+ * gets PREFERRED_LEADER_NOT_AVAILABLE.
+ */
 export function elections(scene: Scene): Moments {
   const { workload, brokers } = scene;
   if (!workload.movesLeaders) return {};
+
   // Other questions need the first partitions with the leaders that the situation has given them.
   const logs = workload.intact
     .slice(2)
     .filter(({ state }) => state.cleanup === 'nothing' && !state.isIdle && state.producers !== 'plain');
   let wasAway = false;
+
   return {
     async anyTime() {
       if (wasAway && brokers.isWhole) await requestElections(brokers, logs);
@@ -41,6 +50,7 @@ export function elections(scene: Scene): Moments {
         views,
         ({ replicas: [first], isr }) => scene.away.includes(first!) && !isr.includes(first!),
       );
+
       for (const [log, errorCode] of await requestElections(brokers, lacking)) {
         const what = `the error of an election of the absent preferred leader of ${log.name}`;
         if (controllerErrors.has(errorCode)) continue;

@@ -4,8 +4,11 @@ import { nameOf } from '../workload/writers.ts';
 
 import { type Asked, larger, served } from './derived-answers.ts';
 
-/** An epoch ends between its last batch and the next one. */
-export async function epochs({
+/**
+ * Checks that OffsetForLeaderEpoch ends an earlier epoch between its last batch and the next one, and the
+ * current epoch at the high watermark or above.
+ */
+export async function epochEnds({
   log,
   leader,
   leaderEpoch,
@@ -16,6 +19,7 @@ export async function epochs({
 }: Asked): Promise<void> {
   const { partition } = log;
   if (!partition.brokers.client.versions('OffsetForLeaderEpoch') || leaderEpoch < 0) return;
+
   const changes = batches
     .slice(1)
     .map((next, at) => ({ last: batches[at]!, next }))
@@ -38,15 +42,20 @@ export async function epochs({
       expected,
     );
   }
+
   const row = await partition.endOfEpoch(leader, leaderEpoch, -1);
   const endOffset = row?.endOffset ?? end;
   compare(row, 'OLE-003', 'the end of the current leader epoch', endOffset, larger(endOffset, end));
 }
 
-/** An epoch without batches ends where the last one before it does. The leader may know that it has existed. */
+/**
+ * Checks that a recent epoch without batches ends where the last one before it does. The leader may know that
+ * it has existed.
+ */
 export async function emptyEpochs({ log, leader, leaderEpoch, end, batches, compare }: Asked): Promise<void> {
   const { partition, state } = log;
   if (!partition.brokers.client.versions('OffsetForLeaderEpoch') || state.cleanup !== 'nothing') return;
+
   const used = batches.map(({ partitionLeaderEpoch }) => partitionLeaderEpoch);
   const recent = [1, 2, 3].map((back) => leaderEpoch - back);
   for (const epoch of recent.filter((each) => each > used[0]! && used[0]! >= 0 && !used.includes(each))) {
@@ -59,28 +68,35 @@ export async function emptyEpochs({ log, leader, leaderEpoch, end, batches, comp
       row?.endOffset,
       next,
     );
+
     if (row?.leaderEpoch === undefined || row.leaderEpoch >= epoch) continue;
-    if (await divergesAt(log, leader, row.leaderEpoch, next + 1n)) {
+    if (await fetchDivergingEpoch(log, leader, row.leaderEpoch, next + 1n)) {
       const what = `the diverging epoch for a Fetch after the unknown leader epoch ${epoch}`;
-      const found = (await divergesAt(log, leader, epoch, next - 1n)) ?? 'none';
+      const found = (await fetchDivergingEpoch(log, leader, epoch, next - 1n)) ?? 'none';
       compare(served, 'REP-028', what, found, { epoch: row.leaderEpoch, endOffset: next });
     }
   }
 }
 
-/** A leader need not tell consumers where their log diverges. If it does, the place must be right. */
+/**
+ * Checks the diverging epoch that Fetch returns at and beyond the end of an earlier epoch. A leader need not
+ * tell consumers where their log diverges, but if it does, the place must be right.
+ */
 export async function divergence({ log, leader, batches, compare }: Asked): Promise<void> {
   const last = batches.findLast((one) => one.partitionLeaderEpoch < batches.at(-1)!.partitionLeaderEpoch);
   if (last === undefined || log.state.cleanup !== 'nothing') return;
   const expected = { epoch: last.partitionLeaderEpoch, endOffset: lastOffset(last) + 1n };
   const what = `the diverging epoch for a Fetch after leader epoch ${expected.epoch}`;
-  const beyond = await divergesAt(log, leader, expected.epoch, expected.endOffset + 1n);
+  const beyond = await fetchDivergingEpoch(log, leader, expected.epoch, expected.endOffset + 1n);
   if (beyond) compare(served, 'REP-028', `${what}, beyond its end`, beyond, expected);
-  const atEnd = await divergesAt(log, leader, expected.epoch, expected.endOffset);
+  const atEnd = await fetchDivergingEpoch(log, leader, expected.epoch, expected.endOffset);
   if (beyond) compare(served, 'REP-028', `${what}, at its end`, atEnd ?? 'none', 'none');
 }
 
-async function divergesAt(
+/**
+ * Fetches with `lastFetchedEpoch`, and returns the response's diverging epoch and end offset, if it has one.
+ */
+async function fetchDivergingEpoch(
   log: KnownLog,
   leader: number,
   lastFetchedEpoch: number,
@@ -91,6 +107,10 @@ async function divergesAt(
   return epoch < 0 ? undefined : { epoch, endOffset };
 }
 
+/**
+ * Checks that the leader epoch has not decreased, and that ListOffsets returns the right epochs for the
+ * latest and the earliest offset.
+ */
 export async function currentEpoch({
   log,
   leader,
@@ -110,6 +130,7 @@ export async function currentEpoch({
     Math.max(leaderEpoch, before),
     'cluster-state',
   );
+
   if (log.partition.brokers.client.version('ListOffsets', 7) < 4 || leaderEpoch === 0) return;
   const last = await log.partition.listLatest(leader, { currentLeaderEpoch: leaderEpoch });
   compare(
@@ -120,6 +141,7 @@ export async function currentEpoch({
     leaderEpoch,
     'cluster-state',
   );
+
   const [oldest] = batches;
   if (oldest === undefined || oldest.baseOffset > start || oldest.partitionLeaderEpoch < 0) return;
   const first = await log.partition.listEarliest(leader);
@@ -133,6 +155,7 @@ export async function currentEpoch({
   );
 }
 
+/** Checks that Fetch, ListOffsets or OffsetForLeaderEpoch refuses an earlier and a later leader epoch. */
 export async function fencing({ log, leader, leaderEpoch, end, sample, compare }: Asked): Promise<void> {
   const { partition } = log;
   const requests = [
@@ -154,6 +177,7 @@ export async function fencing({ log, leader, leaderEpoch, end, sample, compare }
     [leaderEpoch - 1, 'earlier', 'FENCED_LEADER_EPOCH'],
     [leaderEpoch + 1, 'later', 'UNKNOWN_LEADER_EPOCH'],
   ] as const;
+
   const offered = requests.filter(
     ([, api, from]) => (partition.brokers.client.versions(api)?.max ?? 0) >= from,
   );

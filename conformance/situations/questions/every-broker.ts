@@ -15,7 +15,10 @@ import {
 } from '../workload/requests.ts';
 import { errorsOf, sendAll } from '../workload/writers.ts';
 
-/** Those that another running broker leads, according to this one. */
+/**
+ * Returns the logs that another running broker leads, according to this node. `hasReplica` selects those with
+ * or without a replica on the node.
+ */
 export const ledElsewhere = async (
   { brokers }: Scene,
   logs: Logs,
@@ -27,12 +30,16 @@ export const ledElsewhere = async (
     ({ leader, replicas }) => brokers.others(node).includes(leader) && replicas.includes(node) === hasReplica,
   );
 
-/** The metadata of a broker may be old, but each state of a partition in it must be one that can exist. */
+/**
+ * Checks the leader, replicas and ISR of each partition in each broker's Metadata. The metadata of a broker
+ * may be old, but each state of a partition in it must be one that can exist.
+ */
 export function metadata(scene: Scene): Moments {
   const { workload, brokers, judge } = scene;
   const leaders = new Map<string, number>();
   /** The last leaders while all brokers ran. Only a preferred one is replaced for no other reason than its loss. */
   const before = new Map<string, number>();
+
   return {
     async anyTime() {
       for (const node of judge.enforces('ELE-034') ? brokers.running : [])
@@ -43,10 +50,12 @@ export function metadata(scene: Scene): Moments {
           if (!log.wasReassigned)
             log.advise('ELE-034', `the replicas of ${of}`, sorted(replicas), sorted(log.replicas));
           log.advise('ELE-001', `whether the leader of ${of} is in the ISR`, isr.includes(leader), true);
+
           const inEpoch = `${log.name} in leader epoch ${leaderEpoch}`;
           if (leaderEpoch >= 0)
             log.advise('GUA-023.2', `the leader of ${inEpoch}`, leader, leaders.get(inEpoch) ?? leader);
           leaders.set(inEpoch, leader);
+
           if (brokers.isWhole) before.set(of, leader === replicas[0] ? leader : -1);
           const former = scene.away.find(
             (id) => id === before.get(of) && id !== leader && scene.killed.has(id),
@@ -64,7 +73,10 @@ export function metadata(scene: Scene): Moments {
   };
 }
 
-/** Without leader epochs, a former leader that has not yet learnt of its successor cannot be told from a new one. */
+/**
+ * Checks that a later leader returns no lower latest offset than an earlier one did. Without leader epochs, a
+ * former leader that has not yet learnt of its successor cannot be told from a new one.
+ */
 export function latestOffsets({ workload, brokers }: Scene): Moments {
   const highest = new Map<KnownLog, { node: number; offset: bigint; leaderEpoch: number }>();
   return {
@@ -83,7 +95,10 @@ export function latestOffsets({ workload, brokers }: Scene): Moments {
   };
 }
 
-/** A follower need not answer consumers, but what it returns must be true. */
+/**
+ * Checks that whatever a follower returns to consumers is true. Once the cluster has settled, it also checks
+ * that followers serve Fetch and know the log's offsets, where that is required.
+ */
 export function followers(scene: Scene): Moments {
   const { workload, brokers } = scene;
   let turn = 0;
@@ -117,6 +132,7 @@ export function followers(scene: Scene): Moments {
               log.state.isIdle ||
               (highWatermark >= log.end && logStartOffset >= log.startAtLeast),
           );
+
         await scene.expectSoon('FET-033', `the error of a Fetch at the follower ${node}`, errors, 'NONE');
         const what = `whether the follower ${node} has the high watermark and the log start offset`;
         await scene.expectSoon('REP-012', what, knowsOffsets, true);
@@ -125,7 +141,10 @@ export function followers(scene: Scene): Moments {
   };
 }
 
-/** A client with outdated metadata. Where every broker accepts records, they must get into the one log. */
+/**
+ * Sends Produce and ListOffsets to brokers that do not lead, as a client with outdated metadata does, and
+ * expects NOT_LEADER_OR_FOLLOWER. Where every broker accepts records, they must get into the one log.
+ */
 export function nonLeaders(scene: Scene): Moments {
   const { workload, brokers, judge } = scene;
   const refusal = 'NOT_LEADER_OR_FOLLOWER';
@@ -140,6 +159,7 @@ export function nonLeaders(scene: Scene): Moments {
           const asked = await ledElsewhere(scene, logs, node);
           return errorsOf(asked, await listAll(node, asked));
         };
+
         if (!judge.enforces('ISR-022')) await produce(true)();
         for (const [requirement, request, send] of [
           ['ISR-022', 'a Produce to the follower', produce(true)],

@@ -27,7 +27,10 @@ const longWaitMs = 30_000;
 /** Longer than a situation. */
 const endlessWaitMs = 600_000;
 
-/** A producer with acks=0 learns of a new leader only when the former one closes the connection. */
+/**
+ * Produces on a connection from before the fault, and checks that a former leader closes it after acks=0.
+ * Only then does such a producer learn of a new leader.
+ */
 export async function oldConnections(scene: Scene): Promise<Moments> {
   const { workload, brokers, victim } = scene;
   const logs = (await ledBy(brokers, workload.intact, victim)).slice(0, 1);
@@ -40,10 +43,12 @@ export async function oldConnections(scene: Scene): Promise<Moments> {
     return noteProduced(batches, response, scene.away.length > 0 ? 'GUA-004' : undefined).get(logs[0]!);
   };
   if (connection) await write();
+
   return {
     async settled() {
       if (!connection || !brokers.running.includes(victim)) return;
       if ((await write()) !== errorCodes.NOT_LEADER_OR_FOLLOWER) return;
+
       await connection.send(...produceAllRequest(await workload.plain.nextAll(logs, 1, { acks: 0 })));
       const { kind } = await connection.tryRequest(
         ...oldestApiVersions(brokers.client.versions('ApiVersions')),
@@ -78,9 +83,11 @@ export async function readDuring(
   const offset = succeeded(await log.partition.listLatest(leader, { isolationLevel }))?.offset;
   const [connection] = offset === undefined ? [] : await brokers.acceptedConnections(node, 1);
   await connection?.send(...fetchAllRequest([log], () => offset!, { isolationLevel, maxWaitMs: longWaitMs }));
+
   await work();
   const reply = await connection?.receive(longWaitMs / 3);
   await connection?.close();
+
   const row = reply?.kind === 'answer' ? succeeded(fetchedRows([log], reply.body).get(log)) : undefined;
   if (row) log.observe(row, isolationLevel);
   if (reply?.kind !== 'timeout') return row && true;
@@ -88,12 +95,15 @@ export async function readDuring(
   return log.observe(await log.partition.fetch(node, offset!, { isolationLevel }), 0).length === 0;
 }
 
-/** For the check after `readDuring`, whose last Fetch is not the one that has waited. */
+/** Points a check after `readDuring` to the Fetch that has timed out, which is not the last one. */
 export const ofWaitingFetch = (judge: Judge): Meaning => ({
   after: judge.recentExchanges().filter((frames) => frames.at(-1)?.what === 'timeout'),
 });
 
-/** A Fetch that no record satisfies waits at the broker from the beginning. Later ones wait for a single record. */
+/**
+ * Checks that a former leader answers a Fetch that has waited since before the fault, and that a new record
+ * wakes a waiting Fetch.
+ */
 export async function waitingRequests(scene: Scene): Promise<Moments> {
   const { workload, brokers, judge, victim } = scene;
   const views = await describe(brokers, workload.intact.slice(0, 1));
@@ -109,6 +119,7 @@ export async function waitingRequests(scene: Scene): Promise<Moments> {
     connection = hasEpoch ? await brokers.connect(victim) : undefined;
     await connection?.send(...fetchAllRequest([watched], ({ end }) => end, options));
   }
+
   return {
     async settled([log]) {
       if (
@@ -127,17 +138,20 @@ export async function waitingRequests(scene: Scene): Promise<Moments> {
             true,
           );
       }
+
       if (log) await expectWoken(scene, log);
     },
     close: async () => await connection?.close(),
   };
 }
 
+/** Checks that a new record ends the wait of a Fetch, at the leader and at one follower. */
 async function expectWoken({ workload, brokers, judge, victim }: Scene, log: KnownLog): Promise<void> {
   const { leader, isr } = await log.partition.untilLed();
   const follower = [victim, ...isr].find(
     (node) => isr.includes(node) && brokers.others(leader).includes(node),
   );
+
   for (const [requirement, node] of [
     ['FET-021', leader],
     ['FET-043', follower],
@@ -164,10 +178,14 @@ interface FetchSession {
   readonly offsets: ReadonlyMap<KnownLog, bigint>;
 }
 
-/** Each response has room for one batch, so the partitions must take turns. */
+/**
+ * Opens a fetch session at each leader before the fault, and checks afterwards that it serves all growing
+ * partitions.
+ */
 export async function sessions(scene: Scene): Promise<Moments> {
   const { workload, brokers } = scene;
   if (brokers.client.version('Fetch', 12) < 7) return {};
+
   const open: FetchSession[] = [];
   for (const node of brokers.running) {
     const whole = workload.intact.filter(
@@ -179,6 +197,7 @@ export async function sessions(scene: Scene): Promise<Moments> {
     const id = (await brokers.ask(node, api, version, { ...body, sessionEpoch: 0 }))?.sessionId;
     if (id) open.push({ node, id, epoch: 1, offsets: new Map(logs.map((log) => [log, log.end])) });
   }
+
   return {
     async settled(logs) {
       for (const session of open.filter(({ node }) => brokers.running.includes(node)))
@@ -187,6 +206,10 @@ export async function sessions(scene: Scene): Promise<Moments> {
   };
 }
 
+/**
+ * Writes and fetches incrementally, and checks that the session lists and serves each growing partition. Each
+ * response has room for one batch, so the partitions must take turns.
+ */
 async function continueSession(
   { workload, brokers }: Scene,
   session: FetchSession,
@@ -199,6 +222,7 @@ async function continueSession(
     all.filter((log) => logs.includes(log) && !log.state.isIdle),
     node,
   );
+
   const [api, version, body] = fetchAllRequest(all, () => 0n, { maxBytes: 1 });
   const listed = new Set<KnownLog>();
   const served = new Set<KnownLog>();
@@ -220,6 +244,7 @@ async function continueSession(
       if (row.errorCode !== errorCodes.NONE || batchesOf(row).length > 0) served.add(log);
     }
   }
+
   for (const log of growing.filter((each) => !each.isStalled && !refused.has(each))) {
     log.advise(
       'FSN-005',

@@ -8,7 +8,11 @@ import { recordsIn } from '../workload/known-log.ts';
 import { readFrom, type Snapshot } from '../workload/snapshot.ts';
 import { type Asked, larger, served } from './derived-answers.ts';
 
-export async function ends({ log, leader, start, stable, end, compare }: Asked): Promise<void> {
+/**
+ * Checks the latest offsets of ListOffsets, the errors of a Fetch outside the log, and the log start offset
+ * that Fetch returns.
+ */
+export async function logEnds({ log, leader, start, stable, end, compare }: Asked): Promise<void> {
   const hasIsolation = log.partition.brokers.client.version('ListOffsets', 7) >= 2;
   for (const [isolationLevel, expected] of (hasIsolation ? [end, stable] : [end]).entries()) {
     const row = await log.partition.listLatest(leader, { isolationLevel });
@@ -20,6 +24,7 @@ export async function ends({ log, leader, start, stable, end, compare }: Asked):
       expected,
     );
   }
+
   if (start > 0n) {
     const row = await log.partition.fetch(leader, start - 1n);
     compare(row, 'FET-001', 'the error of a Fetch below the log start offset', 'NONE', 'OFFSET_OUT_OF_RANGE');
@@ -30,7 +35,11 @@ export async function ends({ log, leader, start, stable, end, compare }: Asked):
   compare(atEnd, 'FET-009.1', 'the log start offset of a Fetch', atEnd?.logStartOffset ?? start, start);
 }
 
-/** From the last offset of a batch, and from the offset after the batch before it, which compaction may have removed. */
+/**
+ * Fetches sampled batches with a limit of one byte, and checks that exactly the right batch comes. It fetches
+ * from the last offset of a batch, or from the offset after the previous one, which compaction may have
+ * removed.
+ */
 export async function singleBatches({
   log,
   leader,
@@ -48,12 +57,14 @@ export async function singleBatches({
     const visible = log.observe(row, isolationLevel).filter((record) => record.offset <= lastOffset(one));
     const [first] = batchesOf(row);
     const rule = offset < one.baseOffset ? 'CMP-009' : 'FET-016';
+
     // In a gap, the batch may begin anywhere up to the next record.
     const next = one.records.find((record) => record.offset >= offset)?.offset ?? lastOffset(one);
     const begin = continuesAt(first, offset);
     const isInGap = begin !== undefined && begin >= offset && begin < next;
     compare(row, rule, `the first offset of a Fetch at ${offset}`, isInGap ? next : begin, next);
     if (!succeeded(row)) return;
+
     compare(
       row,
       'FET-005',
@@ -61,6 +72,7 @@ export async function singleBatches({
       batchesOf(row).length,
       first ? 1 : 0,
     );
+
     const isHidden =
       visible.length === 0 && log.outcomeOf(recordsIn([one])[0]?.value ?? null) === 'committed';
     if (first && one.transactional && !one.control && one.records.length > 0)
@@ -74,6 +86,7 @@ export async function singleBatches({
   }
 }
 
+/** Checks that read_committed shows every committed record below the last stable offset. */
 export async function committedRecords({
   log,
   leader,
@@ -83,6 +96,7 @@ export async function committedRecords({
   compare,
 }: Asked): Promise<void> {
   if (!records.some(({ value }) => log.sent.get(value ?? '')?.transaction)) return;
+
   const { records: read, stoppedAt, stoppedBy } = await readFrom(log, leader, start, 1);
   const lastRow = stoppedBy === undefined ? undefined : { errorCode: stoppedBy };
   const found = new Set(read.map(({ offset }) => offset));
@@ -101,10 +115,19 @@ export async function committedRecords({
 }
 
 /**
- * A marker may be found or not. Apache Kafka searches only the first segment whose largest timestamp is late enough, and finds nothing if
- * that timestamp belongs to a removed record (FAULT-8).
+ * Checks the results of ListOffsets for sampled timestamps, and for the largest one, against the records. A
+ * marker may be found or not. Apache Kafka searches only the first segment whose largest timestamp is late
+ * enough, and finds nothing if that timestamp belongs to a removed record (FAULT-8).
  */
-export async function times({ log, leader, start, batches, records, sample, compare }: Asked): Promise<void> {
+export async function timestampLookups({
+  log,
+  leader,
+  start,
+  batches,
+  records,
+  sample,
+  compare,
+}: Asked): Promise<void> {
   const { client, hasKnownBug } = log.partition.brokers;
   const hasRemoved = start > 0n || log.state.cleanup === 'compaction';
   const mayFindNothing = hasRemoved && hasKnownBug('FAULT-8');
@@ -113,6 +136,7 @@ export async function times({ log, leader, start, batches, records, sample, comp
     .flatMap((sent) => sent.records)
     .filter(({ value }) => !kept.has(value));
   const removedUpTo = removed.map(({ timestamp }) => timestamp).reduce(larger, await wallClock(client));
+
   const markers = recordsIn(batches.filter(({ control }) => control));
   const newest = [...records, ...markers].map(({ timestamp }) => timestamp).reduce(larger, -1n);
   const sampled = sample(records, 4).map(({ timestamp }, at) => timestamp + BigInt(at % 2));
@@ -121,8 +145,10 @@ export async function times({ log, leader, start, batches, records, sample, comp
     const expected = records.find(({ timestamp }) => timestamp >= time);
     if (mayFindNothing && time <= removedUpTo && succeeded(row)?.offset === -1n) continue;
     const marker = markers.find(({ offset, timestamp }) => offset >= start && timestamp >= time);
-    if (marker && marker.offset === row?.offset && marker.offset < (expected?.offset ?? marker.offset + 1n))
-      continue;
+    const hasFoundMarker =
+      marker && marker.offset === row?.offset && marker.offset < (expected?.offset ?? marker.offset + 1n);
+    if (hasFoundMarker) continue;
+
     const isDeleted = row !== undefined && row.offset! >= 0n && row.offset! < start;
     const rule = isDeleted ? 'IDX-008' : expected ? 'LOF-003' : 'LOF-004';
     compare(row, rule, 'the offset for a timestamp', row?.offset, expected?.offset ?? -1n);
@@ -138,18 +164,20 @@ export async function times({ log, leader, start, batches, records, sample, comp
         partitionLeaderEpoch,
       );
   }
+
   const largest = records.find(({ timestamp }) => timestamp === newest);
   if (hasRemoved || largest === undefined || client.version('ListOffsets', 7) < 7) return;
   const row = await log.partition.listOffset(leader, special.largest);
   compare(row, 'LOF-005', 'the offset with the largest timestamp', row?.offset, largest.offset);
 }
 
-/** The producers whose last batch has records, and no marker on its way. */
+/** Checks DescribeProducers for the producers whose last batch has records, and no marker on its way. */
 export async function producers({ log, leader, start, batches, compare }: Asked): Promise<void> {
   const { brokers, topic, index } = log.partition;
   if (!brokers.client.versions('DescribeProducers')) return;
   const topics = [{ name: topic, partitionIndexes: [index] }];
   const row = (await brokers.ask(leader, 'DescribeProducers', 0, { topics }))?.topics[0]?.partitions[0];
+
   const sentAs = (one: Snapshot['batches'][number]) => log.sent.get(recordsIn([one])[0]?.value ?? '');
   for (const [producerId, last] of new Map(batches.map((one) => [one.producerId, one]))) {
     const sent = sentAs(last);

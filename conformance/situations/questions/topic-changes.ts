@@ -18,13 +18,19 @@ const shape = { partitions: 1, replicationFactor: 3 };
 
 type Outline = 'unknown' | { readonly id: string | undefined; readonly partitions: number };
 
+/** Reduces a topic's Metadata to its id and its number of partitions, or to `unknown`. */
 const outlineOf = ({ errorCode, topicId: id, partitions }: View): Outline =>
   errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION ? 'unknown' : { id, partitions: partitions.length };
 
+/**
+ * Creates three topics, changes them during the fault, and checks at the end that every broker knows the
+ * changes.
+ */
 export async function topicChanges(scene: Scene): Promise<Moments> {
   const { workload } = scene;
   const first = workload.logs[0]!.state;
   if (!isDurable(first) || scene.options.isShort || workload.violated.has('GUA-010')) return {};
+
   const stateOf = (name: string): State => ({
     ...first,
     producers: 'plain',
@@ -34,20 +40,25 @@ export async function topicChanges(scene: Scene): Promise<Moments> {
   const topics = await workload.topics.create(['deleted', 'recreated', 'grown'].map(stateOf), () => shape);
   const logs = topics.map((topic) => workload.add(topic, topic.partitions[0]!));
   await workload.fill(logs, 3);
+
   const expected = new Map<KnownLog, Outline>();
   let isChanged = logs.length < 3;
   return {
     async settled() {
       if (isChanged || !scene.hasBegun) return;
       isChanged = true;
-      await change(scene, logs as [KnownLog, KnownLog, KnownLog], expected);
+      await changeTopics(scene, logs as [KnownLog, KnownLog, KnownLog], expected);
     },
     atEnd: async () => await expectEverywhere(scene, expected),
     close: async () => void workload.logs.splice(count),
   };
 }
 
-async function change(
+/**
+ * Adds a partition to one topic, deletes another and recreates the third. Confirmed changes go into
+ * `expected`.
+ */
+async function changeTopics(
   scene: Scene,
   [deleted, recreated, grown]: readonly [KnownLog, KnownLog, KnownLog],
   expected: Map<KnownLog, Outline>,
@@ -61,7 +72,9 @@ async function change(
     const view = await adoptPartition(scene, log.partition.topic, state, index, unlisted);
     if (view) expected.set(log, outlineOf(view));
   };
+
   if (await addPartition(scene, grown.partition.topic, brokerIds)) await adopt(grown, grown.state, 1);
+
   if (!workload.offers('DeleteTopics')) return;
   deleted.isRetired = true;
   recreated.isRetired = true;
@@ -71,6 +84,7 @@ async function change(
     await adopt(recreated, { ...recreated.state, name: `${recreated.state.name} (new)` }, 0);
 }
 
+/** Requests a second partition on these brokers, and returns whether the cluster has confirmed it. */
 async function addPartition(
   { workload, brokers }: Scene,
   name: string,
@@ -82,7 +96,10 @@ async function addPartition(
   return response?.results[0]?.errorCode === errorCodes.NONE;
 }
 
-/** The running brokers must first have forgotten the topic, so that none takes records for the old one. */
+/**
+ * Creates a deleted topic again, and returns whether that has succeeded. The running brokers must first have
+ * forgotten the topic, so that none takes records for the old one.
+ */
 async function createAgain(
   { workload, brokers }: Scene,
   log: KnownLog,
@@ -96,6 +113,7 @@ async function createAgain(
       undefined;
     if (!(await brokers.within(timeoutMs, isGone))) return false;
   }
+
   const configs = Object.entries(await workload.topics.configsOf(log.state, shape)).map(([key, value]) => ({
     name: key,
     value,
@@ -111,7 +129,10 @@ async function createAgain(
   return false;
 }
 
-/** Returns the topic if the new partition has three replicas and a leader. */
+/**
+ * Adds a new partition to the workload and writes to it, after checking that its ISR has no absent broker.
+ * Returns its topic, or `undefined` unless the partition has three replicas and a running leader.
+ */
 async function adoptPartition(
   { workload, brokers, judge }: Scene,
   name: string,
@@ -125,6 +146,7 @@ async function adoptPartition(
   });
   const partition = view?.partitions[index];
   if (partition?.replicas.length !== 3) return undefined;
+
   const absent = partition.isr.filter((id) => unlisted.includes(id));
   if (unlisted.length > 0)
     judge.advise(
@@ -134,6 +156,7 @@ async function adoptPartition(
       [],
       'cluster-state',
     );
+
   if (!brokers.running.includes(partition.leader)) return undefined;
   const log = workload.add({ state, name }, partition);
   log.mayBeUnknown = true;
@@ -141,11 +164,14 @@ async function adoptPartition(
   return view;
 }
 
+/**
+ * Checks that each running broker comes to describe the topics as expected, and serves no deleted records.
+ */
 async function expectEverywhere(
   { brokers, judge }: Scene,
   expected: ReadonlyMap<KnownLog, Outline>,
 ): Promise<void> {
-  const reaches = async (
+  const expectEventually = async (
     requirement: 'GUA-010' | 'TOP-010.2',
     what: string,
     read: () => Promise<unknown>,
@@ -155,6 +181,7 @@ async function expectEverywhere(
     judge.advise(requirement, what, found, wanted);
     return isDeepStrictEqual(found, wanted);
   };
+
   for (const node of brokers.running)
     for (const [log, outline] of expected) {
       const of = `the topic *-${log.state.name} at broker ${node}`;
@@ -163,10 +190,10 @@ async function expectEverywhere(
         return view && outlineOf(view);
       };
       const batches = async (): Promise<number> => batchesOf(await log.partition.fetch(node, 0n)).length;
-      if (!(await reaches('GUA-010', of, described, outline))) return;
+      if (!(await expectEventually('GUA-010', of, described, outline))) return;
       if (
         outline === 'unknown' &&
-        !(await reaches('TOP-010.2', `the number of batches of ${of}`, batches, 0))
+        !(await expectEventually('TOP-010.2', `the number of batches of ${of}`, batches, 0))
       )
         return;
     }

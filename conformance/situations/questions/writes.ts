@@ -13,7 +13,10 @@ const flaws = [
   ['old-epoch', 'IDM-003', 'an earlier producer epoch', 'INVALID_PRODUCER_EPOCH'],
 ] as const;
 
-/** Besides the active producers, one that writes only before the situation: its state must outlast all that follows. */
+/**
+ * Checks that leaders recognize retries, refuse wrong sequences and epochs, and accept new batches. One
+ * producer writes only before the situation, so its state must outlast all that follows.
+ */
 export async function writes(scene: Scene): Promise<Moments> {
   const { workload, brokers } = scene;
   const lasting = workload.intact.filter(
@@ -23,6 +26,7 @@ export async function writes(scene: Scene): Promise<Moments> {
   await dormant?.writeAll(lasting, 1);
   dormant?.raiseEpoch();
   await dormant?.writeAll(lasting, 2);
+
   return {
     async settled(all) {
       // The unacknowledged batch of an idle partition is sent again to the broker that may have truncated it.
@@ -33,6 +37,7 @@ export async function writes(scene: Scene): Promise<Moments> {
         (log) => log.state.isIdle && !workload.writerFor(log, 1).isSettledIn(log),
       );
       await workload.plain.writeAll(truncated, mostTruncatedRecords);
+
       for (const writer of [...workload.idempotent, ...(dormant ? [dormant] : [])])
         await writer.retryAll(logs);
       if (dormant)
@@ -41,6 +46,7 @@ export async function writes(scene: Scene): Promise<Moments> {
           dormant,
           logs.filter((log) => lasting.includes(log)),
         );
+
       // Some leader epochs have no records.
       await workload.fill(
         logs.filter((_, at) => (at + workload.audits) % 3 > 0),
@@ -50,6 +56,7 @@ export async function writes(scene: Scene): Promise<Moments> {
   };
 }
 
+/** Sends batches with a sequence gap or an old producer epoch, and checks that each leader refuses them. */
 async function sendFlawed(scene: Scene, writer: Writer, logs: Logs): Promise<void> {
   const { brokers } = scene;
   for (const node of brokers.running)
@@ -66,7 +73,10 @@ async function sendFlawed(scene: Scene, writer: Writer, logs: Logs): Promise<voi
     }
 }
 
-/** A leader that has answered with a timeout may still store the batch, and must not confuse it with the next request. */
+/**
+ * Produces with a timeout of 1 ms, and then normally. A leader that has answered with a timeout may still
+ * store the batch, and must not confuse it with the next request.
+ */
 export function timedOutWrites({ workload, brokers }: Scene): Moments {
   const { plain } = workload;
   const isPlain = ({ state }: KnownLog): boolean =>
@@ -83,7 +93,10 @@ export function timedOutWrites({ workload, brokers }: Scene): Moments {
   };
 }
 
-/** A setting that one leader applies holds at each later one, also if it was away during the change. */
+/**
+ * Checks that leaders refuse a batch above a lowered max.message.bytes. A setting that one leader applies
+ * holds at each later one, also if it was away during the change.
+ */
 export function sizeLimit(scene: Scene): Moments {
   const { workload, brokers } = scene;
   let isApplied = false;
@@ -106,7 +119,10 @@ export function sizeLimit(scene: Scene): Moments {
   };
 }
 
-/** The partitions that cannot reach their minimum while a broker is away. */
+/**
+ * Checks the partitions whose ISR is below min.insync.replicas while a broker is away: acks=−1 is refused,
+ * acks=1 is accepted, and consumers do not get its record.
+ */
 export function belowMinimum(scene: Scene): Moments {
   const { workload, brokers } = scene;
   return {
@@ -130,6 +146,7 @@ export function belowMinimum(scene: Scene): Moments {
           }
           return errorsOf([...batches.keys()], errors);
         };
+
         const below = 'below min.insync.replicas';
         await scene.expectSoon(
           'ISR-021.1',
@@ -138,6 +155,7 @@ export function belowMinimum(scene: Scene): Moments {
           'NOT_ENOUGH_REPLICAS',
         );
         await scene.expectSoon('ISR-021.2', `the error of acks=1 ${below}`, write(1), 'NONE');
+
         for (const [log, row] of await fetchAll(node, await led(), ({ nearEnd }) => nearEnd)) {
           if (row.errorCode !== errorCodes.NONE) continue;
           const isShown = log.observe(row, 0).some(({ value }) => weak.has(value));

@@ -19,8 +19,11 @@ const handOverMs = 2_000;
 /** After the partitions have their new leaders. */
 const coordinatorsMs = 5_000;
 
-/** The names of the logs for which this does not hold yet at some broker. */
-export async function pending(
+/**
+ * Returns the names of the logs for which `holds` is false in the Metadata of the first broker with any such
+ * log.
+ */
+export async function pendingLogs(
   { brokers }: Pick<Scene, 'brokers'>,
   logs: Logs,
   holds: (view: PartitionView, log: KnownLog) => boolean,
@@ -32,19 +35,22 @@ export async function pending(
   return [];
 }
 
+/** Returns the names of the logs for which some broker names no running leader. */
 const leaderless = async (scene: Scene, logs: Logs): Promise<string[]> =>
-  await pending(scene, logs, ({ leader }) => scene.brokers.running.includes(leader));
+  await pendingLogs(scene, logs, ({ leader }) => scene.brokers.running.includes(leader));
 
 export const durableLogs = ({ workload }: Scene): KnownLog[] =>
   workload.intact.filter(({ state }) => isDurable(state));
 
-/** For a failover that need not happen. */
-export async function getLeaders(scene: Scene, logs: Logs): Promise<boolean> {
+/**
+ * Waits for as long as a failover takes, and returns whether all logs have running leaders. It fails nothing.
+ */
+export async function areLedSoon(scene: Scene, logs: Logs): Promise<boolean> {
   const { brokers } = scene;
   return isEmpty(await brokers.lastWithin(brokers.failoverMs, () => leaderless(scene, logs), isEmpty));
 }
 
-/** After a clean stop. */
+/** Requires new leaders for the durable partitions within two seconds of a clean stop (REG-006). */
 export async function expectHandOver(scene: Scene): Promise<void> {
   const { judge, workload } = scene;
   if (!judge.enforces('REG-006') || workload.violated.has('REG-006') || scene.brokers.hasIncompleteIsr)
@@ -56,6 +62,10 @@ export async function expectHandOver(scene: Scene): Promise<void> {
   );
 }
 
+/**
+ * Waits until the durable partitions have running leaders and the ISRs have shrunk, and probes the
+ * coordinators.
+ */
 export async function untilFailedOver(scene: Scene): Promise<void> {
   const { brokers, workload, away } = scene;
   const after = brokers.isWhole ? '' : ` after the loss of broker ${away.join(', ')}`;
@@ -68,6 +78,9 @@ export async function untilFailedOver(scene: Scene): Promise<void> {
   if (!brokers.isWhole && scene.coordinatorsFailOver) await probeCoordinators(scene);
 }
 
+/**
+ * Waits until each replicated partition has a leader and an ISR without the lost brokers, if ISR-008 applies.
+ */
 async function untilShrunk(scene: Scene, after: string): Promise<void> {
   const { brokers, workload, judge, away } = scene;
   if (brokers.isWhole || brokers.hasIncompleteIsr || !judge.enforces('ISR-008')) return;
@@ -76,10 +89,13 @@ async function untilShrunk(scene: Scene, after: string): Promise<void> {
   await workload.untilNone(promised('ELE-033', `leaders${after}`), read);
   const hasShrunk = ({ isr }: PartitionView): boolean => !away.some((node) => isr.includes(node));
   const shrunk = promised('ISR-008', `an ISR without broker ${away.join(', ')}`);
-  await workload.untilNone(shrunk, async () => await pending(scene, replicated, hasShrunk));
+  await workload.untilNone(shrunk, async () => await pendingLogs(scene, replicated, hasShrunk));
 }
 
-/** The cases of the coordinators wait for their failover in full. Here it must not delay the other questions. */
+/**
+ * Waits briefly for the coordinators, and leaves out groups and transactions if they do not serve. Their own
+ * cases wait in full; here they must not delay the other questions.
+ */
 async function probeCoordinators(scene: Scene): Promise<void> {
   const { brokers, workload, judge } = scene;
   const { group, coordinators, logs } = workload;
@@ -92,7 +108,10 @@ async function probeCoordinators(scene: Scene): Promise<void> {
     judge.leaveOut('groups and transactions during a failover, for lack of coordinators');
 }
 
-/** A cluster that stalls meanwhile is still asked afterwards. */
+/**
+ * Holds the fault: waits for the failover, lets the clients go on, and asks the questions. A cluster that
+ * stalls meanwhile is still asked afterwards.
+ */
 export async function hold(scene: Scene): Promise<void> {
   const { workload, options } = scene;
   if (scene.isOverlapping) return;
@@ -110,9 +129,13 @@ export async function hold(scene: Scene): Promise<void> {
   });
 }
 
-/** If other brokers were away too, they may have left the ISR. A cut may also spare the link to the controller. */
+/**
+ * Returns whether all replicated partitions get running leaders, and otherwise notes that checks are left
+ * out. They need not: other brokers that were away may have left the ISR, and a cut may spare the link to the
+ * controller.
+ */
 export async function mayHold(scene: Scene): Promise<boolean> {
-  const isLed = await getLeaders(
+  const isLed = await areLedSoon(
     scene,
     scene.workload.intact.filter(({ state }) => state.replicas > 1),
   );

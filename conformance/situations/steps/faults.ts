@@ -11,7 +11,7 @@ import type { Scene } from '../scene.ts';
 import { ledBy } from '../workload/requests.ts';
 import { afterLoss, afterRestart } from '../workload/rules.ts';
 import { sendAll } from '../workload/writers.ts';
-import { durableLogs, expectHandOver, getLeaders, hold, mayHold } from './failover.ts';
+import { areLedSoon, durableLogs, expectHandOver, hold, mayHold } from './failover.ts';
 import { changeReplicas, electWhereLeaderless, moveLeaders, toNext } from './moves.ts';
 import { loseWithRequests, noteDivergence, strand, writeOnce, writeUnreplicated } from './unreplicated.ts';
 
@@ -22,6 +22,7 @@ export const effectiveCut =
   'a cut with an effect: the isolated leader still acknowledges records. Brokers must reach each other only ' +
   'at the ports in KTCK_NODES_… or KTCK_ADVERTISED_PORT_…';
 
+/** Moves each leader to the next replica in the ISR, and holds that situation. */
 export async function moveAllLeaders(scene: Scene): Promise<void> {
   const moved = await moveLeaders(scene.workload, toNext);
   if (moved.length === 0) scene.miss('the move of leaders, which the cluster did not make');
@@ -29,7 +30,7 @@ export async function moveAllLeaders(scene: Scene): Promise<void> {
   await hold(scene);
 }
 
-/** The broker gives up its replicas, misses records and cleanings, and gets them again. */
+/** Reassigns the victim's replicas away and, after further records and cleanings, back to it. */
 export async function replaceReplicas(scene: Scene): Promise<void> {
   const { workload, victim } = scene;
   const logs = durableLogs(scene).filter(
@@ -45,13 +46,17 @@ export async function replaceReplicas(scene: Scene): Promise<void> {
     untestable('declined', 'the cluster does not add a replica on request');
 }
 
-/** The broker returns at once, perhaps before the cluster has noticed its loss. */
+/**
+ * Kills or stops the victim without holding the fault. So `play` starts it again at once, perhaps before the
+ * cluster has noticed its loss.
+ */
 export async function restart(scene: Scene, how: 'kill' | 'stop'): Promise<void> {
   if (durableLogs(scene).length === 0)
     scene.workload.rules = afterRestart(how === 'kill' ? 'RCV-001' : 'LOG-012');
   await loseWithRequests(scene, how, scene.victim);
 }
 
+/** Kills, stops or pauses the victim, and holds that situation through the failover. */
 export async function keepAway(scene: Scene, how: 'kill' | 'stop' | 'pause'): Promise<void> {
   await loseWithRequests(scene, how, scene.victim);
   if (how === 'stop') await expectHandOver(scene);
@@ -59,8 +64,8 @@ export async function keepAway(scene: Scene, how: 'kill' | 'stop' | 'pause'): Pr
 }
 
 /**
- * The disk is emptied only after the failover: in ZooKeeper mode a broker that returns before it has left the ISR
- * counts as in sync.
+ * Takes the victim away, and empties its disk. The disk is emptied only after the failover: in ZooKeeper mode
+ * a broker that returns before it has left the ISR counts as in sync.
  */
 export async function wipe(scene: Scene, how: 'kill' | 'stop'): Promise<void> {
   const { workload, victim } = scene;
@@ -72,7 +77,10 @@ export async function wipe(scene: Scene, how: 'kill' | 'stop'): Promise<void> {
   if (noEffect !== undefined) scene.miss(`a wipe that removes data: ${noEffect}`);
 }
 
-/** In ZooKeeper mode the broker never returns at once, for the same reason as after a wipe. */
+/**
+ * Cuts the victim's power, and lets it return at once or after the failover. In ZooKeeper mode it never
+ * returns at once, for the same reason as after a wipe.
+ */
 export async function losePower(scene: Scene, returns: 'at once' | 'after the failover'): Promise<void> {
   scene.workload.rules = afterLoss('GUA-085');
   await loseWithRequests(scene, 'power', scene.victim);
@@ -81,7 +89,9 @@ export async function losePower(scene: Scene, returns: 'at once' | 'after the fa
   if (returns !== 'at once' && scene.judge.offers('pause')) await returnAsLastReplica(scene);
 }
 
-/** Nothing is asked any more about what has its only replica on the broker. */
+/**
+ * Retires the partitions whose only replica is on the victim, and the clients of unreplicated coordinators.
+ */
 function giveUpUnreplicated(scene: Scene): void {
   const { workload, victim } = scene;
   if (!scene.coordinatorsFailOver) {
@@ -94,24 +104,31 @@ function giveUpUnreplicated(scene: Scene): void {
     log.isRetired ||= log.state.replicas === 1 && log.replicas.includes(victim);
 }
 
-/** The broker returns when the only other replica of some partitions has just been lost. It must not lead them. */
+/**
+ * Pauses the only other replica of some partitions, brings the victim back, and tries elections and writes.
+ * The victim must not lead these partitions.
+ */
 export async function returnAsLastReplica(scene: Scene): Promise<void> {
   if (scene.workload.endings.has('failover')) return;
   await scene.lose('pause', scene.other);
   await scene.bringBack(scene.victim);
-  await getLeaders(scene, durableLogs(scene));
+  await areLedSoon(scene, durableLogs(scene));
   await scene.judge.client.sleep(lateMs);
   await electWhereLeaderless(scene.workload);
   await writeOnce(scene);
   await scene.ask('anyTime');
 }
 
+/** Pauses the victim while another leader gets records that it cannot replicate to it. */
 export async function stallFollower(scene: Scene): Promise<void> {
   await strand(scene, scene.other, [scene.victim]);
   await scene.overlap();
 }
 
-/** The leader gets records that these followers lack, and is lost. Another leader then uses their offsets. */
+/**
+ * Gives the leader records that these followers lack, and kills or pauses it. Another leader then uses their
+ * offsets.
+ */
 export async function diverge(
   scene: Scene,
   how: 'kill' | 'pause',
@@ -125,12 +142,16 @@ export async function diverge(
   if (await mayHold(scene)) await hold(scene);
 }
 
-/** Where the cut also hits the metadata, no progress is required until it ends. */
+/**
+ * Cuts the victim off from the other nodes, and writes to it before and after its replacement. Where the cut
+ * also hits the metadata, no progress is required until it ends.
+ */
 export async function isolate(scene: Scene): Promise<void> {
   const { workload, brokers, judge, victim } = scene;
   const logs = await ledBy(brokers, durableLogs(scene), victim);
   await scene.lose('isolate', victim);
   const { acknowledged } = await writeUnreplicated(scene, victim, logs, 'GUA-016');
+
   const isReplaced = await mayHold(scene);
   // A leader that acknowledges too early shows the cut only by being replaced.
   if (!isReplaced && acknowledged.length > 0) scene.miss(effectiveCut);
@@ -139,11 +160,15 @@ export async function isolate(scene: Scene): Promise<void> {
     for (let count = 0; count < 3; count++) await writeOnce(scene);
     await scene.ask('anyTime');
   }
+
   const unsequenced = logs.filter((log) => workload.writerFor(log, 1) === workload.plain);
   await writeUnreplicated(scene, victim, unsequenced, 'GUA-016');
 }
 
-/** One cut link need not stop a majority, but no design replicates without any link. */
+/**
+ * Isolates the victim briefly, and returns whether it then acknowledges no record. One cut link need not stop
+ * a majority, but no design replicates without any link.
+ */
 export async function areCutsEffective(scene: Scene): Promise<boolean> {
   const { workload, brokers, victim } = scene;
   const logs = (await ledBy(brokers, durableLogs(scene), victim)).slice(0, 1);
@@ -153,7 +178,7 @@ export async function areCutsEffective(scene: Scene): Promise<boolean> {
   return ![...errors.values()].includes(NONE);
 }
 
-/** What the broker sends to another one is late, or does not arrive. */
+/** Delays or cuts the link from the victim to another broker, and writes and asks meanwhile. */
 export async function disturbLink(scene: Scene, how: 'slow' | 'cut'): Promise<void> {
   const { judge, victim, other } = scene;
   if (!(await areCutsEffective(scene))) scene.miss(effectiveCut);
@@ -166,7 +191,7 @@ export async function disturbLink(scene: Scene, how: 'slow' | 'cut'): Promise<vo
   await scene.ask('anyTime');
 }
 
-/** Nodes that are only controllers return before the brokers. */
+/** Stops the nodes that are only controllers, runs `meanwhile`, and starts them again. */
 async function withoutControllers(
   { judge: { cluster } }: Scene,
   how: 'kill' | 'clean',
@@ -180,7 +205,10 @@ async function withoutControllers(
   }
 }
 
-/** Where brokers are their own controllers, all but one are paused. */
+/**
+ * Kills the controllers for a short time, and writes and asks meanwhile. Where brokers are their own
+ * controllers, all but one are paused.
+ */
 export async function loseController(scene: Scene): Promise<void> {
   const { judge, brokers, victim } = scene;
   const meanwhile = async (): Promise<void> => {
@@ -191,6 +219,7 @@ export async function loseController(scene: Scene): Promise<void> {
     await scene.ask('anyTime');
     scene.lacksController = false;
   };
+
   if (judge.cluster.controllers.length > 0) return await withoutControllers(scene, 'kill', meanwhile);
   const paused = brokers.others(brokers.running.includes(victim) ? victim : scene.other);
   await scene.lose('pause', ...paused);
@@ -198,7 +227,10 @@ export async function loseController(scene: Scene): Promise<void> {
   await scene.bringBack(...paused);
 }
 
-/** A leader is killed together with the controllers, or else the broker that is the controller. */
+/**
+ * Kills the victim together with the controllers, or else the broker that is the controller, and holds the
+ * fault.
+ */
 export async function killWithController(scene: Scene): Promise<void> {
   if (scene.judge.cluster.controllers.length === 0)
     scene.victim = (await controllerAmong(scene, scene.brokers.running)) ?? scene.victim;
@@ -206,7 +238,10 @@ export async function killWithController(scene: Scene): Promise<void> {
   await hold(scene);
 }
 
-/** The active one of the nodes that are only controllers is killed. A single one returns at once. */
+/**
+ * Kills the active controller, and holds the situation. With fewer than three controllers, it kills all and
+ * starts them again at once.
+ */
 export async function replaceController(scene: Scene): Promise<void> {
   const { cluster, client } = scene.judge;
   if (cluster.controllers.length < 3) await withoutControllers(scene, 'kill');
@@ -220,7 +255,10 @@ export async function replaceController(scene: Scene): Promise<void> {
   await hold(scene);
 }
 
-/** In KRaft mode Metadata names any broker. */
+/**
+ * Finds the active controller among these nodes. It prefers DescribeQuorum, because in KRaft mode Metadata
+ * names any broker.
+ */
 export async function controllerAmong(
   { brokers, workload }: Scene,
   nodes: readonly number[],
@@ -231,7 +269,7 @@ export async function controllerAmong(
   return nodes.find((node) => node === id);
 }
 
-/** The broker learns of new leaders later than the others: through a slow link, or else because it is paused. */
+/** Moves leaders while the victim learns of it late: through a slow link, or else because it is paused. */
 export async function delayMetadata(scene: Scene): Promise<void> {
   const { cluster, offers } = scene.judge;
   const { victim } = scene;
@@ -241,8 +279,10 @@ export async function delayMetadata(scene: Scene): Promise<void> {
     await cluster.slow(node, victim, lateMs);
   }
   if (senders.length === 0) await scene.lose('pause', victim);
+
   const moved = await moveLeaders(scene.workload, toNext, victim);
   if (moved.length === 0) scene.miss('the move of leaders, which the cluster did not make');
+
   await scene.bringBack(victim);
   await writeOnce(scene);
   await scene.ask('anyTime');
@@ -251,8 +291,9 @@ export async function delayMetadata(scene: Scene): Promise<void> {
 }
 
 /**
- * One broker is lost first and misses records, unless the scene is short. Brokers that are their own controllers
- * cannot all stop cleanly, because the last ones have no majority.
+ * Kills or stops all brokers, and restarts the controllers. One broker is lost first and misses records,
+ * unless the scene is short. Brokers that are their own controllers cannot all stop cleanly, because the last
+ * ones have no majority.
  */
 export async function loseAll(scene: Scene, how: 'kill' | 'stop'): Promise<void> {
   const { workload, brokers, judge } = scene;

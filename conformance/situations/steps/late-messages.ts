@@ -18,6 +18,7 @@ type Event = (scene: Scene) => Promise<unknown>;
 /** For the nodes to act on an event. Their messages about it are then held. */
 const reactionMs = 1_000;
 
+/** Returns the victim's links in this direction, each as its sender and its receiver. */
 function linksOf({ judge, victim, other }: Scene, direction: Direction): [from: number, to: number][] {
   if (direction === 'to-peer') return [[victim, other]];
   return judge.cluster.controllers.map((node) =>
@@ -25,11 +26,15 @@ function linksOf({ judge, victim, other }: Scene, direction: Direction): [from: 
   );
 }
 
+/**
+ * Cuts the victim's links in one direction, writes and causes the event, and then delivers the held bytes.
+ */
 export async function holdDuring(scene: Scene, direction: Direction, event: Event): Promise<void> {
   const { cluster, client } = scene.judge;
   const links = linksOf(scene, direction);
   if (links.length === 0) return scene.miss('a node that is only a controller');
   if (!(await areCutsEffective(scene))) return scene.miss(effectiveCut);
+
   try {
     for (const link of links) await cluster.cut(...link);
     await writeOnce(scene);
@@ -42,19 +47,20 @@ export async function holdDuring(scene: Scene, direction: Direction, event: Even
   }
 }
 
-/** The held bytes are then those of a process that has ended. */
+/** Kills the victim, and starts it again. The held bytes are then those of a process that has ended. */
 export async function restartVictim(scene: Scene): Promise<void> {
   await scene.lose('kill', scene.victim);
   await scene.bringBack(scene.victim);
 }
 
-/** Each replica of the broker moves to another log directory. Every second move is cancelled. */
+/** Moves each replica of the victim to another log directory, and cancels every second move. */
 export async function moveBetweenDirectories(scene: Scene): Promise<void> {
   const { client } = scene.judge;
   const connection = await client.connect(scene.victim);
   const atVictim = { call: connection.call, version: client.version.bind(client) };
   const directories = await describeDirectories(atVictim, topicPartitionsOf(scene.workload.intact));
   if (directories.length < 2) return scene.miss('a broker with two log directories');
+
   const moves = directories.flatMap(({ path: from, replicas }, at) =>
     replicas.map((replica) => ({ ...replica, from, to: directories.at(at - 1)!.path })),
   );
@@ -62,6 +68,7 @@ export async function moveBetweenDirectories(scene: Scene): Promise<void> {
   for (const { to, topic, partition } of moves)
     errorCodes.push(...(await move(atVictim, to, topic, [partition])).values());
   if (!errorCodes.includes(NONE)) scene.miss('an accepted move between log directories');
+
   await client.sleep(reactionMs);
   for (const { from, topic, partition } of moves.filter((_, at) => at % 2 === 0))
     await move(atVictim, from, topic, [partition]);

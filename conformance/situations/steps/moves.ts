@@ -21,7 +21,7 @@ import {
 import { afterMove, undisturbed } from '../workload/rules.ts';
 import { adminTimeoutMs as timeoutMs } from '../workload/topics.ts';
 import type { Workload } from '../workload/workload.ts';
-import { pending } from './failover.ts';
+import { pendingLogs } from './failover.ts';
 
 /** A cluster may elect whom it likes, so a move is given up after this time. */
 export const moveMs = 5_000;
@@ -29,13 +29,18 @@ export const moveMs = 5_000;
 /** Chooses among the running replicas in the ISR that do not lead. */
 type Choice = (candidates: readonly number[], leader: number, log: KnownLog) => number | undefined;
 
+/** Chooses the candidate with the next higher id than the leader, or else the lowest. */
 export const toNext: Choice = (candidates, leader) =>
   candidates.toSorted((a, b) => a - b).find((node) => node > leader) ?? Math.min(...candidates);
 
-/** Returns the logs whose new leader the running brokers name. A `late` one may be elected, and is not asked. */
+/**
+ * Moves each leader to the replica that `choose` picks, by a reassignment and a preferred election. Returns
+ * the logs whose new leader the running brokers name. The broker `late` may be elected, and is not asked.
+ */
 export async function moveLeaders(workload: Workload, choose: Choice, late?: number): Promise<KnownLog[]> {
   const { brokers } = workload;
   if (!workload.movesLeaders) return [];
+
   const mayReorder = workload.offers('AlterPartitionReassignments');
   const wanted = new Map<KnownLog, readonly number[]>();
   for (const [log, { leader, replicas, isr }] of await describe(brokers, workload.available)) {
@@ -47,19 +52,20 @@ export async function moveLeaders(workload: Workload, choose: Choice, late?: num
     if (node !== undefined) wanted.set(log, [node, ...replicas.filter((id) => id !== node)]);
   }
   if (wanted.size === 0) return [];
+
   if (workload.rules === undisturbed) workload.rules = afterMove;
   const moved = !mayReorder || (await reassign(brokers, wanted)) ? await elect(workload, wanted, late) : [];
   if (brokers.isWhole) workload.movesLeaders = moved.length > 0;
   return moved;
 }
 
-/** One request for the preferred leaders. */
+/** Sends one ElectLeaders request for the preferred leaders, and returns its response. */
 export async function electPreferred(brokers: FailoverClient, logs: readonly Placed[]) {
   const topicPartitions = topicPartitionsOf(logs);
   return await askController(brokers, 'ElectLeaders', 2, { topicPartitions, timeoutMs });
 }
 
-/** Returns the error codes of that request. */
+/** Requests preferred elections once, and returns the error code for each log. */
 export async function requestElections(brokers: Brokers, logs: Logs): Promise<ByLog<number>> {
   const response = logs.length === 0 ? undefined : await electPreferred(brokers, logs);
   const topics = response?.replicaElectionResults.map(({ topic, partitionResult }) => ({
@@ -69,7 +75,10 @@ export async function requestElections(brokers: Brokers, logs: Logs): Promise<By
   return mapped(rowsByLog<{ errorCode: number }>(logs, topics), ({ errorCode }) => errorCode);
 }
 
-/** A tool that balances leaders also requests elections for partitions without a leader. No replica outside the ISR may win. */
+/**
+ * Requests elections for the partitions without a leader, as a tool that balances leaders does. No replica
+ * outside the ISR may win.
+ */
 export async function electWhereLeaderless({ brokers, intact, movesLeaders }: Workload): Promise<void> {
   if (!movesLeaders) return;
   const views = await describe(brokers, intact);
@@ -79,6 +88,10 @@ export async function electWhereLeaderless({ brokers, intact, movesLeaders }: Wo
   );
 }
 
+/**
+ * Repeats preferred elections until all brokers but `late` name the wanted leaders, or the time is over.
+ * Returns the logs that have moved.
+ */
 async function elect(
   { brokers }: Workload,
   wanted: ByLog<readonly number[]>,
@@ -99,7 +112,7 @@ async function elect(
   return moved;
 }
 
-/** Returns whether the subject accepts it. */
+/** Sends AlterPartitionReassignments, and returns whether the subject accepts it for all partitions. */
 export async function reassign(
   brokers: FailoverClient,
   assignments: ReadonlyMap<Placed, readonly number[]>,
@@ -118,7 +131,10 @@ export async function reassign(
   return isAccepted ?? false;
 }
 
-/** Waits until the reassignment is complete. Returns whether the subject has accepted it for all partitions. */
+/**
+ * Reassigns the replicas, and waits until that is complete. Returns false if the subject cannot do it; a
+ * refused reassignment is taken back.
+ */
 export async function changeReplicas(
   workload: Workload,
   assignments: ByLog<readonly number[]>,
@@ -128,6 +144,7 @@ export async function changeReplicas(
   if (!workload.offers('AlterPartitionReassignments') || logs.length === 0) return false;
   // Its end would not show.
   if (brokers.hasIncompleteIsr || (await listsEveryNode(workload.judge, brokers))) return false;
+
   for (const log of logs) log.wasReassigned = true;
   if (workload.rules === undisturbed) workload.rules = afterMove;
   if (!(await reassign(brokers, assignments))) {
@@ -137,12 +154,13 @@ export async function changeReplicas(
     );
     return false;
   }
+
   for (const [log, replicas] of assignments) log.replicas = replicas;
   const isComplete = ({ replicas, isr }: PartitionView, log: KnownLog): boolean =>
     replicas.length === log.replicas.length && log.replicas.every((id) => isr.includes(id));
   await brokers.waitFor(
     promised('RAS-003', 'the end of a reassignment'),
-    async () => await pending(workload, logs, isComplete),
+    async () => await pendingLogs(workload, logs, isComplete),
     ({ length }) => length === 0,
   );
   return true;

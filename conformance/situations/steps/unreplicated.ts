@@ -35,6 +35,7 @@ const followerFetchMs = 700;
 /** More than a small segment. */
 const weakBatches = 9;
 
+/** Sends a request now. After the repair it passes the response to `note`, and closes the connection. */
 async function sendAndCollectLater<Name extends Api>(
   { brokers, afterRepair }: Scene,
   connection: Connection,
@@ -48,18 +49,23 @@ async function sendAndCollectLater<Name extends Api>(
   });
 }
 
-/** The first broker has a batch and a waiting Fetch for each of its partitions. A paused one finds them later. */
+/**
+ * Applies the fault to the nodes while the first of them has a Produce and a waiting Fetch for its
+ * partitions. A paused broker finds these requests when it resumes.
+ */
 export async function loseWithRequests(scene: Scene, how: Loss, ...nodes: number[]): Promise<void> {
   const { workload, brokers, judge, options } = scene;
   const logs = await ledBy(brokers, workload.available, nodes[0]!);
   const connections = await brokers.acceptedConnections(nodes[0]!, 3);
   if (how === 'pause') await scene.lose(how, ...nodes);
+
   if (logs.length > 0) {
     const request = fetchAllRequest(logs, ({ end }) => end, { maxWaitMs: 1_000 });
     await sendAndCollectLater(scene, connections.pop()!, request, (response) => {
       for (const [log, row] of fetchedRows(logs, response)) log.observe(row, 0);
     });
   }
+
   for (const [writer, own] of workload.byWriter(logs, 0)) {
     const batches = await writer.nextAll(
       own.filter((log) => writer.isSettledIn(log)),
@@ -73,6 +79,7 @@ export async function loseWithRequests(scene: Scene, how: Loss, ...nodes: number
       (response) => noteProduced(batches, response, how === 'pause' ? 'GUA-017' : undefined),
     );
   }
+
   await judge.client.sleep(options.delayMs ?? 0);
   if (how !== 'pause') await scene.lose(how, ...nodes);
   for (const connection of connections) await connection.close();
@@ -96,14 +103,20 @@ export async function strand(scene: Scene, leader: number, followers: readonly n
   await scene.ask('anyTime');
 }
 
-/** The leader is lost, and has to truncate the batches that it has not acknowledged. */
+/**
+ * Marks the unacknowledged idempotent batches of diverging logs as those that this lost leader has to
+ * truncate.
+ */
 export function noteDivergence({ workload }: Scene, leader: number): void {
   for (const { sent } of workload.logs.filter(({ divergesAt }) => divergesAt !== undefined))
     for (const batch of sent.values())
       if (batch.producer && !batch.isAcknowledged) batch.truncatedBy = leader;
 }
 
-/** Only the ISR model promises that a leader waits for each follower. */
+/**
+ * Checks that no paused follower is still in the ISR of the logs on which the event has happened. Only the
+ * ISR model promises that a leader waits for each follower.
+ */
 async function expectLeftIsr(
   { brokers, judge, away }: Scene,
   requirement: RequirementId,
@@ -119,7 +132,11 @@ async function expectLeftIsr(
   (wrong ?? judge).advise(requirement, what, wrong !== undefined, false);
 }
 
-/** Records with acks=1, batches with acks=−1 that are sent twice, a part of a transaction, and an abort marker. */
+/**
+ * Writes to a leader that cannot replicate: records with acks=1, batches with acks=−1 that are sent twice, a
+ * part of a transaction, and an abort marker. Returns the logs that have acknowledged acks=−1, and those that
+ * show new records.
+ */
 export async function writeUnreplicated(
   scene: Scene,
   leader: number,
@@ -129,6 +146,7 @@ export async function writeUnreplicated(
   const { workload } = scene;
   const known = new Map(logs.map((log) => [log, new Set(log.sent.keys())]));
   for (const log of logs) log.divergesAt ??= log.end;
+
   const isStored = (errorCode: number): boolean => errorCode === errorCodes.NONE;
   let weak = logs.filter(({ state }) => !state.hasOnlyFullAcks);
   for (let count = 0; count < weakBatches; count++) {
@@ -136,6 +154,7 @@ export async function writeUnreplicated(
     weak = logsWhere(await sendAll(leader, batches, shortTimeoutMs), isStored);
   }
   await abortAt(scene, leader, logs);
+
   const writers = workload.byWriter(logs, 1);
   const committer = workload.transactional[1];
   if (committer) writers.push([committer, logs.filter((log) => committer.open?.addedAt.has(log))]);
@@ -155,6 +174,7 @@ export async function writeUnreplicated(
       } else if (writer !== committer) await sendWithoutWaiting(scene, leader, batches, requirement);
     }
   }
+
   const visible = logsWhere(await fetchAll(leader, logs, ({ end }) => end), (row, log) =>
     log.observe(row, 0).some(({ value }) => !known.get(log)!.has(value ?? '')),
   );
@@ -166,7 +186,10 @@ export async function writeUnreplicated(
   return { acknowledged, visible: [...new Set([...visible, ...found])] };
 }
 
-/** For a leader that ignores timeout_ms. A producer retries on a new connection then. */
+/**
+ * Produces on a new connection, and reads the response only after the repair. A producer retries like this at
+ * a leader that ignores timeout_ms.
+ */
 async function sendWithoutWaiting(
   scene: Scene,
   leader: number,
@@ -181,12 +204,16 @@ async function sendWithoutWaiting(
   await scene.judge.client.sleep(shortTimeoutMs);
 }
 
-/** No coordinator can abort a transaction while its own followers are away, but an operator can. */
+/**
+ * Aborts the first producer's open transaction at this leader with WriteTxnMarkers. No coordinator can abort
+ * a transaction while its own followers are away, but an operator can.
+ */
 async function abortAt(scene: Scene, leader: number, all: Logs): Promise<void> {
   const { workload, brokers } = scene;
   const [writer] = workload.transactional;
   const logs = all.filter((log) => writer?.open?.outcome === 'open' && writer.open.addedAt.has(log));
   if (!writer || logs.length === 0 || !workload.offers('WriteTxnMarkers', 'DescribeProducers')) return;
+
   const topics = partitionIndexesOf(logs);
   const response = await brokers.ask(leader, 'DescribeProducers', 0, { topics });
   type Row = NonNullable<typeof response>['topics'][number]['partitions'][number];
@@ -194,12 +221,13 @@ async function abortAt(scene: Scene, leader: number, all: Logs): Promise<void> {
     .flatMap(({ activeProducers }) => activeProducers)
     .filter(({ producerId }) => producerId === writer.producerId)
     .map(({ coordinatorEpoch }) => coordinatorEpoch);
+
   const connection = await brokers.connect(leader);
   if (connection)
     await sendAndCollectLater(scene, connection, writer.abortRequest(logs, Math.max(0, ...epochs)));
 }
 
-/** One batch for each partition that a broker claims to lead. */
+/** Sends one batch to each partition that a broker claims to lead, without a retry. */
 export async function writeOnce({ workload, brokers }: Scene): Promise<void> {
   for (const node of brokers.running) {
     const logs = await ledBy(brokers, workload.wellKnown, node);

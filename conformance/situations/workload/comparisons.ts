@@ -5,6 +5,7 @@ import type { Check, Checks } from './judge.ts';
 type Named = Parameters<Check>[0];
 type Stated = Parameters<Check>[4];
 
+/** Extends a check for equality with `atLeast`, `atMost`, `oneOf`, `none`, `errorCode` and `success`. */
 export const withComparisons = (check: Check) =>
   Object.assign((...args: Parameters<Check>) => check(...args), {
     atLeast: <Value>(id: Named, what: string, actual: Value, least: Value, meaning?: Stated): void =>

@@ -31,6 +31,7 @@ export class Group {
     this.#member = new ClassicRequests(coordinator.key, { sessionTimeoutMs, rebalanceTimeoutMs: 1_000 });
   }
 
+  /** Commits the next offset for the partition after a heartbeat, and remembers it. */
   async commit({ partition, rules }: KnownLog): Promise<void> {
     const { coordinator } = this;
     const { brokers } = coordinator;
@@ -46,7 +47,9 @@ export class Group {
     this.offsets.set(partition, { last: offset, repeated });
   }
 
-  /** Joins if the member has no session that is certain to last. */
+  /**
+   * Sends a heartbeat and checks its result, or joins if the member has no session that is certain to last.
+   */
   async heartbeat(rules: Rules): Promise<void> {
     const { client } = this.coordinator.brokers;
     if (!['JoinGroup', 'SyncGroup', 'Heartbeat'].every((api) => client.versions(api))) return;
@@ -60,7 +63,10 @@ export class Group {
     this.#heardAtMs = monotonicMs;
   }
 
-  /** Starts again after an error, because a fault can interrupt the rebalance. */
+  /**
+   * Joins and syncs until the group is stable. It starts again after an error, because a fault can interrupt
+   * the rebalance.
+   */
   async #join(): Promise<void> {
     const { coordinator } = this;
     const { brokers } = coordinator;

@@ -45,7 +45,7 @@ interface Promised {
   readonly requirement: RequirementId | undefined;
 }
 
-/** A tombstone gets the value that its header has. */
+/** Returns the records of the batches as text. A tombstone gets the value that its header has. */
 export const recordsIn = (batches: readonly ParsedBatch[]): Content[] =>
   contents(batches).map((record) => ({ ...record, value: record.value ?? record.headers[0]?.value ?? null }));
 
@@ -72,13 +72,14 @@ export class KnownLog {
   hasLostRecords = false;
   /** It has not accepted a record since the last fault, and is only read for now. */
   isStalled = false;
-  /** By offset and value. */
+  /** The timestamps that leaders have given the records, by offset and value. */
   readonly appendTimes = new Map<string, bigint>();
   /** Whether `lastLeader` has answered the questions since the last fault. */
   wasAsked = false;
   lastLeader: { readonly leader: number; readonly leaderEpoch: number } | undefined;
-  /** By the values of its records. */
+  /** The batches that were sent, by the values of their records. */
   readonly sent = new Map<string, SentBatch>();
+  /** The records that were acknowledged or read, and so must stay, by their offsets. */
   readonly promised = new Map<bigint, Promised>();
   /** The offset after the last promised record. */
   end = 0n;
@@ -98,17 +99,25 @@ export class KnownLog {
     this.#judge = judge;
   }
 
-  /** Only the first difference counts, because later ones follow from it. */
+  /**
+   * Reports a check of this log, and retires the log after a difference, because later ones would follow from
+   * it.
+   */
   readonly check = withComparisons((requirement, what, actual, expected, meaning) => {
     if (this.isRetired) return;
     this.isRetired = !isDeepStrictEqual(actual, expected);
     this.hasLostRecords = this.isRetired && meaningOf(meaning).compares === 'lost-records';
     const key = requirement === 'GUA-019' && isAfterLoss(this.rules) && { key: 'read-at-returned-leader' };
-    this.#judge.check(requirement, what, actual, expected, { ...this.#about(meaning), ...key });
+    this.#judge.check(requirement, what, actual, expected, {
+      ...this.#meaningWithPartition(meaning),
+      ...key,
+    });
   });
 
+  /** Reports a check after whose failure the log is still used. It does nothing for a retired log. */
   readonly advise: Check = (requirement, what, actual, expected, meaning) => {
-    if (!this.isRetired) this.#judge.advise(requirement, what, actual, expected, this.#about(meaning));
+    if (!this.isRetired)
+      this.#judge.advise(requirement, what, actual, expected, this.#meaningWithPartition(meaning));
   };
 
   /** An offset from which a Fetch gets the last few records. */
@@ -117,17 +126,21 @@ export class KnownLog {
     return offset > this.startAtMost ? offset : this.startAtMost;
   }
 
-  /** For messages. The name of the topic differs in each run. */
+  /** Names the partition for messages, without the part of the topic's name that differs in each run. */
   get name(): string {
     return `partition ${this.partition.index} of the topic *-${this.state.name}`;
   }
 
-  /** Notes a Produce response without an error. A duplicate may be acknowledged without its offset. */
+  /**
+   * Notes that a batch with acks=−1 must stay at this offset, and checks that a retry has got the same one. A
+   * duplicate may be acknowledged without its offset.
+   */
   acknowledge(batch: SentBatch, baseOffset: bigint, ofDurableTopics?: RequirementId): void {
     const requirement = isDurable(this.state) ? ofDurableTopics : undefined;
     if (batch.acks !== -1) return;
     batch.isAcknowledged = true;
     if (baseOffset < 0n) return;
+
     if (batch.offset !== undefined) {
       const keptBy = this.promised.get(batch.offset)?.requirement;
       const isOfRead = keptBy === this.rules.keepsRead || keptBy === undisturbed.keepsRead;
@@ -136,17 +149,22 @@ export class KnownLog {
       const isAppended = baseOffset >= this.end;
       this.check(rule, what, baseOffset, batch.offset, isAppended ? { consequence: 'records' } : {});
     }
+
     batch.offset = baseOffset;
     for (const [at, { value }] of batch.records.entries())
       this.#promise(baseOffset + BigInt(at), value, requirement);
   }
 
-  /** Notes the records of a Fetch response, and returns those that a consumer with this isolation level hands on. */
+  /**
+   * Checks and notes the records of a Fetch response, and returns those that a consumer with this isolation
+   * level hands on.
+   */
   observe(row: FetchedRow | undefined, isolationLevel: number, requirement?: RequirementId): Content[] {
     const batches = batchesOf(row);
     const all = recordsIn(batches.filter(({ control }) => !control));
-    for (const { offset, value } of all) this.#read(offset, value ?? '', requirement);
+    for (const { offset, value } of all) this.#checkFetched(offset, value ?? '', requirement);
     if (isolationLevel === 0) return all;
+
     const visible = recordsIn(batches.filter(isCommitted(row?.abortedTransactions ?? [])));
     for (const [outcome, rule] of [
       ['open', 'MARK-003'],
@@ -160,20 +178,28 @@ export class KnownLog {
     return visible;
   }
 
-  /** A record outside of a transaction counts as committed. */
+  /**
+   * Returns the outcome of the transaction of the record with this value. A record outside of a transaction
+   * counts as committed.
+   */
   outcomeOf(value: string | null): Transaction['outcome'] {
     return this.sent.get(value ?? '')?.transaction?.outcome ?? 'committed';
   }
 
-  #about(meaning: Meaning | Compared | undefined): Meaning {
+  #meaningWithPartition(meaning: Meaning | Compared | undefined): Meaning {
     return { ...meaningOf(meaning), partition: `${this.partition.topic}-${this.partition.index}` };
   }
 
+  /** Checks that an offset still has the promised value. Any other counts as a lost record. */
   #checkKept(earlier: Promised, what: string, value: string, requirement = earlier.requirement): void {
     this.check(requirement ?? this.rules.keepsAcknowledged, what, value, earlier.value, 'lost-records');
   }
 
-  #read(offset: bigint, value: string, requirement: RequirementId | undefined): void {
+  /**
+   * Checks that a fetched record was sent, was not refused and replaces no other. With acks=−1 it must then
+   * stay.
+   */
+  #checkFetched(offset: bigint, value: string, requirement: RequirementId | undefined): void {
     const earlier = this.promised.get(offset);
     if (earlier?.value === value) return;
     const what = `the record at offset ${offset} of ${this.name}`;
@@ -187,6 +213,7 @@ export class KnownLog {
     else if (batch.acks === -1) this.#promise(offset, value, requirement ?? this.rules.keepsRead);
   }
 
+  /** Notes that the value must stay at this offset, and reports a loss if another one was promised there. */
   #promise(offset: bigint, value: string, requirement: RequirementId | undefined): void {
     const earlier = this.promised.get(offset);
     if (earlier === undefined) this.promised.set(offset, { value, requirement });

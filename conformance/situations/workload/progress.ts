@@ -24,6 +24,7 @@ export async function openTransactions(workload: Workload, count = 2): Promise<v
   });
 }
 
+/** Ends the open transactions: that of the first producer as `first` says, and the others with a commit. */
 export async function endTransactions(workload: Workload, first: 'commit' | 'abort'): Promise<void> {
   await workload.attempt('transactions', async () => {
     for (const [at, writer] of workload.transactional.entries())
@@ -31,7 +32,9 @@ export async function endTransactions(workload: Workload, first: 'commit' | 'abo
   });
 }
 
-/** Several segments, the ends of transactions, a committed offset and a new log start offset. */
+/**
+ * Lets the clients make progress: they end transactions, commit an offset, write segments and delete records.
+ */
 export async function advance(workload: Workload, logs: Logs, withCoordinators: boolean): Promise<void> {
   const before = new Map(logs.map((log) => [log, log.end]));
   if (withCoordinators) {
@@ -68,7 +71,10 @@ export async function causeCleanings(workload: Workload, all: Logs): Promise<voi
   }
 }
 
-/** One attempt, since a subject may have a limit of its own. Replicas must still copy the batch afterwards. */
+/**
+ * Writes one large batch to each log whose state asks for it, and then lowers max.message.bytes. Replicas
+ * must still copy the batch. There is one attempt, since a subject may have a limit of its own.
+ */
 export async function writeLargeBatches({ plain, topics }: Workload, logs: Logs): Promise<void> {
   for (const log of logs) {
     const { state, partition } = log;
@@ -93,12 +99,14 @@ export async function deleteRecords(
   const { brokers, idempotent, transactional } = workload;
   const { partition } = log;
   if (!workload.offers('DeleteRecords') || log.isRetired) return;
+
   for (const writer of idempotent) await writer.settle(log);
   const { leader } = await partition.untilLed();
   const stable = succeeded(await log.partition.listLatest(leader, { isolationLevel: 1 }))?.offset ?? 0n;
   // Only a producer whose last batch is in the log must be known after a restart (IDM-007).
   for (const writer of transactional)
     if (!writer.open && writer.lastOffsetIn(log) !== undefined) writer.dropEpoch();
+
   const lastBatches = [...idempotent, ...transactional].flatMap((one) => one.lastOffsetIn(log) ?? []);
   const mayPassDivergence = percent === 100 || !workload.judge.cluster.hasKnownBug('FAULT-12');
   const common = log.divergesAt === undefined || mayPassDivergence ? stable : log.divergesAt - 1n;
@@ -107,6 +115,7 @@ export async function deleteRecords(
   let offset = first + ((limit - first) * BigInt(percent)) / 100n;
   while (offset < limit && log.sent.get(log.promised.get(offset)?.value ?? '')?.offset === offset) offset++;
   if (offset <= log.startAtMost) return;
+
   log.startAtMost = offset;
   const partitions = [{ partitionIndex: partition.index, offset }];
   const body = { topics: [{ name: partition.topic, partitions }], timeoutMs: 5_000 };

@@ -30,6 +30,7 @@ export const topicsOf = (logs: readonly Placed[]): string[] => [
   ...new Set(logs.map(({ partition }) => partition.topic)),
 ];
 
+/** Groups the logs by topic, with one row of `rowOf` for each partition. */
 export const byTopic = <Log extends Placed, Row>(
   logs: readonly Log[],
   rowOf: (log: Log) => Row,
@@ -39,25 +40,27 @@ export const byTopic = <Log extends Placed, Row>(
     partitions: logs.filter(({ partition }) => partition.topic === name).map(rowOf),
   }));
 
-/** The two forms in which requests list partitions without further fields. */
+/** Lists the partitions by topic, for requests with the fields `topic` and `partitions`. */
 export const topicPartitionsOf = (logs: readonly Placed[]): { topic: string; partitions: number[] }[] =>
   byTopic(logs, ({ partition }) => partition.index).map(({ name: topic, partitions }) => ({
     topic,
     partitions,
   }));
+/** Lists the partitions by topic, for requests with the fields `name` and `partitionIndexes`. */
 export const partitionIndexesOf = (logs: Logs): { name: string; partitionIndexes: number[] }[] =>
   topicPartitionsOf(logs).map(({ topic: name, partitions: partitionIndexes }) => ({
     name,
     partitionIndexes,
   }));
 
+/** Maps the value of each log. */
 export const mapped = <From, To>(rows: ByLog<From>, of: (row: From, log: KnownLog) => To): ByLog<To> =>
   new Map([...rows].map(([log, row]) => [log, of(row, log)]));
 
 export const logsWhere = <Row>(rows: ByLog<Row>, holds: (row: Row, log: KnownLog) => boolean): KnownLog[] =>
   [...rows].filter(([log, row]) => holds(row, log)).map(([log]) => log);
 
-/** The APIs name the same fields differently. */
+/** Finds each log's row among the topics of a response, whichever names the API gives its fields. */
 export function rowsByLog<Row>(logs: Logs, topics: unknown): ByLog<Row> {
   const rows = new Map<KnownLog, Row>();
   for (const log of logs) {
@@ -73,7 +76,7 @@ export function rowsByLog<Row>(logs: Logs, topics: unknown): ByLog<Row> {
   return rows;
 }
 
-/** The Metadata of this broker, or of any. */
+/** Returns each log's leader, replicas and ISR from the Metadata of this broker, or of any. */
 export async function describe(brokers: Brokers, logs: Logs, node?: number): Promise<ByLog<PartitionView>> {
   if (logs.length === 0) return new Map();
   const version = brokers.client.version('Metadata', 12);
@@ -91,13 +94,19 @@ export async function describe(brokers: Brokers, logs: Logs, node?: number): Pro
   );
 }
 
-/** Those that the broker leads according to its own Metadata. */
+/** Returns the logs that the broker leads according to its own Metadata. */
 export const ledBy = async (brokers: Brokers, logs: Logs, node: number): Promise<KnownLog[]> =>
   logsWhere(await describe(brokers, logs, node), ({ leader }) => leader === node);
 
-const placeOf = ({ partition }: KnownLog) => ({ topic: partition.topic, id: '', partition: partition.index });
+const partitionFieldsOf = ({ partition }: KnownLog) => ({
+  topic: partition.topic,
+  id: '',
+  partition: partition.index,
+});
 
-/** The batches must be of one producer, and there must be one. */
+/**
+ * Builds one Produce request for the batches. There must be at least one, and all must be of one producer.
+ */
 export function produceAllRequest(
   batches: ByLog<SentBatch>,
   timeoutMs = produceTimeoutMs,
@@ -105,7 +114,13 @@ export function produceAllRequest(
   const [first, { acks, producer }] = [...batches][0]!;
   const version = first.partition.brokers.client.version('Produce', first.produceVersion);
   const transactionalId = producer?.transactionalId ?? null;
-  const body = produceBody(version, { ...placeOf(first), records: null, acks, timeoutMs, transactionalId });
+  const body = produceBody(version, {
+    ...partitionFieldsOf(first),
+    records: null,
+    acks,
+    timeoutMs,
+    transactionalId,
+  });
   const topicData = byTopic([...batches.keys()], (log) => ({
     index: log.partition.index,
     records: batches.get(log)!.bytes,
@@ -123,7 +138,7 @@ export function fetchAllRequest(
 ): Request<'Fetch'> {
   const version = logs[0]!.partition.brokers.client.version('Fetch', 12);
   const bodyOf = (log: KnownLog) =>
-    fetchBody(version, { ...placeOf(log), offset: offsetOf(log), maxWaitMs: 0, ...options });
+    fetchBody(version, { ...partitionFieldsOf(log), offset: offsetOf(log), maxWaitMs: 0, ...options });
   const topics = byTopic(logs, (log) => bodyOf(log).topics![0]!.partitions![0]!).map(
     ({ name: topic, partitions }) => ({ topic, partitions }),
   );
@@ -133,6 +148,7 @@ export function fetchAllRequest(
 export const fetchedRows = (logs: Logs, response: Tree | undefined): ByLog<FetchedRow> =>
   rowsByLog(logs, response?.responses);
 
+/** Sends one Fetch for all logs to the node, and returns their rows. */
 export async function fetchAll(
   node: number,
   ...[logs, ...rest]: Parameters<typeof fetchAllRequest>
@@ -140,6 +156,9 @@ export async function fetchAll(
   return fetchedRows(logs, await logs[0]?.partition.brokers.ask(node, ...fetchAllRequest(logs, ...rest)));
 }
 
+/**
+ * Sends one ListOffsets for all logs to the node, by default for the latest offset, and returns their rows.
+ */
 export async function listAll(
   node: number,
   logs: Logs,
@@ -148,7 +167,7 @@ export async function listAll(
   if (logs.length === 0) return new Map();
   const { brokers } = logs[0]!.partition;
   const version = brokers.client.version('ListOffsets', 7);
-  const bodyOf = (log: KnownLog) => listOffsetsBody(version, { ...placeOf(log), timestamp });
+  const bodyOf = (log: KnownLog) => listOffsetsBody(version, { ...partitionFieldsOf(log), timestamp });
   const topics = byTopic(logs, (log) => bodyOf(log).topics![0]!.partitions![0]!);
   const response = await brokers.ask(node, 'ListOffsets', version, { ...bodyOf(logs[0]!), topics });
   return rowsByLog(logs, response?.topics);

@@ -34,7 +34,7 @@ export const undisturbed: Rules = {
   keepsMember: 'GRP-029',
 };
 
-/** For partitions with one replica. */
+/** Returns the requirements that apply after the restart of a partition's only replica. */
 export const afterRestart = (keepsAcknowledged: RequirementId): Rules => ({
   ...undisturbed,
   keepsAcknowledged,
@@ -48,7 +48,7 @@ export const afterRestart = (keepsAcknowledged: RequirementId): Rules => ({
   keepsMember: 'GRP-017',
 });
 
-/** No broker was lost. */
+/** The requirements that apply after leaders have moved while no broker was lost. */
 export const afterMove: Rules = {
   ...undisturbed,
   keepsRead: 'GUA-015',
@@ -58,6 +58,7 @@ export const afterMove: Rules = {
   knowsRetry: 'GUA-020',
 };
 
+/** Returns the requirements that apply after a cluster has lost a broker. */
 export const afterLoss = (keepsAcknowledged: RequirementId = 'GUA-014'): Rules => ({
   ...afterMove,
   keepsAcknowledged,
@@ -80,7 +81,7 @@ const features: readonly Guarantee[] = [
   'keepsMember',
 ];
 
-/** A feature that has failed without a fault keeps its ordinary requirement. */
+/** Returns the rules in which each feature that has failed without a fault keeps its ordinary requirement. */
 export function exceptFailed(rules: Rules, failed: ReadonlySet<string>): Rules {
   const kept = features.map((feature) => [feature, undisturbed[feature]] as const);
   return rules === undisturbed
@@ -88,7 +89,10 @@ export function exceptFailed(rules: Rules, failed: ReadonlySet<string>): Rules {
     : { ...rules, ...Object.fromEntries(kept.filter(([, id]) => failed.has(id))) };
 }
 
-/** The guarantees of a cluster are about three replicas. */
+/**
+ * Adapts the rules after a loss to a state with fewer than three replicas, which the guarantees of a cluster
+ * do not cover.
+ */
 export function rulesFor({ replicas }: State, rules: Rules): Rules {
   if (replicas === 3 || !isAfterLoss(rules)) return rules;
   return replicas === 1

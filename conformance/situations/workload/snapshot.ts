@@ -49,7 +49,10 @@ export async function readFrom(
   }
 }
 
-/** An earliest offset that is too high shows no loss, if the leader still serves the records below it. */
+/**
+ * Returns the log start offset from ListOffsets. If that is too high but the leader still serves the records
+ * below it, nothing is lost: it reports LOF-002, and returns the expected start.
+ */
 async function startOf(log: KnownLog, leader: number): Promise<bigint | undefined> {
   const listed = succeeded(await log.partition.listEarliest(leader))?.offset;
   const { startAtMost } = log;
@@ -62,19 +65,21 @@ async function startOf(log: KnownLog, leader: number): Promise<bigint | undefine
   return startAtMost;
 }
 
-/** Returns why there is none, if the partition has no leader that serves all of it. */
+/** Reads the whole partition from its leader. If no leader serves all of it, it returns the reason. */
 export async function snapshotOf(log: KnownLog): Promise<Snapshot | string> {
   const { partition } = log;
   const last = partition.brokers.running.find((node) => node === log.lastLeader?.leader);
   const named = await partition.led(last);
   const view = named === undefined || named.leader === last ? named : await partition.led(named.leader);
   if (view === undefined) return 'Metadata names no leader';
+
   const { leader, leaderEpoch, replicas } = view;
   const start = await startOf(log, leader);
   if (start === undefined) return `broker ${leader} returns no earliest offset`;
   const { first, batches, records, stoppedAt, stoppedBy } = await readFrom(log, leader, start, 0);
   if (stoppedAt !== undefined)
     return `broker ${leader} returns no batch at offset ${stoppedAt}, with error ${stoppedBy ?? 'none'}`;
+
   const { highWatermark: end, lastStableOffset = end } = first!;
   const stable = batches.some(({ transactional }) => transactional) ? lastStableOffset : end;
   return { leader, leaderEpoch, replicas, start, stable, end, batches, records };

@@ -42,15 +42,15 @@ const usualConfigs: Configs = {
 
 export const adminTimeoutMs = 3_000;
 
-/** Only with in-sync replicas does the minimum tell whether such a partition is available. */
+/** Whether the state is replicated but not durable, so that only the ISR tells whether it is available. */
 export const needsIsr = (state: State): boolean => state.replicas > 1 && !isDurable(state);
 
 export class Topics {
-  /** Those that have not been deleted. */
+  /** The names of the topics that were created and have not been deleted. */
   created: string[] = [];
   readonly #judge: Judge;
   readonly #brokers: Brokers;
-  /** By `key=value`. */
+  /** Whether the subject accepts a setting, by `key=value`. */
   readonly #isAccepted = new Map<string, boolean>();
 
   constructor(judge: Judge, brokers: Brokers) {
@@ -58,6 +58,10 @@ export class Topics {
     this.#brokers = brokers;
   }
 
+  /**
+   * Creates a topic for each state, and waits for its leaders. It leaves out the later states that are
+   * refused.
+   */
   async create(states: readonly State[], shapeOf: (state: State) => TopicShape): Promise<StateTopic[]> {
     const { topicName, enforces, leaveOut } = this.#judge;
     const made: State[] = [];
@@ -69,6 +73,7 @@ export class Topics {
       if (refusal === undefined) made.push(state);
       else leaveOut(`the state ${state.name}, because ${refusal}`);
     }
+
     const topics: StateTopic[] = [];
     for (const state of made) {
       const name = topicName(state.name);
@@ -101,7 +106,7 @@ export class Topics {
     return Object.fromEntries(wanted.filter((entry) => this.#isAccepted.get(entry.join('='))));
   }
 
-  /** One request. Returns whether the subject has accepted it. */
+  /** Changes one setting of a topic with one request, and returns whether the subject has accepted it. */
   async alter(topic: string, name: string, value: string): Promise<boolean> {
     const { client } = this.#brokers;
     if (!client.versions('IncrementalAlterConfigs')) return false;
@@ -112,7 +117,9 @@ export class Topics {
     return response?.responses[0]?.errorCode === errorCodes.NONE;
   }
 
-  /** One request. Returns the topics that it has deleted. */
+  /**
+   * Sends one DeleteTopics request, by default for all created topics, and returns those that it has deleted.
+   */
   async delete(topicNames: readonly string[] = this.created): Promise<string[]> {
     const { client } = this.#brokers;
     if ((client.versions('DeleteTopics')?.min ?? 6) > 5 || topicNames.length === 0) return [];
@@ -125,7 +132,7 @@ export class Topics {
     return deleted;
   }
 
-  /** Returns why the state cannot be made. */
+  /** Creates the topic of a state, or returns which required setting the subject refuses. */
   async #tryCreate(state: State, shape: TopicShape): Promise<string | undefined> {
     const configs = await this.configsOf(state, shape);
     const required = [

@@ -23,12 +23,15 @@ const timeoutMs = 600_000;
 /** A lost request of this producer has taken effect late, and has ended its transaction or its epoch. */
 class Overtaken extends Error {}
 
-/** After a failed check, the outcome of the transaction stays as it is. */
+/** Ends the work after a failed check, and leaves the outcome of the transaction as it is. */
 function giveUp(): never {
   throw new CaseEnded({ kind: 'stopped' });
 }
 
-/** It adds its partitions itself and keeps its epoch, as producers before KIP-890 do. */
+/**
+ * A transactional producer. It adds its partitions itself and keeps its epoch, as producers before KIP-890
+ * do.
+ */
 export class TransactionalWriter extends Writer {
   readonly coordinator: Coordinator;
   /** The coordinator of the group whose offset its transactions commit. */
@@ -55,11 +58,15 @@ export class TransactionalWriter extends Writer {
     });
   }
 
+  /** The transaction that has not ended, if there is one. */
   get open(): Transaction | undefined {
     return this.transaction;
   }
 
-  /** A soak on a slow cluster can take so long that the coordinator aborts the transaction during the next step. */
+  /**
+   * Marks the outcome of an open transaction as unknown once half of its timeout has passed. A soak on a slow
+   * cluster can take so long that the coordinator aborts the transaction during the next step.
+   */
   async allowExpiry(): Promise<void> {
     if (this.transaction?.outcome !== 'open') return;
     if ((await this.brokers.client.now()).monotonicMs - this.#beganMs < timeoutMs / 2) return;
@@ -69,13 +76,14 @@ export class TransactionalWriter extends Writer {
 
   /** Takes a new epoch, which aborts the open transaction. */
   async fence(): Promise<void> {
-    this.#close(this.transaction?.outcome === 'unknown' ? 'unknown' : 'aborted');
+    this.#recordOutcome(this.transaction?.outcome === 'unknown' ? 'unknown' : 'aborted');
     const { identity: before, coordinator } = this;
     this.hasLostRequest = false;
     const request = this.#producer.initRequest();
     const { errorCode, producerId, producerEpoch } = await this.#ask(coordinator, request);
     this.#check('TXN-002.1', 'the error of InitProducerId', nameOf(errorCode), 'NONE');
     if (errorCode !== errorCodes.NONE) giveUp();
+
     this.#needsEpoch = false;
     const isNew = before?.producerId !== producerId || producerEpoch > before.producerEpoch;
     this.#check('TXN-002.2', 'whether InitProducerId returns a new epoch', isNew, true);
@@ -84,13 +92,13 @@ export class TransactionalWriter extends Writer {
     this.batches.clear();
   }
 
-  /** The next transaction takes a new epoch, so that no partition has to know the earlier batches. */
+  /** Makes the next transaction take a new epoch, so that no partition has to know the earlier batches. */
   dropEpoch(): void {
     this.#needsEpoch = true;
     this.batches.clear();
   }
 
-  /** Begins a transaction if none is open. */
+  /** Adds the logs to the open transaction, which it begins if necessary, and writes one batch to each. */
   override async writeAll(logs: Logs, size: number): Promise<void> {
     if (this.transaction?.outcome === 'aborted') await this.end(false);
     if (logs.length === 0) return;
@@ -98,19 +106,23 @@ export class TransactionalWriter extends Writer {
       if (this.transaction === undefined && (this.#needsEpoch || this.hasLostRequest)) await this.fence();
       if (this.transaction === undefined) this.#beganMs = (await this.brokers.client.now()).monotonicMs;
       this.transaction ??= { outcome: 'open', addedAt: new Map() };
+
       const { addedAt } = this.transaction;
       const added = logs.filter((log) => !addedAt.has(log));
       for (const log of added) addedAt.set(log, log.end);
       if (added.length > 0) {
         const partitions = added.map(({ partition }): [string, number] => [partition.topic, partition.index]);
-        await this.#succeed(this.coordinator, this.#producer.addRequest(partitions));
+        await this.#requireSuccess(this.coordinator, this.#producer.addRequest(partitions));
         this.coordinator.hasOpenTransaction = true;
       }
       await super.writeAll(logs, size);
     });
   }
 
-  /** What an operator sends to a leader to abort the open transaction there (KIP-664). It can then only abort. */
+  /**
+   * Builds the request with which an operator aborts the open transaction at a leader (KIP-664), and marks
+   * the transaction as aborted.
+   */
   abortRequest(logs: Logs, coordinatorEpoch: number): Request<'WriteTxnMarkers'> {
     const { producerId, producerEpoch } = this.identity!;
     this.transaction!.outcome = 'aborted';
@@ -124,13 +136,14 @@ export class TransactionalWriter extends Writer {
     if (this.transaction === undefined || this.#pendingOffset !== undefined) return;
     await this.#unlessOvertaken(async () => {
       const groupId = this.group.key;
-      await this.#succeed(this.coordinator, this.#producer.addOffsetsRequest(groupId));
+      await this.#requireSuccess(this.coordinator, this.#producer.addOffsetsRequest(groupId));
       this.#pendingOffset = ++this.#lastOffset;
       const topics = offsetsOf(topic, 0, this.#pendingOffset);
-      await this.#succeed(this.group, this.#producer.commitOffsetsRequest({ groupId, topics }));
+      await this.#requireSuccess(this.group, this.#producer.commitOffsetsRequest({ groupId, topics }));
     });
   }
 
+  /** Commits or aborts the open transaction, after repeating its unacknowledged batches. */
   async end(wantsCommit: boolean): Promise<void> {
     const { transaction } = this;
     if (transaction === undefined) return;
@@ -138,11 +151,15 @@ export class TransactionalWriter extends Writer {
       const committed = wantsCommit && transaction.outcome !== 'aborted';
       for (const log of transaction.addedAt.keys()) await this.settle(log);
       transaction.outcome = committed ? 'unknown' : 'aborted';
-      await this.#succeed(this.coordinator, this.#producer.endRequest(committed));
-      this.#close(committed ? 'committed' : 'aborted');
+      await this.#requireSuccess(this.coordinator, this.#producer.endRequest(committed));
+      this.#recordOutcome(committed ? 'committed' : 'aborted');
     });
   }
 
+  /**
+   * Reports an error that no client retries, and ends the work. If a lost request may explain the error, it
+   * throws `Overtaken` instead.
+   */
   protected override refused(
     check: Check,
     requirement: RequirementId,
@@ -154,6 +171,7 @@ export class TransactionalWriter extends Writer {
     giveUp();
   }
 
+  /** Runs the work, and takes a new epoch if a lost request has overtaken it. */
   async #unlessOvertaken(work: () => Promise<void>): Promise<void> {
     try {
       await work();
@@ -163,7 +181,8 @@ export class TransactionalWriter extends Writer {
     }
   }
 
-  #close(outcome: Transaction['outcome']): void {
+  /** Records the outcome of the transaction and of its offset, and forgets the transaction. */
+  #recordOutcome(outcome: Transaction['outcome']): void {
     const offset = this.#pendingOffset;
     if (this.transaction) this.transaction.outcome = outcome;
     if (offset !== undefined && outcome !== 'aborted')
@@ -173,12 +192,17 @@ export class TransactionalWriter extends Writer {
     this.coordinator.hasOpenTransaction = false;
   }
 
-  async #succeed<Name extends Api>(coordinator: Coordinator, request: Request<Name>): Promise<void> {
+  /** Sends a request to the coordinator, and passes any final error to `refused`. */
+  async #requireSuccess<Name extends Api>(coordinator: Coordinator, request: Request<Name>): Promise<void> {
     const errorCode = errorCodeOf(request[0], await this.#ask(coordinator, request));
-    const [requirement, what] = [this.#rules().continuesTransaction, `the error of ${request[0]}`];
+    const requirement = this.#rules().continuesTransaction;
+    const what = `the error of ${request[0]}`;
     if (errorCode !== errorCodes.NONE) this.refused(this.#check, requirement, what, errorCode);
   }
 
+  /**
+   * Sends a request to the current coordinator until a response has no error of a failover, and returns it.
+   */
   async #ask<Name extends Api>(coordinator: Coordinator, request: Request<Name>): Promise<ResponseOf<Name>> {
     const attempt = async (): Promise<ResponseOf<Name> | undefined> => {
       const node = await coordinator.find();

@@ -64,6 +64,7 @@ export class Workload {
     this.movesLeaders = this.offers('ElectLeaders');
   }
 
+  /** Adds a partition to the workload, and returns its log. */
   add({ state, name }: Omit<StateTopic, 'partitions'>, { partition, replicas }: PartitionView): KnownLog {
     const log = new KnownLog(new Partition(this.brokers, name, partition), state, replicas, this.judge);
     log.rules = exceptFailed(rulesFor(state, this.#rules), this.#failedWithoutFault);
@@ -71,7 +72,10 @@ export class Workload {
     return log;
   }
 
-  /** The group and the first transactional producer get their coordinator on this broker. */
+  /**
+   * Creates the idempotent producers, the group and the transactional producers that the subject serves. The
+   * group and the first transactional producer get their coordinator on this broker.
+   */
   async openClients(node: number): Promise<void> {
     const { brokers, judge } = this;
     await this.plain.writeAll(this.logs, 1);
@@ -79,8 +83,10 @@ export class Workload {
       const writer = await this.newIdempotentWriter();
       if (writer) this.idempotent.push(writer);
     }
+
     const ofGroup = await this.#coordinatorOn(node, 'group', groupApis);
     this.group = ofGroup && new Group(ofGroup, judge.advise);
+
     const isWanted = this.intact.some(({ state }) => state.producers === 'transactional');
     const ofTransactions =
       isWanted &&
@@ -88,6 +94,7 @@ export class Workload {
       (await this.#coordinatorOn(node, 'transaction', transactionApis));
     for (const id of ofTransactions ? [ofTransactions.key, `${judge.topicName()}-b`] : [])
       this.transactional.push(new TransactionalWriter(brokers, judge.check, id, () => this.logs[0]!.rules));
+
     if (this.idempotent.length === 0)
       judge.leaveOut('idempotent producers, which the subject does not serve');
     if (isWanted && !ofTransactions) judge.leaveOut('transactions, which the subject does not serve');
@@ -101,11 +108,12 @@ export class Workload {
     return identity && new Writer(brokers, identity);
   }
 
+  /** The logs that are not retired. */
   get intact(): KnownLog[] {
     return this.logs.filter(({ isRetired }) => !isRetired);
   }
 
-  /** No further question can show anything worse. */
+  /** Whether a log has lost records. No further question can show anything worse. */
   get hasLostRecords(): boolean {
     return this.logs.some(({ hasLostRecords }) => hasLostRecords);
   }
@@ -142,7 +150,10 @@ export class Workload {
       log.rules = exceptFailed(rulesFor(log.state, rules), this.#failedWithoutFault);
   }
 
-  /** A killed broker may not have stored its log start offset (DRC-002), and may lead before another one has told it. */
+  /**
+   * Allows each log to start at offset 0 again. A killed broker may not have stored its log start offset
+   * (DRC-002), and may lead before another one has told it.
+   */
   forgetLogStarts(): void {
     this.isAfterKill = true;
     for (const log of this.logs) log.startAtLeast = 0n;
@@ -152,7 +163,10 @@ export class Workload {
     return apis.every((api) => this.brokers.client.versions(api));
   }
 
-  /** If the work would end the case, only this part ends. So a stalled group does not hide a lost record. */
+  /**
+   * Runs a named part of the work, unless that part has already ended. An ending other than a crashed or
+   * silent node is kept in `endings` and not thrown, so a stalled group does not hide a lost record.
+   */
   async attempt(part: string, work: () => Promise<unknown> | undefined): Promise<void> {
     if (this.endings.has(part)) return;
     try {
@@ -164,7 +178,10 @@ export class Workload {
     }
   }
 
-  /** If work before the first fault would end the case, the fault still happens, with plain records. */
+  /**
+   * Like `attempt`, but after an ending it keeps only the first state and the plain producer, so that the
+   * fault still happens.
+   */
   async attemptOrKeepPlain(part: string, work: () => Promise<unknown>): Promise<void> {
     await this.attempt(part, work);
     if (!this.endings.has(part)) return;
@@ -174,7 +191,10 @@ export class Workload {
     this.judge.leaveOut('all states but the first, because the clients stalled before the fault');
   }
 
-  /** After a timeout: a partition that no broker knows has lost its records, whatever the wait was for. */
+  /**
+   * Reports lost records, and ends the work, if no broker knows a partition that had some. It is called after
+   * a timeout, whatever the wait was for.
+   */
   async requireTopics(): Promise<void> {
     const { brokers, intact } = this;
     const written = intact.filter(({ end }) => end > 0n).map(({ partition }) => partition);
@@ -196,12 +216,16 @@ export class Workload {
     await wait.catch(this.#explainTimeout);
   }
 
-  /** Waits until every broker says so. Otherwise the work goes on with `brokers.hasIncompleteIsr`. */
+  /**
+   * Waits until every running broker shows all replicas in sync. Otherwise the work goes on with
+   * `brokers.hasIncompleteIsr`.
+   */
   async untilInSync(): Promise<void> {
     const { brokers, intact } = this;
     const awaited = replicasInSync(brokers, 'the topics');
     const areLed = (views: readonly { leader: number }[]): boolean =>
       views.every(({ leader }) => leader >= 0);
+
     for (const node of brokers.running) {
       const behind = async (): Promise<{ leader: number }[]> => {
         const views = await describe(brokers, intact, node);
@@ -218,6 +242,9 @@ export class Workload {
     }
   }
 
+  /**
+   * Returns the idempotent producer with this index, or the plain one if there is none or the state wants it.
+   */
   writerFor({ state }: KnownLog, which: number): Writer {
     return (state.producers === 'plain' ? undefined : this.idempotent[which]) ?? this.plain;
   }
@@ -231,24 +258,29 @@ export class Workload {
     ]);
   }
 
-  /** By default about one small segment. */
+  /** Writes so many batches to each log with alternating producers, by default about one small segment. */
   async fill(logs: Logs, batches = 8): Promise<void> {
     for (let at = 0; at < batches; at++)
       for (const [writer, own] of this.byWriter(logs, at % 3)) await writer.writeAll(own, 1 + (at % 4));
   }
 
-  /** The records before the first open transaction must become stable. */
+  /**
+   * Returns where the log ended when its first open transaction added it; `undefined` if none is open. The
+   * records before that offset must become stable.
+   */
   stableFrom(log: KnownLog): bigint | undefined {
     const starts = this.transactional.flatMap(({ open }) => open?.addedAt.get(log) ?? []);
     return starts.length > 0 ? starts.reduce(lower) : undefined;
   }
 
+  /** Rethrows the error of a wait, unless a vanished topic explains it, which is then reported. */
   readonly #explainTimeout = async (error: unknown): Promise<never> => {
     if (error instanceof CaseEnded && ['unexpected', 'inconclusive'].includes(error.ending.kind))
       await this.requireTopics();
     throw error;
   };
 
+  /** Wraps a check so that it notes each compared requirement, and those that fail before any fault. */
   #noting(check: Check): Check {
     return (named, what, actual, expected, meaning) => {
       const { requirement } = splitClause(named);
@@ -259,6 +291,10 @@ export class Workload {
     };
   }
 
+  /**
+   * Finds an id whose coordinator is this node, if possible; `undefined` if the subject serves no such
+   * coordinator.
+   */
   async #coordinatorOn(
     node: number,
     kind: 'group' | 'transaction',

@@ -64,7 +64,10 @@ export interface BatchOptions {
   readonly flaw?: 'gap' | 'old-epoch';
 }
 
-/** Most keys repeat. Timestamps are out of order, and several records have the largest one. */
+/**
+ * Generates the log's record with this number. Most keys repeat. Timestamps are out of order, and several
+ * records have the largest one.
+ */
 function recordOf(log: KnownLog, number: number, now: bigint, isLate = false): Row {
   const { state, partition } = log;
   const least = state.timestamps === 'old' ? now - ageMs : now + aheadMs;
@@ -77,7 +80,10 @@ function recordOf(log: KnownLog, number: number, now: bigint, isLate = false): R
   return { key, value, timestamp: log.newest - earlierMs + laterMs };
 }
 
-/** Some tombstones have a key that no later record has. */
+/**
+ * Prepares a record for encoding: with a header as padding, as a tombstone, or as it is. Some tombstones have
+ * a key that no later record has.
+ */
 function specOf({ state }: KnownLog, record: Row, paddingBytes = 0): RecordSpec {
   if (paddingBytes > 0) return { ...record, headers: [{ key: 'padding', value: 'x'.repeat(paddingBytes) }] };
   return isTombstone(state, record.value)
@@ -103,10 +109,13 @@ export class Writer {
   /** The next batch of each log, for a caller that sends them. */
   async nextAll(logs: Logs, size: number, options: BatchOptions = {}): Promise<ByLog<SentBatch>> {
     const now = await wallClock(this.brokers.client);
-    return new Map(logs.map((log) => [log, this.#next(log, size, now, options)]));
+    return new Map(logs.map((log) => [log, this.#nextBatch(log, size, now, options)]));
   }
 
-  /** One request to each leader, and then single ones until each log has acknowledged a batch. */
+  /**
+   * Writes one batch of `size` records to each usable log: with one request to each leader, and then with
+   * single retries until each is acknowledged.
+   */
   async writeAll(all: Logs, size: number, acks = -1): Promise<void> {
     const logs = all.filter(({ isRetired, isStalled }) => !isRetired && !isStalled);
     for (const log of logs) await this.settle(log);
@@ -122,7 +131,7 @@ export class Writer {
     }
   }
 
-  /** One request to each leader. Returns the logs that have not stored their record. */
+  /** Tries once to write a record to each log, and returns the logs that have not stored it. */
   async tryWriteAll(logs: Logs, timeoutMs: number): Promise<KnownLog[]> {
     const stored = await this.#sendToLeaders(await this.nextAll(logs, 1), timeoutMs);
     return logs.filter((log) => !stored.includes(log));
@@ -136,7 +145,10 @@ export class Writer {
     return this.identity?.producerId;
   }
 
-  /** As an idempotent producer does after a batch has expired (KIP-360). */
+  /**
+   * Raises the producer epoch locally and restarts the sequences, as a producer does after a batch has
+   * expired (KIP-360).
+   */
   raiseEpoch(): void {
     this.identity &&= { ...this.identity, producerEpoch: this.identity.producerEpoch + 1 };
     this.batches.clear();
@@ -147,6 +159,7 @@ export class Writer {
     return this.batches.get(log)?.every(({ isAcknowledged }) => isAcknowledged) ?? true;
   }
 
+  /** Returns the base offset of its last batch in the log, if an acknowledgement has named one. */
   lastOffsetIn(log: KnownLog): bigint | undefined {
     return this.batches.get(log)?.at(-1)?.offset;
   }
@@ -177,14 +190,16 @@ export class Writer {
     await this.#deliver(log, async () => earlier, log.rules.knowsRetry, mayBeForgotten);
   }
 
-  /** Called for an error that no client retries. */
+  /** Reports an error that no client retries as a failed check. */
   protected refused(check: Check, requirement: RequirementId, what: string, errorCode: number): void {
     check(requirement, what, nameOf(errorCode), 'NONE');
   }
 
-  #next(log: KnownLog, size: number, now: bigint, options: BatchOptions): SentBatch {
+  /** Builds the producer's next batch for the log, and registers it as sent. */
+  #nextBatch(log: KnownLog, size: number, now: bigint, options: BatchOptions): SentBatch {
     const { acks = -1, paddingBytes, isLate, flaw } = options;
     const records = Array.from({ length: size }, (_, at) => recordOf(log, log.sent.size + at, now, isLate));
+
     const { identity, transaction } = this;
     const own = this.batches.get(log) ?? [];
     const last = own.at(-1);
@@ -194,18 +209,20 @@ export class Writer {
       producerEpoch: identity.producerEpoch - Number(flaw === 'old-epoch'),
       baseSequence: sequence + Number(flaw === 'gap'),
     };
+
     const codec = log.sent.size % 7 === 3 ? (log.state.codec ?? 'none') : 'none';
     const bytes = batch(
       records.map((record) => specOf(log, record, paddingBytes)),
       { ...producer, codec, transactional: transaction !== undefined },
     );
+
     const made = { records, bytes, acks, ...(producer && { producer }), ...(transaction && { transaction }) };
     for (const { value } of records) log.sent.set(value, made);
     if (producer && !flaw) this.batches.set(log, [...own.slice(-4), made]);
     return made;
   }
 
-  /** Returns the logs that have stored their batch. */
+  /** Sends one Produce to each leader, and returns the logs that have stored their batch. */
   async #sendToLeaders(batches: ByLog<SentBatch>, timeoutMs?: number): Promise<KnownLog[]> {
     const views = await describe(this.brokers, [...batches.keys()]);
     const stored: KnownLog[] = [];
@@ -221,6 +238,10 @@ export class Writer {
     return stored;
   }
 
+  /**
+   * Sends a batch to the current leader until its result is not retriable, and checks that it was accepted.
+   * `mayBeForgotten` also allows OUT_OF_ORDER_SEQUENCE_NUMBER.
+   */
   async #deliver(
     log: KnownLog,
     next: () => Promise<SentBatch>,
@@ -229,6 +250,7 @@ export class Writer {
   ): Promise<void> {
     const { partition } = log;
     if (log.isRetired || log.isStalled) return;
+
     const attempt = async (leader: number): Promise<number | undefined> => {
       const sent = await next();
       const keptBy = sent.truncatedBy === leader ? 'REP-018' : undefined;
@@ -242,6 +264,7 @@ export class Writer {
       async () => await partition.atLeader(attempt),
       (code) => !isRetriable(code),
     );
+
     const what = `the error of a Produce to ${log.name}`;
     if (errorCode === errorCodes.NONE) log.check(requirement, what, 'NONE', 'NONE');
     else if (!mayBeForgotten || errorCode !== errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER) {
@@ -254,7 +277,10 @@ export class Writer {
   }
 }
 
-/** One request, if there is a batch. `requirement` keeps the records that it acknowledges. */
+/**
+ * Sends the batches to the node in one Produce, and returns their error codes. `requirement` is the one that
+ * keeps the acknowledged records.
+ */
 export async function sendAll(
   node: number,
   batches: ByLog<SentBatch>,
@@ -266,7 +292,10 @@ export async function sendAll(
   return noteProduced(batches, response, requirement);
 }
 
-/** Returns the error codes, with NONE for an acknowledged duplicate. */
+/**
+ * Notes the acknowledged batches of a Produce response in their logs. Returns the error codes, with NONE for
+ * an acknowledged duplicate.
+ */
 export const noteProduced = (
   batches: ByLog<SentBatch>,
   response: Tree | undefined,
