@@ -77,6 +77,7 @@ const movedModules: Readonly<Record<string, string>> = {
 /** Declarations that were renamed, moved or removed, by module. Each redirects to the page of that module. */
 const formerDeclarations: Readonly<Record<string, readonly string[]>> = {
   'conformance/driver/topics/case-topics': ['leaderTimeoutMs'],
+  'conformance/driver/topics/defaults': ['defaultsToSay'],
   'conformance/driver/client/client': ['Answered', 'Reply', 'RequestOptions'],
   'conformance/driver/checks/expectations': ['show'],
   'conformance/driver/subject/operations': ['Hurry', 'tooManyTopics'],
