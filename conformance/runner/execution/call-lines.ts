@@ -18,7 +18,9 @@ const errorText = (code: number): string => errorName(code) ?? `error ${code}`;
 const stateText = ({ isr, logEndOffset, highWatermark }: Args['state']): string =>
   `ISR ${idsText(isr)}, log end ${logEndOffset}, high watermark ${highWatermark}`;
 
-/** The epochs of a Fetch are named where they are not the current ones. */
+/**
+ * Describes one input event of a leader. The epochs of a Fetch are named where they are not the current ones.
+ */
 function eventText({ config }: Args, event: Args['input'][number]): string {
   if (event.event === 'append') return `a record is appended with acks=${event.acks}`;
   if (event.event === 'wait') return 'the leader looks for lagging followers';
@@ -34,6 +36,10 @@ function eventText({ config }: Args, event: Args['input'][number]): string {
   return `broker ${replicaId} fetches from ${fetchOffset} (${epochs.filter(Boolean).join(', ')})`;
 }
 
+/**
+ * Describes the leader's reaction to an event: an error, a diverging epoch, a proposed ISR or a new high
+ * watermark.
+ */
 function outcomeText(outcome: Ok['response'][number] | undefined, earlierHighWatermark: string): string {
   if (outcome === undefined) return 'no outcome';
   const { errorCode, divergingEpoch, proposedIsr, highWatermark } = outcome;
@@ -46,6 +52,7 @@ function outcomeText(outcome: Ok['response'][number] | undefined, earlierHighWat
   return parts.filter(Boolean).join(', ');
 }
 
+/** Describes the leader, its replicas and its log before the first event. */
 function startLines({ config, state }: Args): Line[] {
   const epochs = config.epochs.map(
     ({ leaderEpoch, startOffset }) => `epoch ${leaderEpoch} from ${startOffset}`,
@@ -63,10 +70,14 @@ function startLines({ config, state }: Args): Line[] {
   ];
 }
 
-/** The events up to the one that `field` points into. A model checks the last event, and names no field. */
+/**
+ * Lists the initial state and the events with their outcomes, up to the one that `field` points into, which
+ * is marked. A model checks the last event, and names no field.
+ */
 export function eventLines(args: Args, { response, state }: Ok, field = ''): Line[] {
   const [, part, index] = field.split('/');
   const events = part === 'response' ? args.input.slice(0, Number(index) + 1) : args.input;
+
   let nowMs = 0;
   const lines = events.map((event, at): Line => {
     if (event.event === 'wait') nowMs += event.ms;
@@ -75,6 +86,7 @@ export function eventLines(args: Args, { response, state }: Ok, field = ''): Lin
     const ending = isWrong ? `${outcome || 'no change'} <- here` : outcome;
     return { label: `${nowMs / 1_000} s`, text: `${eventText(args, event)}${ending && `: ${ending}`}` };
   });
+
   return [
     ...startLines(args),
     ...(lines.length > mostEvents

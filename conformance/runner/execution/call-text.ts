@@ -15,6 +15,7 @@ interface Decision {
 /** The evidence of the result has the whole request. */
 const mostCharacters = 600;
 
+/** Formats a value as JSON with unquoted keys, cut off after `mostCharacters`. */
 function textOf(value: unknown): string {
   const text = JSON.stringify(value ?? null).replace(
     /(,?)"(\w+)":/g,
@@ -23,10 +24,13 @@ function textOf(value: unknown): string {
   return text.length > mostCharacters ? `${text.slice(0, mostCharacters)}…` : text;
 }
 
-/** A terminal cuts long lines, and most checks are about the partition. */
+/**
+ * Formats a state with its partition first, because a terminal cuts long lines, and most checks are about the
+ * partition.
+ */
 const stateText = (state: Decision['state']): string => textOf({ partition: state?.partition, ...state });
 
-/** A line with the other fields, followed by the batches. */
+/** Formats a message as one line of its ordinary fields, followed by a line for each batch in `fields`. */
 function recordLines(label: string, lead: string, message: object, fields: readonly string[]): Line[] {
   const entries = Object.entries(message);
   const others = entries.filter(([name]) => !fields.includes(name));
@@ -42,6 +46,10 @@ function recordLines(label: string, lead: string, message: object, fields: reado
   return text ? [{ label, text }, ...batches] : batches;
 }
 
+/**
+ * Returns the detailed lines of an operation with events of a leader or with batches, and `undefined` for
+ * others.
+ */
 function linesOf({ operation, args, answer, field }: Exchange): Line[] | undefined {
   const { ok } = (answer ?? {}) as { ok?: object };
   if (operation === 'leader.replicate' && ok)
@@ -55,11 +63,13 @@ function linesOf({ operation, args, answer, field }: Exchange): Line[] | undefin
   );
 }
 
+/** Formats an operation of a library and its answer for the report. */
 export function callOf(exchange: Exchange): LibraryCall {
   const lines = linesOf(exchange);
   return { ...textsOf(exchange), ...(lines && { lines }) };
 }
 
+/** Formats request and response as one text each, and for a decision also the state before and after it. */
 function textsOf({ operation, args, answer }: Exchange): LibraryCall {
   const { config, state, input } = args as Decision;
   const { ok } = (answer ?? {}) as { ok?: Decision };

@@ -16,10 +16,14 @@ import { cutOffEnding } from './cut-off.ts';
 
 type Outcome = Pick<Trace, 'ending' | 'fault'>;
 
-/** In a simulation the time in which this process waits for a processor does not count, so a busy machine changes no verdict. */
+/**
+ * Starts a stopwatch, and returns the function that reads it. In a simulation the time in which this process
+ * waits for a processor does not count, so a busy machine changes no verdict.
+ */
 function stopwatch(clock: 'virtual' | 'real'): () => number {
   const beganMs = performance.now();
-  const [cpu, idleMs] = [process.cpuUsage(), performance.eventLoopUtilization().idle];
+  const cpu = process.cpuUsage();
+  const idleMs = performance.eventLoopUtilization().idle;
   return () => {
     const { user, system } = process.cpuUsage(cpu);
     const ownMs = (user + system) / 1000 + performance.eventLoopUtilization().idle - idleMs;
@@ -27,7 +31,10 @@ function stopwatch(clock: 'virtual' | 'real'): () => number {
   };
 }
 
-/** `conclude` is called at the time limit, and if the run ends first. */
+/**
+ * Waits for the case, and returns how it has ended early: by an exception, at its time limit or with the run.
+ * A complete case gives no fields. `conclude` is called at the time limit, and if the run ends first.
+ */
 export async function outcomeOf(
   running: Promise<void>,
   run: CaseRun,
@@ -40,6 +47,7 @@ export async function outcomeOf(
   run.renewTimeLimit = () => {
     renewedAtMs = elapsedMs() - run.caseSubject.restartMs;
   };
+
   const late = new Promise<'late' | 'cut off'>((resolve) => {
     void cutOff?.due.then(() => resolve('cut off'));
     const check = (): void => {
@@ -50,21 +58,22 @@ export async function outcomeOf(
     };
     check();
   });
+
   try {
     const end = await Promise.race([running, late]);
     if (end === undefined) return {};
     running.catch(() => undefined);
     conclude?.();
-    return { ending: end === 'cut off' ? cutOffEnding : await afterTheLimit(run, limitMs) };
+    return { ending: end === 'cut off' ? cutOffEnding : await endingAtTimeLimit(run, limitMs) };
   } catch (error) {
-    const explaining = explained(error, run);
+    const explaining = outcomeOfError(error, run);
     return await (cutOff?.limit(explaining, { ending: cutOffEnding }) ?? explaining);
   } finally {
     clearTimeout(timer);
   }
 }
 
-/** The waits that have used up the time. */
+/** Describes the waits of the case that have timed out, as clauses for its reason. */
 const timeoutsOf = ({ client }: CaseRun): string =>
   client.waits.ended
     .filter(({ outcome }) => outcome !== 'reached')
@@ -74,7 +83,11 @@ const timeoutsOf = ({ client }: CaseRun): string =>
     )
     .join('');
 
-async function afterTheLimit(run: CaseRun, limitMs: number): Promise<Ending> {
+/**
+ * Returns the ending of a case that has exceeded its time limit: `gone` if a node is silent, and otherwise
+ * inconclusive.
+ */
+async function endingAtTimeLimit(run: CaseRun, limitMs: number): Promise<Ending> {
   const late = `the case did not end within ${limitMs / 1000} s`;
   const how = run.caseSubject.hasStoppedNode()
     ? '; the runner was stopping or starting a node'
@@ -108,7 +121,11 @@ export async function crashEnding(run: CaseRun): Promise<Ending | undefined> {
   return gone && goneEnding(gone, gone.message);
 }
 
-async function explained(error: unknown, run: CaseRun): Promise<Outcome> {
+/**
+ * Turns the exception of a case into its ending, or into a fault of the kit or the adapter. Before it accepts
+ * a failure, it checks that the nodes still answer.
+ */
+async function outcomeOfError(error: unknown, run: CaseRun): Promise<Outcome> {
   if (error instanceof AdapterFault) return { fault: { of: 'harness', message: error.message } };
   if (error instanceof CaseEnded) {
     const { ending } = error;
@@ -120,7 +137,8 @@ async function explained(error: unknown, run: CaseRun): Promise<Outcome> {
     const doubtful = ending.kind === 'unexpected' || ending.kind === 'inconclusive';
     return { ending: (doubtful ? await silenceEnding(run, error.message) : undefined) ?? ending };
   }
-  if (error instanceof OperationFailed) return await operationFailed(error, run);
+
+  if (error instanceof OperationFailed) return await outcomeOfFailedOperation(error, run);
   if (error instanceof SubjectUnavailable) {
     return {
       ending: {
@@ -130,13 +148,18 @@ async function explained(error: unknown, run: CaseRun): Promise<Outcome> {
       },
     };
   }
+
   const ending = endingOf(error);
   if (ending) return { ending };
   const why = error instanceof Error ? (error.stack ?? error.message) : String(error);
   return { fault: { of: 'kit', message: `the case threw: ${why.split('\n').slice(0, 4).join(' | ')}` } };
 }
 
-async function operationFailed(error: OperationFailed, run: CaseRun): Promise<Outcome> {
+/**
+ * Turns a failed operation of the adapter into an ending if the subject or the machine has caused it, and
+ * otherwise into a fault of the adapter.
+ */
+async function outcomeOfFailedOperation(error: OperationFailed, run: CaseRun): Promise<Outcome> {
   if (error.error.code === 'HUNG')
     return { ending: { kind: 'gone', how: 'timeout', message: error.message } };
   if (error.error.code === 'OTHER_BROKER_ID')
@@ -152,6 +175,7 @@ async function operationFailed(error: OperationFailed, run: CaseRun): Promise<Ou
     const message = `a node did not start again: ${error.error.message}`;
     return { ending: { kind: 'gone', how: 'crash', message } };
   }
+
   const ending = await silenceEnding(run, error.message);
   if (!ending && error.error.code === 'CONNECTION_SLOW') {
     const reason = `${error.error.message}; the subject or the machine was too busy to accept it`;

@@ -53,7 +53,10 @@ export interface Execution {
 export interface Debugging {
   /** Whether a failed check of this MUST ends the case. */
   haltsAt(requirement: string): boolean;
-  /** Called before the topics of the case are deleted. On a held cluster they stay. */
+  /**
+   * Holds the cluster for the user if this trace calls for that, and returns whether it is held. It is called
+   * before the topics of the case are deleted; on a held cluster they stay.
+   */
   isHeldAfter(execution: Pick<Execution, 'definition' | 'axis'>, trace: Trace): Promise<boolean>;
 }
 
@@ -71,11 +74,14 @@ export class CaseRun {
   /** The position in the transcript of each observation. */
   readonly positions: number[] = [];
   readonly scenarios: { readonly model: string }[] = [];
-  /** Of a drawn case, which goes on to its other checks. */
+  /**
+   * The valid requests that have failed in a drawn case, which goes on to its other checks. The key is the
+   * message.
+   */
   readonly failedRequests = new Map<string, Unexpected>();
   /** Makes the checks that the case has put off. */
   conclude = (): void => undefined;
-  /** Set by whoever watches the time limit. */
+  /** Gives the case its whole time limit again. `outcomeOf` sets it. */
   renewTimeLimit = (): void => undefined;
   readonly #observations: Observation[] = [];
   readonly #counters: Record<string, number> = {};
@@ -96,6 +102,7 @@ export class CaseRun {
       mayBeCutOff,
       ...(isOwnCase(definition.id) && { writesText: true }),
     };
+
     const missing = new MissingResponses();
     this.session = { ...this.watched, subject: this.caseSubject.subject, missing };
     this.transcript = new CheckedTranscript(session.nodes, () => this.caseSubject.hasDisturbed);
@@ -105,6 +112,7 @@ export class CaseRun {
     // A drawn case makes its checks at its end, so they do not tell what it has waited for.
     if (!definition.isDrawn) this.client.waits.shorten(overdue, definition.checks);
     this.client.waits.watcher = execution.waitWatcher;
+
     this.names = topicNames(execution);
     this.context = this.#makeContext();
     this.client.waits.enforces = this.context.enforces;
@@ -122,6 +130,7 @@ export class CaseRun {
     });
   }
 
+  /** All that the case has observed so far. */
   get trace(): Trace {
     const { definition, axis, session } = this.execution;
     const cannotMeet = this.#wasCut ? definition.checks : (definition as Fallback).cannotMeet;
@@ -139,6 +148,10 @@ export class CaseRun {
     };
   }
 
+  /**
+   * The circumstances of a check that is made now: the last exchanges, and whether a fault or a retriable
+   * error has preceded it.
+   */
   get #moment(): Pick<Trace, 'after' | 'isAfterFault' | 'unsettledError'> {
     // A model allows for retriable errors itself.
     const unsettledError = this.execution.definition.isDrawn
@@ -200,6 +213,10 @@ export class CaseRun {
     };
   }
 
+  /**
+   * Builds the case's control of the nodes. After a restart it returns leadership to the node if the subject
+   * has added replicas of its own.
+   */
   #makeCluster(): Cluster {
     const { session, client, names } = this;
     const cluster = makeCluster(session, () => client.forgetConnections());
@@ -214,6 +231,10 @@ export class CaseRun {
     return { ...cluster, restart };
   }
 
+  /**
+   * Adds a check to the trace, and reports a violated MUST. If a failed valid request has caused the failure,
+   * it ends the case with that request instead, or notes it in a drawn case.
+   */
   #record(observation: Observation): void {
     const { passed, requirement } = observation;
     const { caseSubject, client, execution } = this;
@@ -221,27 +242,36 @@ export class CaseRun {
     const failed = passed ? undefined : this.failedRequestBehind(observation);
     if (failed && !execution.definition.isDrawn) throw new CaseEnded(failed);
     if (failed) return void this.failedRequests.set(failed.message, failed);
+
     const isViolation =
       !passed && this.context.enforces(requirement) && requirements[requirement].level === 'MUST';
     caseSubject.isHalted = isViolation && execution.debugging?.haltsAt(requirement) === true;
     client.waits.hasFailed ||= isViolation;
     if (!execution.definition.isDrawn) client.waits.noteCheck(requirement, passed);
+
     this.#observations.push(passed ? observation : { ...this.#moment, ...observation });
     this.positions.push(this.transcript.position);
     if (isViolation) execution.onViolation?.(this.trace);
   }
 
+  /** Returns the ending for a valid request whose error has caused this failure, if there is one. */
   failedRequestBehind(failure: Parameters<typeof failedRequest>[1]): Unexpected | undefined {
     const state = { ...this.trace, definition: this.execution.definition, enforces: this.context.enforces };
     return failedRequest({ ...state, positions: this.positions }, failure);
   }
 }
 
-/** Follows the prefix in each topic name of the case. */
+/**
+ * Returns the part of a case's topic names after the run's prefix: a digest of its id and parameters, and its
+ * name.
+ */
 export const topicStemOf = ({ id }: CaseDefinition, axis: AxisValues): string =>
   `${digest(id + JSON.stringify(axis)).slice(0, 6)}-${id.split('/').at(-1)!.slice(0, 120)}`;
 
-/** Topic names with the run's prefix. They stay below Kafka's limit of 249 characters and avoid `.` and `_`, which collide. */
+/**
+ * Returns a generator of the case's topic names, and the set of those that it has given out. They have the
+ * run's prefix, stay below Kafka's limit of 249 characters and avoid `.` and `_`, which collide.
+ */
 function topicNames({ definition, axis, prefix, session }: Execution): {
   next: (suffix?: string) => string;
   given: Set<string>;

@@ -21,6 +21,7 @@ const symptomLength = 60;
 /** Of the lines of a short timeline, so many follow its violation. */
 const linesAfter = 4;
 
+/** Returns the client and the exchanges that were recorded as the place of this violation, if any. */
 function focusOf({ blamedFor, clients }: TestBed, check: CheckResult | undefined): Focus | undefined {
   const blamed = blamedFor.get(check?.key);
   return (blamed ? [blamed] : clients)
@@ -29,6 +30,7 @@ function focusOf({ blamedFor, clients }: TestBed, check: CheckResult | undefined
     ?.focus;
 }
 
+/** Returns the client whose requests the report shows for this check. */
 const clientOf = (testBed: TestBed, check: CheckResult | undefined): RunningClient =>
   focusOf(testBed, check)?.client ?? testBed.blamedFor.get(check?.key) ?? testBed.shownClient;
 
@@ -39,6 +41,7 @@ export function aboutTheClient(check: CheckResult, testBed: TestBed): CheckResul
   const client = clientOf(testBed, check);
   const deciding = decidingExchanges(client, focusOf(testBed, check)).at(-1);
   const exchange = deciding && exchangeOf(framesOf(deciding, 0));
+
   const reported = client.allErrors.at(-1) ?? client.named('failed').at(-1)?.message ?? '';
   // Names, ports and offsets differ between the cases.
   const cause =
@@ -68,6 +71,10 @@ const symptomTexts: Readonly<Record<'consumer' | 'producer', Partial<Record<Cons
   },
 };
 
+/**
+ * Returns a heading such as "A consumer skips records", for lost records and for requirements with a broad
+ * title.
+ */
 function headingOf(
   { req, consequence }: CheckResult,
   { calls }: RunningClient,
@@ -80,6 +87,10 @@ function headingOf(
   return text && `A ${who} ${text}`;
 }
 
+/**
+ * Picks the few exchanges that best show the failure: held ones, those of the focus, unanswered or changed
+ * ones, or else the last Produce and Fetch requests.
+ */
 function decidingExchanges(client: RunningClient, focus: Focus | undefined): Exchange[] {
   const all = shownExchanges(client);
   const held = all.filter((exchange) => exchange.held).slice(0, framedExchanges);
@@ -97,6 +108,10 @@ function decidingExchanges(client: RunningClient, focus: Focus | undefined): Exc
   return candidates.find(({ length }) => length > 0) ?? [];
 }
 
+/**
+ * Stores and returns the evidence of a client: the frames of its deciding exchanges (of all with
+ * `everything`), a timeline for each symptom, and its standard error.
+ */
 export function clientEvidence(
   testBed: TestBed,
   checks: readonly CheckResult[],
@@ -110,6 +125,7 @@ export function clientEvidence(
   const exchanges = everything
     ? shownExchanges(client).slice(0, fileLines)
     : decidingExchanges(client, focusOf(testBed, symptoms[0]));
+
   const frames = exchanges.flatMap((exchange, at) => framesOf(exchange, 2 * at));
   const output = client.process.takeOutput().trim();
   const texts: Evidence[] = [
@@ -118,18 +134,21 @@ export function clientEvidence(
     ),
     ...(output === ''
       ? []
-      : [{ kind: 'stderr', label: 'standard error', ...stored(output, store) } as const]),
+      : [{ kind: 'stderr', label: 'standard error', ...storeText(output, store) } as const]),
   ];
+
   return [
     ...frames.flatMap((frame) => frameEvidence(frame, [], store)),
     ...texts.map((each, at) => ({ ...each, at: frames.length + at })),
   ];
 }
 
+/** Stores the client's timeline for this check as a text, and returns it as evidence with a short account. */
 function timelineEvidence(testBed: TestBed, check: CheckResult | undefined, store: FrameStore): Evidence[] {
   const focus = focusOf(testBed, check);
   const timeline = timelineOf(clientOf(testBed, check), focus);
   if (timeline.length === 0) return [];
+
   const head = {
     about: 'the client',
     reqs: check ? [check.req] : [],
@@ -137,19 +156,23 @@ function timelineEvidence(testBed: TestBed, check: CheckResult | undefined, stor
   };
   const text = accountText({
     ...head,
-    lines: focus ? around(timeline, fileLines) : cut(timeline, fileLines),
+    lines: focus ? linesAroundViolation(timeline, fileLines) : firstAndLastLines(timeline, fileLines),
   }).join('\n');
   const account = { ...head, lines: shortened(timeline, focus !== undefined) };
   return [
-    { kind: 'log', label: 'timeline with all requests of the client', ...stored(text, store), account },
+    { kind: 'log', label: 'timeline with all requests of the client', ...storeText(text, store), account },
   ];
 }
 
-function stored(text: string, store: FrameStore): Pick<Evidence, 'path' | 'sha256' | 'bytes'> {
+function storeText(text: string, store: FrameStore): Pick<Evidence, 'path' | 'sha256' | 'bytes'> {
   const bytes = Buffer.from(text);
   return { ...store.store(bytes), bytes: bytes.length };
 }
 
+/**
+ * Converts an exchange of the proxy into two frames of a transcript: the request, and the response or its
+ * absence.
+ */
 function framesOf(
   { api, version, connection, requestBytes, responseBytes, outcome }: Exchange,
   ordinal: number,
@@ -168,15 +191,15 @@ function framesOf(
   ];
 }
 
-/** The first and the last lines. */
-function cut(lines: readonly AccountLine[], most: number): AccountLine[] {
+/** Keeps `most` lines, and replaces those in the middle with their number. */
+function firstAndLastLines(lines: readonly AccountLine[], most: number): AccountLine[] {
   if (lines.length <= most) return [...lines];
   const gap = { atMs: lines[most / 2]!.atMs, who: '', text: `… ${lines.length - most} more` };
   return [...lines.slice(0, most / 2), gap, ...lines.slice(-most / 2)];
 }
 
 /** The lines up to the violation and a few after it, with those that are always kept. */
-function around(lines: readonly TimelineLine[], most: number): AccountLine[] {
+function linesAroundViolation(lines: readonly TimelineLine[], most: number): AccountLine[] {
   const end = lines.filter(({ isAfter }) => !isAfter).length + linesAfter;
   const start = Math.max(0, Math.min(end, lines.length) - most);
   const kept = lines.slice(0, start).filter(({ isKept }) => isKept);
@@ -185,7 +208,10 @@ function around(lines: readonly TimelineLine[], most: number): AccountLine[] {
   return [...kept, ...gap, ...lines.slice(start).filter(({ isKept }, at) => isKept || start + at < end)];
 }
 
-/** Without routine requests, and with one line for equal ones. Without a focus all changes of the cluster stay. */
+/**
+ * Shortens a timeline to about `accountLines` lines, without routine requests, and with one line for equal
+ * ones. Without a focus all changes of the cluster stay.
+ */
 function shortened(timeline: readonly TimelineLine[], hasFocus: boolean): AccountLine[] {
   const telling = timeline.filter(({ isRoutine, isKept }) => isKept || !isRoutine);
   const groups = grouped(telling, (line) => (line.who === 'client' ? `${line.isAfter} ${line.text}` : line));
@@ -195,9 +221,14 @@ function shortened(timeline: readonly TimelineLine[], hasFocus: boolean): Accoun
       return { ...line, text: same.length > 1 ? `${line.text}, ${same.length} times` : line.text };
     })
     .sort((one, other) => one.atMs - other.atMs);
+
   const changes = lines.filter(({ who }) => who === 'cluster');
   const others = lines.filter(({ who }) => who !== 'cluster');
-  return (hasFocus ? around(lines, accountLines) : [...changes, ...cut(others, accountLines)])
+  return (
+    hasFocus
+      ? linesAroundViolation(lines, accountLines)
+      : [...changes, ...firstAndLastLines(others, accountLines)]
+  )
     .map(({ atMs, who, text, mark, isFault }) => ({
       atMs,
       who,

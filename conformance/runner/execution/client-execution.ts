@@ -30,6 +30,10 @@ export interface ClientExecuted extends Required<Pick<Executed, 'trace' | 'scena
   readonly testBed: TestBed;
 }
 
+/**
+ * Runs one attempt of a case for clients on a new test bed, closes that, and returns the observations that
+ * count.
+ */
 export async function executeOnClient(
   definition: ClientCase,
   axis: AxisValues,
@@ -40,6 +44,7 @@ export async function executeOnClient(
   const testBed = new TestBed(library, session, timeoutScale);
   const proxy = await testBed.newProxy();
   const subject = testBed.newClient(proxy);
+
   const run = async (context: CaseContext): Promise<void> => {
     const whole = {
       ...(context as CaseContext<CheckedId>),
@@ -56,6 +61,7 @@ export async function executeOnClient(
     if (definition.checks.length > 0 && proxy.situations.length === 0)
       throw new Error('it does not say what the client has to receive: call proxy.on or proxy.situation');
   };
+
   const { trace, scenarios = [] } = await execute({
     definition: { ...definition, run },
     axis,
@@ -66,21 +72,28 @@ export async function executeOnClient(
     limitMs: (definition.limitMs ?? thresholds.caseMs) * Math.max(1, timeoutScale),
   });
   await testBed.close();
-  return { trace: earned(trace, subject), testBed, scenarios };
+  return { trace: withCountedObservations(trace, subject), testBed, scenarios };
 }
 
+/** Returns the failed checks that are about records or offsets. */
 export const wrongDataIn = ({ observations }: Trace): Observation[] =>
   observations.filter((each) => !each.passed && isAboutData(consequenceOfObservation(each)));
 
-/** Of a case that was disturbed, only wrong records and offsets count. */
+/**
+ * Gives the trace of a disturbed case an inconclusive ending, and keeps only its checks that found wrong
+ * data.
+ */
 export const disturbed = (trace: Trace, reason: string): Trace => ({
   counters: trace.counters,
   observations: wrongDataIn(trace),
   ending: { kind: 'inconclusive', cause: 'not-reached', reason },
 });
 
-/** Nothing counts before the client has received the situations of the case, and no pass counts in a case that has ended early. */
-function earned(trace: Trace, { unreached }: RunningClient): Trace {
+/**
+ * Removes the observations that do not count for the client. Nothing counts before the client has received
+ * the situations of the case, and no pass counts in a case that has ended early.
+ */
+function withCountedObservations(trace: Trace, { unreached }: RunningClient): Trace {
   const { ending, fault, observations } = trace;
   if (ending?.kind === 'gone' || ending?.kind === 'unexpected')
     return disturbed(trace, `a broker behind the proxy failed: ${ending.message}`);

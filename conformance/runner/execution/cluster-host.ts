@@ -93,6 +93,7 @@ export class ClusterHost {
     const { timeoutScale, claims } = this.#options;
     const { clock } = this.subject;
     if (this.#isClosed) throw new SubjectUnavailable('The run has ended.');
+
     await this.stop();
     this.loss = undefined;
     this.leftovers = 0;
@@ -101,6 +102,7 @@ export class ClusterHost {
     this.#brokers = brokers;
     this.#controllers = wanted;
     this.#isSecured = secured;
+
     try {
       const { nodes, controller, zookeeper, ...others } = await perform(this.subject, 'cluster.start', {
         config: { ...config },
@@ -115,6 +117,7 @@ export class ClusterHost {
         claims.release,
         this.#options.probe?.unserved,
       );
+
       Object.assign(first.learnt!, this.#options.probe?.learnt);
       const roundTripMs = await measureRoundTrip(this.subject, nodes[0]!.id);
       const deadlines = deadlinesOf(clock, timeoutScale, roundTripMs);
@@ -126,6 +129,7 @@ export class ClusterHost {
       this.#session = await withControllerFirst(
         isWatched && this.#hasServed ? { ...session, hasServed: true } : session,
       );
+
       this.#isUnused = true;
       this.#hasStarted = true;
       this.onStarted?.();
@@ -170,12 +174,12 @@ export class ClusterHost {
     const isReady = this.isReadyFor(config, brokers, controllers, secured);
     this.#isUnused = false;
     this.#brokers = brokers;
-    return isReady ? undefined : await this.#attempt(config, brokers, controllers, secured);
+    return isReady ? undefined : await this.#tryStart(config, brokers, controllers, secured);
   }
 
   /** Undoes what cases have done to the nodes: by a new cluster, unless the subject reuses it. Returns the reason where that fails. */
   async renew(): Promise<string | undefined> {
-    return await this.#attempt(this.#config, this.#brokers, this.#controllers);
+    return await this.#tryStart(this.#config, this.#brokers, this.#controllers);
   }
 
   /** Replaces a cluster that has ended or stopped serving; returns the reason if none serves afterwards. */
@@ -187,29 +191,38 @@ export class ClusterHost {
     return why ?? (session && (await (request ? stallAt(session, request) : outage(session))));
   }
 
-  /** The next cluster is a new one, also if the subject reuses its clusters. */
+  /** Stops the cluster of a subject that reuses its clusters, so that the next one is new. */
   async discard(): Promise<void> {
     if (this.#hasStarted && this.subject.reusesClusters) await this.subject.call('cluster.stop', {});
   }
 
-  /** A subject that somebody else runs is given time to come back. */
+  /**
+   * Starts a new cluster of the same kind, and returns the reason if that fails. A subject that somebody else
+   * runs is given time to come back.
+   */
   async #restart(): Promise<string | undefined> {
     await this.discard();
-    let why = await this.#attempt(this.#config, this.#brokers, this.#controllers);
+    let why = await this.#tryStart(this.#config, this.#brokers, this.#controllers);
     if (this.subject.capabilities.has('lifecycle')) return why;
     for (let waitedMs = 0; this.#mayReturn(why) && waitedMs < thresholds.returnMs; waitedMs += returnStepMs) {
       await this.subject.call('time.advance', { ms: returnStepMs });
-      why = await this.#attempt(this.#config, this.#brokers, this.#controllers);
+      why = await this.#tryStart(this.#config, this.#brokers, this.#controllers);
     }
     return why;
   }
 
-  /** From now on no cluster starts: cases that were running when the run was interrupted would ask for another one. */
+  /**
+   * Forbids further starts, but stops nothing. Cases that were running when the run was interrupted would ask
+   * for another cluster.
+   */
   close(): void {
     this.#isClosed = true;
   }
 
-  /** A subject that reuses its cluster keeps it running until the subject itself stops. */
+  /**
+   * Ends the session and stops the cluster. A subject that reuses its cluster keeps it running until the
+   * subject itself stops.
+   */
   async stop(): Promise<void> {
     if (!this.#session) return;
     this.#session = undefined;
@@ -217,11 +230,13 @@ export class ClusterHost {
     if (!this.subject.reusesClusters) await this.subject.call('cluster.stop', {});
   }
 
+  /** Whether to try another start: the last one has failed, and the host is not closed. */
   #mayReturn(why: string | undefined): boolean {
     return why !== undefined && !this.#isClosed;
   }
 
-  async #attempt(
+  /** Starts a cluster and marks it as used. Returns the reason if it does not start. */
+  async #tryStart(
     config: Config,
     brokers: number,
     controllers: number | undefined,
@@ -238,7 +253,10 @@ export class ClusterHost {
   }
 }
 
-/** Starts a cluster for something that is no case; its session knows which nodes were stopped by order. */
+/**
+ * Starts a cluster outside a run of cases, and returns its session, which knows the nodes that the runner has
+ * stopped.
+ */
 export async function startCluster(
   subject: Subject,
   { config, brokers, release, timeoutScale = 1, probe, secured }: ClusterRequest,

@@ -7,6 +7,7 @@ import { Transcript } from '../../driver/client/transcript.ts';
 import type { NodeAddress } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
 
+/** Returns the session with the node that takes administrative requests first in `nodes`. */
 export async function withControllerFirst(session: Session): Promise<Session> {
   const client = new KafkaClient(session, new Transcript());
   const controller = await client.administrator();

@@ -26,16 +26,18 @@ export class CutOff {
     this.#onExpired = resolve;
   });
 
+  /** Tells the attempt that the run has ended, so that it stops and cleans up. */
   trigger(): void {
     this.isDue = true;
     this.#onDue();
   }
 
+  /** Ends the time for cleaning up, so that each `limit` returns at once. */
   expire(): void {
     this.#onExpired();
   }
 
-  /** The result of the work, or `otherwise` when the moment is over. */
+  /** Returns the result of the work, or `otherwise` as soon as `expire` is called. */
   async limit<Result>(work: Promise<Result>, otherwise: Result): Promise<Result> {
     return await Promise.race([work, this.#expired.then(() => otherwise)]);
   }
@@ -45,7 +47,10 @@ export class AttemptsUnderWay {
   readonly #cutOffs = new Set<CutOff>();
   #hasEnded = false;
 
-  /** Throws after the end of the run, so that the caller neither records nor repeats the attempt. */
+  /**
+   * Runs an attempt with a `CutOff` of its own. It throws after the end of the run, so that the caller
+   * neither records nor repeats the attempt.
+   */
   async run<Result>(attempt: (cutOff: CutOff) => Promise<Result>): Promise<Result> {
     this.throwIfEnded();
     const cutOff = new CutOff();
@@ -59,6 +64,9 @@ export class AttemptsUnderWay {
     if (this.#hasEnded) throw new Error('The run has ended.');
   }
 
+  /**
+   * Cuts off all attempts, and waits briefly for them to clean up and to report. No further attempt starts.
+   */
   async end(): Promise<void> {
     this.#hasEnded = true;
     for (const cutOff of this.#cutOffs) cutOff.trigger();
@@ -67,6 +75,7 @@ export class AttemptsUnderWay {
     await this.#untilNone();
   }
 
+  /** Waits until no attempt is under way, for at most `graceMs`. */
   async #untilNone(): Promise<void> {
     await pollInRealTime(() => this.#cutOffs.size === 0, Boolean, { timeoutMs: graceMs });
   }

@@ -33,7 +33,7 @@ type Attempted = Pick<Execution, 'definition' | 'axis'> & { readonly isWorkload?
 interface Surroundings {
   readonly options: RunOptions;
   readonly prefix: string;
-  /** For the reads. */
+  /** The subject through which the data is read. */
   readonly subject: Subject;
   /** Waits for the cases with which it shares its faults. */
   readonly awaitOthers: (() => Promise<void>) | undefined;
@@ -59,12 +59,14 @@ export class DataAttempt {
   #wasRead = false;
   #verdict: DataVerdict = { outcome: 'kept', observations: [] };
 
+  /** Starts the journal of the attempt, and a checker that judges only the topics of this case. */
   constructor({ watch, session }: ClusterHost, attempted: Attempted, surroundings: Surroundings) {
     const { definition, axis } = attempted;
     const { prefix, subject } = surroundings;
     const journal = new Journal(watch, session);
     // Bursts must not displace the old records, which the rounds of faults ask for.
     if (definition.isOpenEnded) journal.scopes().topics.mostOffsets = Number.POSITIVE_INFINITY;
+
     const stem = topicStemOf(definition, axis);
     this.observed = { journal, session };
     // A case that starts again with other topics adds `b-` to its prefix.
@@ -85,6 +87,10 @@ export class DataAttempt {
     this.#surroundings = surroundings;
   }
 
+  /**
+   * Checks the data when the case has ended: it reads it back after a fault or a sign of a loss, and takes
+   * the verdict. Topics that stay for the restart of the cluster are removed from `names`.
+   */
   readonly afterCase: NonNullable<Execution['afterCase']> = async (trace, names, unmet) => {
     const { data } = this;
     const { ending, isAfterFault } = trace;
@@ -92,16 +98,18 @@ export class DataAttempt {
     const crashed = ending?.kind === 'gone' && ending.how === 'crash' ? ending.node : undefined;
     if (crashed !== undefined) await untilEnded(this.observed.session.subject, crashed);
     data.permitRemovalsWithout(unmet.map(({ name }) => name));
+
     const failed = trace.observations.filter(
       ({ passed, requirement }) => !passed && isEnforced(requirements[requirement], options.claims),
     );
     await this.#findDisturbance(trace, failed);
     if (cutOff.isDue) return await this.conclude();
+
     const hadFault = isAfterFault && data.journal.calls.length > 0;
     const isRead = hadFault || this.#mayHideLoss(trace, failed);
     if (isRead) {
       const timer = setTimeout(() => this.announce(trace), slowReadMs);
-      // The other cases of a round may still need the fault.
+      // The other cases of its cohort may still need the fault.
       if (awaitOthers) await Promise.race([awaitOthers(), cutOff.due]);
       if (!cutOff.isDue) await Promise.race([this.#read(crashed), cutOff.due]);
       clearTimeout(timer);
@@ -144,12 +152,17 @@ export class DataAttempt {
     options.listener.failing?.(result);
   };
 
+  /** Reads the data back, after ending the faults if there were any. */
   async #read(crashed: number | undefined): Promise<void> {
     const { data } = this;
     await (data.journal.calls.length > 0 ? data.readAfterFaults(crashed) : data.readWithoutFault());
     this.#wasRead = true;
   }
 
+  /**
+   * After a failure on a real clock, asks the brokers for their roles, and sets `disturbance` if an election
+   * or a stall shows.
+   */
   async #findDisturbance(trace: Trace, failed: readonly Observation[]): Promise<void> {
     const { data } = this;
     // A wrong response below the case becomes a failure if the case ends without a verdict.
@@ -164,7 +177,10 @@ export class DataAttempt {
     this.disturbance = (signs.find(({ kind }) => kind === 'move') ?? signs[0])?.text;
   }
 
-  /** After a move, a failed check about data, and a failure that may not count. */
+  /**
+   * Whether the data must be read although no fault was injected: after a move, a failed check about data, or
+   * a failure that may not count.
+   */
   #mayHideLoss({ ending, earlierEndings = [] }: Trace, failed: readonly Observation[]): boolean {
     const { data } = this;
     if (ending?.kind === 'gone' || !data.journal.hasWritten) return false;
@@ -183,11 +199,12 @@ export class DataAttempt {
     );
   }
 
+  /** Whether the last verdict on the data has found a violation. */
   get hasFindings(): boolean {
     return this.#verdict.outcome === 'violated';
   }
 
-  /** Takes the verdict so far, while the cluster is as the read has found it. */
+  /** Takes the verdict on the data so far, and lets the user hold the cluster as the read has found it. */
   async conclude(): Promise<void> {
     // A correct broker takes a log offline when the disk of the machine is full.
     const trouble = this.data.unreadable && this.#surroundings.options.troubleBetween?.(0, performance.now());
@@ -199,7 +216,10 @@ export class DataAttempt {
     await debugging?.isHeldAfter(this.#attempted, { observations: this.#verdict.observations, counters: {} });
   }
 
-  /** After each restart it is asked again. */
+  /**
+   * Returns the current verdict on the data as facts for the result, and stores the evidence of wrong or
+   * unread data. It is called again after each restart.
+   */
   facts(isPending: boolean): DataFacts {
     const { definition } = this.#attempted;
     const { claims, listener } = this.#surroundings.options;
@@ -208,6 +228,7 @@ export class DataAttempt {
     const trace: Trace = { observations, counters: {} };
     const judgement = judge({ ...definition, checks: ofAcknowledgedData }, trace, claims);
     const checks = asDataChecks(definition, judgement.checks.map(checkWithoutSecrets));
+
     const isWrong = checks.some(isViolation);
     const judged: JudgedRun = {
       executed: { trace, frames: [] },
@@ -216,6 +237,7 @@ export class DataAttempt {
     };
     const evidence = isWrong || !isAvailable ? listener.keepEvidence(judged) : [];
     if (this.isKept) journal.dropFrames();
+
     const off = this.#whyOff === undefined ? [] : [`the check of acknowledged data: ${this.#whyOff}`];
     const idle = faultWithoutEffect(journal.calls);
     return {

@@ -55,9 +55,9 @@ export interface DirectoryCase extends CaseFacts {
   readonly requirement: RequirementId;
 }
 
-/** The requirements that can be confirmed, and those with an error or a warning. */
+/** Returns a case for each requirement that can be confirmed, and for each with an error or a warning. */
 export function directoryCases({ findings }: Pick<Inspection, 'findings'>): DirectoryCase[] {
-  const found = findings.filter(counts).map(({ requirement }) => requirement);
+  const found = findings.filter(isErrorOrWarning).map(({ requirement }) => requirement);
   const ids = [...new Set([...(Object.keys(subjects) as RequirementId[]), ...found])].sort();
   return ids.map((requirement) => ({
     id: `${mechanismOfRequirement(requirement)}/directory-${requirement.toLowerCase()}`,
@@ -68,7 +68,7 @@ export function directoryCases({ findings }: Pick<Inspection, 'findings'>): Dire
   }));
 }
 
-const counts = ({ severity }: Finding): boolean => severity !== 'note';
+const isErrorOrWarning = ({ severity }: Finding): boolean => severity !== 'note';
 
 /** The inspected directory and how it is reported. */
 export interface Inspected {
@@ -86,7 +86,7 @@ const shownFindings = 20;
 export function directoryResult(definition: DirectoryCase, inspected: Inspected): CaseResult {
   const { inspection, run, evidence } = inspected;
   const mine = inspection.findings.filter(
-    (each) => each.requirement === definition.requirement && counts(each),
+    (each) => each.requirement === definition.requirement && isErrorOrWarning(each),
   );
   const judgement = judgementOf(definition, mine, inspected);
   const shown = mine.slice(0, shownFindings).flatMap((finding) => evidence(finding) ?? []);
@@ -95,6 +95,10 @@ export function directoryResult(definition: DirectoryCase, inspected: Inspected)
   return { ...caseResult(known), surface: 'disk' };
 }
 
+/**
+ * Judges one requirement by its findings: an error fails, a warning warns, and none passes. It is
+ * inapplicable if it is not enforced, or no file is about it.
+ */
 function judgementOf(
   { id, requirement }: DirectoryCase,
   findings: readonly Finding[],
@@ -105,12 +109,14 @@ function judgementOf(
     const reason = `${requirement} does not apply to release ${run.claims.release} with these profiles`;
     return { verdict: 'inapplicable', checks: [], reason };
   }
+
   const pattern = subjects[requirement];
   const examined = pattern === undefined ? 0 : files.filter((file) => pattern.test(file)).length;
   if (findings.length === 0 && examined === 0) {
     const reason = `the directory has no file that ${requirement} is about`;
     return { verdict: 'inapplicable', checks: [], reason };
   }
+
   const specUrl = specUrlOf(requirement);
   if (findings.length === 0) {
     const message = `no finding in ${examined} ${examined === 1 ? 'file' : 'files'}`;
@@ -124,6 +130,7 @@ function judgementOf(
     } as const;
     return { verdict: 'pass', checks: [check] };
   }
+
   const isError = findings.some(({ severity }) => severity === 'error');
   const verdict = !enforced ? 'inapplicable' : isError ? 'fail' : 'warn';
   const checks = findings.slice(0, shownFindings).map((finding, nth): CheckResult => {
@@ -133,7 +140,7 @@ function judgementOf(
       req: requirement,
       verdict: !enforced ? 'inapplicable' : severity === 'error' ? 'fail' : 'warn',
       diag: 'inspection',
-      message: `${file === '' ? 'the directory' : file}${placeOf(finding)}: ${message}`,
+      message: `${file === '' ? 'the directory' : file}${byteRangeText(finding)}: ${message}`,
       ...(expected === undefined ? {} : { expected }),
       ...(actual === undefined ? {} : { actual }),
       path: file,
@@ -143,8 +150,11 @@ function judgementOf(
   return { verdict, checks };
 }
 
-const placeOf = ({ start, end }: Finding): string =>
+const byteRangeText = ({ start, end }: Finding): string =>
   start === undefined ? '' : ` (bytes ${start} to ${end})`;
 
-/** These cases exist only for a directory that has their files. */
+/**
+ * Whether the id is that of a case on a data directory. These cases exist only for a directory that has their
+ * files.
+ */
 export const isDirectoryCase = (id: string): boolean => /\/directory-[a-z]+-\d+$/.test(id);

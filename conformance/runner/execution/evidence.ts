@@ -33,6 +33,7 @@ export function evidenceOf(
 ): Evidence[] {
   const calm = judgement.verdict === 'pass' || judgement.verdict === 'inapplicable';
   if (calm && !everything) return [];
+
   const { trace, frames } = executed;
   const chosen = new Map<number, { frame: TranscriptFrame; wanted: Map<string, TraceNode> }>();
   const choose = (frame: TranscriptFrame, field?: TraceNode): void => {
@@ -40,6 +41,7 @@ export function evidenceOf(
     if (field && frame.direction === 'received') entry.wanted.set(field.path, field);
     chosen.set(frame.ordinal, entry);
   };
+
   const failed = failedObservations(trace, judgement.checks);
   for (const observation of failed.slice(0, shownFailures)) {
     const exchange = checkedFrames(observation);
@@ -51,12 +53,17 @@ export function evidenceOf(
       for (const frame of framesOfEnding(ending.diagnosis, ending.after) ?? []) choose(frame);
   if (everything) for (const frame of frames) choose(frame);
   else if (failed.length === 0 || trace.ending) for (const frame of frames.slice(-lastFrames)) choose(frame);
+
   return [...chosen.values()]
     .sort((a, b) => a.frame.ordinal - b.frame.ordinal)
     .slice(0, everything ? 1000 : shownFrames)
     .flatMap(({ frame, wanted }) => frameEvidence(frame, [...wanted.values()], store));
 }
 
+/**
+ * Stores a frame without its credentials, and returns evidence for the byte range of each field, or one for
+ * the whole frame.
+ */
 export function frameEvidence(
   frame: TranscriptFrame,
   fields: readonly TraceNode[],
@@ -78,6 +85,7 @@ export function frameEvidence(
   return ranges.length === 0 ? [base] : ranges.map((range) => ({ ...base, range }));
 }
 
+/** Describes a frame, for example `FetchRequest v12 on connection 3`. */
 export function labelOf({
   what,
   api,

@@ -56,7 +56,10 @@ export class Examples {
     this.#case = surroundings;
   }
 
-  /** `areRequired`: the case cannot go on after the last example unless all have run to their end. */
+  /**
+   * Runs `work` for each example, and goes on after one has ended early. With `areRequired` the case stops
+   * after the last example unless all have run to their end.
+   */
   async run<Example>(
     examples: Iterable<Example>,
     work: (example: Example) => Promise<unknown>,
@@ -72,13 +75,13 @@ export class Examples {
     if (this.#endings.slice(earlier).some(stopsCase)) throw new CaseEnded({ kind: 'stopped' });
   }
 
-  /** Runs the whole case. */
-  async around(work: () => Promise<void>): Promise<void> {
+  /** Runs the whole case, and then throws the worst ending of its examples, if there is one. */
+  async runCase(work: () => Promise<void>): Promise<void> {
     try {
       await work();
     } catch (error) {
       if (this.#endings.length === 0 && endingOf(error) !== cutShort) throw error;
-      this.#note(error);
+      this.#recordEnding(error);
     }
     await this.#discardAfterLateResponse();
     const ranked = worstFirst.flatMap((kind) => this.#endings.filter((ending) => ending.kind === kind));
@@ -98,13 +101,14 @@ export class Examples {
     return [...grouped(all, causeOf).values()].map(([first]) => first!);
   }
 
-  /** The runner's own requests after the case have the usual deadlines. */
+  /** Undoes the short deadlines after a timed-out example, for the runner's own requests after the case. */
   restoreDeadlines(): void {
     const { missing, client } = this.#case;
     missing.limitMs = undefined;
     if (client.waits.unchecked === cutShort) client.waits.unchecked = undefined;
   }
 
+  /** Runs one example. If it fails, this records its ending and prepares for the next one. */
   async #runOne(work: () => Promise<unknown>): Promise<void> {
     const { client, missing, observations } = this.#case;
     const checksBefore = observations.length;
@@ -115,12 +119,12 @@ export class Examples {
       if (client.waits.hasFailed && observations.slice(checksBefore).some(({ passed }) => !passed))
         this.#recover();
     } catch (error) {
-      this.#recover(this.#note(error));
+      this.#recover(this.#recordEnding(error));
     }
   }
 
-  /** Throws the error again if it ends the whole case. */
-  #note(error: unknown): Ending {
+  /** Records and returns the ending of an example. It throws the error again if that ends the whole case. */
+  #recordEnding(error: unknown): Ending {
     const { client, observations, recentExchanges, leaveOut } = this.#case;
     const ending = endingOf(error);
     if (!ending || !endsOnlyExample(ending) || client.preconditions.again) throw error;
@@ -140,6 +144,7 @@ export class Examples {
     this.#seenWaits = client.waits.ended.length;
     for (const timeout of unanswered.filter(({ api }) => ending && !changesNothing(api)))
       this.#pending.push({ ...timeout, checks: observations.length, endings: this.#endings.length });
+
     // A state that the examples need has not come, and would not come for the next one.
     if (hasWaited && ending?.kind === 'inconclusive' && !client.waits.hasFailed) throw new CaseEnded(ending);
     if (unanswered.length === 0 && !hasWaited && ending !== cutShort) return;
@@ -150,7 +155,10 @@ export class Examples {
     client.waits.unchecked = cutShort;
   }
 
-  /** A broker that was only slow has carried out the request during later examples, which did not expect its effect. */
+  /**
+   * Discards the checks and endings after a timed-out request whose response has come after all. A broker
+   * that was only slow has carried out the request during later examples, which did not expect its effect.
+   */
   async #discardAfterLateResponse(): Promise<void> {
     for (const { wasAnswered, checks, endings } of this.#pending) {
       if (!(await wasAnswered())) continue;

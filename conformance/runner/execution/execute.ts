@@ -47,6 +47,7 @@ export async function execute(execution: Execution): Promise<Executed> {
     const executed = await executeOnce(next, preconditions);
     leftovers.push(...executed.leftovers);
     if (!preconditions.again) return { ...executed, leftovers };
+
     const { roles } = preconditions.again;
     const nodes = roles?.nodes.map((id) => session.nodes.find((node) => node.id === id)!) ?? session.nodes;
     next = {
@@ -58,20 +59,24 @@ export async function execute(execution: Execution): Promise<Executed> {
   }
 }
 
+/** Runs the case once, excuses the checks of unmet preconditions, has its data checked, and cleans up. */
 async function executeOnce(execution: Execution, preconditions: Preconditions): Promise<Executed> {
   const run = new CaseRun(execution, preconditions);
   const { caseSubject, client, transcript, session } = run;
-  const seen = await withUnreadError(run, await observe(run));
+  const seen = await withUnreadError(run, await runAndTrace(run));
   const awaited = client.waits.describeOpen?.();
   const endPosition = transcript.position;
+
   const { cutOff = new CutOff() } = execution;
   const unmet = await cutOff.limit(unmetPreconditionsOf(run, seen), [
     { label: 'outage', ending: cutOffEnding, mayBeDown: true },
   ]);
   const trace = unmet.reduce(withUnmetPrecondition, seen);
+
   if (!mayStartAgain(run, trace)) preconditions.again = undefined;
   if (preconditions.again?.roles) run.names.given.delete(preconditions.again.roles.topic);
-  if (!preconditions.again) await cutOff.limit(handOver(run, trace), undefined);
+  if (!preconditions.again) await cutOff.limit(callHooksAfterCase(run, trace), undefined);
+
   const mayBeDown = unmet.some((each) => each.mayBeDown) || (cutOff.isDue && caseSubject.hasDisturbed);
   const isDiscarded = mayBeDown && session.subject.capabilities.has('lifecycle');
   const deletesTopics = execution.tidy && !caseSubject.isHalted && !isDiscarded;
@@ -90,20 +95,26 @@ async function executeOnce(execution: Execution, preconditions: Preconditions): 
   };
 }
 
-async function observe(run: CaseRun): Promise<Trace> {
+/**
+ * Runs the body of the case, and returns its trace with the ending, which may be a lasting error or a crash
+ * that explains its failures.
+ */
+async function runAndTrace(run: CaseRun): Promise<Trace> {
   const { definition } = run.execution;
   const { waits } = run.client;
-  const running = run.examples.around(() => definition.run(run.context));
+  const running = run.examples.runCase(() => definition.run(run.context));
   const outcome = await outcomeOf(running, run, () => run.conclude());
   run.examples.restoreDeadlines();
   if (outcome.ending?.kind === 'unexpected' && outcome.ending.requirement)
     waits.noteCheck(outcome.ending.requirement, false);
+
   // The end of a broker explains the missing responses of examples.
   const violations = outcome.ending?.kind === 'gone' ? [] : run.examples.violations;
   const earlierEndings = [...violations, ...run.failedRequests.values()].filter(
     (ending) => ending !== outcome.ending,
   );
   const seen = { ...run.trace, ...outcome, earlierEndings };
+
   const lasting = lastingError(run, outcome.ending);
   if (lasting) return { ...seen, ending: lasting };
   if (outcome.fault || (outcome.ending && outcome.ending.kind !== 'stopped')) return seen;
@@ -114,7 +125,10 @@ async function observe(run: CaseRun): Promise<Trace> {
   return crash ? { ...seen, ending: crash } : seen;
 }
 
-/** Marks the failures of a case that has taken a request for waiting, which had got a retriable error. */
+/**
+ * Marks the failed checks that follow a request with a retriable error, which the case has taken to be still
+ * waiting.
+ */
 async function withUnreadError(
   { client, transcript, execution, positions }: CaseRun,
   seen: Trace,
@@ -134,15 +148,23 @@ async function withUnreadError(
   return { ...seen, observations, unsettledError };
 }
 
-/** A case that has exceeded its time limit is still running, and must not disturb the cluster meanwhile. */
-async function handOver({ execution, caseSubject, names, client }: CaseRun, trace: Trace): Promise<void> {
+/**
+ * Calls the hooks `isHeldAfter` and `afterCase` while the case is halted: one that has exceeded its time
+ * limit is still running, and must not disturb the cluster. On a held cluster it stays halted.
+ */
+async function callHooksAfterCase(
+  { execution, caseSubject, names, client }: CaseRun,
+  trace: Trace,
+): Promise<void> {
   caseSubject.isHalted = true;
   if (await execution.debugging?.isHeldAfter(execution, trace)) return;
   await execution.afterCase?.(trace, names.given, client.preconditions.unmetSettings);
   caseSubject.isHalted = false;
 }
 
-/** A new start must hide no failure, and needs a whole cluster. */
+/**
+ * Whether the case may start again with another setup: that would hide no failure, and the cluster is whole.
+ */
 function mayStartAgain({ caseSubject, session, failedRequests }: CaseRun, { observations }: Trace): boolean {
   if (failedRequests.size > 0) return false;
   const mayBeCut = caseSubject.hasDisturbed && session.nodes.length > 1;
@@ -151,7 +173,10 @@ function mayStartAgain({ caseSubject, session, failedRequests }: CaseRun, { obse
   );
 }
 
-/** Returns the topics that could not be deleted. */
+/**
+ * Undoes the case's changes of security, deletes its topics if asked to, and closes its client. Returns the
+ * topics that could not be deleted.
+ */
 async function cleanUp(
   { session, client, names, caseSubject }: CaseRun,
   deletesTopics: boolean,

@@ -55,7 +55,7 @@ export function brokerFacts({ subject, advertised }: Session, measuredRttMs: num
   };
 }
 
-/** The cases and requirements as they are now. */
+/** Returns the versions and digests that identify the present cases and requirements in a header. */
 export const suiteFacts = (
   suite: readonly CaseOutline[],
   release: string,

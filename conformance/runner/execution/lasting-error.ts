@@ -10,20 +10,28 @@ const afterDeadlines: readonly Cause[] = ['time-limit', 'not-reached', 'refused'
 /** A node that stalls returns fewer within a recovery. */
 const fewestResponses = thresholds.recoveryMs / thresholds.stallMs;
 
-/** With other retriable errors a correct broker shows what it declines, such as creating a topic on first use. */
+/**
+ * Whether the error says that the coordinator is absent or loading. With other retriable errors a correct
+ * broker shows what it declines, such as creating a topic on first use.
+ */
 const isUnavailableCoordinator = (error = ''): boolean =>
   ['COORDINATOR_NOT_AVAILABLE', 'COORDINATOR_LOAD_IN_PROGRESS'].includes(error);
 
-/** The failure in place of a wait that has timed out. While a fault lasts, only a requirement can promise a service. */
+/**
+ * Returns the failure that replaces a missed deadline if a request has kept returning an error. While a fault
+ * lasts, only a requirement can promise a service.
+ */
 export function lastingError(run: CaseRun, ending: Ending | undefined): Ending | undefined {
   const { transcript, caseSubject } = run;
   if (ending?.kind === 'unexpected' && ending.diagnosis === 'timed-out') {
     const { requirement, after = transcript.recent() } = ending;
     return requirement && run.failedRequestBehind({ requirement, after });
   }
+
   if (ending?.kind !== 'inconclusive' && ending?.kind !== 'untestable') return undefined;
   if (run.client.waits.hasFailed || !afterDeadlines.includes(ending.cause)) return undefined;
   if (caseSubject.hasStoppedNode() || caseSubject.mayBeCutOff()) return undefined;
+
   const isDefect = ending.cause === 'declined' ? isUnavailableCoordinator : isRetriableName;
   for (const exchange of transcript.recent()) {
     const { api } = exchange.at(-1) ?? {};

@@ -60,6 +60,10 @@ class CaseRun {
     this.#subject = subject;
   }
 
+  /**
+   * Calls the library, remembers the exchange, and returns its validated result or error. An unsupported
+   * operation ends the case.
+   */
   async ask<Name extends LibraryOperationName>(
     operation: Name,
     args: LibraryArgs<Name>,
@@ -67,21 +71,26 @@ class CaseRun {
     this.last = { operation, args, answer: undefined };
     const answer = await this.#subject.call(operation, args);
     this.last = { operation, args, answer };
-    return supported(checkedAnswer(operation, answer, this.#subject.source));
+    return requireSupported(checkedAnswer(operation, answer, this.#subject.source));
   }
 
+  /** Records a check, and keeps the last exchange if it has failed. */
   observe(observation: Observation): void {
     this.observations.push(observation);
     if (!observation.passed) this.keepLast(observation);
   }
 
-  /** The ending of a case has no label. */
+  /** Keeps the last exchange as evidence, under the label of the check. The ending of a case has no label. */
   keepLast({ at, field }: Pick<Observation, 'at' | 'field'> = {}): void {
     if (this.last === undefined) return;
     this.exchanges.add(this.last);
     this.checked.set(at, { ...this.last, field });
   }
 
+  /**
+   * Runs one example, and returns whether none of its checks has failed. An unexpected error fails
+   * `requirement`, and an unsupported example is left out; neither ends the case.
+   */
   async example(requirement: RequirementId, title: string, work: () => Promise<void>): Promise<boolean> {
     const earlier = this.observations.length;
     try {
@@ -102,6 +111,10 @@ class CaseRun {
 
 const keptResults = new WeakMap<LibrarySubject, Map<string, Promise<unknown>>>();
 
+/**
+ * Returns a function that runs work only once for each key on this library, and shares its result between
+ * cases.
+ */
 function onceFor(subject: LibrarySubject): ModelContext['once'] {
   const results = keptResults.get(subject) ?? new Map<string, Promise<unknown>>();
   keptResults.set(subject, results);
@@ -111,11 +124,13 @@ function onceFor(subject: LibrarySubject): ModelContext['once'] {
   };
 }
 
+/** Builds the context through which a case calls the library and makes its checks. */
 function contextOf(run: CaseRun, { definition, subject, ...given }: Execution): ModelContext {
   const expect = makeExpect(definition.checks, (observation) => run.observe(observation));
   const call: ModelContext['call'] = async (operation, args) =>
     okOf(operation, await run.ask(operation, args));
   let decodings = 0;
+
   return {
     ...given,
     call,
@@ -169,13 +184,16 @@ export async function performCase(execution: Execution): Promise<Performed> {
   };
 }
 
-/** A part that the library does not have is not applicable. */
-function supported<Name extends LibraryOperationName>(answer: LibraryAnswer<Name>): LibraryOutcome<Name> {
+/** Returns the answer, or ends the case as inapplicable if the library does not support the request. */
+function requireSupported<Name extends LibraryOperationName>(
+  answer: LibraryAnswer<Name>,
+): LibraryOutcome<Name> {
   if (!('unsupported' in answer)) return answer as LibraryOutcome<Name>;
   const { feature, reason } = answer.unsupported;
   throw new CaseEnded({ kind: 'inapplicable', reason: `the library does not support ${feature}: ${reason}` });
 }
 
+/** Returns the result of an operation, or ends the case with a failure if the answer is an error. */
 function okOf<Name extends LibraryOperationName>(
   operation: Name,
   answer: LibraryOutcome<Name>,
@@ -185,6 +203,7 @@ function okOf<Name extends LibraryOperationName>(
   return unexpected('error-answer', `${operation} answered the error ${code}: ${message}`);
 }
 
+/** Turns an exception into the ending of the case, or into a fault of the adapter or the kit. */
 function endingOf(error: unknown): Pick<Trace, 'ending' | 'fault'> {
   if (error instanceof CaseEnded) return { ending: error.ending };
   if (error instanceof AdapterFault) return { fault: { of: 'harness', message: error.message } };

@@ -17,6 +17,10 @@ const config: Readonly<Record<string, string>> = {
   'transaction.state.log.min.isr': '1',
 };
 
+/**
+ * Starts three brokers for the tests of a client, and waits for their coordinators. It throws for a subject
+ * that is simulated or takes no settings.
+ */
 export async function prepareCluster(subject: Subject, release: string): Promise<Session> {
   if (subject.clock === 'virtual' || !subject.capabilities.has('config'))
     throw new SubjectUnavailable(

@@ -12,7 +12,10 @@ const lastShown = 6;
 export class LastRequests {
   readonly #byCluster = new WeakMap<object, readonly string[]>();
 
-  /** Records the frames of one case. Returns the list up to its first missing response. */
+  /**
+   * Adds the requests that a case has had answered before its first timeout, and returns the cluster's last
+   * kinds.
+   */
   note(cluster: object, caseId: string, frames: readonly TranscriptFrame[]): readonly string[] {
     const silence = frames.findIndex(({ what }) => what === 'timeout');
     const answered = frames

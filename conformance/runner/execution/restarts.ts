@@ -18,7 +18,11 @@ import type { ClusterHost } from './cluster-host.ts';
 
 const readsAtOnce = 32;
 
-/** Other cases have a cluster to themselves, or nearly, so that each would need its own restarts. */
+/**
+ * Whether the data of the case is kept for the restart: it is an ordinary case, on a default cluster that
+ * ktck can restart. Other cases have a cluster to themselves, or nearly, so that each would need its own
+ * restarts.
+ */
 export function isWorkload(definition: CaseDefinition, { subject, config = {}, limits }: Session): boolean {
   const { destructive, mayCrash, mayDamage, controllers } = definition;
   const isOrdinary =
@@ -31,6 +35,7 @@ export function isWorkload(definition: CaseDefinition, { subject, config = {}, l
   );
 }
 
+/** Whether the data has partitions, and is small enough to stay for the restart. */
 export function isWorthKeeping({ topics, partitions }: AcknowledgedData): boolean {
   const count = topics.reduce((sum, { acknowledged }) => sum + acknowledged!.count, 0);
   return (
@@ -40,6 +45,9 @@ export function isWorthKeeping({ topics, partitions }: AcknowledgedData): boolea
   );
 }
 
+/**
+ * Returns the ways in which the subject's nodes can be stopped and started again, in the order of their use.
+ */
 function stopsOf({ capabilities, refusesRestart }: Session['subject']): ('clean' | 'kill')[] {
   if (!capabilities.has('lifecycle')) return [];
   return [
@@ -48,7 +56,11 @@ function stopsOf({ capabilities, refusesRestart }: Session['subject']): ('clean'
   ];
 }
 
-/** Returns why a node has not started again. `onRead` gets the data after each read. */
+/**
+ * Restarts all nodes cleanly and then after a kill, as far as the subject supports that, and reads the kept
+ * data before and after each restart. Returns why a node has not started again. `onRead` gets the data after
+ * each read.
+ */
 export async function restartWith(
   host: ClusterHost,
   kept: readonly CaseData[],
@@ -61,11 +73,13 @@ export async function restartWith(
     await Promise.all(
       open().map(async (data) => await permits.use(async () => mayGoOn() && (await work(data)))),
     );
+
   const stops = stopsOf(host.subject);
   await forEach(async (data) => {
     await data.readBeforeRestart('before the restart');
     if (data.isFinal || data.acknowledged.findings.length > 0) await onRead(data);
   });
+
   for (const how of stops) {
     if (!mayGoOn() || open().length === 0) break;
     const isLast = how === stops.at(-1);
@@ -85,7 +99,10 @@ export async function restartWith(
   return undefined;
 }
 
-/** Returns why a node has not started again. The journals see a stop that fails. */
+/**
+ * Stops and starts all nodes, together or in turn. Returns why a node has not started again. The journals see
+ * a stop that fails.
+ */
 async function restartAll(
   { session, subject, watch }: ClusterHost,
   how: 'clean' | 'kill',

@@ -27,7 +27,7 @@ export interface RunListener {
   /** How many results the case will have, as soon as that is known. */
   expanded?(caseId: string, results: number): void;
   started(definition: CaseDefinition, axis: AxisValues): void;
-  /** It may run again before it is judged. */
+  /** An attempt has ended. The case may run again before it is judged. */
   ended?(definition: CaseDefinition, axis: AxisValues): void;
   /** The attempt has failed, and gets its result only after a repetition, or the restart of its cluster. */
   failing?(attempt: CaseResult): void;
@@ -74,7 +74,7 @@ export interface RunOptions {
   readonly seed: number;
   readonly timeoutScale: number;
   readonly failFast: boolean;
-  /** Shared clusters are discarded without the restarts of acknowledged/restarts.ts. */
+  /** Shared clusters are discarded without the restarts of restarts.ts. */
   readonly skipsRestarts?: boolean;
   /** Empty topics, each for one case whose topic the subject does not create. */
   readonly existingTopics?: readonly string[];
@@ -86,9 +86,11 @@ export interface RunOptions {
   readonly probe?: VersionProbe | undefined;
   /** Another shard reports what the probe finds. */
   readonly isShard?: boolean;
-  /** The times are those of `performance.now()`. */
+  /**
+   * Returns the trouble of the machine in this period, if any. The times are those of `performance.now()`.
+   */
   readonly troubleBetween?: (fromMs: number, toMs: number) => Trouble | undefined;
-  /** For the cases on the cluster of this subject. */
+  /** Returns the debugging hooks for the cases on the cluster of this subject. */
   readonly debugging?: (subject: Subject) => Debugging;
   readonly listener: RunListener;
   /** By the id of an open-ended case, the rounds of faults that it must play to repeat a failure. */

@@ -15,7 +15,10 @@ import type { JudgedRun } from './run-options.ts';
 
 const withoutFailure: readonly Verdict[] = ['pass', 'inapplicable', 'untestable'];
 
-/** None for a case that has not gone wrong, unless `everything` is set. */
+/**
+ * Builds and stores the timeline of a case, and returns it as evidence. A case that has not gone wrong has
+ * none, unless `everything` is set.
+ */
 export function timelineEvidence(run: JudgedRun, store: FrameStore, everything: boolean): Evidence[] {
   const { verdict, ending } = run.judgement;
   const hasNoFailure = withoutFailure.includes(verdict) || ending?.cause === 'dismissed';
@@ -23,6 +26,7 @@ export function timelineEvidence(run: JudgedRun, store: FrameStore, everything: 
   return storedTimeline(timelineOf(run.observed, hasNoFailure ? [{}] : suspicionsOf(run), everything), store);
 }
 
+/** Stores the pictures and the output of the nodes, and returns them as evidence. */
 export function storedTimeline({ accounts, outputs }: Timeline, store: FrameStore): Evidence[] {
   const stored = (text: string): Pick<Evidence, 'path' | 'sha256' | 'bytes'> => {
     const bytes = new TextEncoder().encode(text);
@@ -64,6 +68,7 @@ function suspicionsOf({ executed: { trace }, judgement: { checks } }: JudgedRun)
   return [...ofChecks, { requirement: cutShort?.req, consequence: cutShort?.consequence, exchanges }];
 }
 
+/** Extracts from a failed check the facts by which the timeline chooses its focus. */
 const suspicionOf = (observation: Observation): Suspicion => ({
   requirement: observation.requirement,
   consequence: consequenceOfObservation(observation),

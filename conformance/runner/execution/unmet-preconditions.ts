@@ -30,6 +30,10 @@ const retentionSettings: readonly string[] = [
   'retention.ms',
 ];
 
+/**
+ * Returns the preconditions that the case has lacked: the first one found in its cluster or its waits, and
+ * each topic setting that was not in effect.
+ */
 export async function unmetPreconditionsOf(run: CaseRun, seen: Trace): Promise<UnmetPrecondition[]> {
   const first =
     (await undoneStop(run)) ??
@@ -42,22 +46,29 @@ export async function unmetPreconditionsOf(run: CaseRun, seen: Trace): Promise<U
 
 const hasFailed = ({ observations }: Trace): boolean => observations.some(({ passed }) => !passed);
 
+/** Whether the case has ended badly or failed a check, other than by losing the subject. */
 function wentWrong(seen: Trace): boolean {
   const kind = seen.ending?.kind;
   return kind === 'unexpected' || kind === 'inconclusive' || (kind !== 'gone' && hasFailed(seen));
 }
 
+/** Returns an unmet precondition if something else has started a node that the case had stopped. */
 async function undoneStop({ caseSubject }: CaseRun): Promise<UnmetPrecondition | undefined> {
   const ending = await caseSubject.undoneStop();
   return ending && { label: 'undone-stop', ending, changesLog: true, explainsLostNode: true };
 }
 
+/**
+ * Returns an unmet precondition if a case without faults has missed responses, and a probe shows that the
+ * cluster has stopped serving.
+ */
 async function clusterOutage(run: CaseRun, seen: Trace): Promise<UnmetPrecondition | undefined> {
   const { execution, watched, caseSubject, client, transcript, names } = run;
   if (execution.definition.destructive || caseSubject.hasDisturbed || client.restrictions.throttledMs > 0)
     return undefined;
   if (!wentWrong(seen) || !transcript.frames.some(({ what }) => what === 'timeout' || what === 'closed'))
     return undefined;
+
   const message = await outage(watched);
   const ending: Ending | undefined =
     message === undefined
@@ -66,19 +77,24 @@ async function clusterOutage(run: CaseRun, seen: Trace): Promise<UnmetPreconditi
   return ending && { label: 'outage', ending, mayBeDown: true };
 }
 
-/** None if the case has only violated what a full wait has shown before. */
+/**
+ * Returns an unmet precondition that makes the case run again if the runner has shortened one of its waits.
+ * There is none if the case has only violated what a full wait has shown before.
+ */
 function shortenedWait(
   { client, session }: CaseRun,
   { observations, ending }: Trace,
 ): UnmetPrecondition | undefined {
   const checksBefore = client.waits.ended.find(({ outcome }) => outcome === 'shortened')?.checksBefore;
   if (checksBefore === undefined || ending?.kind === 'gone') return undefined;
+
   const violated = [
     ...observations.slice(checksBefore).filter(({ passed }) => !passed),
     ...(ending?.kind === 'unexpected' ? [ending] : []),
   ];
   if (violated.length > 0 && violated.every(({ requirement = '' }) => requirement in (session.overdue ?? {})))
     return undefined;
+
   return {
     label: 'shortened-wait',
     needsFullWaits: true,
@@ -88,6 +104,10 @@ function shortenedWait(
   };
 }
 
+/**
+ * Returns an unmet precondition if a restriction, such as a quota or a missing permission, or a read ahead of
+ * the replicas explains why the case went wrong.
+ */
 function restriction({ client, execution, context }: CaseRun, seen: Trace): UnmetPrecondition | undefined {
   if (!wentWrong(seen) && seen.fault?.of !== 'kit') return undefined;
   const { isAheadOfReplicas } = client.restrictions;
@@ -98,7 +118,10 @@ function restriction({ client, execution, context }: CaseRun, seen: Trace): Unme
   return { label: isAheadOfReplicas ? 'early-read' : 'restriction', ending, changesLog: isAheadOfReplicas };
 }
 
-/** The work that the case waits for does not happen, or only with larger segments. */
+/**
+ * Returns an unmet precondition if a control topic shows that the awaited retention or compaction does not
+ * happen, or only with larger segments.
+ */
 async function missingWork(run: CaseRun, seen: Trace): Promise<UnmetPrecondition | undefined> {
   const { id, waitsFor = [] } = run.execution.definition;
   if (run.caseSubject.hasStoppedNode() || !mayLackWork(seen)) return undefined;
@@ -116,6 +139,10 @@ async function missingWork(run: CaseRun, seen: Trace): Promise<UnmetPrecondition
 
 const isOfValidation = (id: RequirementId): boolean => mechanismOfRequirement(id) === 'validation';
 
+/**
+ * Whether absent background work could explain the trace: a wait has timed out or a check has failed, and no
+ * data was lost.
+ */
 function mayLackWork({ observations, ending }: Trace): boolean {
   const failed = observations.filter(({ passed }) => !passed);
   if (failed.some((each) => consequenceOfObservation(each) === 'lost')) return false;
@@ -140,7 +167,10 @@ const independent: Readonly<Record<string, readonly RequirementId[]>> = {
   'min.cleanable.dirty.ratio': ['VAL-001'],
 };
 
-/** A broker that accepts a setting must honour it, so the requirements about the setting still count. */
+/**
+ * Turns a topic setting that is not in effect into an unmet precondition. A broker that accepts a setting
+ * must honour it, so the requirements about the setting still count.
+ */
 export function unmetSetting({ name, isRefused }: UnmetSetting): UnmetPrecondition {
   const lack = `${name}, which the subject ${isRefused ? 'refuses' : 'accepts and describes with another value'}`;
   const common = {

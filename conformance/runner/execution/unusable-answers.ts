@@ -28,7 +28,10 @@ interface Judged {
   readonly seed: number;
 }
 
-/** The verdict of one run of a case. Without a reference every exception is a `kit-fault`. */
+/**
+ * Judges one run of a case. A `kit-fault` that does not recur on the reference is put down to unusable
+ * answers of the subject. Without a reference it stays.
+ */
 export async function judgeExecution(
   judged: Judged,
   { trace }: Executed,
@@ -38,6 +41,7 @@ export async function judgeExecution(
   const judgement = judge(definition, trace, claims);
   if (judgement.verdict !== 'kit-fault' || !openReference) return judgement;
   if (await isFaultyOnReference(judged, openReference)) return judgement;
+
   const [exchange = []] = trace.after ?? [];
   const last = exchange.at(-1);
   const after = last?.api === undefined ? '' : `, the last of them to ${last.api} v${last.version}`;
@@ -47,10 +51,15 @@ export async function judgeExecution(
   return judge(definition, { ...seen, ending }, claims);
 }
 
+/**
+ * Runs the case on the reference, and returns whether it is a `kit-fault` there too, or the reference does
+ * not start.
+ */
 async function isFaultyOnReference(judged: Judged, openReference: OpenReference): Promise<boolean> {
   const { definition, axis, claims, seed } = judged;
   const subject = await openReference(claims);
   const host = new ClusterHost(subject, { timeoutScale: 1, claims });
+
   try {
     await host.start(
       definition.config ?? {},

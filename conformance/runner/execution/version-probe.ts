@@ -57,17 +57,23 @@ export class VersionProbe {
     return this.#open.length === 0;
   }
 
+  /**
+   * Runs the probing case on this cluster, and records its failures and the versions without a usable
+   * response. It stops if the cluster ends.
+   */
   async runOn(session: Session): Promise<void> {
     this.#listener?.began?.(session);
     const definition = (await loadCases([probingCase]))[0]!;
     const { subject, advertised, release, deadlines } = session;
     const salt = subject.clock === 'real' ? `${Date.now()}-${process.pid}` : '';
+
     for (const apis of this.#open.splice(0)) {
       const common: Session['common'] = (api) => usableRange(advertised, api, release, learnt.unserved);
       const learnt = watched(this.unserved, (unserved) => {
         for (const line of unservedLines({ common, unserved })) this.#listener?.found(line);
       });
       Object.assign(learnt, this.learnt);
+
       const planned = { definition, axis: { apis } };
       const { trace, leftovers, frames } = await execute({
         ...planned,
@@ -77,6 +83,7 @@ export class VersionProbe {
         tidy: subject.keepsTopics ?? !subject.capabilities.has('lifecycle'),
         limitMs: Math.max(thresholds.caseMs, deadlines.scaled(thresholds.caseMs)),
       });
+
       this.leftovers.push(...leftovers);
       if (session.hasServed) this.answered.push(...answeredKinds(frames));
       if (learnt.needsAsciiClientId) this.learnt.needsAsciiClientId = true;
@@ -89,7 +96,7 @@ export class VersionProbe {
   }
 }
 
-/** `added` gets the APIs whose unserved versions the case has just learnt. */
+/** Returns a `Learnt` that calls `added` with the APIs whose unserved versions the case has just set. */
 function watched(first: UnservedVersions, added: (versions: UnservedVersions) => void): Learnt {
   let known = first;
   return {
@@ -104,7 +111,7 @@ function watched(first: UnservedVersions, added: (versions: UnservedVersions) =>
   };
 }
 
-/** One line for each API, with what the cases use instead. */
+/** Describes the unserved versions in one line for each API, with the versions that the cases use instead. */
 export const unservedLines = ({ common, unserved = {} }: Pick<Session, 'common' | 'unserved'>): string[] =>
   Object.entries(unserved).map(([api, versions]) => {
     const left = common(api);

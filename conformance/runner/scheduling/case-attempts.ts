@@ -73,7 +73,7 @@ export class CaseAttempts {
   readonly #lastRequests = new LastRequests();
   /** How often each case has run with its axis values. */
   readonly #attempts = new Map<string, number>();
-  /** Those that no case has used yet. */
+  /** The user's topics that no case has used yet. */
   readonly #existingTopics: string[];
   /** By the name of a case, the last one that it got. */
   readonly #givenTopics = new Map<string, string>();
@@ -83,6 +83,7 @@ export class CaseAttempts {
     this.#existingTopics = [...new Set(parts.options.existingTopics)];
   }
 
+  /** Runs and records one attempt, which the end of the run can cut off. It throws once the run has ended. */
   async run(
     host: ClusterHost,
     planned: Planned,
@@ -92,6 +93,10 @@ export class CaseAttempts {
     return await this.#parts.underWay.run((cutOff) => this.#attempt(host, planned, { place, given, cutOff }));
   }
 
+  /**
+   * Executes the case, judges it, stores its evidence and adds it to the record. If the subject has refused
+   * to create a topic, it starts again with one of the user's.
+   */
   async #attempt(host: ClusterHost, planned: Planned, setting: Setting): Promise<FinishedAttempt> {
     const { definition, axis } = planned;
     const { place, given, cutOff } = setting;
@@ -102,17 +107,20 @@ export class CaseAttempts {
     this.#attempts.set(name, attempt);
     listener.started(definition, axis);
     record.noteBegun(definition.id, name);
+
     const beganMs = performance.now();
     const startedAt = record.elapsedMs;
     const { executed, recorder, data } = await this.#execute(host, planned, setting, attempt);
     const { ending, counters, leftOut, isAfterFault } = executed.trace;
     this.#noteEffects(host, definition, executed);
     listener.ended?.(definition, axis);
+
     // At the end of a run there is no time to collect evidence for attempts that have seen nothing.
     if (!data.hasFindings && data.data.isAvailable && !hasSeenAnything(executed.trace))
       underWay.throwIfEnded();
     const existingTopic = given.existingTopic ? undefined : this.#topicInPlaceOf(name, ending);
     if (existingTopic) return await this.run(host, { definition, axis }, place, { existingTopic });
+
     record.overdue.noteAttempt(name, definition, executed.waits ?? []);
     const judgement = await judgeExecution(
       { definition, axis, claims, seed },
@@ -136,6 +144,7 @@ export class CaseAttempts {
       leftOut,
       run: options,
     });
+
     const before = this.#lastRequests.note(host.session, definition.id, executed.frames).join(', ') || 'none';
     const own = isOutage(judged)
       ? { ...judged, reason: `${judged.reason}; the last requests that it answered: ${before}` }
@@ -143,6 +152,7 @@ export class CaseAttempts {
     const hasSharedFault = !(place instanceof Job) && place.hasMetFault;
     const facts = { own, data: data.facts(data.isKept), disturbance: data.disturbance, hasSharedFault };
     const result = resultOfAttempt(facts);
+
     // A signal that interrupts the run may also have reached the broker.
     if (!cutOff.isDue || record.isTimeUp || result.checks.some(showsWrongData))
       record.add(own, {
@@ -152,6 +162,7 @@ export class CaseAttempts {
         mayDiffer: host.subject.clock === 'real' && !isOverdue(result, given.overdue ?? {}),
       });
     if (!cutOff.isDue) record.noteEnded(name);
+
     return {
       definition,
       axis,
@@ -166,6 +177,7 @@ export class CaseAttempts {
     };
   }
 
+  /** Says what an attempt was waiting for when the run ended, and whether that wait was late. */
   #cutOffFacts(name: string, { trace, awaited }: Executed): CutOffFacts {
     return {
       awaited: trace.ending ? awaited : 'the final read',
@@ -173,6 +185,10 @@ export class CaseAttempts {
     };
   }
 
+  /**
+   * Executes the case with a recorder and a checker of acknowledged data, and returns these with its
+   * observations.
+   */
   async #execute(
     host: ClusterHost,
     planned: Planned,
@@ -189,6 +205,7 @@ export class CaseAttempts {
       { ...host.session, subject, answered: [...host.answered], ...given },
       naming,
     );
+
     const waitWatcher = this.#parts.record.lateWaits.watcherFor(definition, caseName(definition.id, axis));
     const data = new DataAttempt(host, planned, {
       waitWatcher,
@@ -198,6 +215,7 @@ export class CaseAttempts {
       subject: place instanceof Job ? subject : host.subject,
       awaitOthers: place instanceof Job ? undefined : place.awaitEnd,
     });
+
     // A repetition with little time left would pass.
     const endMs = attempt === 1 ? this.#parts.endMsOf?.(definition) : undefined;
     const runEndMs = attempt === 1 ? options.endMs : undefined;
@@ -209,6 +227,7 @@ export class CaseAttempts {
       mustEnd: () => options.failFast && data.isAnnounced,
       noteLate: waitWatcher.noteLate,
     };
+
     const run: CaseDefinition['run'] = (context) => definition.run({ ...context, openEnded });
     const executed = await execute({
       definition: definition.isOpenEnded ? { ...definition, run } : definition,
@@ -225,6 +244,7 @@ export class CaseAttempts {
       afterCase: data.afterCase,
       limitMs: timeLimitOf(definition, host.subject, options.timeoutScale),
     });
+
     const scenarios = [
       ...(executed.scenarios ?? []),
       ...(data.hasFindings && openEnded.scenario ? [openEnded.scenario] : []),
@@ -232,6 +252,10 @@ export class CaseAttempts {
     return { executed: { ...executed, scenarios }, recorder, data };
   }
 
+  /**
+   * Notes on the host and in the record what an attempt has left: a lost cluster, answered kinds of requests,
+   * topics and faults.
+   */
   #noteEffects(host: ClusterHost, definition: CaseDefinition, executed: Executed): void {
     const { ending } = executed.trace;
     if (ending?.kind === 'gone' && !definition.destructive) host.loss ??= ending;

@@ -54,6 +54,7 @@ export class ClusterPool {
     this.#openAnother = jobs > 1 ? options.subject.openAnother : undefined;
   }
 
+  /** Whether the subject can run further clusters beside the first. */
   get hasSeveralClusters(): boolean {
     return this.#openAnother !== undefined;
   }
@@ -78,7 +79,10 @@ export class ClusterPool {
     this.#prefersUrgent = true;
   }
 
-  /** Starts the tasks in their order, the first on the first host. */
+  /**
+   * Runs the tasks in their order as room allows, the first on the first host, and waits for all. None starts
+   * once `mayGoOn` is false.
+   */
   async runAll(tasks: readonly Task[], mayGoOn: () => boolean): Promise<void> {
     const queue = this.#queue;
     queue.push(...tasks);
@@ -103,6 +107,7 @@ export class ClusterPool {
     await Promise.all([this.first.stop(), ...[...this.#others].map(async (host) => await this.#drop(host))]);
   }
 
+  /** Whether the task may start now, by the free hosts, the number of nodes and the load of the machine. */
   #admits({ nodes, isUrgent }: Task): boolean {
     if (this.#running.size === 0) return true;
     if (this.#idle.length === 0 && !this.hasSeveralClusters) return false;
@@ -113,7 +118,10 @@ export class ClusterPool {
     return isSettled && total <= mostNodesPerJob * this.#jobs && (this.#options.hasRoom?.() ?? false);
   }
 
-  /** A task that throws stays among the running ones, so that `runAll` throws too. */
+  /**
+   * Starts a task without waiting for it, and queues it again if its host could not run it. A task that
+   * throws stays among the running ones, so that `runAll` throws too.
+   */
   #start(task: Task): void {
     this.#nodes += task.nodes;
     if (task.isUrgent) this.#urgentRunning++;
@@ -128,6 +136,10 @@ export class ClusterPool {
     this.#running.add(running);
   }
 
+  /**
+   * Runs a task on an idle or a new host, and returns whether it was done. If not, the host is dropped, and
+   * no further one is opened.
+   */
   async #run(task: Task): Promise<boolean> {
     // The first host is never dropped, so it has priority. Otherwise the index is -1: the one that was used last.
     const [idle] = this.#idle.splice(this.#idle.indexOf(this.first), 1);
@@ -144,6 +156,7 @@ export class ClusterPool {
     return false;
   }
 
+  /** Opens another subject, and returns its host, which has no cluster yet. */
   async #open(): Promise<ClusterHost> {
     this.#starting++;
     const host = new ClusterHost(await this.#openAnother!(), this.#options);
@@ -156,7 +169,10 @@ export class ClusterPool {
     return host;
   }
 
-  /** A subject that reuses its cluster would keep it running. The first host stays for a task that comes back. */
+  /**
+   * Drops the hosts that have been idle for this long. A subject that reuses its cluster would keep it
+   * running. The first host stays for a task that comes back.
+   */
   async #stopIdle(afterMs: number): Promise<void> {
     const hosts = this.#idle.filter(
       (host) => host !== this.first && performance.now() - this.#idleSinceMs.get(host)! >= afterMs,
@@ -165,6 +181,7 @@ export class ClusterPool {
     await Promise.all(hosts.map(async (host) => await this.#drop(host)));
   }
 
+  /** Stops the subject of a host other than the first, and forgets it. */
   async #drop(host: ClusterHost): Promise<void> {
     if (this.#others.delete(host)) await host.subject.stop();
   }

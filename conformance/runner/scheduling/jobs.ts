@@ -26,17 +26,21 @@ export class Jobs {
     this.#hasRoom = hasRoom;
   }
 
-  /** One job, apart from these. */
+  /** Returns a separate pool with a single job. */
   single(): Jobs {
     return new Jobs(1, this.#hasRoom, this.#onLongWait);
   }
 
+  /** Waits for a free job, runs the work with it, and releases it. */
   async use<Result>(work: (job: Job) => Promise<Result>): Promise<Result> {
     const job = await this.#take();
     return await work(job).finally(() => job.release());
   }
 
-  /** Starts the work with each job that gets free, as long as there is more, and so that at most `most` are under way without room. */
+  /**
+   * Starts `work` with each job that gets free while `hasMore`, and waits for all. At most `most` calls are
+   * under way, or `mostWithRoom` while the machine has room.
+   */
   async repeat(
     hasMore: () => boolean,
     most: number,
@@ -44,6 +48,7 @@ export class Jobs {
     mostWithRoom = most,
   ): Promise<void> {
     const running = new Set<Promise<void>>();
+
     while (hasMore()) {
       const job = await this.#take();
       // Work that throws stays in the set, so that this method throws too.
@@ -59,6 +64,7 @@ export class Jobs {
     await Promise.all(running);
   }
 
+  /** Waits for a free job, which the caller must release. */
   async #take(): Promise<Job> {
     return await new Promise((resolve) => {
       void this.#permits.use(() => new Promise<void>((free) => resolve(new Job(free, this.#onLongWait))));
@@ -83,7 +89,10 @@ export class Job {
     this.#onLongWait = onLongWait;
   }
 
-  /** The subject for the case of this job. */
+  /**
+   * Wraps the subject, so that this job is released when its case only waits. A simulated subject stays as it
+   * is.
+   */
   watching(subject: Subject): Subject {
     if (subject.clock === 'virtual' || this.#isReleased) return subject;
     this.#timer ??= setInterval(() => this.#sample(), sampleMs).unref();
@@ -108,6 +117,10 @@ export class Job {
     this.#free();
   }
 
+  /**
+   * Counts an interval in which the case has only waited, and passes the job on after `samplesOfWaiting` of
+   * them.
+   */
   #sample(): void {
     if (this.#pausing > 0 || !this.#hasCalled) this.#waitedSamples++;
     this.#hasCalled = false;

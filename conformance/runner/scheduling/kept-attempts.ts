@@ -23,6 +23,7 @@ export class KeptAttempts {
     this.#parts = parts;
   }
 
+  /** Lets an attempt that has kept its topics wait for the restart. Other attempts are ignored. */
   add(attempt: FinishedAttempt): void {
     if (attempt.kept === undefined) return;
     const { data } = attempt.kept;
@@ -50,10 +51,15 @@ export class KeptAttempts {
     return replaced;
   }
 
+  /**
+   * Restarts the cluster with the kept data, records what each case reads back, and deletes the topics. A run
+   * that was stopped omits the restart.
+   */
   async finish(): Promise<void> {
     const { record, options } = this.#parts;
     const host = this.#host;
     if (!record.mayGoOn()) return record.isCutOff ? undefined : await this.#deleteTopics();
+
     for (const [data, attempt] of this.#waiting)
       if (!this.#isPresent(attempt)) await this.#reportReplaced(data);
     const present = [...this.#waiting.keys()];
@@ -61,6 +67,7 @@ export class KeptAttempts {
       options.listener.detail?.(
         `Restarting the cluster with the data of ${present.length} ${present.length === 1 ? 'case' : 'cases'}.`,
       );
+
     // The run may end before the other reads do.
     const onRead = async (data: CaseData): Promise<void> => await this.#report(data, data.isFinal);
     const message = await restartWith(host, present, () => record.mayGoOn(), onRead);
@@ -69,15 +76,18 @@ export class KeptAttempts {
       if (blamed) blamed.kept!.refusal = { message, otherCases: this.#waiting.size - 1 };
       for (const data of this.#waiting.keys()) await this.#report(data, true);
     }
+
     if (!record.mayGoOn() && record.isCutOff) return;
     if (present.some(({ whyUnread }) => whyUnread !== undefined)) await host.discard();
     else await this.#deleteTopics();
   }
 
+  /** Whether the cluster with the attempt's data still runs. */
   #isPresent({ kept }: FinishedAttempt): boolean {
     return this.#host.runs(kept!.observed.session);
   }
 
+  /** Gives the record the current verdict on this data. With `isFinal` its attempt stops waiting. */
   async #report(data: CaseData, isFinal: boolean): Promise<void> {
     const { kept, own } = this.#waiting.get(data)!;
     if (isFinal) this.#waiting.delete(data);
@@ -85,7 +95,10 @@ export class KeptAttempts {
     this.#parts.record.add(own, { data: kept!.facts(!isFinal) });
   }
 
-  /** The data has gone with a cluster that another case has ended. Only that case gets a verdict for it. */
+  /**
+   * Records that the restart was left out, because the data has gone with a cluster that another case has
+   * ended. Only that case gets a verdict for it.
+   */
   async #reportReplaced(data: CaseData): Promise<void> {
     const { kept, own } = this.#waiting.get(data)!;
     const { whyUnread } = data;

@@ -24,6 +24,10 @@ export class LateWaits {
     return [...this.#open];
   }
 
+  /**
+   * Returns the watcher of one test, which records and reports its late waits if they concern an enforced
+   * MUST.
+   */
   watcherFor(definition: CaseDefinition, test: string): WaitWatcher {
     const { subject, timeoutScale, claims, listener } = this.#options;
     const canFail = (id: RequirementId): boolean =>
@@ -42,6 +46,7 @@ export class LateWaits {
     };
   }
 
+  /** Closes the late waits of a test whose attempt has ended. */
   noteEnded(test: string): void {
     for (const wait of this.#open) if (wait.test === test) this.#open.delete(wait);
   }

@@ -36,6 +36,10 @@ export const testedRequirements = (results: readonly CaseResult[]): Set<string> 
       .flatMap(({ reqs }) => reqs),
   );
 
+/**
+ * Lists the cases that the budget has left out or cut short, and the requirements that stay untested
+ * therefore.
+ */
 function leftOutOf(
   { results, partly = [], unfinished = [], openWaits }: RunOutcome,
   selected: readonly CaseFacts[],

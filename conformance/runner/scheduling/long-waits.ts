@@ -16,6 +16,7 @@ const withoutPass: readonly Verdict[] = ['fail', 'warn', 'inconclusive'];
 /** Few enough for any broker to serve them at the same time. */
 export const mostAtOnce = 32;
 
+/** Whether the case has failed, warned or stayed inconclusive after a long time on a real clock. */
 export function failedSlowly(result: CaseResult, session: Session): boolean {
   const limitMs = session.deadlines.scaled(longMs);
   return (

@@ -41,15 +41,23 @@ export const firstCases: readonly string[] = [
   'properties/fault-rounds-on-one-broker',
 ];
 
+/** Whether the case is one of `firstCases`. */
 export const isFirst = ({ id }: CaseFacts): boolean => firstCases.includes(id);
 
-/** These cases find a loss even on a cluster that has no failover. */
+/**
+ * Whether the case is the first restart of all nodes, or the first wipe. These cases find a loss even on a
+ * cluster that has no failover.
+ */
 export const isRestartOrWipe = ({ id }: CaseFacts): boolean => id === firstRestart || id === firstWipe;
 
 export type TimeOf = (definition: CaseDefinition) => number;
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
+/**
+ * Scores a case by the known bugs and mutants that it finds. A column of the table of clients has a high
+ * fixed score.
+ */
 function worthOf({ id }: CaseFacts): number {
   if (columnOf(id)) return worthOfColumn;
   const rows = findsByCase.get(id) ?? [];
@@ -69,11 +77,16 @@ export function bestValues(definition: CaseDefinition, values: readonly AxisValu
   return values.filter((axis) => isOtherVersion(definition, values[0]!, axis)).slice(-1);
 }
 
+/** Sorts cases by the bugs that they find for their time, after the first tests of the features. */
 export function casesInOrder(cases: readonly CaseDefinition[], msOf: TimeOf): CaseDefinition[] {
   return firstTestsFirst(descending(cases, (each) => worthOf(each) / Math.max(1, msOf(each))));
 }
 
-/** Where waits overlap, a cluster ends with its longest case. A faulty coordinator keeps the members of a group waiting for their timeouts. */
+/**
+ * Sorts cases by falling duration, after the first tests, and takes those that join a group to be long. Where
+ * waits overlap, a cluster ends with its longest case. A faulty coordinator keeps the members of a group
+ * waiting for their timeouts.
+ */
 export function longestFirst(cases: readonly CaseDefinition[], msOf: TimeOf): CaseDefinition[] {
   return firstTestsFirst(
     descending(cases, (each) => msOf(each) + (each.apis?.JoinGroup === undefined ? 0 : rebalanceMs)),
@@ -83,7 +96,10 @@ export function longestFirst(cases: readonly CaseDefinition[], msOf: TimeOf): Ca
 const firstTestsFirst = (cases: readonly CaseDefinition[]): CaseDefinition[] =>
   descending(cases, ({ id }) => Number(isFirstTest(id)));
 
-/** `jobs` cases of a shared cluster run at a time. */
+/**
+ * Estimates the duration of a group with the start of its nodes, if `jobs` cases of a shared cluster run at a
+ * time.
+ */
 function timeOfGroup(group: Group, msOf: TimeOf, jobs: number): number {
   const { cases, shared, sharesFaults } = group;
   const times = cases.map(msOf);
@@ -92,7 +108,10 @@ function timeOfGroup(group: Group, msOf: TimeOf, jobs: number): number {
 
 const mayDamage = ({ cases }: Group): boolean => cases.some((each) => each.mayDamage);
 
-/** Cases that may damage their cluster come last. */
+/**
+ * Sorts groups by the bugs that they find for their time. Those with `firstCases` come first, and those that
+ * may damage their cluster last.
+ */
 export function groupsInOrder(groups: readonly Group[], msOf: TimeOf, jobs: number): Group[] {
   return descending(groups, (group) => {
     const first = group.cases.find(isFirst);
@@ -101,13 +120,15 @@ export function groupsInOrder(groups: readonly Group[], msOf: TimeOf, jobs: numb
   });
 }
 
+/** Whether the group needs no settings, separate controllers or security. */
 export const isOrdinary = ({ config, controllers, secured }: Group): boolean =>
   Object.keys(config).length === 0 && controllers === undefined && !secured;
 
 /**
- * With a time limit, two clusters may be all that start. So a failover comes first, and then the many cases that share an ordinary cluster.
- * On the only cluster nothing can run beside a failover that never comes, so there the restart precedes it.
- * The rounds of faults keep their cluster for long: they run beside the first tests, or after them.
+ * Moves the groups to the front that matter most in a short run. With a time limit, two clusters may be all
+ * that start. So a failover comes first, and then the many cases that share an ordinary cluster. On the only
+ * cluster nothing can run beside a failover that never comes, so there the restart precedes it. The rounds of
+ * faults keep their cluster for long: they run beside the first tests, or after them.
  */
 export function withQuickStart(ordered: readonly Group[], hasSeveralClusters: boolean): Group[] {
   const rounds = ordered.filter(({ cases }) => cases.some(({ id }) => id === faultRounds));

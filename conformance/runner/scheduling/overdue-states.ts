@@ -28,11 +28,13 @@ export class OverdueStates {
     this.#leastMs = Math.max(thresholds.overdueMs, ...Object.values(stated).map((ms) => 2 * ms));
   }
 
+  /** By overdue requirement, how long later cases wait for its state. */
   get limits(): Overdue {
     const limitMsOf = (id: string): number => Math.max(this.#leastMs, 2 * (this.#longestMs.get(id) ?? 0));
     return Object.fromEntries([...this.#overdue].map((id) => [id, limitMsOf(id)]));
   }
 
+  /** Records how long the successful waits of an attempt took, and which of its full waits have timed out. */
   noteAttempt(name: string, { checks }: CaseDefinition, waits: readonly EndedWait[]): void {
     for (const { requirement, ms } of waits.filter(({ outcome }) => outcome === 'reached'))
       for (const id of requirement ? [requirement] : checks)
@@ -44,6 +46,9 @@ export class OverdueStates {
     );
   }
 
+  /**
+   * Marks as overdue the requirements that a final result violates after a full wait, except by a known bug.
+   */
   noteResult({ caseId, axes, checks, knownFault }: CaseResult): void {
     const missed = knownFault ? [] : (this.#missed.get(caseName(caseId, axes)) ?? []);
     for (const { req } of checks.filter(isViolation)) if (missed.includes(req)) this.#overdue.add(req);

@@ -17,6 +17,10 @@ import { faultRounds, firstFailover, isFirst, productiveResults } from './order.
 
 const quickMs = 1_000;
 
+/**
+ * Divides the cases into the passes of a run with a time limit: the rounds of faults with the first tests,
+ * the quick cases and the slow ones, each with their best values, and finally all other values.
+ */
 export function passesOf(
   cases: readonly CaseDefinition[],
   durations: Durations,
@@ -28,12 +32,14 @@ export function passesOf(
   const opening = cases.some(({ id }) => id === faultRounds)
     ? cases.filter((each) => isOfFeature(each) || each.id === faultRounds || each.id === firstFailover)
     : [];
+
   const isEarly = (each: CaseDefinition): boolean =>
     isFirst(each) ||
     isOfFeature(each) ||
     (!needsStart(each) && briefMsOf(each, durations, release) < quickMs);
   // A case that may damage the cluster waits for the last pass.
   const harmless = cases.filter((each) => !each.mayDamage && !opening.includes(each));
+
   return [
     ...(opening.length > 0 ? [{ cases: opening, isBrief: true }] : []),
     { cases: harmless.filter(isEarly), isBrief: true },
@@ -47,7 +53,10 @@ export const briefMsOf = (definition: CaseDefinition, durations: Durations, rele
   (durations.of(definition.id) * Math.max(1, productiveResults(definition).length)) /
   valuesOf(definition, release);
 
-/** For libraries and clients: at each place the case that checks most new requirements for its time; when all are checked, the shortest. */
+/**
+ * Orders the cases of a library or client greedily: next comes the one that checks most new requirements for
+ * its time, and when all are checked, the shortest.
+ */
 export function mostRequirementsFirst<Case extends CaseFacts>(
   cases: readonly Case[],
   costOf: (definition: Case) => number,
@@ -55,6 +64,7 @@ export function mostRequirementsFirst<Case extends CaseFacts>(
   const rest = new Set([...cases].sort((a, b) => costOf(a) - costOf(b) || (a.id < b.id ? -1 : 1)));
   const checked = new Set<string>();
   const ordered: Case[] = [];
+
   while (rest.size > 0) {
     let [best] = rest;
     let most = 0;
@@ -70,6 +80,7 @@ export function mostRequirementsFirst<Case extends CaseFacts>(
   return ordered;
 }
 
+/** Whether the case needs another cluster than the shared default broker. */
 const needsStart = ({ config, destructive, mayCrash, nodes = 1, controllers = 0 }: CaseDefinition): boolean =>
   destructive === true ||
   mayCrash === true ||
@@ -80,6 +91,7 @@ const needsStart = ({ config, destructive, mayCrash, nodes = 1, controllers = 0 
 export const valuesOf = ({ axes = {} }: CaseDefinition, release: string): number =>
   Object.values(axes).reduce((product, axis) => product * Math.max(1, lengthOf(axis, release)), 1);
 
+/** Counts the values of an axis on a broker with all versions of this release. */
 function lengthOf(axis: Axis, release: string): number {
   if (!('api' in axis)) return axis.length;
   const range = specifiedRange(axis.api, release);

@@ -4,7 +4,7 @@
  * Shape   cases that ran beside a crash run again, one at a time: only the case that ended the subject is reported as `crash` or
  *         `timeout`. When the subject does not come back, its remaining cases are untestable, with the reason. A destructive case that
  *         failed may have left stopped nodes and cut links, so a new cluster follows that, too. A case that needs a repetition
- *         runs again after the others, and one in a round with shared faults runs again alone. The record gets every attempt.
+ *         runs again after the others, and one that has shared its faults runs again alone. The record gets every attempt.
  *         Where the subject has several clusters, the cases that have not begun do not wait for any of this.
  */
 
@@ -22,10 +22,10 @@ import {
   type Planned,
   type RunParts,
 } from './case-attempts.ts';
-import { runInRounds } from './fault-rounds.ts';
 import type { Job } from './jobs.ts';
 import { KeptAttempts } from './kept-attempts.ts';
 import { failedSlowly, mostAtOnce } from './long-waits.ts';
+import { runInCohorts } from './run-cohorts.ts';
 
 /** The cases that may be under way on one cluster for each job, however much room there is. */
 const casesPerJob = 16;
@@ -34,9 +34,9 @@ const mostLeftovers = 100;
 
 /** The ways to run cases on another cluster of the same kind. */
 export interface Elsewhere {
-  /** As soon as one can start. Absent if the subject has only one. */
+  /** Runs the cases on another cluster as soon as one can start. Absent if the subject has only one. */
   readonly handOver?: (planned: readonly Planned[]) => void;
-  /** After the cases that have not run yet. Present only in a run with a time limit. */
+  /** Runs the case after those that have not run yet. Present only in a run with a time limit. */
   readonly postpone?: (planned: Planned) => void;
 }
 
@@ -80,18 +80,23 @@ export class CaseRunner {
     share?.(queue);
     const kept = new KeptAttempts(host, this.#parts);
     const work: Work = { host, queue, repetitions: [], crowded: [], kept, width, ...elsewhere };
+
     let why = await this.#runWithRepetitions(work);
     if (why === undefined && this.#parts.record.mayGoOn()) {
       queue.push(...kept.takeReplaced().map(again));
       why = await this.#runWithRepetitions(work);
     }
+
     if (why !== undefined) this.leaveOut(host, [...queue.splice(0), ...work.crowded], why);
     if (why !== undefined)
       for (const each of work.repetitions) this.#parts.record.complete(each.definition.id, each.axis);
     await kept.finish();
   }
 
-  /** Returns the reason if there is no cluster for the rest. */
+  /**
+   * Runs the queue, then the repetitions, then the crowded cases one at a time, and replaces the cluster when
+   * it is lost or spoiled. Returns the reason if there is no cluster for the rest.
+   */
   async #runWithRepetitions(work: Work): Promise<string | undefined> {
     const { host, queue, repetitions, crowded, handOver } = work;
     let why: string | undefined;
@@ -99,12 +104,14 @@ export class CaseRunner {
       why === undefined &&
       queue.length + repetitions.length + crowded.length > 0 &&
       this.#parts.record.mayGoOn();
+
     while (hasNext()) {
       if (queue.length === 0) queue.push(...repetitions.splice(0));
       if (queue.length === 0) {
         work.width = 1;
         queue.push(...crowded.splice(0));
       }
+
       const { suspects, isSpoiled } = await this.#runUntilGone(work);
       if (suspects.length === 0 && !(isSpoiled && hasNext())) continue;
       handOver?.(queue.splice(Math.ceil(queue.length / 2)));
@@ -115,7 +122,10 @@ export class CaseRunner {
     return why;
   }
 
-  /** Marks the last value of each case, which has the newest versions. */
+  /**
+   * Marks the tests whose data stays for the restart: the last value of each suitable case, which has the
+   * newest versions.
+   */
   #withWorkload({ session }: ClusterHost, planned: readonly Planned[]): Planned[] {
     if (this.#parts.options.skipsRestarts) return [...planned];
     const fitting = planned.filter((each) => isWorkload(each.definition, session));
@@ -123,6 +133,7 @@ export class CaseRunner {
     return planned.map((each) => ({ ...each, isWorkload: each.isWorkload || last.has(each) }));
   }
 
+  /** Runs destructive cases in cohorts that share each fault, and repeats alone those that do not pass. */
   async runWithSharedFaults(
     host: ClusterHost,
     planned: readonly Planned[],
@@ -131,11 +142,12 @@ export class CaseRunner {
     const { record, options, jobs } = this.#parts;
     const runAlone = async (each: Planned): Promise<FinishedAttempt> =>
       await jobs.use(async (job) => await this.#attempts.run(host, each, job));
-    await runInRounds(planned, {
+
+    await runInCohorts(planned, {
       host,
       record,
       size: Math.min(mostAtOnce, casesPerJob * options.jobs),
-      runInRound: async (each, participant) =>
+      runInCohort: async (each, participant) =>
         await this.#attempts.run(host, each, participant, { overdue: record.overdue.limits }),
       runAgain: async (each) => {
         const first = await runAlone(each);
@@ -149,6 +161,9 @@ export class CaseRunner {
     });
   }
 
+  /**
+   * Runs one attempt, notes whether it has had its cluster to itself, and registers the topics that it keeps.
+   */
   async #attempt({ host, kept }: Work, planned: Planned, job: Job): Promise<FinishedAttempt> {
     const overdue = planned.needsFullWaits ? {} : this.#parts.record.overdue.limits;
     const { session } = host;
@@ -161,7 +176,10 @@ export class CaseRunner {
   }
 
   /** Completes the case of an attempt that has not lost the subject, or lets it run again. */
-  #dispose({ host, queue, crowded, repetitions, width, postpone }: Work, found: FinishedAttempt): void {
+  #completeOrRequeue(
+    { host, queue, crowded, repetitions, width, postpone }: Work,
+    found: FinishedAttempt,
+  ): void {
     const { record } = this.#parts;
     const withFullWaits = { ...again(found), needsFullWaits: true };
     if (found.needsFullWaits && postpone) postpone(withFullWaits);
@@ -180,10 +198,11 @@ export class CaseRunner {
     let isSpoiled = false;
     const hasNext = (): boolean =>
       queue.length > 0 && suspects.length === 0 && !isSpoiled && record.mayGoOn();
+
     const run = async (planned: Planned, job: Job): Promise<FinishedAttempt> => {
       const found = await this.#attempt(work, planned, job);
       if (isGone(found.result)) suspects.push(found);
-      else this.#dispose(work, found);
+      else this.#completeOrRequeue(work, found);
       if ((suspects.length > 0 && width > 1) || host.leftovers >= mostLeftovers) handOver?.(queue.splice(0));
       return found;
     };
@@ -194,6 +213,7 @@ export class CaseRunner {
         await Promise.all(this.#takeSiblings(found, queue).map(async (each) => await run(each, job)));
       isSpoiled ||= spoilsCluster(found);
     };
+
     await jobs.repeat(hasNext, width, runNext, width === 1 ? 1 : casesPerJob * width);
     return { suspects, isSpoiled };
   }
@@ -253,6 +273,7 @@ export class CaseRunner {
     const rank = (each: FinishedAttempt): number =>
       isRepetition ? -each.result.startedAt : 3 * Number(each.hasWaited) - 2 * suspicionOf(each);
     const open = suspects.toSorted((a, b) => rank(a) - rank(b));
+
     const repeated: FinishedAttempt[] = [];
     const hasNext = (): boolean => open.length > 0 && !repeated.some(({ result }) => isGone(result));
     const runNext = async (job: Job): Promise<void> => {
@@ -263,11 +284,12 @@ export class CaseRunner {
     // Without overlap, each suspect could wait in full for the same cause.
     if (isRepetition) await jobs.single().repeat(() => hasNext() && !hasWaitedLong(), 1, runNext);
     await jobs.single().repeat(hasNext, mostAtOnce, runNext);
+
     work.queue.unshift(...open);
     const gone = repeated.filter(({ result }) => isGone(result));
     if (gone.length > 0) record.addSharedEnd(suspects, 'ended');
     else if (!record.isCutOff) record.addSharedEnd(suspects, 'survived');
-    for (const each of repeated) if (!gone.includes(each)) this.#dispose(work, each);
+    for (const each of repeated) if (!gone.includes(each)) this.#completeOrRequeue(work, each);
     if (gone.length > 0) return await this.#afterCrash(work, gone, true);
     return repeated.some(spoilsCluster) ? await work.host.replace() : undefined;
   }
@@ -285,23 +307,28 @@ export class CaseRunner {
   }
 }
 
+/** Removes the wanted entries from the queue, and returns them. */
 function takeFrom(queue: Planned[], isWanted: (planned: Planned) => boolean): Planned[] {
   const taken = queue.filter(isWanted);
   for (const each of taken) queue.splice(queue.indexOf(each), 1);
   return taken;
 }
 
+/** Returns the plan for another attempt of the same test, without the facts of the last one. */
 const again = ({ definition, axis, isWorkload = false }: Planned): Planned => ({
   definition,
   axis,
   isWorkload,
 });
 
-/** A broker that was too busy to accept a connection may stay so. */
+/**
+ * Whether the cluster must be replaced after this attempt: it may have left a fault, or the broker was too
+ * busy to accept a connection, and may stay so.
+ */
 const spoilsCluster = ({ definition, result, leavesFault }: FinishedAttempt): boolean =>
   result.ending?.cause === 'machine' ||
   (definition.destructive === true && (leavesFault || mayHaveEndedEarly(result)));
 
-/** At its end a case has undone what it did to the nodes. */
+/** Whether the verdict allows that the case has not reached its end, where it undoes its faults. */
 const mayHaveEndedEarly = ({ verdict }: CaseResult): boolean =>
   ['fail', 'inconclusive', 'harness-fault', 'kit-fault'].includes(verdict);

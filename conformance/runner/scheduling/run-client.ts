@@ -43,6 +43,7 @@ export interface ClientRunOptions
   readonly keepScenario: (scenario: { readonly model: string }) => void;
 }
 
+/** Returns the operations and features that the case needs, and that the adapter lacks. */
 export const lackingOperations = (
   { operations, features = [] }: ClientCase,
   subject: ClientSubject,
@@ -51,6 +52,7 @@ export const lackingOperations = (
   ...features.filter((feature) => !subject.features.has(feature)).map((feature) => `the feature ${feature}`),
 ];
 
+/** Runs the selected cases on a client library. Those that its adapter cannot perform are inapplicable. */
 export async function runClient(options: ClientRunOptions): Promise<RunOutcome> {
   const run = new ClientRun(options);
   return await runEach(options, {
@@ -87,13 +89,19 @@ class ClientRun {
     this.#options = options;
   }
 
+  /**
+   * Runs a case and returns its result. If timing may have decided it, it is retried: at once, or by the
+   * caller after the other cases.
+   */
   async resultOf(planned: Planned): Promise<Outcome> {
     const first = await this.#attempt(planned);
     // The run has ended before the case, which counts as left out, so --continue runs it.
     if (isUnfinished(first)) return undefined;
+
     const isFinal =
       wrongDataIn(first.trace).length > 0 || !dependsOnTime(first) || (first.wasAlone && !wasTooSlow(first));
     if (isFinal) return await this.#result(planned, first);
+
     const facts = { own: await this.#result(planned, withoutSilence(first)), mayDiffer: true };
     const { isNoticeable, totalMs } = first.testBed.delay;
     const isDue = this.#options.hasBudget && !isNoticeable;
@@ -110,6 +118,10 @@ class ClientRun {
     return isDue && !this.#options.signal?.aborted ? await retry() : { retry, soFar: resultOf([facts]) };
   }
 
+  /**
+   * Executes the case once, as the retry of `first` if that is given, and notes its time and whether it ran
+   * alone.
+   */
   async #attempt({ definition, axis, elapsedMs }: Planned, first?: Attempt): Promise<Attempt> {
     const attempt = first === undefined ? 1 : 2;
     const startedAt = elapsedMs();
@@ -127,6 +139,7 @@ class ClientRun {
     return { ...executed, timing, wasAlone: wasFirst && number === this.#begun };
   }
 
+  /** Judges an attempt, and builds its result with the evidence about the client. */
   async #result({ definition, axis }: Planned, attempt: Attempt): Promise<CaseResult> {
     const { claims, store, keepEveryFrame } = this.#options;
     const { testBed, scenarios, timing } = attempt;
@@ -136,6 +149,7 @@ class ClientRun {
       claims,
     );
     const checks = judged.checks.map((check) => aboutTheClient(inPlainWords(check), testBed));
+
     const hasNoFailure = judged.verdict === 'pass' || judged.verdict === 'inapplicable';
     for (const scenario of hasNoFailure ? [] : scenarios) this.#options.keepScenario(scenario);
     const evidence =
@@ -159,8 +173,10 @@ class ClientRun {
       const reason = `the runner itself kept the client waiting for ${seconds(testBed.delay.totalMs)}: use a quieter machine, fewer --jobs or a higher --timeout-scale`;
       return disturbed(trace, reason);
     }
+
     if (hasCrashedAtFault(attempt))
       return (await this.#whyUnusable(definition)) === undefined ? asCrash(trace) : trace;
+
     if (!trace.observations.some(({ passed }) => passed) || hasWorked(attempt)) return trace;
     const why = await this.#whyUnusable(definition);
     if (why === undefined) return trace;
@@ -176,12 +192,19 @@ class ClientRun {
     };
   }
 
+  /**
+   * Returns why the client fails a plain use without faults that the case relies on, or `undefined` if it
+   * works.
+   */
   async #whyUnusable(definition: ClientCase): Promise<string | undefined> {
     const whys = await Promise.all(plainUsesFor(definition).map((use) => this.#whyNoPlainUse(use)));
     return whys.find((each) => each !== undefined);
   }
 
-  /** It runs once for all cases, and a second time if a timeout may have decided it. */
+  /**
+   * Returns why the client fails this plain use, if it does. It runs once for all cases, and a second time if
+   * a timeout may have decided it.
+   */
   #whyNoPlainUse(use: ClientCase): Promise<string | undefined> {
     const why = async (): Promise<string | undefined> => {
       const first = await executeOnClient(use, {}, 1, this.#options);
@@ -193,21 +216,29 @@ class ClientRun {
   }
 }
 
+/** Whether the run has ended during the attempt, before any client was found at fault. */
 const isUnfinished = ({ testBed }: Attempt): boolean => testBed.isCutShort && testBed.blamed === undefined;
 
-/** An adapter that has not responded on a busy machine has only missed a deadline. */
+/**
+ * Turns a fault of the adapter into an inconclusive ending. An adapter that has not responded on a busy
+ * machine has only missed a deadline.
+ */
 function withoutSilence(attempt: Attempt): Attempt {
   const { trace } = attempt;
   return trace.fault ? { ...attempt, trace: disturbed(trace, trace.fault.message) } : attempt;
 }
 
-/** Its process has ended after it had received a fault. The adapter is to blame only if that happens without a fault too. */
+/**
+ * Whether the client's process has ended after it had received a fault. The adapter is to blame only if that
+ * happens without a fault too.
+ */
 const hasCrashedAtFault = ({ trace, testBed }: ClientExecuted): boolean =>
   trace.fault?.of === 'harness' &&
   testBed.clients.some(
     ({ hasEnded, proxy }) => hasEnded && proxy.situations.some(({ isReceived }) => isReceived),
   );
 
+/** Turns the fault of the adapter into a crash of the client, which violates CLT-092. */
 function asCrash({ fault, ...trace }: Trace): Trace {
   const message = `the client's process ended after the fault: ${fault!.message}`;
   return {
@@ -222,12 +253,14 @@ function asCrash({ fault, ...trace }: Trace): Trace {
   };
 }
 
-/** The client has delivered or stored a record, and has reported no error. */
+/** Whether the client has delivered or stored a record, and has reported no error. */
 const hasWorked = ({ testBed: { clients } }: ClientExecuted): boolean =>
   clients.some(({ events }) => events.some(({ event }) => event === 'record' || event === 'sent')) &&
   !clients.some(({ hasComplained }) => hasComplained);
 
-/** The case has not passed, and a deadline of the runner or a timeout of the client may be the reason. */
+/**
+ * Whether the case has not passed, and a deadline of the runner or a timeout of the client may be the reason.
+ */
 function dependsOnTime({ trace, testBed: { clients, delay } }: ClientExecuted): boolean {
   const hasPassed = !trace.ending && !trace.fault && trace.observations.every(({ passed }) => passed);
   if (hasPassed || clients.some(({ adapterFailure }) => adapterFailure === 'crashed')) return false;
@@ -238,12 +271,17 @@ function dependsOnTime({ trace, testBed: { clients, delay } }: ClientExecuted): 
   );
 }
 
+/** Whether the runner itself was blocked for long, or has cut a deadline of the client short. */
 const wasTooSlow = ({ testBed: { clients, delay } }: ClientExecuted): boolean =>
   delay.longestMs > thresholds.blockedMs || clients.some(({ deadline }) => deadline === 'cut short');
 
 /** A stall is a missed deadline of the runner, and an error may be one of the client. */
 const missedDeadline = { kind: 'duration', actual: 'late', expected: 'in time', isAbove: true } as const;
 
+/**
+ * Gives a check that has found a fault of the client that sentence as its message, and marks a stall or an
+ * error as a missed deadline.
+ */
 function inPlainWords(check: CheckResult): CheckResult {
   if (check.path !== faultOfTheClient) return check;
   const isLate = check.consequence === 'stall' || check.consequence === 'error';

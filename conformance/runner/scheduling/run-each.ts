@@ -42,6 +42,10 @@ interface Surface<Case> {
   readonly resultOf: (definition: Case, axis: Axis, elapsedMs: () => number) => Promise<Outcome>;
 }
 
+/**
+ * Runs or refuses each case with each of its selected axis values, `jobs` at a time, and then runs the
+ * postponed retries one by one.
+ */
 export async function runEach<Case extends CaseFacts & WithAxes>(
   options: EachOptions<Case>,
   { surface, jobs, skipsAxes, refusalOf, resultOf }: Surface<Case>,
@@ -52,10 +56,12 @@ export async function runEach<Case extends CaseFacts & WithAxes>(
   let stoppedEarly: string | undefined;
   const postponed: Postponed[] = [];
   const partly = new Set<string>();
+
   const isStopped = (): boolean => {
     if (options.signal?.aborted) stoppedEarly ??= stopReason(options.signal);
     return stoppedEarly !== undefined;
   };
+
   const runOnce = async (definition: Case, axis: Axis): Promise<void> => {
     if (isStopped()) return void partly.add(definition.id);
     const refusal = refusalOf(definition, results);
@@ -67,6 +73,7 @@ export async function runEach<Case extends CaseFacts & WithAxes>(
     else if ('retry' in found) postponed.push(found);
     else keep(found);
   };
+
   const keep = (found: CaseResult): void => {
     const result = { ...found, surface };
     results.push(result);
@@ -74,6 +81,7 @@ export async function runEach<Case extends CaseFacts & WithAxes>(
     if (options.failFast && ['fail', 'harness-fault', 'kit-fault'].includes(result.verdict))
       stoppedEarly = 'the first failure (--fail-fast)';
   };
+
   const permits = new Permits(jobs);
   const patterns = options.select.map(parsePattern);
   const skip = (options.skip ?? []).map(parsePattern);
@@ -85,6 +93,7 @@ export async function runEach<Case extends CaseFacts & WithAxes>(
         .map((axis) => permits.use(() => runOnce(definition, axis)));
     }),
   );
+
   for (const { retry, soFar } of postponed) keep(isStopped() ? soFar : await retry());
   if (partly.size > 0) isStopped();
   return {

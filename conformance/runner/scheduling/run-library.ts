@@ -33,6 +33,7 @@ export interface LibraryRunOptions extends EachOptions<LibraryCase> {
   readonly keepScenario: (scenario: { readonly model: string }) => void;
 }
 
+/** Runs the selected cases on a library, one after the other. */
 export const runLibrary = async (options: LibraryRunOptions): Promise<RunOutcome> =>
   await runEach(options, {
     surface: 'library',
@@ -53,7 +54,10 @@ export function lackingFor(
   );
 }
 
-/** An operation that Kafka 4.0 has removed is tested as the last release that has it. */
+/**
+ * Returns the claims by which the case is judged. An operation that Kafka 4.0 has removed is tested as the
+ * last release that has it.
+ */
 export const claimsFor = ({ until }: LibraryCase, claims: Claims): Claims =>
   appliesTo(claims.release, undefined, until) ? claims : { ...claims, release: '3.9.2' };
 
@@ -70,16 +74,19 @@ function refusalOf(
     const reason = `it applies to releases since ${definition.since}, and the library is tested as ${claims.release}: name its release with --release`;
     return { verdict: 'inapplicable', reason };
   }
+
   if (definition.kills && !subject.kill) {
     const reason = `${subject.source} runs in the process of ktck, which cannot kill it: give defineLibrary a function kill`;
     return { verdict: 'untestable', cause: 'capability', reason };
   }
+
   if (earlier.filter(({ verdict }) => verdict === 'harness-fault').length < thresholds.adapterFaults)
     return undefined;
   const reason = `${subject.source} broke the contract ${thresholds.adapterFaults} times`;
   return { verdict: 'untestable', cause: 'subject-gone', reason };
 }
 
+/** Runs a case on the library in a temporary directory, and returns its judged result with the evidence. */
 async function resultOf(
   definition: LibraryCase,
   axis: Axis,
@@ -89,6 +96,7 @@ async function resultOf(
   const { subject } = options;
   const claims = claimsFor(definition, options.claims);
   const startedAt = elapsedMs();
+
   const directory = join(options.workDirectory, 'case');
   mkdirSync(directory, { recursive: true });
   subject.diagnostics();
@@ -102,11 +110,13 @@ async function resultOf(
     keepScenario: options.keepScenario,
   });
   rmSync(directory, { recursive: true, force: true });
+
   const judgement = judge(definition, trace, claims);
   const checks = judgement.checks.map((check) => {
     const exchange = isViolation(check) && checked.get(check.path);
     return exchange ? { ...check, call: callOf(exchange) } : check;
   });
+
   const hasNoFailure = judgement.verdict === 'pass' || judgement.verdict === 'inapplicable';
   const evidence = hasNoFailure ? [] : evidenceOf(exchanges, subject.diagnostics(), options.store);
   const timing = { startedAt, durationMs: elapsedMs() - startedAt, attempt: 1 };
@@ -146,6 +156,7 @@ function evidenceOf(
   ]);
   const errors =
     output.trim() === '' ? [] : [{ kind: 'stderr' as const, label: 'standard error', text: output }];
+
   return [...texts, ...errors].map(({ text, ...facts }, at) => {
     const bytes = Buffer.from(text);
     return { ...facts, ...store(bytes), bytes: bytes.length, at };

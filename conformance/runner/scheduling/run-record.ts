@@ -66,7 +66,7 @@ export class RunRecord {
     return this.#stoppedEarly;
   }
 
-  /** Whether it was interrupted or its time is up. */
+  /** Whether the run was interrupted or its time is up. */
   get isCutOff(): boolean {
     return this.#stoppedEarly === timeIsUp || this.#stoppedEarly === interrupted;
   }
@@ -84,6 +84,7 @@ export class RunRecord {
     return Math.round(performance.now() - this.#beganMs);
   }
 
+  /** Whether further cases may start. It records the reason if the signal has aborted the run. */
   mayGoOn(): boolean {
     if (this.#options.signal?.aborted) this.#stoppedEarly = stopReason(this.#options.signal);
     return this.#stoppedEarly === undefined;
@@ -108,7 +109,10 @@ export class RunRecord {
     this.#judgeIfDue(name);
   }
 
-  /** What the probe has found counts also if the run ends before its case. A crash is left to that case. */
+  /**
+   * Adds the failures of the version probe as first attempts. What the probe has found counts also if the run
+   * ends before its case. A crash is left to that case.
+   */
   addProbed(failed: VersionProbe['failed']): void {
     for (const { definition, axis, trace } of failed) {
       const judgement = judge(definition, trace, this.#options.claims);
@@ -130,16 +134,17 @@ export class RunRecord {
     return this.#factsOf(name).length;
   }
 
-  /** The subject has ended while these cases were running. */
+  /** Notes in the attempt of each suspect that the subject has ended while these cases were running. */
   addSharedEnd(suspects: readonly Suspected[], repetition: SharedEnd['repetition']): void {
     for (const { result } of suspects) this.add(result, { sharedEnd: sharedEndOf(suspects, repetition) });
   }
 
+  /** Whether one more attempt can change the result of this case. In a simulation it never can. */
   needsRetry(attempt: CaseResult): boolean {
     return this.#options.subject.clock === 'real' && needsRetry(this.#factsOf(nameOf(attempt)));
   }
 
-  /** The case does not run again. It gets its result as soon as its data has been read. */
+  /** Marks a case as not running again. It gets its result as soon as its data has been read. */
   complete(caseId: string, axis: AxisValues): void {
     this.#complete.add(caseName(caseId, axis));
     this.#judgeIfDue(caseName(caseId, axis));
@@ -158,21 +163,28 @@ export class RunRecord {
     return this.#attempts.delete(name);
   }
 
+  /** Returns the attempts of a case that has no result yet. */
   #factsOf(name: string): AttemptFacts[] {
     return [...(this.#attempts.get(name)?.values() ?? [])];
   }
 
+  /**
+   * Gives a case its final result if it is complete and awaits no restart. Until then it tells the listener
+   * about failures.
+   */
   #judgeIfDue(name: string): void {
     const attempts = this.#factsOf(name);
     if (attempts.length === 0) return;
+
     const { failFast, listener, subject } = this.#options;
     const result = resultOf(attempts);
     const isComplete = this.#complete.has(name);
     const isPending = attempts.some(({ data }) => data?.isPending);
     if (isComplete && (!isPending || (failFast && hasFailed(result)))) {
-      this.#keep(result);
+      this.#finalize(result);
       return;
     }
+
     // No repetition disproves wrong data.
     const isCertain = isComplete
       ? hasFailed(result)
@@ -185,7 +197,8 @@ export class RunRecord {
     if (isComplete) this.overdue.noteResult(result);
   }
 
-  #keep(result: CaseResult): void {
+  /** Stores a final result, tells the listener, and stops the run after a failure with `--fail-fast`. */
+  #finalize(result: CaseResult): void {
     const name = nameOf(result);
     this.#attempts.delete(name);
     this.#complete.delete(name);
@@ -197,11 +210,13 @@ export class RunRecord {
       this.#stoppedEarly ??= 'the first failure (--fail-fast)';
   }
 
+  /** Records a case as skipped, with the verdict and reason of the refusal. */
   refuse(definition: CaseDefinition, axis: AxisValues, refusal: Refusal): void {
-    this.#keepWithoutRun(refusedResult(definition, axis, refusal, this.elapsedMs, this.#options));
+    this.#completeWithoutRun(refusedResult(definition, axis, refusal, this.elapsedMs, this.#options));
   }
 
-  #keepWithoutRun(result: CaseResult): void {
+  /** Adds a result for which nothing has run as the last attempt of its case, and completes the case. */
+  #completeWithoutRun(result: CaseResult): void {
     const own = { ...result, attempt: (this.#factsOf(nameOf(result)).at(-1)?.own.attempt ?? 0) + 1 };
     this.add(own, { own });
     this.complete(own.caseId, own.axes);
@@ -219,7 +234,7 @@ export class RunRecord {
     this.refuse(definition, axis, { verdict: 'untestable', cause: 'subject-gone', reason });
   }
 
-  /** No further group of cases runs. */
+  /** Records why the subject is gone for good, so that no further group of cases runs. */
   noteGone(reason: string): void {
     this.#goneReason ??= reason;
   }
@@ -239,24 +254,27 @@ export class RunRecord {
     } as const;
     const judgement = judge(definition, trace, this.#options.claims);
     const timing = { startedAt: this.elapsedMs, durationMs: 0, attempt: 1 };
-    this.#keepWithoutRun(
+    this.#completeWithoutRun(
       caseResult({ definition, axis: {}, judgement, evidence: [], timing, counters: {}, run: this.#options }),
     );
   }
 
-  /** For a case that still awaits its repetition, or the restart of its cluster. */
-  #keepUnfinished(attempts: readonly AttemptFacts[]): void {
+  /**
+   * Gives its result to a case that still awaits a repetition or the restart of its cluster, unless its
+   * attempts say nothing, or show no failure and `--continue` must run it again.
+   */
+  #finalizeUnfinished(attempts: readonly AttemptFacts[]): void {
     const result = resultOf(attempts);
     // Only the report of a run with a time limit lists unfinished cases. From any other, `--continue` would take them as complete.
     const isUnlisted = this.#options.signal?.aborted && !this.isTimeUp;
     const runsAgain = this.#running.has(nameOf(result)) && !attempts[0]!.cutOff;
     const isOpen = unremarkable.includes(result.verdict) && (isUnlisted || runsAgain);
-    if (!isVoid(result) && !isOpen) this.#keep(result);
+    if (!isVoid(result) && !isOpen) this.#finalize(result);
   }
 
   /** Ends the record; returns how many cases did not run, and why. */
   close(): NotRun | undefined {
-    for (const attempts of this.#attempts.values()) this.#keepUnfinished([...attempts.values()]);
+    for (const attempts of this.#attempts.values()) this.#finalizeUnfinished([...attempts.values()]);
     this.#isClosed = true;
     const decided = new Set(this.results.map(({ caseId }) => caseId));
     const cases = this.#options.cases.filter(({ id }) => !decided.has(id) || this.#leftOut.has(id)).length;

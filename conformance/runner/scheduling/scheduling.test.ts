@@ -259,7 +259,7 @@ test('an urgent task starts without room once it is preferred', async () => {
   expect(order).toEqual(['failover', 'restart', 'quick']);
 });
 
-test('a later round leaves out what an earlier one is still running on another cluster', async () => {
+test('a later pass leaves out what an earlier one is still running on another cluster', async () => {
   const { cases, gate } = meeting(2, { axes: { value: [1, 2] } });
   const open = (): Subject => ({ ...noting([], gate), openAnother: async () => open() });
   const plan = (all) => [true, false].map((isBrief) => ({ cases: all, isBrief }));

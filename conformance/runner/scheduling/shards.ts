@@ -45,9 +45,10 @@ export function casesOfShard<Case extends CaseOutline>(
   return cases.filter((definition) => mine.has(unitOf(definition)));
 }
 
+/** Returns a key that is equal for cases that must be in one shard because they share faults. */
 const unitOf = (facts: CaseOutline): string =>
   'sharesFaults' in facts && facts.sharesFaults ? clusterKeyOf(facts as CaseDefinition) : facts.id;
 
-/** The same for all shards that belong together. */
+/** Returns a digest of the cases and their durations, which is equal for all shards that belong together. */
 export const planDigest = (cases: readonly CaseOutline[], durations: Durations): string =>
   digest(JSON.stringify(cases.map((each) => [each.id, plannedMs(each, durations)]))).slice(0, 16);

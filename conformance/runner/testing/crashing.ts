@@ -14,7 +14,8 @@ import type {
 import { fromBase64, toBase64 } from '../../driver/subject/perform.ts';
 import { decodeRequest, encodeResponse } from '../../wire/request.ts';
 
-const [endAfterMs, answerAfterMs] = [5, 50];
+const endAfterMs = 5;
+const answerAfterMs = 50;
 const apiKeys = [
   { apiKey: 3, minVersion: 0, maxVersion: 13 },
   { apiKey: 18, minVersion: 0, maxVersion: 4 },
@@ -32,7 +33,7 @@ export interface CrashBehaviour {
   readonly isSlowToEnd?: boolean;
 }
 
-/** The subject. */
+/** Creates a fake broker that crashes on a request that it cannot decode. */
 export function crashingSubject({ lifecycle, once = false, isSlowToEnd = false }: CrashBehaviour): Subject {
   let isAlive = true;
   let isListening = false;
@@ -42,6 +43,7 @@ export function crashingSubject({ lifecycle, once = false, isSlowToEnd = false }
   let ending: NodeJS.Timeout | undefined;
   const answers = new Map<number, Promise<Received>>();
   const waiting = new Set<(received: Received) => void>();
+
   const end = (): void => {
     clearTimeout(ending);
     ending = undefined;
@@ -50,6 +52,7 @@ export function crashingSubject({ lifecycle, once = false, isSlowToEnd = false }
     for (const resolve of waiting) resolve({ closed: true });
     waiting.clear();
   };
+
   const later = (frame: Uint8Array, afterMs: number): Promise<Received> =>
     new Promise((resolve) => {
       waiting.add(resolve);
@@ -72,6 +75,7 @@ export function crashingSubject({ lifecycle, once = false, isSlowToEnd = false }
       return new Promise((resolve) => waiting.add(resolve));
     }
   };
+
   const gone = { error: { code: 'CONNECTION_REFUSED', definite: true, message: 'nobody listens' } };
   const handlers: { [Name in OperationName]?: (args: Operations[Name]['args']) => unknown } = {
     'cluster.start': () => {
@@ -97,6 +101,7 @@ export function crashingSubject({ lifecycle, once = false, isSlowToEnd = false }
     'time.advance': () => ({ ok: {} }),
     'time.now': () => ({ ok: { monotonicMs: performance.now(), wallMs: Date.now() } }),
   };
+
   const call = async <Name extends OperationName>(name: Name, args: Operations[Name]['args']) => {
     const handler = handlers[name] as ((given: typeof args) => unknown) | undefined;
     const unsupported = { feature: name, reason: 'this subject cannot do that' };

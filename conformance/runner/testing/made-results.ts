@@ -22,6 +22,7 @@ interface Circumstances extends Partial<CaseFacts> {
   readonly exchange?: Exchange;
 }
 
+/** Returns the judged result of a case that makes the checks of `act`. */
 export function checked(
   act: (expect: Expect) => unknown,
   { ending, exchange, reached = [], leftOut = [], isAfterFault = false, ...facts }: Circumstances = {},
@@ -43,5 +44,6 @@ export function checked(
   return caseResult({ definition, axis: {}, judgement, evidence: [], timing, counters: {}, leftOut, run });
 }
 
+/** Returns the judged result of a case that makes no check, and has this ending. */
 export const ended = (ending: Ending, more: Circumstances = {}): CaseResult =>
   checked(() => undefined, { checks: ['META-002'], ending, ...more });

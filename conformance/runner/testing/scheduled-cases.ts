@@ -7,7 +7,7 @@ import { crashingSubject } from './crashing.ts';
 
 export const claims = { profiles: ['protocol'], release: '4.3.1' } as const;
 
-/** `gate` holds back each sleep. */
+/** Creates a fake subject that appends its starts and stops to `log`. `gate` holds back each sleep. */
 export function noting(log: string[], gate?: Promise<void>): Subject {
   const inner = crashingSubject({ lifecycle: true });
   const call: Subject['call'] = async (operation, args) => {
@@ -21,6 +21,7 @@ export function noting(log: string[], gate?: Promise<void>): Subject {
   return { ...inner, call };
 }
 
+/** Creates a fake subject whose sleeps return at once, and only advance the returned clock. */
 export function withSkippedSleeps(): { subject: Subject; clock: { nowMs: number } } {
   const inner = noting([]);
   const clock = { nowMs: 0 };
@@ -32,6 +33,7 @@ export function withSkippedSleeps(): { subject: Subject; clock: { nowMs: number 
   return { subject: { ...inner, call }, clock };
 }
 
+/** Defines a case that fails if `body` returns `'wrong'`. */
 export const make = (
   id: string,
   body: (context: CaseContext) => Promise<unknown>,
@@ -46,6 +48,7 @@ export const make = (
     ...more,
   });
 
+/** Runs the cases with default options and a silent listener. */
 export async function runOutcomeOf(
   subject: Subject,
   cases: CaseDefinition[],
@@ -64,6 +67,7 @@ export async function runOutcomeOf(
   return await new Run(options).go();
 }
 
+/** Runs the cases, and returns a sorted line with the name and verdict of each result. */
 export async function verdictsOf(...run: Parameters<typeof runOutcomeOf>): Promise<string[]> {
   const { results } = await runOutcomeOf(...run);
   return results.map(({ caseId, verdict }) => `${caseId.replace('metadata/', '')} ${verdict}`).sort();

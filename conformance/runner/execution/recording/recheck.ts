@@ -36,6 +36,7 @@ const limitMs = 5_000;
 export const recheck: typeof recheckAttempt = async (recorded, ...rest) => {
   const shown = await recheckAttempt(recorded, ...rest);
   if (typeof shown === 'string') return shown;
+
   const {
     reason: _reason,
     ending: _ending,
@@ -51,6 +52,7 @@ export const recheck: typeof recheckAttempt = async (recorded, ...rest) => {
     const again = isVoid(result) ? result : await recheckAttempt({ ...recorded, result }, ...rest);
     attempts.push(typeof again === 'string' ? result : withBlameOf(result, again));
   }
+
   const { readBack } = recorded.result;
   return {
     ...resultOf(attempts.sort((a, b) => a.attempt - b.attempt).map((own) => ({ own }))),
@@ -58,7 +60,11 @@ export const recheck: typeof recheckAttempt = async (recorded, ...rest) => {
   };
 };
 
-/** The record of one case shows neither which case has ended the subject, nor what the run has observed beside it. */
+/**
+ * Copies the ending of a crash, the transient marks and the disturbance from the recorded result to the new
+ * one. The record of one case shows neither which case has ended the subject, nor what the run has observed
+ * beside it.
+ */
 function withBlameOf(recorded: CaseResult, again: CaseResult): CaseResult {
   const { ending, disturbance } = recorded;
   if (ending !== undefined && isGone(again))
@@ -71,6 +77,10 @@ function withBlameOf(recorded: CaseResult, again: CaseResult): CaseResult {
   return { ...again, checks, ...(disturbance && { disturbance }) };
 }
 
+/**
+ * Replays one attempt from its record and judges it anew. Returns its result, or the reason why there is
+ * none.
+ */
 async function recheckAttempt(
   { result, header: ofRun, frames }: RecordedCase,
   definition: CaseDefinition | undefined,
@@ -84,6 +94,7 @@ async function recheckAttempt(
   if (evidence === undefined) return hasRun(result) ? 'the report has no record of them' : 'they did not run';
   const recording = frames.get(evidence.path);
   if (recording === undefined) return 'a file of the evidence is missing';
+
   try {
     // Only one case of a cluster asks for the defaults of its topics; the record does not say which.
     const known = await replayed({ result, header }, definition, recording, true);
@@ -92,6 +103,7 @@ async function recheckAttempt(
         ? known
         : await replayed({ result, header }, definition, recording, false);
     if (replay.missing !== undefined) return 'the case now sends something else';
+
     const { claims } = header.subject;
     const judged = {
       definition,
@@ -110,6 +122,7 @@ async function recheckAttempt(
         : []),
       evidence,
     ]);
+
     const cause = result.ending?.cause;
     // Nor does it show what the runner has seen after the case.
     if (cause === 'not-repeated' || (cause === 'not-read' && !hasFailed(own))) return result;
@@ -124,6 +137,7 @@ async function recheckAttempt(
   }
 }
 
+/** Returns the header with the address, release and mode as which this result was tested. */
 function headerOfCase(header: RecordedCase['header'], { testedAs }: CaseResult): RecordedCase['header'] {
   if (testedAs === undefined) return header;
   const { address, release, mode } = testedAs;
@@ -133,6 +147,7 @@ function headerOfCase(header: RecordedCase['header'], { testedAs }: CaseResult):
 
 type Recorded = Pick<RecordedCase, 'result' | 'header'>;
 
+/** Executes the case against its record in place of a subject. */
 async function replayed(
   { result, header }: Recorded,
   definition: CaseDefinition,
@@ -152,6 +167,7 @@ async function replayed(
   };
 }
 
+/** Builds the result of a replay, with the timing of the recorded attempt. */
 function replayedResult(
   { result, header }: Recorded,
   definition: CaseDefinition,
@@ -174,7 +190,10 @@ function replayedResult(
   });
 }
 
-/** Reports sort the axes; names of topics and random numbers come from their order in the case. */
+/**
+ * Puts axis values into the order in which the case declares them. Reports sort the axes; names of topics and
+ * random numbers come from their order in the case.
+ */
 const inOrder = (axes: AxisValues, definition: CaseDefinition): AxisValues =>
   Object.fromEntries(
     Object.keys({ ...definition.axes, ...definition.optionalAxes }).flatMap((name) =>
@@ -185,7 +204,7 @@ const inOrder = (axes: AxisValues, definition: CaseDefinition): AxisValues =>
 const hasRun = ({ verdict, checks }: CaseResult): boolean =>
   checks.length > 0 || (verdict !== 'untestable' && verdict !== 'inapplicable');
 
-/** The result of a case that cannot be judged again. */
+/** Marks a result that cannot be judged again as untestable. That of a case that never ran stays. */
 export function notRechecked(result: CaseResult, reason: string): CaseResult {
   if (!hasRun(result)) return result;
   const {

@@ -53,6 +53,7 @@ export class Recorder {
   #answers = 0;
   #characters = 0;
 
+  /** Makes `session`, a copy of the given one whose subject records each call. */
   constructor(session: Session, naming: Pick<RecordedSession, 'prefix' | 'tidy'>) {
     const { subject, advertised } = session;
     const { capabilities, clock, waits = {}, knownAs } = subject;
@@ -65,6 +66,7 @@ export class Recorder {
       ...(knownAs && { knownAs }),
       ...naming,
     };
+
     const call: Subject['call'] = async (operation, args) => {
       const entry: RecordedCall = { operation, args };
       this.#keep(entry, args);
@@ -80,6 +82,7 @@ export class Recorder {
         entry.done = this.#answers++;
       }
     };
+
     const { name, version, address } = subject;
     this.session = {
       ...session,
@@ -109,6 +112,7 @@ export class Recorder {
     return gzipSync(lines.join('\n'));
   }
 
+  /** Adds a call to the record, or empties the record once it exceeds its limit. */
   #keep(entry: RecordedCall, args: object): void {
     this.#characters += sizeOf(args);
     if (this.#characters > mostCharacters) this.#calls.length = 0;
@@ -127,12 +131,13 @@ function hasCredential({ operation, args, answer }: RecordedCall): boolean {
   return apisWithCredentials.has(api ?? '') || bytesWithoutSecrets(data) !== data;
 }
 
+/** Returns the fields of a session that a record stores. */
 const dataOf = (session: Session): SessionData =>
   Object.fromEntries(
     Object.entries(session).filter(([name]) => !(made as readonly string[]).includes(name)),
   ) as unknown as SessionData;
 
-/** Only texts are long. */
+/** Estimates the size of a value: the lengths of its strings, and 8 for any other leaf. */
 function sizeOf(value: unknown): number {
   if (typeof value === 'string') return value.length;
   if (typeof value !== 'object' || value === null) return 8;

@@ -81,24 +81,30 @@ export class Replay {
     };
   }
 
+  /**
+   * Returns the recorded answer to an operation when its turn has come. It throws a recorded fault, and if
+   * the record lacks the operation.
+   */
   async #answer(operation: OperationName, args: object): Promise<RecordedCall['answer']> {
     const call = this.#calls.get(keyOf(operation, args))?.shift();
     if (call === undefined && operation in afterTheCase) return { ok: afterTheCase[operation]! };
     if (call === undefined || this.#missing !== undefined) return this.#refuse(operation);
     // The record has no answer because the case ended first: it ends before this one too.
     if (call.done === undefined) return await new Promise(() => undefined);
-    await this.#turnOf(call.done);
+    await this.#awaitTurn(call.done);
     this.#next = Math.max(this.#next, call.done + 1);
     if (call.fault !== undefined) throw new AdapterFault(call.fault);
     return call.answer;
   }
 
+  /** Notes the operation as `missing`, and throws `BadRecording`. */
   #refuse(operation: OperationName): never {
     this.#missing ??= operation;
     throw new BadRecording(`the record has no such ${operation}`);
   }
 
-  async #turnOf(place: number): Promise<void> {
+  /** Waits until the answers before this place have been given, or the replay makes no progress. */
+  async #awaitTurn(place: number): Promise<void> {
     for (let idle = 0, seen = this.#next; this.#next < place && idle < patience; idle++) {
       await new Promise((resolve) => setImmediate(resolve));
       if (seen !== this.#next) [idle, seen] = [0, this.#next];
@@ -106,7 +112,9 @@ export class Replay {
   }
 }
 
-/** Waiting times are no part of what is asked. */
+/**
+ * Returns the key by which a call is found in the record: its operation and arguments, without the timeout.
+ */
 function keyOf(operation: OperationName, args: object): string {
   const { timeoutMs: _, ...rest } = args as { timeoutMs?: number };
   const sorted = Object.entries(rest).sort(([a], [b]) => (a < b ? -1 : 1));

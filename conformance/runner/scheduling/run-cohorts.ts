@@ -1,5 +1,6 @@
 /**
- * Runs destructive cases in rounds with shared faults (shared-faults.ts).
+ * Runs destructive cases in cohorts. A cohort is a set of cases that run at the same time on one cluster,
+ * and share their faults (shared-faults.ts).
  *
  * Shape   a pass is final, and so is a refusal before the first fault. Any other case runs again, alone on a
  *         new cluster, and the record has all its attempts.
@@ -15,17 +16,17 @@ import { FaultRound, type Participant } from './shared-faults.ts';
 
 /** How long cases wait at a fault for the others. */
 const barrierMs = 45_000;
-/** How often a case begins in one round. A preparation takes much less time than a failover. */
+/** How often a case begins in one cohort. A preparation takes much less time than a failover. */
 const mostTries = 4;
 
-export interface RoundParts<Case> {
+export interface CohortParts<Case> {
   readonly host: ClusterHost;
   readonly record: RunRecord;
-  /** The most cases of a round. */
+  /** The most cases of a cohort. */
   readonly size: number;
-  runInRound(planned: Case, participant: Participant): Promise<Case & Suspected>;
+  runInCohort(planned: Case, participant: Participant): Promise<Case & Suspected>;
   runAgain(planned: Case): Promise<Suspected>;
-  /** Also records the result. */
+  /** Runs a case by itself, and records its result. */
   runAlone(planned: Case): Promise<void>;
   /** Like `runAlone`, on another cluster and without waiting for it. Absent if the subject has only one. */
   readonly runElsewhere: ((planned: Case) => void) | undefined;
@@ -34,28 +35,37 @@ export interface RoundParts<Case> {
   leaveOut(planned: readonly Case[], why: string): void;
 }
 
-export async function runInRounds<Case>(planned: readonly Case[], parts: RoundParts<Case>): Promise<void> {
+/**
+ * Runs the cases in cohorts of at most `size`, on a cluster that is renewed when necessary, and then repeats
+ * alone those that did not pass.
+ */
+export async function runInCohorts<Case>(planned: readonly Case[], parts: CohortParts<Case>): Promise<void> {
   const { host, record, size } = parts;
   const queue = [...planned];
   const doubtful: (Case & Suspected)[][] = [];
   let why: string | undefined;
+
   while (queue.length > 1 && why === undefined && record.mayGoOn()) {
-    const round = new FaultRound(host.subject, host.session.deadlines.scaled(barrierMs));
-    const { dismissed, failed, isSpoiled } = await runRound(round, queue.splice(0, size), parts);
+    const barrier = new FaultRound(host.subject, host.session.deadlines.scaled(barrierMs));
+    const { dismissed, failed, isSpoiled } = await runCohort(barrier, queue.splice(0, size), parts);
     queue.push(...dismissed);
     doubtful.push(failed);
     if (queue.length > 0 && isSpoiled) why = await host.replace();
-    else if (queue.length > 0 && !round.isRepaired) why = await host.renew();
+    else if (queue.length > 0 && !barrier.isRepaired) why = await host.renew();
   }
+
   if (queue.length === 1 && why === undefined) await parts.runAlone(queue.pop()!);
   if (why !== undefined) return parts.leaveOut(queue, why);
   for (const failed of doubtful) await repeatAlone(failed, parts);
 }
 
-/** Repeats the cases that did not pass in one round. Where that is impossible, the record has their first attempts. */
+/**
+ * Repeats the cases that did not pass in one cohort, each on a new cluster. Where that is impossible, the
+ * record has their first attempts.
+ */
 async function repeatAlone<Case>(
   failed: readonly (Case & Suspected)[],
-  { host, record, runAgain }: RoundParts<Case>,
+  { host, record, runAgain }: CohortParts<Case>,
 ): Promise<void> {
   const crashed = failed.filter(({ result }) => result.verdict === 'crash');
   const afterCrash: CaseResult[] = [];
@@ -65,28 +75,34 @@ async function repeatAlone<Case>(
     if (crashed.includes(each)) afterCrash.push(result);
     else record.complete(result.caseId, result.axes);
   }
+
   const isCauseFound = afterCrash.some(({ verdict }) => verdict === 'crash');
   record.addSharedEnd(crashed, isCauseFound ? 'ended' : 'survived');
   for (const result of afterCrash) record.complete(result.caseId, result.axes);
 }
 
-/** Records the results that count, and returns the other cases. */
-async function runRound<Case>(
-  round: FaultRound,
+/**
+ * Runs the cases together with shared faults, and completes those whose results are final. Returns the
+ * dismissed and failed ones that were not sent to another cluster.
+ */
+async function runCohort<Case>(
+  barrier: FaultRound,
   cases: readonly Case[],
-  { record, runInRound, runElsewhere, postpone }: RoundParts<Case>,
+  { record, runInCohort, runElsewhere, postpone }: CohortParts<Case>,
 ): Promise<{ dismissed: Case[]; failed: (Case & Suspected)[]; isSpoiled: boolean }> {
   const repeatElsewhere = postpone ?? runElsewhere;
   let isSpoiled = false;
   const dismissed: Case[] = [];
   const failed: (Case & Suspected)[] = [];
-  const participants = cases.map(() => round.join());
+  const participants = cases.map(() => barrier.join());
+
   const run = async (planned: Case, participant: Participant, tries = 1): Promise<void> => {
-    const attempted = await runInRound(planned, participant);
+    const attempted = await runInCohort(planned, participant);
     const { result } = attempted;
-    const next = participant.mayRejoin && tries < mostTries ? round.join() : undefined;
-    round.leave(participant);
+    const next = participant.mayRejoin && tries < mostTries ? barrier.join() : undefined;
+    barrier.leave(participant);
     if (next) return await run(planned, next, tries + 1);
+
     const isUnaffected = !participant.hasMetFault && isRefusal(result);
     if (participant.isLate && repeatElsewhere) repeatElsewhere(planned);
     else if (participant.isDismissed) dismissed.push(planned);
@@ -97,6 +113,7 @@ async function runRound<Case>(
       else failed.push(attempted);
     }
   };
+
   await Promise.all(cases.map(async (planned, at) => await run(planned, participants[at]!)));
   // The run may end before the repetitions.
   const crashed = failed.filter(({ result }) => result.verdict === 'crash');
@@ -104,5 +121,6 @@ async function runRound<Case>(
   return { dismissed, failed, isSpoiled };
 }
 
+/** Whether the case was skipped for a reason that other cases cannot have caused. */
 const isRefusal = (result: CaseResult): boolean =>
   result.verdict === 'inapplicable' || (result.verdict === 'untestable' && !isCrowded(result));
