@@ -5,7 +5,7 @@ import { harmless } from '../wire/harmless.ts';
 import { type FindingLine, linesOf, testsText } from './finding-text.ts';
 import type { Finding } from './findings.ts';
 import { colourOf, paint, paragraph, type Screen } from './terminal.ts';
-import { verdictWords } from './verdict-words.ts';
+import { verdictText } from './verdict-words.ts';
 
 export const detailed = 5;
 const listed = 10;
@@ -59,7 +59,7 @@ export function headOf(
   screen: Screen,
   lines: number,
 ): string {
-  const kind = verdict === 'fail' ? '' : `${verdictWords[verdict]}: `;
+  const kind = verdict === 'fail' ? '' : `${verdictText(verdict, first?.id)}: `;
   // Different crashes can print the same panic.
   const place = verdict === 'crash' && first && first.id !== title ? `${first.id}: ` : '';
   const text = harmless(`${kind}${place}${requirement ? `${requirement} ` : ''}${title}`);

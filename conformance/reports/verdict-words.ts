@@ -1,5 +1,6 @@
 /** Verdicts and totals in the words of a test runner. A test is a case with one value for each of its parameters. */
 import { hasFailed, isNoteworthy } from '../attempts.ts';
+import { isOwnCase } from '../case.ts';
 import type { CaseResult, Verdict } from '../result.ts';
 import type { FeatureResult } from '../verdict/assessment.ts';
 import { isKnownFailure } from '../verdict/exit-code.ts';
@@ -18,6 +19,10 @@ export const verdictWords: Readonly<Record<Verdict | 'breaks', string>> = {
   'kit-fault': 'bug in ktck',
   breaks: 'breaks clients',
 };
+
+/** The verdict of this case in words. An exception in a case of `--cases` is not a bug in ktck. */
+export const verdictText = (verdict: keyof typeof verdictWords, caseId = ''): string =>
+  verdict === 'kit-fault' && isOwnCase(caseId) ? 'error in your case' : verdictWords[verdict];
 
 const outcomes = [
   'failed',

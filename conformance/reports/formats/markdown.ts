@@ -15,7 +15,7 @@ import { type Finding, findingsOf } from '../findings.ts';
 import { evidenceLines, faultsIn, faultTitle, violatedBy } from '../known-faults.ts';
 import { leftOutText, selectionText } from '../not-run.ts';
 import { statementOf } from '../statement.ts';
-import { verdictWords } from '../verdict-words.ts';
+import { verdictText } from '../verdict-words.ts';
 import { type Entry, entriesOf } from './entries.ts';
 import { featureLines, statementLines } from './markdown-statement.ts';
 import { code, tableRow as row } from './markdown-text.ts';
@@ -117,7 +117,7 @@ function findingOf(finding: Finding): string {
     .flat()
     .map(({ label, text }) => `   - ${label}: ${code(text)}`);
   return [
-    `1. **${verdictWords[verdict]}** ${name}${tests && ` (${code(tests)})`}`,
+    `1. **${verdictText(verdict, finding.cases[0]?.id)}** ${name}${tests && ` (${code(tests)})`}`,
     ...lines,
     ...accountOf(finding),
   ].join('\n');
@@ -133,4 +133,4 @@ function accountOf({ account = [] }: Finding): string[] {
 }
 
 const failureOf = ({ name, verdict, message }: Entry): string =>
-  `- **${verdictWords[verdict]}** ${code(name)}: ${code(message ?? '')}`;
+  `- **${verdictText(verdict, name)}** ${code(name)}: ${code(message ?? '')}`;
