@@ -10,6 +10,7 @@ import type { Limitation } from '../../conformance/mutants/messages/limitation.t
 import { loadCases } from '../../conformance/runner/suite.ts';
 import independentEntries from '../../conformance/suites/protocol/independent-entries.case.ts';
 import { fieldStates } from '../../conformance/testkit/requests/field-states.ts';
+import { replicaFieldStates } from '../../conformance/testkit/requests/replica-field-states.ts';
 import {
   entryCounts,
   variedFields,
@@ -33,20 +34,38 @@ const notVaried = {
   'limits the time or the size of the whole response':
     /\.(timeoutMs|maxWaitMs|minBytes|maxBytes|responsePartitionLimit|cursor)$/,
   'says whose entries they are, as in protocol/independent-entries':
-    /\.(groupId|transactionalId|producerId|producerEpoch)$/,
+    /\.(groupId|transactionalId|producerId)$/,
   'belongs to a fetch session, whose cases have several partitions': /^Fetch\.session/,
   'is sent by other nodes': /\.(replicaId|replicaState|clusterId)$/,
   'is in no version that has the list': /^(FindCoordinator\.key|LeaveGroup\.memberId)$/,
-  'changes a result only with several replicas': /\.(rackId|electionType|allowReplicationFactorChange)$/,
-  'changes a result only when offsets expire': /\.retentionTimeMs$/,
 };
 
-const varied = Object.entries(fieldStates).flatMap(([request, { api, versions, values }]) =>
-  variedFields(api, versions[1], values).map(([field, value]) => ({ request, api, field, value })),
+/** Fields that need broker settings or change the cluster, with the case that sends several entries. */
+const inOwnCase = [
+  ['Fetch', 'rackId', 'FET-034', 'fetch/closest-replica'],
+  ['OffsetCommit', 'retentionTimeMs', 'GOF-010', 'committed-offsets/expiry'],
+  ['UpdateFeatures', 'validateOnly', 'FEA-003', 'metadata-snapshots/features'],
+];
+
+test.each(inOwnCase)('%s without %s for several entries violates %s', limits, async (api, field, req, id) => {
+  const definition = wholeRequestFields(api).find(({ key }) => key === field);
+  const request = (sent) =>
+    entryCounts(sent.body)[0] > 1
+      ? { ...sent, body: { ...sent.body, [field]: defaultOf(definition, sent.version) } }
+      : sent;
+  await expectViolated(req, id, {}, { apis: [api], request });
+});
+
+const varied = Object.entries({ ...fieldStates, ...replicaFieldStates }).flatMap(
+  ([request, { api, versions, values }]) =>
+    variedFields(api, versions[1], values).map(([field, value]) => ({ request, api, field, value })),
 );
 
 test('each field beside a list of entries is varied, or has a reason', () => {
-  const covered = varied.map(({ api, field }) => `${api}.${field}`);
+  const covered = [
+    ...varied.map(({ api, field }) => `${api}.${field}`),
+    ...inOwnCase.map(([api, field]) => `${api}.${field}`),
+  ];
   const open = independentEntries.axes.api
     .flatMap((api) => wholeRequestFields(api).map(({ key }) => `${api}.${key}`))
     .filter((name) => !covered.includes(name) && !Object.values(notVaried).some((names) => names.test(name)));
@@ -54,6 +73,8 @@ test('each field beside a list of entries is varied, or has a reason', () => {
 });
 
 const levels = {
+  ElectLeaders: 2,
+  AlterPartitionReassignments: 2,
   Produce: 2,
   Fetch: 2,
   ListOffsets: 2,
@@ -79,10 +100,10 @@ test.each(everyNth(3, dropped))(
     const { request, api, field, value, level } = row;
     const definition = wholeRequestFields(api).find(({ key }) => key === field);
     // The values with which the request is accepted, where these are not the defaults.
-    const accepted = { acks: -1, generationId: 1, generationIdOrMemberEpoch: 1 };
+    const accepted = { acks: -1, producerEpoch: 1, generationId: 1, generationIdOrMemberEpoch: 1 };
     await expectViolated(
       'RSP-022',
-      'protocol/whole-request-fields',
+      `protocol/whole-request-fields${request in replicaFieldStates ? '-with-replicas' : ''}`,
       { request: [request] },
       {
         apis: [api, 'SyncGroup'],

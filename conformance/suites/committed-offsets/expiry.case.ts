@@ -17,7 +17,9 @@ export default defineCase({
   async run(context) {
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
+    const other = topicName('other');
     await client.createTopic(topic);
+    await client.createTopic(other, { partitions: 2 });
     const read = await findGroup(context, 'read');
     const protocols = [{ name: 'range', metadata: subscription(topic) }];
     const [staying] = await read.stable({ protocols, sessionTimeoutMs: 600_000 });
@@ -39,10 +41,21 @@ export default defineCase({
     const version = client.version('OffsetCommit', lastWithRetentionTime);
     const short = await findGroup(context, 'short');
     const committedAt = await seconds();
-    await storeOffsets(client, short.id, [{ topic, offset: 3n }], version, { retentionTimeMs: 5_000n });
+    // The retention time holds for each entry of the request.
+    const entries = [
+      { topic: other, partition: 0, offset: 3n },
+      { topic: other, partition: 1, offset: 3n },
+      { topic, partition: 0, offset: 3n },
+    ];
+    await storeOffsets(client, short.id, entries, version, { retentionTimeMs: 5_000n });
     const offsetOf = async (group: string) => (await fetchOffset(client, group, topic)).committedOffset;
     expect('GOF-010', await offsetOf(short.id), 'offset with a retention time of 5 seconds').equals(3n);
 
+    const hasExpired = async (group: string): Promise<boolean> => {
+      for (const { topic: name, partition } of entries)
+        if ((await fetchOffset(client, group, name, { partition })).committedOffset !== -1n) return false;
+      return true;
+    };
     const gone = new Map<string, number>();
     const since = [
       [left.id, leftAt],
@@ -57,7 +70,7 @@ export default defineCase({
         isRenewed = true;
       }
       for (const [id, began] of since)
-        if (!gone.has(id) && (await offsetOf(id)) === -1n) gone.set(id, (await seconds()) - began);
+        if (!gone.has(id) && (await hasExpired(id))) gone.set(id, (await seconds()) - began);
     }
     expect('GOF-010', gone.get(short.id), 'seconds until this offset had expired', 'duration').holds(
       (after: number | undefined) => after !== undefined && after >= 3 && after < 50,

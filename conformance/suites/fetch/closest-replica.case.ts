@@ -1,12 +1,35 @@
-import { defineCase } from '../../case.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import { rowsOf } from '../../driver/client/destinations.ts';
 import { preparation } from '../../driver/waits.ts';
 import { requireEffectiveCuts } from '../../testkit/cluster/held-followers.ts';
 import { brokersOf } from '../../testkit/cluster/metadata.ts';
 import { eventualPartition, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
+import { combinedRequests, singleRequests } from '../../testkit/requests/request-fields.ts';
 
 /** Two of the brokers are in the same rack. */
 const racks = ['a', 'b', 'a'];
+
+/** Expects the follower in rack b as the preferred replica of each partition, in requests with several. */
+async function expectForEachPartition(context: CaseContext, follower: number): Promise<void> {
+  const { client, cluster, expect, topicName } = context;
+  const partitions = [0, 1].map((partition) => ({ partition, fetchOffset: 0n, partitionMaxBytes: 1_024 }));
+  const topics = [topicName('t1'), topicName('t2')].map((topic) => ({ topic, partitions }));
+  for (const { topic } of topics) await client.createTopic(topic, { partitions: 2, replicas: cluster.nodes });
+
+  for (const request of combinedRequests({ topics, replicaId: -1, rackId: 'b' })) {
+    const preferred = await client.eventually(
+      async () => {
+        const { responses } = await client.call('Fetch', client.version('Fetch', 12), request);
+        return responses.flatMap((each) => rowsOf(each.partitions).map((row) => row.preferredReadReplica));
+      },
+      (found) => found.every((replica) => replica === follower),
+    );
+    expect('FET-034', preferred, 'preferred replicas of several partitions')
+      .equals(singleRequests(request).map(() => follower))
+      .orStop();
+  }
+}
 
 export default defineCase({
   id: 'fetch/closest-replica',
@@ -66,6 +89,7 @@ export default defineCase({
       false,
     ]);
     evidence('sent');
+    if (sent[0] === follower) await expectForEachPartition(context, follower);
 
     await cluster.cut(leader, follower);
     await producer.write(1, 'b');

@@ -24,6 +24,35 @@ async function featuresOf({ client }: Pick<CaseContext, 'client'>): Promise<Feat
   };
 }
 
+/** Validates a downgrade of all enabled features in one request, which must lower none of them. */
+async function expectJointValidation(
+  { client, expect }: CaseContext,
+  finalized: Features['finalized'],
+): Promise<void> {
+  const enabled = switchable.filter((name) => (finalized.get(name) ?? 0) > 0);
+  const validate = async (features: readonly string[], lowerBy: number) =>
+    await client.call('UpdateFeatures', client.version('UpdateFeatures', 2), {
+      timeoutMs: 30_000,
+      validateOnly: true,
+      featureUpdates: features.map((feature) => ({
+        feature,
+        maxVersionLevel: finalized.get(feature)! - lowerBy,
+        upgradeType: safeDowngrade,
+      })),
+    });
+
+  const joint = await validate(enabled, 1);
+  if (joint.errorCode !== 0) return;
+
+  // The controller would refuse the former level as a higher one if it had lowered the feature.
+  for (const feature of enabled) {
+    const { errorCode } = await validate([feature], 0);
+    expect('FEA-003.2', errorCode, `error code for the level of ${feature} after a joint validation`)
+      .isError('NONE')
+      .orStop();
+  }
+}
+
 export default defineCase({
   id: 'metadata-snapshots/features',
   why: 'A level determines which records and requests all nodes use, so each of them must support it.',
@@ -93,6 +122,8 @@ export default defineCase({
     )
       .isError('NONE')
       .orStop();
+
+    await expectJointValidation(context, finalized);
 
     const before = await featuresOf(context);
     expect(

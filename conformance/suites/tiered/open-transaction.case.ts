@@ -29,7 +29,13 @@ export default defineCase({
     if (boundaryOf(context) === 'visible') await topic.untilOffset(special.latestTiered, stable);
     expect('TIR-007', await topic.offset(special.latestTiered), 'highest copied offset').equals(stable);
     const others = (await topic.read()).filter(({ offset }) => offset !== open);
-    expectRows(context, 'TIR-008', 'the records while the transaction is open', others, topic.written());
+    expectRows(
+      context,
+      'TIR-008',
+      'the records while the transaction is open',
+      others,
+      topic.written(),
+    ).orStop();
 
     const { lastStableOffset } = await topic.fetch(0n, { isolationLevel: 1 });
     expect('TIR-021.1', lastStableOffset, 'last stable offset of a Fetch at offset 0').equals(open);

@@ -2,6 +2,7 @@
  * For each API with fields beside its list: a state in which these fields change the result, and a request
  * with two entries at each level. With the varied values no request changes the state.
  */
+import { UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { nonAsciiId } from '../../driver/client/ids.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
@@ -39,8 +40,8 @@ export interface FieldState {
   readonly values?: Tree;
   /** The fields of the response that depend on them, besides the error codes. */
   readonly shownIn?: readonly string[];
-  /** Its request names topics that do not exist. */
-  readonly hasUnknownTopics?: boolean;
+  /** A retriable error that is the final result in this state. */
+  readonly lastingError?: number;
   prepare(context: CaseContext): Promise<PreparedRequest>;
 }
 
@@ -192,7 +193,7 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
   'Metadata-unknown': {
     api: 'Metadata',
     versions: [4, 13],
-    hasUnknownTopics: true,
+    lastingError: UNKNOWN_TOPIC_OR_PARTITION,
     async prepare(context) {
       const names = twoNames(context, 'missing');
       return {
@@ -321,11 +322,19 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
     api: 'TxnOffsetCommit',
     versions: [3, 4],
     alsoNeeds: { ...groupApis, ...offsetTransactionApis },
-    values: { generationId: 1_000, memberId: 'ktck-nobody', groupInstanceId: 'ktck-nobody' },
+    values: {
+      producerEpoch: 0,
+      generationId: 1_000,
+      memberId: 'ktck-nobody',
+      groupInstanceId: 'ktck-nobody',
+    },
     async prepare(context) {
       const { body } = await commitOfMember(context, 'generationId');
       const producer = await lastingProducer(context);
+      // After a second initialisation and a commit, both coordinators know that epoch 0 is fenced.
+      await producer.init();
       await producer.addOffsets(String(body.groupId));
+      await producer.commitOffsets(String(body.groupId), commitsOf(twoNames(context, 't')));
       const { transactionalId, producerId, producerEpoch } = producer;
       return { body: { ...body, transactionalId, producerId, producerEpoch } };
     },
