@@ -46,3 +46,13 @@ test('a client that keeps waiting lets timers run', async () => {
   for (let left = 1_000_000; left > 0 && !hasFired; left--) await subject.call('time.advance', { ms: 0 });
   expect(hasFired).toBe(true);
 });
+
+test.each(['clean', 'kill'])('a paused node stops (%s) and starts again', async (how) => {
+  const subject = await openSimulated({ release: '4.3.1' });
+  await subject.call('cluster.start', { nodes: 1, config: {} });
+  await subject.call('node.pause', { node: 1 });
+
+  expect(await subject.call('node.stop', { node: 1, how })).toHaveProperty('ok');
+  expect(await subject.call('node.start', { node: 1 })).toHaveProperty('ok');
+  await subject.stop();
+});

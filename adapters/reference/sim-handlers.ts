@@ -134,6 +134,8 @@ export function simHandlers(
       return {};
     },
     'node.stop': async ({ node, how, powerLoss }) => {
+      // A paused node would never finish a clean stop, and its next process is not paused.
+      here().node(node).paused = false;
       here().stopNode(node, how);
       if (powerLoss)
         here()
