@@ -144,7 +144,14 @@ async function checkUnchanged(draw, { run, diff, folder, baseline }) {
 async function checkChanged(draw, { first, run, diff, folder, baseline }) {
   const known = symptomsIn(first.cases);
   const passed = new Set(first.cases.filter(({ verdict }) => verdict === 'pass').map(nameOf));
-  const telling = run.cases.filter((each) => hasFailed(each) || passed.has(nameOf(each)));
+  // Without the removed bug, a random history goes on and may meet a bug that its siblings have shown.
+  const showsOldBug = (result) =>
+    draw.change === 'removed' &&
+    result.isDrawn &&
+    first.cases.some((each) => each.caseId === result.caseId && hasFailed(each));
+  const telling = run.cases.filter(
+    (each) => (hasFailed(each) || passed.has(nameOf(each))) && !showsOldBug(each),
+  );
   const added = symptomsIn(telling).filter((each) => !known.includes(each));
   if (added.length > 0) expect([1, 2], `${added}\n${run.text}`).toContain(run.exitCode);
 
