@@ -18,6 +18,9 @@ const smoke = 'tests/smoke/*.test.ts';
 /** Node.js runs the sources as they are, and a worker keeps what it has loaded and compiled for the next file. */
 const native = { experimental: { viteModuleRunner: false, nodeLoader: false }, isolate: false };
 
+/** kafkajs sets a timer with a negative delay whenever a connection is not throttled. */
+const withoutTimerWarning = '--disable-warning=TimeoutNegativeWarning';
+
 const slowest = [
   'subjects/clients.',
   'subjects/reference.',
@@ -61,7 +64,10 @@ export default defineConfig({
     unstubEnvs: true,
     restoreMocks: true,
     projects: [
-      { extends: true, test: { name: 'smoke', include: [smoke], ...native } },
+      {
+        extends: true,
+        test: { name: 'smoke', include: [smoke], execArgv: [withoutTimerWarning], ...native },
+      },
       {
         extends: true,
         test: { name: 'unit', include: [`${folders}/**/*.test.ts`], exclude: [long, smoke], ...native },
