@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
-import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { dataOf, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import { Writer } from './writer.ts';
 
@@ -28,10 +28,15 @@ export default defineCase({
     }
 
     for (const name of ['after the first cleaning', 'after the second cleaning']) {
-      table.expectWhole(
-        await table.cleanRound('CMP-006', rowsOf(12, 1, name, 'b'), `remaining offsets ${name}`),
-        name,
+      const cleaned = await table.cleanRound(
+        'CMP-006',
+        rowsOf(12, 1, name, 'b'),
+        `remaining offsets ${name}`,
       );
+      table.expectWhole(cleaned, name);
+      // The loss has been reported. In the remaining log, a marker may follow the records of another transaction.
+      if (dataOf(cleaned).length < table.survivingOffsets.length) return;
+
       const found = (await committedIn(client, table.topic)).map(({ offset }) => offset);
       expect('CMP-006', found, `offsets for a read_committed consumer ${name}`, 'cleaned-log').equals(
         table.survivingOffsets,
