@@ -33,6 +33,7 @@ export interface AclZnode {
   readonly version: number | undefined;
 }
 
+/** Lists the resource patterns that have an ACL znode. */
 export function* storedPatterns(): Steps<ResourcePattern[]> {
   const answers = yield* askAll(
     ACL_FOLDERS.map((folder) => ({ op: 'getChildren', path: aclFolderPath(folder) }) as const),
@@ -42,6 +43,7 @@ export function* storedPatterns(): Steps<ResourcePattern[]> {
   );
 }
 
+/** Reads the ACLs and the znode version of each pattern. A pattern without a znode has no ACLs. */
 export function* readAclZnodes(patterns: readonly ResourcePattern[]): Steps<AclZnode[]> {
   const answers = yield* askAll(
     patterns.map((pattern) => ({ op: 'getData', path: aclPath(pattern) }) as const),
@@ -71,6 +73,7 @@ export function aclWrite(
     : { op: 'setData', path, data: encodeAcls(acls), version };
 }
 
+/** Whether the data of a write exceeds the size limit of a znode. */
 export const isTooLarge = (write: ZkWrite): boolean =>
   write.op !== 'delete' && (write.data?.length ?? 0) > MAX_ZNODE_BYTES;
 
@@ -91,17 +94,22 @@ function* migrationFence(): Steps<readonly ZkCheck[] | undefined> {
     : [{ op: 'check', path: CONTROLLER_EPOCH_PATH, version: epoch.stat.version }];
 }
 
-/** Adds and removes ACLs of one pattern. */
+/**
+ * Adds and removes ACLs of one pattern, and notifies all brokers. It retries after a conflict with another
+ * writer.
+ */
 export function* changeAcls(
   pattern: ResourcePattern,
   { added = [], removed = [] }: { readonly added?: readonly Acl[]; readonly removed?: readonly Acl[] },
 ): Steps<AclResult> {
   if (!isZnodeName(pattern.resourceName))
     return topicFault(errorCodes.INVALID_REQUEST, 'ZooKeeper cannot store a resource with this name.');
+
   for (let attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
     const fence = yield* migrationFence();
     if (fence === undefined)
       return topicFault(errorCodes.NOT_CONTROLLER, 'ACLs are now managed by the KRaft controllers.');
+
     const [znode] = yield* readAclZnodes([pattern]);
     const acls = new Map([...znode!.acls, ...added].map((acl) => [aclKey(acl), acl]));
     for (const acl of removed) acls.delete(aclKey(acl));
@@ -111,6 +119,7 @@ export function* changeAcls(
         errorCodes.INVALID_REQUEST,
         `The ACLs of a resource must not exceed ${MAX_ZNODE_BYTES} bytes.`,
       );
+
     // The notification is written with the change, so that no broker misses a change whose writer has crashed.
     const answer =
       write && (yield* ask({ op: 'multi', operations: [...fence, write, aclNotification(pattern)] }));
@@ -120,6 +129,7 @@ export function* changeAcls(
   return topicFault(errorCodes.UNKNOWN_SERVER_ERROR, `The ACLs cannot be written to ${aclPath(pattern)}.`);
 }
 
+/** The write that notifies all brokers of a change in the ACLs of a pattern. */
 export const aclNotification = (pattern: ResourcePattern): ZkWrite => ({
   op: 'create',
   ...aclChange(pattern),

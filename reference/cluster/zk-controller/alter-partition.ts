@@ -31,7 +31,11 @@ interface Change {
   readonly verdict: number | LeaderAndIsr | undefined;
 }
 
-/** @requirement STM-006 */
+/**
+ * Validates and stores the ISRs that a leader proposes, responds, and then completes the reassignments that
+ * are now in sync.
+ * @requirement STM-006
+ */
 export function* alterPartitions(
   control: Control,
   request: Request,
@@ -44,6 +48,7 @@ export function* alterPartitions(
     respond({ errorCode: errorCodes.STALE_BROKER_EPOCH });
     return;
   }
+
   const topics = request.topics.map(({ topicId, topicName, partitions }) => ({
     topicId,
     topicName,
@@ -53,23 +58,27 @@ export function* alterPartitions(
       const isUnknownId = version >= 2 && topic === undefined;
       const verdict = isUnknownId
         ? errorCodes.UNKNOWN_TOPIC_ID
-        : judge(control, request.brokerId, wanted, partition, version);
+        : decidePartition(control, request.brokerId, wanted, partition, version);
       return { number: wanted.partitionIndex, partition, verdict };
     }),
   }));
+
   const changes = topics.flatMap((topic) => topic.changes);
-  yield* write(control, changes);
+  yield* storeChanges(control, changes);
+
   const results = topics.map(({ topicId, topicName, changes }) => ({
     topicId,
     topicName,
     partitions: changes.map(resultOf),
   }));
   respond({ errorCode: errorCodes.NONE, topics: results });
+
   for (const change of changes)
     if (resultOf(change).errorCode === errorCodes.NONE) yield* completeIfInSync(control, change.partition!);
 }
 
-function* write(control: Control, changes: readonly Change[]): Steps<void> {
+/** Writes the accepted states to their znodes, reads them back, and sends UpdateMetadata to all brokers. */
+function* storeChanges(control: Control, changes: readonly Change[]): Steps<void> {
   const states = new Map(
     changes.flatMap(({ partition, verdict }) =>
       partition !== undefined && typeof verdict === 'object' ? [[partition, verdict]] : [],
@@ -82,12 +91,19 @@ function* write(control: Control, changes: readonly Change[]): Steps<void> {
   batch.send();
 }
 
-/** A write that was retried after a connection loss may report a conflict with itself. The znode shows whether it was applied. */
+/**
+ * Whether the stored state has the wanted leader epoch, ISR and recovery state. This shows whether a write
+ * was applied: one that was retried after a connection loss may report a conflict with itself.
+ */
 const isStored = (wanted: LeaderAndIsr, stored: LeaderAndIsr): boolean =>
   wanted.leaderEpoch === stored.leaderEpoch && // STM-036
   wanted.isRecovering === stored.isRecovering &&
   isSameList(wanted.isr, stored.isr);
 
+/**
+ * The response for one partition: its error, or its current state. An accepted state that was not stored
+ * gives INVALID_UPDATE_VERSION.
+ */
 function resultOf({ number: partitionIndex, partition, verdict }: Change) {
   if (typeof verdict === 'number') return { partitionIndex, errorCode: verdict };
   if (verdict !== undefined && !isStored(verdict, partition!.leaderAndIsr!))
@@ -105,7 +121,11 @@ function resultOf({ number: partitionIndex, partition, verdict }: Change) {
   };
 }
 
-function judge(
+/**
+ * Validates the proposal for one partition. Returns an error code, the state to write, or `undefined` if the
+ * partition has that state already.
+ */
+function decidePartition(
   { cluster }: Control,
   sender: number,
   wanted: RequestedPartition,
@@ -114,12 +134,14 @@ function judge(
 ): Change['verdict'] {
   const known = partition?.leaderAndIsr;
   if (known === undefined) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
+
   const isr = version >= 3 ? wanted.newIsrWithEpochs.map(({ brokerId }) => brokerId) : wanted.newIsr;
   const isRecovering = wanted.leaderRecoveryState === 1;
   const byPartition = fenced('AlterPartition.partitionEpoch', wanted.partitionEpoch, known.partitionEpoch);
   const byLeader = fenced('AlterPartition.leaderEpoch', wanted.leaderEpoch, known.leaderEpoch);
   if (byPartition === 'NOT_CONTROLLER') return errorCodes.NOT_CONTROLLER;
   if (byLeader !== 'NONE') return errorCodes[byLeader];
+
   if (known.leader !== sender) return errorCodes.INVALID_REQUEST;
   if (isSameList(isr, known.isr) && isRecovering === known.isRecovering) return undefined; // STM-018
   if (byPartition !== 'NONE') return errorCodes[byPartition];

@@ -22,6 +22,10 @@ import { changeSettings, type SettingsChange } from './write-settings.ts';
 
 const DONE = topicFault(errorCodes.NONE, null);
 
+/**
+ * Validates a change of the settings of one topic or broker, and writes it to ZooKeeper unless `validateOnly`
+ * is set. The result has the code NONE on success.
+ */
 export function* alterSettings(
   configs: TopicConfigs,
   change: ResourceChange,
@@ -32,6 +36,7 @@ export function* alterSettings(
   const name = !isTopic && change.name === '' ? DEFAULT_ENTITY : change.name;
   const unknown = isTopic ? yield* topicFaultOf(name) : undefined;
   if (unknown !== undefined) return unknown;
+
   const decide: SettingsChange = (before) => {
     const settings = changedSettings(before, change, configs.release);
     if (isConfigError(settings)) return topicFault(settings.error, settings.message);
@@ -45,7 +50,8 @@ export function* alterSettings(
 }
 
 /**
- * Every client of ZooKeeper can read the settings. OURS: with `password.encoder.secret` Kafka stores passwords encrypted.
+ * Returns INVALID_CONFIG if the change sets a password. Every client of ZooKeeper can read the settings.
+ * OURS: with `password.encoder.secret` Kafka stores passwords encrypted.
  * @requirement CFG-046
  */
 function passwordFault(
@@ -57,6 +63,7 @@ function passwordFault(
   return password && topicFault(errorCodes.INVALID_CONFIG, `Cannot update ${password.name}: ${reason}.`);
 }
 
+/** Returns an error if the topic name is invalid, or the topic has no znode. */
 function* topicFaultOf(name: string): Steps<TopicFault | undefined> {
   if (name === '') return topicFault(errorCodes.INVALID_REQUEST, 'Default topic resources are not allowed.');
   const reason = topicNameFault(name);

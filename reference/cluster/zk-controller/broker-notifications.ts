@@ -28,6 +28,7 @@ interface Notification {
   readonly data: Uint8Array;
 }
 
+/** Reads the children of a znode in the order of their names, and watches for new ones. */
 function* readNotifications(parent: string): Steps<readonly Notification[]> {
   const listed = yield* ask({ op: 'getChildren', path: parent, watch: true });
   const paths = isZkFailure(listed) ? [] : listed.children.map((child) => `${parent}/${child}`).sort();
@@ -37,12 +38,16 @@ function* readNotifications(parent: string): Steps<readonly Notification[]> {
   );
 }
 
-/** Brokers before 2.7 write the state znode themselves, and report it later. */
+/**
+ * Processes and deletes the notifications of ISR changes: reloads these partitions, sends UpdateMetadata, and
+ * completes reassignments. Brokers before 2.7 write the state znode themselves, and report it in this way.
+ */
 export function* learnIsrs(control: Control): Steps<void> {
   const { cluster } = control;
   const notifications = yield* readNotifications(ISR_CHANGES_PATH);
   const named = notifications.flatMap(({ data }) => decodePartitions(data) ?? []);
   const partitions = [...new Set(named.flatMap((one) => cluster.partition(one.topic, one.partition) ?? []))];
+
   if (partitions.length > 0) {
     yield* refreshStates(control, partitions);
     const batch = new ControlBatch(control);
@@ -50,13 +55,18 @@ export function* learnIsrs(control: Control): Steps<void> {
     batch.send();
     for (const partition of partitions) yield* completeIfInSync(control, partition);
   }
+
   yield* deleteAll(
     control,
     notifications.map(({ path }) => path),
   );
 }
 
-/** The answers to LeaderAndIsr then show which replicas are lost. @requirement FAI-008 */
+/**
+ * Sends LeaderAndIsr for all replicas of the brokers that have reported a failed log directory, and deletes
+ * the notifications. The responses then show which replicas are lost.
+ * @requirement FAI-008
+ */
 export function* probeLogDirs(control: Control): Steps<void> {
   const notifications = yield* readNotifications(LOG_DIR_EVENTS_PATH);
   const brokers = new Set(notifications.flatMap(({ data }) => decodeLogDirEvent(data) ?? []));
@@ -71,7 +81,11 @@ export function* probeLogDirs(control: Control): Steps<void> {
   );
 }
 
-/** @requirement CTL-004 */
+/**
+ * Updates the failed replicas of a broker from its LeaderAndIsr response, and takes those with a new storage
+ * error offline.
+ * @requirement CTL-004
+ */
 export function* learnFailedReplicas(
   control: Control,
   brokerId: number,
@@ -79,6 +93,7 @@ export function* learnFailedReplicas(
 ): Steps<void> {
   const { cluster } = control;
   if (answer.errorCode !== errorCodes.NONE) return;
+
   const before = cluster.failedReplicas.get(brokerId) ?? new Set();
   const failed = new Set(before);
   for (const { partition, errorCode } of resultsOf(control, answer)) {
@@ -86,6 +101,7 @@ export function* learnFailedReplicas(
     else if (errorCode === errorCodes.NONE) failed.delete(partition);
   }
   cluster.failedReplicas.set(brokerId, failed);
+
   const lost = [...failed].filter((partition) => !before.has(partition));
   if (lost.length > 0)
     yield* loseReplicas(
@@ -94,7 +110,10 @@ export function* learnFailedReplicas(
     );
 }
 
-/** Since version 5 by topic id. */
+/**
+ * Yields the error code of each known partition in a LeaderAndIsr response. Since version 5 it names topics
+ * by id.
+ */
 function* resultsOf(
   { cluster }: Control,
   { topics, partitionErrors }: Messages['LeaderAndIsrResponse'],
@@ -111,7 +130,10 @@ function* resultsOf(
   }
 }
 
-/** Replicas of deleted topics: continues or halts the deletion. */
+/**
+ * Marks the replicas of deleted topics as deleted or failed by a StopReplica response, and continues or halts
+ * the deletion.
+ */
 export function* learnDeletedReplicas(
   control: Control,
   brokerId: number,
@@ -123,6 +145,7 @@ export function* learnDeletedReplicas(
     .filter(([{ topic }, { isDeleted }]) => isDeleted && begunDeletions.has(topic.name))
     .map(([partition]) => ({ partition, brokerId }));
   if (replicas.length === 0) return;
+
   const failed = new Set(
     answer.partitionErrors
       .filter(({ errorCode }) => errorCode !== errorCodes.NONE)
@@ -131,6 +154,7 @@ export function* learnDeletedReplicas(
   const hasFailed = ({ partition: { topic, number } }: { readonly partition: Partition }): boolean =>
     answer.errorCode !== errorCodes.NONE || failed.has(`${topic.name}-${number}`);
   yield* failDeletions(control, replicas.filter(hasFailed));
+
   const deleted = replicas.filter((replica) => !hasFailed(replica));
   if (deleted.length === 0) return;
   yield* changeReplicas(control, deleted, 'ReplicaDeletionSuccessful');

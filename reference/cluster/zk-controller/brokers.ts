@@ -18,12 +18,17 @@ import { reassign } from './reassignment.ts';
 import { ask, askAll, type Steps } from './steps.ts';
 import { resumeDeletionsOf } from './topic-deletion.ts';
 
+/**
+ * Compares the registrations in ZooKeeper with the known brokers, and handles the brokers that have joined,
+ * restarted or left.
+ */
 export function* changeBrokers(control: Control): Steps<void> {
   const { brokers } = control.cluster;
   const current = yield* readBrokers(control);
   const added = [...current.values()].filter(({ id }) => !brokers.has(id));
   const bounced = [...current.values()].filter(({ id, epoch }) => epoch > (brokers.get(id)?.epoch ?? epoch));
   const lost = [...brokers.keys()].filter((id) => !current.has(id));
+
   if (added.length > 0) yield* addBrokers(control, added);
   if (bounced.length > 0) {
     yield* loseBrokers(
@@ -35,7 +40,11 @@ export function* changeBrokers(control: Control): Steps<void> {
   if (lost.length > 0) yield* loseBrokers(control, lost);
 }
 
-/** @requirement MEM-007 MEM-008 FAI-005 */
+/**
+ * Takes in new brokers: sends the metadata, brings their replicas online, elects missing leaders, and resumes
+ * the reassignments and deletions that waited for them.
+ * @requirement MEM-007 MEM-008 FAI-005
+ */
 function* addBrokers(control: Control, added: readonly LiveBroker[]): Steps<void> {
   const { cluster, senders } = control;
   const ids = added.map(({ id }) => id);
@@ -45,11 +54,14 @@ function* addBrokers(control: Control, added: readonly LiveBroker[]): Steps<void
     cluster.brokers.set(broker.id, broker);
     senders.add(broker.id);
   }
+
   announce(control, others, false);
   announce(control, ids, true);
+
   const replicas = ids.flatMap((id) => replicasOn(control, id));
   yield* changeReplicas(control, replicas, 'OnlineReplica');
   yield* electMissingLeaders(control);
+
   for (const partition of [...cluster.reassignedPartitions]) {
     const { assignment } = partition;
     if (targetReplicas(assignment).some((id) => ids.includes(id)))
@@ -71,6 +83,7 @@ function announce(control: Control, brokerIds: readonly number[], withPartitions
   batch.send();
 }
 
+/** Removes brokers from the controller's state, and takes their replicas offline. */
 function* loseBrokers(control: Control, ids: readonly number[]): Steps<void> {
   const { cluster, senders } = control;
   for (const id of ids) {
@@ -85,11 +98,15 @@ function* loseBrokers(control: Control, ids: readonly number[]): Steps<void> {
   );
 }
 
-/** All brokers with a znode, by id. */
+/**
+ * Reads the valid and compatible registrations of all brokers, by id, and watches for brokers that join or
+ * leave.
+ */
 export function* readBrokers({ features }: Control): Steps<ReadonlyMap<number, LiveBroker>> {
   const listed = yield* ask({ op: 'getChildren', path: BROKER_IDS_PATH, watch: true });
   const ids = isZkFailure(listed) ? [] : listed.children.map(Number).sort((a, b) => a - b);
   const answers = yield* askAll(ids.map((id) => ({ op: 'getData', path: brokerPath(id) }) as const));
+
   const brokers = new Map<number, LiveBroker>();
   for (const [at, answer] of answers.entries()) {
     const registration = isZkFailure(answer) ? undefined : decodeBroker(answer.data); // MEM-010
@@ -101,7 +118,7 @@ export function* readBrokers({ features }: Control): Steps<ReadonlyMap<number, L
   return brokers;
 }
 
-/** A change of these znodes is a change of endpoints. */
+/** Watches the znodes of these brokers for a change of their endpoints. */
 export function* watchBrokers(ids: Iterable<number>): Steps<void> {
   yield* askAll([...ids].map((id) => ({ op: 'exists', path: brokerPath(id), watch: true }) as const));
 }
@@ -109,13 +126,17 @@ export function* watchBrokers(ids: Iterable<number>): Steps<void> {
 export const replicasOn = ({ cluster }: Control, brokerId: number): Replica[] =>
   [...cluster.partitionsOn(brokerId)].map((partition) => ({ partition, brokerId }));
 
-/** The znode of a broker that stays has new data. @requirement MEM-013 */
+/**
+ * Reads the changed znode of a live broker, and tells all brokers if its endpoints or features are new.
+ * @requirement MEM-013
+ */
 export function* changeBroker(control: Control, id: number): Steps<void> {
   const { brokers } = control.cluster;
   const answer = yield* ask({ op: 'getData', path: brokerPath(id), watch: true });
   const registration = isZkFailure(answer) ? undefined : decodeBroker(answer.data);
   const known = brokers.get(id);
   if (registration === undefined || known === undefined) return;
+
   const isSame =
     JSON.stringify([registration.endpoints, [...registration.features]]) ===
     JSON.stringify([known.endpoints, [...known.features]]);
@@ -124,7 +145,7 @@ export function* changeBroker(control: Control, id: number): Steps<void> {
   announce(control, [...brokers.keys()], false);
 }
 
-/** Brokers that do not support a finalized feature of the cluster are ignored (KIP-584). */
+/** Whether a broker supports every finalized feature of the cluster. Other brokers are ignored (KIP-584). */
 const isCompatible = ({ features }: BrokerRegistration, finalized: ReadonlyMap<string, number>): boolean =>
   [...finalized].every(([name, level]) => {
     const { minVersion, maxVersion } = features.get(name) ?? { minVersion: 1, maxVersion: 0 };

@@ -18,9 +18,11 @@ import type { Control } from './control.ts';
 import { createStates, readStates, writeStates } from './state-znodes.ts';
 import { askAll, type Steps } from './steps.ts';
 
+/** Whether the state machine lets the partition move to `state`. */
 const mayBecome = (state: PartitionState, { state: before }: Partition): boolean =>
   partitionStatesBefore[state].includes(before); // STM-001
 
+/** Moves the partitions to `state` in the controller's memory, where the state machine allows it. */
 export function setPartitionStates(
   { cluster }: Control,
   partitions: readonly Partition[],
@@ -30,7 +32,10 @@ export function setPartitionStates(
     if (mayBecome(state, partition)) cluster.setPartitionState(partition, state);
 }
 
-/** Returns the partitions that had a leader before and got one now. */
+/**
+ * Gives new partitions their first leader, runs an election for the others, and notifies the brokers. Returns
+ * the partitions whose election succeeded, without the new ones.
+ */
 export function* bringOnline(
   control: Control,
   partitions: readonly Partition[],
@@ -40,14 +45,22 @@ export function* bringOnline(
   const batch = new ControlBatch(control);
   const created = valid.filter(({ state }) => state === 'NewPartition');
   const led = valid.filter(({ state }) => state !== 'NewPartition');
-  yield* initialize(control, created, batch);
+  yield* initializePartitions(control, created, batch);
   const elected = yield* electLeaders(control, led, kind, batch);
   batch.send();
   return elected;
 }
 
-/** @requirement STM-003 STM-004 */
-function* initialize(control: Control, partitions: readonly Partition[], batch: ControlBatch): Steps<void> {
+/**
+ * Creates the state znodes of new partitions, with the online replicas as ISR and the first of them as
+ * leader, and adds LeaderAndIsr to the batch. A partition without an online replica stays new.
+ * @requirement STM-003 STM-004
+ */
+function* initializePartitions(
+  control: Control,
+  partitions: readonly Partition[],
+  batch: ControlBatch,
+): Steps<void> {
   const { cluster, epoch } = control;
   const states = new Map<Partition, LeaderAndIsr>();
   for (const partition of partitions) {
@@ -58,12 +71,17 @@ function* initialize(control: Control, partitions: readonly Partition[], batch: 
     states.set(partition, { leader, isr, ...start });
   }
   if (states.size === 0) return;
+
   for (const partition of yield* createStates(control, states)) {
     cluster.setPartitionState(partition, 'OnlinePartition');
     batch.leaderAndIsr(partition.leaderAndIsr!.isr, partition, true);
   }
 }
 
+/**
+ * Elects leaders, writes them to the state znodes, and adds LeaderAndIsr to the batch. It repeats an election
+ * whose znode has changed meanwhile, and returns the partitions that got a leader.
+ */
 function* electLeaders(
   control: Control,
   partitions: readonly Partition[],
@@ -80,12 +98,16 @@ function* electLeaders(
       const isUnclean = unclean.has(partition.topic.name);
       return { partition, ...elect(isUnclean ? 'unclean' : kind, partition, state, cluster) };
     });
+
     const states = new Map(
       elections.flatMap((election) =>
-        election.elected === undefined ? [] : [[election.partition, recoverable(control, election.elected)]],
+        election.elected === undefined
+          ? []
+          : [[election.partition, withSupportedRecoveryState(control, election.elected)]],
       ),
     );
     const { written, stale } = yield* writeStates(control, states);
+
     for (const { partition, recipients } of elections) {
       if (!written.has(partition)) continue;
       elected.add(partition);
@@ -97,8 +119,11 @@ function* electLeaders(
   return elected;
 }
 
-/** Brokers before 3.2 do not know leaders that recover (KIP-704). */
-function recoverable({ config }: Control, state: LeaderAndIsr): LeaderAndIsr {
+/**
+ * Clears `isRecovering` if inter.broker.protocol.version is below 3.2, whose brokers do not know leaders that
+ * recover (KIP-704).
+ */
+function withSupportedRecoveryState({ config }: Control, state: LeaderAndIsr): LeaderAndIsr {
   const version = config().text('inter.broker.protocol.version') ?? '';
   return isAtLeast(version, '3.2-IV0') ? state : { ...state, isRecovering: false };
 }
@@ -115,6 +140,7 @@ function* uncleanTopics(
   const answers = yield* askAll(
     names.map((name) => ({ op: 'getData', path: configPath('topics', name) }) as const),
   );
+
   const isUnclean = (_: string, at: number): boolean => {
     const answer = answers[at]!;
     const settings = isZkFailure(answer) ? undefined : decodeConfig(answer.data);

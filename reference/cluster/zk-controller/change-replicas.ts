@@ -20,6 +20,10 @@ import type { Control } from './control.ts';
 import { readStates, writeStates } from './state-znodes.ts';
 import type { Steps } from './steps.ts';
 
+/**
+ * Moves the replicas to `state` where the state machine allows it, and sends the resulting requests to the
+ * brokers.
+ */
 export function* changeReplicas(
   control: Control,
   replicas: readonly Replica[],
@@ -29,11 +33,20 @@ export function* changeReplicas(
   if (valid.length === 0) return;
   const batch = new ControlBatch(control);
   if (state === 'OfflineReplica') yield* takeOffline(control, valid, batch);
-  else for (const replica of valid) changeOne(control, replica, state, batch);
+  else for (const replica of valid) changeReplica(control, replica, state, batch);
   batch.send();
 }
 
-function changeOne({ cluster }: Control, replica: Replica, state: ReplicaState, batch: ControlBatch): void {
+/**
+ * Moves a replica to any state but OfflineReplica, and adds the request for its broker to the batch. A
+ * replica that ceases to exist leaves the assignment.
+ */
+function changeReplica(
+  { cluster }: Control,
+  replica: Replica,
+  state: ReplicaState,
+  batch: ControlBatch,
+): void {
   const { partition, brokerId } = replica;
   const { leaderAndIsr } = partition;
   if (state === 'NewReplica') {
@@ -48,10 +61,14 @@ function changeOne({ cluster }: Control, replica: Replica, state: ReplicaState, 
   cluster.setReplicaState(replica, state);
 }
 
-/** The replicas stop fetching, and leave the ISRs. */
+/**
+ * Moves replicas to OfflineReplica and removes them from their ISRs. It adds StopReplica for them to the
+ * batch, and LeaderAndIsr for the other replicas.
+ */
 function* takeOffline(control: Control, replicas: readonly Replica[], batch: ControlBatch): Steps<void> {
   const { cluster } = control;
   for (const { partition, brokerId } of replicas) batch.stopReplica(brokerId, partition, false);
+
   for (const [brokerId, ofBroker] of groupBy(replicas, (replica) => replica.brokerId)) {
     const partitions = ofBroker.map(({ partition }) => partition);
     const isLed = ({ leaderAndIsr }: Partition): boolean => leaderAndIsr !== undefined;
@@ -63,13 +80,18 @@ function* takeOffline(control: Control, replicas: readonly Replica[], batch: Con
         partition,
       );
     }
+
     const unled = partitions.filter((partition) => !isLed(partition));
     for (const partition of unled) cluster.setReplicaState({ partition, brokerId }, 'OfflineReplica');
     if (unled.length > 0) batch.updateMetadata(unled);
   }
 }
 
-/** Returns the partitions whose ISR does not have the broker any more, or has no other member. @requirement FAI-002 */
+/**
+ * Removes a broker from the ISRs in ZooKeeper, and retries after a conflict. Returns the partitions whose ISR
+ * does not have the broker any more, or has no other member.
+ * @requirement FAI-002
+ */
 function* leaveIsr(
   control: Control,
   brokerId: number,
@@ -86,6 +108,7 @@ function* leaveIsr(
         left.push(partition);
       }
     }
+
     const { written, stale } = yield* writeStates(control, changed);
     left.push(...written);
     remaining = stale;
@@ -93,7 +116,11 @@ function* leaveIsr(
   return left;
 }
 
-/** The last member stays, because it alone has all records. @requirement FAI-003 */
+/**
+ * The state in the next leader epoch, without the broker as leader or ISR member. The last member stays in
+ * the ISR, because it alone has all records.
+ * @requirement FAI-003
+ */
 function withoutMember(state: LeaderAndIsr, brokerId: number): LeaderAndIsr {
   const isr = state.isr.length === 1 ? state.isr : state.isr.filter((id) => id !== brokerId);
   const leader = state.leader === brokerId ? NO_LEADER : state.leader;

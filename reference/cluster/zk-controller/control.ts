@@ -25,7 +25,11 @@ export interface Control extends ControlContext {
   readonly features: ReadonlyMap<string, number>;
 }
 
-/** Each write is carried out only while no other controller was elected. @requirement CEL-005 */
+/**
+ * Sends each write with a check of the controller epoch, and returns their results. It aborts the job if
+ * another controller was elected.
+ * @requirement CEL-005
+ */
 export function* writeAll<Write extends ZkWrite>(
   { epochVersion }: Control,
   writes: readonly Write[],
@@ -34,6 +38,7 @@ export function* writeAll<Write extends ZkWrite>(
   const answers = yield* askAll(
     writes.map((write) => ({ op: 'multi', operations: [check, write] }) as const),
   );
+
   const isDeposed = answers.some(
     (answer) => isZkFailure(answer) && answer.results?.[0]?.failed !== 'runtime-inconsistency',
   );
@@ -43,6 +48,7 @@ export function* writeAll<Write extends ZkWrite>(
   );
 }
 
+/** Deletes the znodes at any version, with the check of `writeAll`. Other failures are ignored. */
 export function* deleteAll(control: Control, paths: readonly string[]): Steps<void> {
   yield* writeAll(
     control,

@@ -19,7 +19,11 @@ export type ControlledShutdownAnswer = Draft<Messages['ControlledShutdownRespons
 /** The brokers take over these partitions while the controller elects the next ones. */
 const ELECTIONS_AT_A_TIME = 500;
 
-/** @requirement SHD-002 */
+/**
+ * Marks a broker as stopping, moves its leaderships to other replicas, and takes its followers offline. The
+ * response lists the replicated partitions that it still leads.
+ * @requirement SHD-002
+ */
 export function* handOver(
   control: Control,
   { brokerId, brokerEpoch }: Messages['ControlledShutdownRequest'],
@@ -27,17 +31,20 @@ export function* handOver(
   const { cluster } = control;
   const broker = cluster.brokers.get(brokerId);
   if (broker === undefined) return { errorCode: errorCodes.BROKER_NOT_AVAILABLE }; // SHD-003
-  if (Number(brokerEpoch) !== -1 && Number(brokerEpoch) < broker.epoch)
-    return { errorCode: errorCodes.STALE_BROKER_EPOCH };
+  const isStaleEpoch = Number(brokerEpoch) !== -1 && Number(brokerEpoch) < broker.epoch;
+  if (isStaleEpoch) return { errorCode: errorCodes.STALE_BROKER_EPOCH };
+
   cluster.stoppingBrokers.add(brokerId);
-  const isMoved = ({ assignment, topic, leaderAndIsr }: Partition): boolean =>
+  const isMovable = ({ assignment, topic, leaderAndIsr }: Partition): boolean =>
     assignment.replicas.length > 1 && leaderAndIsr !== undefined && !cluster.deletedTopics.has(topic.name);
-  const partitions = [...cluster.partitionsOn(brokerId)].filter(isMoved);
+  const partitions = [...cluster.partitionsOn(brokerId)].filter(isMovable);
   const isLed = ({ leaderAndIsr }: Partition): boolean => leaderAndIsr?.leader === brokerId;
   const followed = partitions.filter((partition) => !isLed(partition));
   const led = partitions.filter(isLed);
+
   for (let from = 0; from < led.length; from += ELECTIONS_AT_A_TIME)
     yield* bringOnline(control, led.slice(from, from + ELECTIONS_AT_A_TIME), 'controlled-shutdown');
+
   const batch = new ControlBatch(control);
   for (const partition of followed) batch.stopReplica(brokerId, partition, false);
   batch.send();
@@ -46,8 +53,9 @@ export function* handOver(
     followed.map((partition) => ({ partition, brokerId })),
     'OfflineReplica',
   );
+
   const remainingPartitions = [...cluster.partitionsLedBy(brokerId)]
-    .filter(isMoved)
+    .filter(isMovable)
     .map(({ topic, number }) => ({ topicName: topic.name, partitionIndex: number }));
   return { errorCode: errorCodes.NONE, remainingPartitions };
 }

@@ -36,11 +36,14 @@ export interface TopicCreationContext {
 
 type Replicas = readonly (readonly number[])[];
 
-const existing = (name: string): TopicFault =>
+const alreadyExistsFault = (name: string): TopicFault =>
   topicFault(errorCodes.TOPIC_ALREADY_EXISTS, `Topic '${name}' already exists.`);
 const invalidAssignment = (why: string): TopicFault => topicFault(errorCodes.INVALID_REPLICA_ASSIGNMENT, why);
 
-/** `room`: how many partitions the request may still add. */
+/**
+ * Validates one topic, places its replicas, and writes its znodes unless `validateOnly` is set. `room` is the
+ * number of partitions that the request may still add.
+ */
 export function* createTopic(
   context: TopicCreationContext,
   topic: NewTopic,
@@ -55,6 +58,7 @@ export function* createTopic(
   if (isTopicFault(replicas)) return replicas;
   const fault = (yield* nameFault(name)) ?? assignmentFault(replicas) ?? settingsFault(configs, settings);
   if (fault !== undefined) return fault;
+
   const topicId = randomUuid(random, 'topic-id');
   const partitions = new Map(replicas.map((ids, number) => [number, assignmentOf(ids)]));
   const data = encodeTopic({ topicId, partitions });
@@ -63,6 +67,7 @@ export function* createTopic(
     const unwritten = quotaFault(quota, replicas.length) ?? (yield* writeTopic(name, data, settings));
     if (unwritten !== undefined) return unwritten;
   }
+
   return {
     name,
     topicId,
@@ -74,23 +79,33 @@ export function* createTopic(
   };
 }
 
+/**
+ * Returns an error if the topic is reserved or known to this broker, has a null setting, or has both numbers
+ * and an assignment.
+ */
 function requestFault({ image }: TopicCreationContext, topic: NewTopic): TopicFault | undefined {
   if (topic.name === CLUSTER_METADATA_TOPIC) {
     const what = `Creation of internal topic ${CLUSTER_METADATA_TOPIC} is prohibited.`;
     return topicFault(errorCodes.INVALID_REQUEST, what);
   }
-  if (image().topics.has(topic.name)) return existing(topic.name);
+  if (image().topics.has(topic.name)) return alreadyExistsFault(topic.name);
+
   const withoutValue = topic.configs.filter(({ value }) => value === null).map(({ name }) => name); // STM-039
   if (withoutValue.length > 0) {
     const what = 'Null value not supported for topic configs';
     return topicFault(errorCodes.INVALID_CONFIG, `${what}: ${withoutValue.join(',')}`);
   }
+
   const hasNumbers = topic.numPartitions !== -1 || topic.replicationFactor !== -1;
   if (!hasNumbers || topic.assignments.length === 0) return undefined;
   const what = 'Both numPartitions or replicationFactor and replicasAssignments were set.';
   return topicFault(errorCodes.INVALID_REQUEST, `${what} Both cannot be used at the same time.`);
 }
 
+/**
+ * Returns the client's replica lists in the order of the partitions, or places the replicas if it gave none.
+ * More than `room` partitions are an error.
+ */
 function chosenReplicas(
   { image, defaults, random }: TopicCreationContext,
   { assignments, numPartitions, replicationFactor }: NewTopic,
@@ -105,6 +120,7 @@ function chosenReplicas(
       ? invalidAssignment('partitions should be a consecutive 0-based integer sequence')
       : (inOrder as Replicas);
   }
+
   const brokers = [...image().brokers.values()];
   const bound = Math.max(1, brokers.length);
   const start = { startIndex: random.draw('placement', bound), shift: random.draw('placement', bound) };
@@ -112,15 +128,21 @@ function chosenReplicas(
   return placeReplicas(partitions, factor, brokers, start);
 }
 
+/**
+ * Returns an error if the name is invalid, or if ZooKeeper shows that it is taken, is marked for deletion, or
+ * collides with another.
+ */
 function* nameFault(name: string): Steps<TopicFault | undefined> {
   const reason = topicNameFault(name);
   if (reason !== undefined)
     return topicFault(errorCodes.INVALID_TOPIC_EXCEPTION, `Topic name is invalid: ${reason}`);
+
   const mark = yield* ask({ op: 'exists', path: deleteTopicPath(name) });
   if (!isZkFailure(mark))
     return topicFault(errorCodes.TOPIC_ALREADY_EXISTS, `Topic '${name}' is marked for deletion.`);
   const topic = yield* ask({ op: 'exists', path: topicPath(name) });
-  if (!isZkFailure(topic)) return existing(name);
+  if (!isZkFailure(topic)) return alreadyExistsFault(name);
+
   if (!/[._]/.test(name)) return undefined;
   const topics = yield* ask({ op: 'getChildren', path: TOPICS_PATH });
   const all = isZkFailure(topics) ? [] : topics.children;
@@ -130,7 +152,10 @@ function* nameFault(name: string): Steps<TopicFault | undefined> {
   return topicFault(errorCodes.INVALID_TOPIC_EXCEPTION, what);
 }
 
-/** Brokers that do not exist are accepted: their partitions wait for them. */
+/**
+ * Returns an error if the replica lists differ in length, repeat a broker, or are empty. Brokers that do not
+ * exist are accepted: their partitions wait for them.
+ */
 function assignmentFault(replicas: Replicas): TopicFault | undefined {
   if (new Set(replicas.map(({ length }) => length)).size !== 1)
     return invalidAssignment('All partitions should have the same number of replicas');
@@ -139,22 +164,29 @@ function assignmentFault(replicas: Replicas): TopicFault | undefined {
   return replicas[0]!.length === 0 ? invalidAssignment('A partition needs at least one replica') : undefined;
 }
 
+/** Returns INVALID_CONFIG if the settings are not valid for a topic. */
 function settingsFault(configs: TopicConfigs, settings: ReadonlyMap<string, string>): TopicFault | undefined {
   const fault = configs.fault(settings);
   return fault === undefined ? undefined : topicFault(errorCodes.INVALID_CONFIG, fault);
 }
 
-/** OURS: one transaction. Of two brokers that create the same topic in Kafka, the one that fails can still replace the settings. */
+/**
+ * Writes the znodes of a new topic and of its settings. OURS: this is one transaction. Of two brokers that
+ * create the same topic in Kafka, the one that fails can still replace the settings.
+ */
 function writeTopic(
   name: string,
   data: Uint8Array,
   settings: ReadonlyMap<string, string>,
 ): Steps<TopicFault | undefined> {
   const create = { op: 'create', path: topicPath(name), data, mode: 'persistent' } as const;
-  return changeSettings('topics', name, () => settings, { create, exists: existing(name) });
+  return changeSettings('topics', name, () => settings, { create, exists: alreadyExistsFault(name) });
 }
 
-/** `brokers`: in the order of their ids. Returns the number of partitions that were added. */
+/**
+ * Adds partitions to the znode of a topic unless `validateOnly` is set, and returns their number or an error.
+ * `brokers` must be in the order of their ids.
+ */
 export function* createPartitions(
   { name, count, assignments }: CreatePartitionsTopic,
   brokers: readonly PlaceableBroker[],
@@ -171,27 +203,35 @@ export function* createPartitions(
     const what = `A partition reassignment is in progress for the topic '${name}'.`;
     return topicFault(errorCodes.REASSIGNMENT_IN_PROGRESS, what);
   }
+
   const before = topic.partitions.size;
   if (count - before > room) return TOO_MANY_PARTITIONS;
   const first = topic.partitions.get(0)?.replicas ?? [];
   const added = addedReplicas({ count, assignments }, before, first, brokers);
   if (isTopicFault(added)) return added;
+
   const partitions = new Map(topic.partitions);
   for (const [at, replicas] of added.entries()) partitions.set(before + at, assignmentOf(replicas));
   const data = encodeTopic({ topicId: topic.topicId, partitions });
   if (data.length > MAX_ZNODE_BYTES) return TOO_MANY_PARTITIONS;
   if (validateOnly) return added.length;
+
   const exceeded = quotaFault(quota, added.length);
   if (exceeded !== undefined) return exceeded;
   const written = yield* ask({ op: 'setData', path, data, version: answer.stat.version });
   if (!isZkFailure(written)) return added.length;
   if (written.failed !== 'bad-version') return topicFault(errorCodes.UNKNOWN_SERVER_ERROR, null);
+
   // Another request or the controller has changed the topic, or the answer to this write was lost.
   const current = yield* ask({ op: 'getData', path });
   if (!isZkFailure(current) && readText(current.data) === readText(data)) return added.length;
   return yield* createPartitions({ name, count, assignments }, brokers, validateOnly, room);
 }
 
+/**
+ * Returns the replica lists of the new partitions: the client's if they are valid, or placed ones. `before`
+ * is the present number of partitions, and `first` has the replicas of partition 0.
+ */
 function addedReplicas(
   { count, assignments }: Omit<CreatePartitionsTopic, 'name'>,
   before: number,
@@ -205,6 +245,7 @@ function addedReplicas(
     return invalidCount(
       `Topic currently has ${before} partitions, which is higher than the requested ${count}.`,
     );
+
   if (assignments === null) {
     const startIndex = Math.max(
       0,
@@ -213,6 +254,7 @@ function addedReplicas(
     const start = { startIndex, shift: startIndex, firstPartition: before };
     return placeReplicas(added, first.length, brokers, start);
   }
+
   const replicas = assignments.map(({ brokerIds }) => brokerIds);
   const unknown = new Set(replicas.flat().filter((id) => !brokers.some((broker) => broker.id === id)));
   if (unknown.size > 0)

@@ -26,10 +26,13 @@ import { changeSettings } from './write-settings.ts';
 
 type Settings = ReadonlyMap<string, string>;
 
-/** What the settings of a user say about each mechanism. */
+/**
+ * Decodes the credential for each SCRAM mechanism from the settings of a user; `undefined` where it has none.
+ */
 export const credentialsOf = (settings: Settings): ScramChange[] =>
   SCRAM_KINDS.map((kind) => ({ kind, credential: decodeCredential(settings.get(kind.name)) }));
 
+/** Returns a copy of a user's settings with these credentials set or removed. */
 export function withCredentials(settings: Settings, changes: readonly ScramChange[]): Settings {
   const changed = new Map(settings);
   for (const { kind, credential } of changes) {
@@ -55,7 +58,7 @@ export interface TokenZnode {
   readonly version: number;
 }
 
-/** By the id of the token. Missing and malformed ones are left out. */
+/** Reads the znodes of delegation tokens into a map by id. Missing and malformed ones are left out. */
 export function* readTokens(ids: readonly string[]): Steps<Map<string, TokenZnode>> {
   const answers = yield* askAll(ids.map((id) => ({ op: 'getData', path: tokenPath(id) }) as const));
   const znodes = new Map<string, TokenZnode>();
@@ -67,6 +70,7 @@ export function* readTokens(ids: readonly string[]): Steps<Map<string, TokenZnod
   return znodes;
 }
 
+/** The write that notifies all brokers of a change of a delegation token. */
 export const tokenNotification = (tokenId: string) =>
   ({
     op: 'create',

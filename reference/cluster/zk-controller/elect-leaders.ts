@@ -33,7 +33,10 @@ export interface ElectionResult extends TopicFault {
   readonly leader?: number;
 }
 
-/** One result for each partition, in their order. */
+/**
+ * Runs the preferred or unclean elections that are needed, and returns one result for each partition, in
+ * their order.
+ */
 export function* electRequested(
   control: Control,
   kind: RequestedElection,
@@ -41,7 +44,8 @@ export function* electRequested(
 ): Steps<readonly ElectionResult[]> {
   const { cluster } = control;
   const partitions = asked.map(({ topic, partition }) => cluster.partition(topic, partition));
-  const refusals = partitions.map((partition) => refusal(control, kind, partition));
+  const refusals = partitions.map((partition) => electionRefusal(control, kind, partition));
+
   const electable = partitions.filter(
     (partition, at) => partition !== undefined && refusals[at] === undefined,
   );
@@ -51,11 +55,15 @@ export function* electRequested(
       refusals[at] ??
       (elected.has(partition!)
         ? { ...DONE, leader: partition!.leaderAndIsr!.leader }
-        : withoutCandidate(kind, partition!)),
+        : noCandidateFault(kind, partition!)),
   );
 }
 
-function refusal(
+/**
+ * Returns why a partition gets no election: it is unknown, is being deleted, or has the wanted leader
+ * already.
+ */
+function electionRefusal(
   { cluster }: Control,
   kind: RequestedElection,
   partition?: Partition,
@@ -63,12 +71,12 @@ function refusal(
   if (partition === undefined) return UNKNOWN;
   if (cluster.deletedTopics.has(partition.topic.name)) return DELETED; // STM-020
   const leader = partition.leaderAndIsr?.leader ?? -1;
-  const isWanted =
+  const hasWantedLeader =
     kind === 'preferred' ? leader === partition.assignment.replicas[0] : cluster.isLive(leader);
-  return isWanted ? NOT_NEEDED : undefined;
+  return hasWantedLeader ? NOT_NEEDED : undefined;
 }
 
-function withoutCandidate(kind: RequestedElection, { topic, number }: Partition): TopicFault {
+function noCandidateFault(kind: RequestedElection, { topic, number }: Partition): TopicFault {
   const errorCode =
     kind === 'preferred'
       ? errorCodes.PREFERRED_LEADER_NOT_AVAILABLE

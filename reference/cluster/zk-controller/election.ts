@@ -28,7 +28,10 @@ export interface Candidate {
   readonly zookeeper: ZooKeeper;
 }
 
-/** Reads the broker that `/controller` names, and sets a watch on it. @requirement CEL-004 CEL-007 MIG-020 */
+/**
+ * Reads whether `/controller` belongs to this session, to another or to none, and sets a watch on it.
+ * @requirement CEL-004 CEL-007 MIG-020
+ */
 export function* namedController({
   brokerId,
   zookeeper: { sessionId },
@@ -41,10 +44,15 @@ export function* namedController({
   return isNamed && answer.stat.ephemeralOwner === sessionId ? 'this session' : 'another';
 }
 
-/** Returns `undefined` if another broker was faster. @requirement CEL-001 CEL-002 */
+/**
+ * Tries to become the controller by creating `/controller` and raising `/controller_epoch` in one write.
+ * Returns the new term, or `undefined` if another broker was faster or the epoch is malformed.
+ * @requirement CEL-001 CEL-002
+ */
 export function* race(candidate: Candidate, now: WallMs): Steps<ControllerTerm | undefined> {
   const last = yield* readEpoch();
   if (last === undefined) return undefined;
+
   const epoch = last.epoch + 1;
   const controller = encodeController(candidate.brokerId, now);
   const answer = yield* ask({
@@ -60,12 +68,16 @@ export function* race(candidate: Candidate, now: WallMs): Steps<ControllerTerm |
     ],
   });
   if (!isZkFailure(answer)) return { epoch, epochVersion: last.epochVersion + 1 };
+
   // The write may have been carried out before a connection was lost.
   const isOwn = (yield* namedController(candidate)) === 'this session';
   const current = isOwn ? yield* readEpoch() : undefined;
   return current?.epoch === epoch ? current : undefined;
 }
 
+/**
+ * Reads `/controller_epoch`, and creates it with 0 if it is missing. Returns `undefined` if it is malformed.
+ */
 function* readEpoch(): Steps<ControllerTerm | undefined> {
   for (;;) {
     const answer = yield* ask({ op: 'getData', path: CONTROLLER_EPOCH_PATH });

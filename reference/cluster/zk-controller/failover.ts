@@ -29,22 +29,29 @@ import { ask, askAll, type Steps } from './steps.ts';
 import { haltDeletions, resumeDeletions } from './topic-deletion.ts';
 import { listDeletions, listTopics, loadTopics } from './topics.ts';
 
+/**
+ * Starts the term of a new controller: loads the cluster from ZooKeeper, sends its state to all brokers,
+ * elects missing leaders, and resumes unfinished work.
+ */
 export function* takeOver(control: Control): Steps<void> {
   const watched = [PREFERRED_ELECTION_PATH, REASSIGN_PATH];
   yield* askAll(watched.map((path) => ({ op: 'exists', path, watch: true }) as const));
   // Pending notifications are redundant: the state is read from the partitions themselves.
   yield* deleteChildren(control, LOG_DIR_EVENTS_PATH);
   yield* deleteChildren(control, ISR_CHANGES_PATH); // FOV-005
-  yield* load(control);
+
+  yield* loadCluster(control);
   const batch = new ControlBatch(control);
   batch.updateMetadata([]); // FOV-001
   batch.send();
+
   yield* startReplicas(control);
   startPartitions(control);
   yield* electMissingLeaders(control);
-  yield* resume(control);
+  yield* resumeUnfinishedWork(control);
 }
 
+/** Deletes the children of a znode, and watches for new ones. */
 function* deleteChildren(control: Control, path: string): Steps<void> {
   const answer = yield* ask({ op: 'getChildren', path, watch: true });
   if (!isZkFailure(answer))
@@ -54,29 +61,37 @@ function* deleteChildren(control: Control, path: string): Steps<void> {
     );
 }
 
-function* load(control: Control): Steps<void> {
+/** Reads brokers, topics, partition states and pending deletions from ZooKeeper, and sets their watches. */
+function* loadCluster(control: Control): Steps<void> {
   const { cluster, senders, config } = control;
   for (const [id, broker] of yield* readBrokers(control)) {
     cluster.brokers.set(id, broker);
     senders.add(id);
   }
+
   const partitions = yield* loadTopics(control, yield* listTopics());
   yield* watchBrokers(cluster.brokers.keys());
   yield* refreshStates(control, partitions);
+
   const deletions = yield* listDeletions();
   if (!config().boolean('delete.topic.enable')) {
     yield* deleteAll(control, deletions.map(deleteTopicPath));
     return;
   }
+
   for (const name of deletions) cluster.deletedTopics.add(name);
   const isOnline = ({ partition, brokerId }: Replica): boolean => cluster.isOnline(brokerId, partition);
-  const kept = partitions.filter(
+  const undeletable = partitions.filter(
     (partition) => cluster.reassignedPartitions.has(partition) || !replicasOf(partition).every(isOnline),
   );
-  haltDeletions(control, new Set(kept.map(({ topic }) => topic.name))); // FOV-006
+  haltDeletions(control, new Set(undeletable.map(({ topic }) => topic.name))); // FOV-006
 }
 
-/** @requirement FOV-002 */
+/**
+ * Gives each replica its first state after a failover: online ones get LeaderAndIsr, and the others are taken
+ * offline.
+ * @requirement FOV-002
+ */
 function* startReplicas(control: Control): Steps<void> {
   const { cluster } = control;
   const online: Replica[] = [];
@@ -92,6 +107,10 @@ function* startReplicas(control: Control): Steps<void> {
   yield* changeReplicas(control, offline, 'OfflineReplica'); // FOV-004
 }
 
+/**
+ * Gives each partition its first state after a failover: new without a state znode, and otherwise online or
+ * offline like its leader.
+ */
 function startPartitions({ cluster }: Control): void {
   for (const partition of cluster.partitions()) {
     const leader = partition.leaderAndIsr?.leader;
@@ -103,8 +122,12 @@ function startPartitions({ cluster }: Control): void {
   }
 }
 
-/** @requirement FOV-003 */
-function* resume(control: Control): Steps<void> {
+/**
+ * Continues the reassignments, topic deletions and preferred elections that the former controller has not
+ * finished.
+ * @requirement FOV-003
+ */
+function* resumeUnfinishedWork(control: Control): Steps<void> {
   const resumed = yield* reassignFromZnode(control);
   for (const partition of [...control.cluster.reassignedPartitions])
     if (!resumed.has(partition)) yield* reassign(control, partition, partition.assignment);

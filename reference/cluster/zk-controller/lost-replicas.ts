@@ -12,7 +12,11 @@ import type { Control } from './control.ts';
 import type { Steps } from './steps.ts';
 import { failDeletions } from './topic-deletion.ts';
 
-/** @requirement FAI-001 FAI-006 */
+/**
+ * Takes lost replicas offline: elects new leaders for their partitions, removes them from ISRs, and halts the
+ * deletion of their topics.
+ * @requirement FAI-001 FAI-006
+ */
 export function* loseReplicas(control: Control, replicas: readonly Replica[]): Steps<void> {
   const { cluster } = control;
   const isDeleted = ({ partition }: Pick<Replica, 'partition'>): boolean =>
@@ -22,10 +26,12 @@ export function* loseReplicas(control: Control, replicas: readonly Replica[]): S
     .filter((partition) => needsLeader(control, partition));
   setPartitionStates(control, leaderless, 'OfflinePartition');
   const elected = yield* electMissingLeaders(control);
+
   const kept = replicas.filter((replica) => !isDeleted(replica));
   yield* changeReplicas(control, kept, 'OfflineReplica');
   yield* failDeletions(control, replicas.filter(isDeleted));
   if (kept.length > 0 || elected > 0) return;
+
   // No other request has told the brokers of the new set of live brokers.
   const batch = new ControlBatch(control);
   batch.updateMetadata([]);
@@ -33,8 +39,9 @@ export function* loseReplicas(control: Control, replicas: readonly Replica[]): S
 }
 
 /**
- * OURS: a deletion that waits for the end of a reassignment does not take the leader away, without which the reassignment would never end. Apache
- * Kafka elects none, and the topic stays.
+ * Whether a partition should have a leader: its topic is not to be deleted, or the deletion waits for its
+ * reassignment. OURS: a deletion that waits for the end of a reassignment does not take the leader away,
+ * without which the reassignment would never end. Apache Kafka elects none, and the topic stays.
  */
 function needsLeader({ cluster }: Control, partition: Partition): boolean {
   const { name } = partition.topic;

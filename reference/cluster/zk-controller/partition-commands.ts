@@ -28,13 +28,18 @@ import { NOT_CONTROLLER, type TopicCommandContext } from './topic-commands.ts';
 
 const KINDS = ['preferred', 'unclean'] as const;
 
+/**
+ * Carries out ElectLeaders in the controller's queue, and waits until this broker knows the new leaders or
+ * the timeout has passed.
+ */
 export function* electLeadersCommand(
   { controller, image }: TopicCommandContext,
   { electionType, topicPartitions, timeoutMs }: ElectLeadersRequest,
 ): Steps<ElectLeadersAnswer> {
   const kind = KINDS[electionType];
   if (kind === undefined) return { errorCode: errorCodes.INVALID_REQUEST };
-  const asked = topicPartitions?.flatMap(ofTopic) ?? allPartitions(image());
+
+  const asked = topicPartitions?.flatMap(topicPartitionsOf) ?? allPartitions(image());
   const refusal = asked.map((): ElectionResult => NOT_CONTROLLER); // CEL-008
   const results = yield* call<readonly ElectionResult[]>((answered) =>
     controller.submit<readonly ElectionResult[]>(
@@ -45,11 +50,13 @@ export function* electLeadersCommand(
       answered,
     ),
   );
+
   const isMissing = ({ leader }: ElectionResult, at: number): boolean => {
     const { topic, partition } = asked[at]!;
     return leader !== undefined && image().topics.get(topic)?.partitions.get(partition)?.leader !== leader;
   };
   if (results.some(isMissing)) yield* awaitCondition(() => !results.some(isMissing), timeoutMs);
+
   const shown = asked.map((partition, at) => {
     const result = results[at]!;
     const { errorCode, errorMessage } = isMissing(result, at)
@@ -57,6 +64,7 @@ export function* electLeadersCommand(
       : result;
     return { ...partition, errorCode, errorMessage };
   });
+
   // The response to a request for all partitions omits those that needed no election.
   const wanted = shown.filter(
     ({ errorCode }) => topicPartitions !== null || errorCode !== errorCodes.ELECTION_NOT_NEEDED,
@@ -72,16 +80,17 @@ export function* electLeadersCommand(
   return { errorCode: errorCodes.NONE, replicaElectionResults };
 }
 
-const ofTopic = (named: {
+const topicPartitionsOf = (named: {
   readonly topic: string;
   readonly partitions: readonly number[];
 }): TopicPartition[] => named.partitions.map((partition) => ({ topic: named.topic, partition }));
 
 const allPartitions = ({ topics }: MetadataImage): TopicPartition[] =>
   [...topics.values()].flatMap(({ name, partitions }) =>
-    ofTopic({ topic: name, partitions: [...partitions.keys()] }),
+    topicPartitionsOf({ topic: name, partitions: [...partitions.keys()] }),
   );
 
+/** Carries out AlterPartitionReassignments in the controller's queue. */
 export function* reassignCommand(
   { controller }: TopicCommandContext,
   { topics }: ReassignRequest,
@@ -89,6 +98,7 @@ export function* reassignCommand(
   const asked = topics.flatMap(({ name, partitions }) =>
     partitions.map(({ partitionIndex, replicas }) => ({ topic: name, partition: partitionIndex, replicas })),
   );
+
   return yield* call<ReassignAnswer>((answered) =>
     controller.submit<ReassignAnswer>(
       function* (control, answer) {
@@ -108,6 +118,7 @@ export function* reassignCommand(
   );
 }
 
+/** Answers ListPartitionReassignments from the controller's state. */
 export function* listReassignmentsCommand(
   { controller }: TopicCommandContext,
   { topics }: ListReassignmentsRequest,
@@ -116,7 +127,7 @@ export function* listReassignmentsCommand(
     controller.submit<ListReassignmentsAnswer>(
       // biome-ignore lint/correctness/useYield: the answer needs no step
       function* ({ cluster }, answer) {
-        answer({ errorCode: errorCodes.NONE, topics: describe(cluster, topics) });
+        answer({ errorCode: errorCodes.NONE, topics: runningReassignments(cluster, topics) });
       },
       NOT_CONTROLLER,
       answered,
@@ -124,7 +135,8 @@ export function* listReassignmentsCommand(
   );
 }
 
-function describe(cluster: ClusterState, asked: ListReassignmentsRequest['topics']) {
+/** The running reassignments of the requested partitions, or of all, grouped by topic. */
+function runningReassignments(cluster: ClusterState, asked: ListReassignmentsRequest['topics']) {
   const named = asked?.flatMap(({ name, partitionIndexes }) =>
     partitionIndexes.flatMap((number) => cluster.partition(name, number) ?? []),
   );

@@ -1,5 +1,5 @@
 /**
- * The replicas of new partitions, as brokers in ZooKeeper mode place them: leaders in turn, followers with a shift that grows with each round, and
+ * The replicas of new partitions, as brokers in ZooKeeper mode place them: leaders in turn, followers with a shift that grows with each lap, and
  * every rack before one is used twice.
  *
  * Shape   a pure function. Brokers without racks are one list; otherwise the list alternates between the racks.
@@ -23,7 +23,10 @@ export interface PlacementStart {
   readonly firstPartition?: number;
 }
 
-/** One list for each new partition. */
+/**
+ * Returns a replica list for each new partition: leaders in round-robin order, and followers shifted from
+ * there, across racks if the brokers have any.
+ */
 export function placeReplicas(
   partitions: number,
   replicationFactor: number,
@@ -32,21 +35,25 @@ export function placeReplicas(
 ): readonly (readonly number[])[] | TopicFault {
   const fault = placementFault(partitions, replicationFactor, brokers);
   if (fault !== undefined) return fault;
+
   const hasRacks = brokers.some(({ rack }) => rack != null);
   const list = hasRacks ? alternatingRacks(brokers) : brokers;
   return Array.from({ length: partitions }, (_, at) => {
     const partition = firstPartition + at;
-    const rounds =
+    const laps =
       Math.floor(partition / list.length) - Math.floor(Math.max(0, firstPartition - 1) / list.length);
     const first = (partition + startIndex) % list.length;
     return hasRacks
-      ? acrossRacks(list, replicationFactor, first, shift + rounds)
+      ? acrossRacks(list, replicationFactor, first, shift + laps)
       : Array.from({ length: replicationFactor }, (_unused, replica) =>
-          replica === 0 ? list[first]!.id : brokerAt(list, first, shift + rounds, replica - 1).id,
+          replica === 0 ? list[first]!.id : followerAt(list, first, shift + laps, replica - 1).id,
         );
   });
 }
 
+/**
+ * Returns an error if a number is not positive, there are too few brokers, or only some brokers have a rack.
+ */
 function placementFault(
   partitions: number,
   replicationFactor: number,
@@ -60,14 +67,18 @@ function placementFault(
     return invalid(
       `Replication factor: ${replicationFactor} larger than available brokers: ${brokers.length}.`,
     );
+
   const withRack = brokers.filter(({ rack }) => rack != null).length;
   if (withRack === 0 || withRack === brokers.length) return undefined; // STM-026
   const what = 'Not all brokers have rack information for replica rack aware assignment.';
   return topicFault(errorCodes.UNKNOWN_SERVER_ERROR, what);
 }
 
-/** Never the broker at `first`. */
-function brokerAt(
+/**
+ * The broker for a follower: `shift + step + 1` places after the leader at `first`, wrapping around without
+ * the leader.
+ */
+function followerAt(
   list: readonly PlaceableBroker[],
   first: number,
   shift: number,
@@ -84,6 +95,10 @@ function alternatingRacks(brokers: readonly PlaceableBroker[]): readonly Placeab
   return Array.from({ length: depth }, (_, at) => racks.flatMap(([, ofRack]) => ofRack[at] ?? [])).flat();
 }
 
+/**
+ * Chooses the replicas of one partition, with the broker at `first` as leader. No rack is used twice before
+ * all are used.
+ */
 function acrossRacks(
   list: readonly PlaceableBroker[],
   replicationFactor: number,
@@ -94,7 +109,7 @@ function acrossRacks(
   const chosen = [list[first]!];
   const usedRacks = new Set([list[first]!.rack]);
   for (let step = 0; chosen.length < replicationFactor; step++) {
-    const broker = brokerAt(list, first, shift * racks, step);
+    const broker = followerAt(list, first, shift * racks, step);
     const isNewRack = !usedRacks.has(broker.rack) || usedRacks.size === racks;
     if (!isNewRack || chosen.includes(broker)) continue;
     chosen.push(broker);

@@ -20,6 +20,7 @@ const BLOCK_LENGTH = 1000;
 
 export type ProducerIdsAnswer = Draft<Messages['AllocateProducerIdsResponse']>;
 
+/** Checks the broker's epoch, and reserves the next block of producer ids for it in ZooKeeper. */
 export function* allocateProducerIds(
   { cluster }: Control,
   { brokerId, brokerEpoch }: Messages['AllocateProducerIdsRequest'],
@@ -28,12 +29,14 @@ export function* allocateProducerIds(
   if (broker === undefined) return { errorCode: errorCodes.BROKER_ID_NOT_REGISTERED };
   const stale = fenced('brokerEpoch', Number(brokerEpoch), broker.epoch);
   if (stale !== 'NONE') return { errorCode: errorCodes[stale] }; // STM-019
+
   for (;;) {
     const answer = yield* ask({ op: 'getData', path: PRODUCER_IDS_PATH });
     if (isZkFailure(answer)) return { errorCode: errorCodes.UNKNOWN_SERVER_ERROR };
     const last = answer.data.length === 0 ? { firstId: 0, length: 0 } : decodeProducerIds(answer.data);
     const firstId = last === undefined ? Number.NaN : last.firstId + last.length; // STM-038
     if (!Number.isSafeInteger(firstId + BLOCK_LENGTH)) return { errorCode: errorCodes.UNKNOWN_SERVER_ERROR };
+
     const data = encodeProducerIds({ brokerId, firstId, length: BLOCK_LENGTH });
     const { version } = answer.stat;
     const written = yield* ask({ op: 'setData', path: PRODUCER_IDS_PATH, data, version });
@@ -42,7 +45,10 @@ export function* allocateProducerIds(
   }
 }
 
-/** For the broker of the controller itself. */
+/**
+ * Reserves a block of producer ids for the controller's own broker, and calls `answer` with it, or with
+ * `undefined` after an error.
+ */
 export function* allocateOwnProducerIds(
   control: Control,
   answer: (block: ProducerIdBlock | undefined) => void,

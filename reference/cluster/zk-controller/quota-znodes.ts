@@ -17,6 +17,7 @@ import type { TopicFault } from '../controller/topic-fault.ts';
 import { ask, askAll, type Steps } from './steps.ts';
 import { changeSettings } from './write-settings.ts';
 
+/** Lists the children of each znode. A missing znode has none. */
 function* childrenOf(paths: readonly string[]): Steps<(readonly string[])[]> {
   const answers = yield* askAll(paths.map((path) => ({ op: 'getChildren', path }) as const));
   return answers.map((answer) => (isZkFailure(answer) ? [] : answer.children));
@@ -36,6 +37,7 @@ export function* listQuotaZnodes(): Steps<QuotaZnode[]> {
   ];
 }
 
+/** Reads the quotas of all entities that have any. */
 export function* readQuotas(): Steps<EntityQuotas[]> {
   const znodes = yield* listQuotaZnodes();
   const answers = yield* askAll(
@@ -54,6 +56,10 @@ export function parentsOf({ name }: QuotaZnode): string[] {
   return below === undefined ? [] : [configPath('users', user!), configPath('users', `${user}/${below}`)];
 }
 
+/**
+ * Validates each entry, writes its changes to ZooKeeper unless `validateOnly` is set, and returns a result
+ * for each entity.
+ */
 export function* alterQuotas({
   entries,
   validateOnly,
@@ -61,13 +67,13 @@ export function* alterQuotas({
   const results: AlteredEntity[] = [];
   for (const alteration of alterationsOf(entries)) {
     const isWritten = !validateOnly && alteration.changes.length > 0;
-    results.push({ ...alteration, ...(isWritten ? yield* write(alteration) : undefined) });
+    results.push({ ...alteration, ...(isWritten ? yield* writeQuotas(alteration) : undefined) });
   }
   return results;
 }
 
-/** @requirement QTA-032 */
-function* write({ entity, changes }: Alteration): Steps<TopicFault | undefined> {
+/** Applies the quota changes of one entity to its znode, and creates missing parents. @requirement QTA-032 */
+function* writeQuotas({ entity, changes }: Alteration): Steps<TopicFault | undefined> {
   const znode = znodeOf(entity);
   if (changes.some(({ remove }) => !remove))
     for (const path of parentsOf(znode)) yield* ask({ op: 'create', path, data: null, mode: 'persistent' });

@@ -36,7 +36,10 @@ const NOTHING_TO_CANCEL = topicFault(
   'No partition reassignment is in progress.',
 );
 
-/** One result for each partition, in their order. */
+/**
+ * Starts or cancels the valid reassignments of a request, which replace those in
+ * `/admin/reassign_partitions`. Returns one result for each partition, in their order.
+ */
 export function* reassignRequested(
   control: Control,
   asked: readonly RequestedReassignment[],
@@ -44,19 +47,25 @@ export function* reassignRequested(
   const { cluster } = control;
   const orders = asked.map((order) => {
     const partition = cluster.partition(order.topic, order.partition);
-    return { ...order, partition, fault: faultOf(control, partition, order.replicas) };
+    return { ...order, partition, fault: reassignmentFault(control, partition, order.replicas) };
   });
+
   const accepted = new Set(
     orders.flatMap(({ partition, fault }) => (fault === undefined ? [partition] : [])),
   );
   yield* removeFromReassignZnode(control, (partition) => partition !== undefined && accepted.has(partition));
+
   const results: TopicFault[] = [];
   for (const { partition, replicas, fault } of orders)
-    results.push(fault ?? (yield* begin(control, partition!, replicas)));
+    results.push(fault ?? (yield* beginReassignment(control, partition!, replicas)));
   return results;
 }
 
-function* begin(
+/**
+ * Starts the reassignment of one partition to `replicas`, or back to its original replicas for `null`. It
+ * refuses one that would drop the whole ISR.
+ */
+function* beginReassignment(
   control: Control,
   partition: Partition,
   replicas: readonly number[] | null,
@@ -77,7 +86,11 @@ function* dropsWholeIsr(control: Control, partition: Partition, next: ReplicaAss
   return state !== undefined && !state.isr.some((id) => next.replicas.includes(id));
 }
 
-function faultOf(
+/**
+ * Returns an error if the replicas are invalid or not alive, there is nothing to cancel, or the partition is
+ * unknown or being deleted.
+ */
+function reassignmentFault(
   { cluster }: Control,
   partition: Partition | undefined,
   replicas: readonly number[] | null,
@@ -94,24 +107,31 @@ function faultOf(
     if (missing.length > 0)
       return invalid(`Replica assignment has brokers that are not alive: ${missing.join(', ')}`);
   }
+
   const isRunning = partition !== undefined && isReassigned(partition.assignment);
   if (replicas === null && !isRunning) return NOTHING_TO_CANCEL;
   return partition === undefined || cluster.deletedTopics.has(partition.topic.name) ? UNKNOWN : undefined;
 }
 
-/** Carries out `/admin/reassign_partitions`. Returns the partitions that it names. @requirement STM-014 */
+/**
+ * Starts the reassignments in `/admin/reassign_partitions`, removes those that cannot start from it, and
+ * returns the partitions of the others.
+ * @requirement STM-014
+ */
 export function* reassignFromZnode(control: Control): Steps<ReadonlySet<Partition>> {
   const { cluster } = control;
   const begun = new Set<Partition>();
   const watched = yield* ask({ op: 'exists', path: REASSIGN_PATH, watch: true });
   if (isZkFailure(watched)) return begun;
+
   const answer = yield* ask({ op: 'getData', path: REASSIGN_PATH });
   const orders = isZkFailure(answer) ? [] : (decodeReassignments(answer.data) ?? []);
   for (const { topic, partition: number, replicas } of orders) {
     const partition = cluster.partition(topic, number);
     if (partition === undefined || cluster.deletedTopics.has(topic) || replicas.length === 0) continue;
-    if ((yield* begin(control, partition, replicas)) === DONE) begun.add(partition);
+    if ((yield* beginReassignment(control, partition, replicas)) === DONE) begun.add(partition);
   }
+
   if (begun.size < orders.length)
     yield* removeFromReassignZnode(control, (partition) => !begun.has(partition!)); // STM-029
   return begun;

@@ -34,11 +34,13 @@ export function* reassign(
   assignment: ReplicaAssignment,
 ): Steps<boolean> {
   haltDeletions(control, [partition.topic.name]);
-  if (!(yield* store(control, partition, assignment))) return false;
+  if (!(yield* storeAssignment(control, partition, assignment))) return false;
+
   if (yield* isInSync(control, partition)) {
-    yield* complete(control, partition);
+    yield* completeReassignment(control, partition);
     return true;
   }
+
   yield* raiseLeaderEpoch(control, partition);
   const added = assignment.addingReplicas.map((brokerId) => ({ partition, brokerId }));
   for (const replica of added) yield* changeReplicas(control, [replica], 'NewReplica');
@@ -51,7 +53,15 @@ export function* completeIfInSync(control: Control, partition: Partition): Steps
   if (yield* isInSync(control, partition)) yield* reassign(control, partition, partition.assignment);
 }
 
-function* store(control: Control, partition: Partition, assignment: ReplicaAssignment): Steps<boolean> {
+/**
+ * If the assignment is new, stores it in ZooKeeper and in memory, and deletes the replicas that it lacks.
+ * Returns false if the write fails.
+ */
+function* storeAssignment(
+  control: Control,
+  partition: Partition,
+  assignment: ReplicaAssignment,
+): Steps<boolean> {
   const { cluster } = control;
   const before = partition.assignment;
   if (!isSameAssignment(before, assignment)) {
@@ -63,6 +73,7 @@ function* store(control: Control, partition: Partition, assignment: ReplicaAssig
   return true;
 }
 
+/** Whether all target replicas are in the ISR that ZooKeeper has, or no reassignment is running. */
 function* isInSync(control: Control, partition: Partition): Steps<boolean> {
   const { assignment } = partition;
   if (!isReassigned(assignment)) return true;
@@ -70,17 +81,23 @@ function* isInSync(control: Control, partition: Partition): Steps<boolean> {
   return state !== undefined && targetReplicas(assignment).every((id) => state.isr.includes(id));
 }
 
-function* complete(control: Control, partition: Partition): Steps<void> {
+/**
+ * Ends a reassignment: moves the leadership to a target replica if needed, deletes the removed replicas,
+ * stores the final assignment, and tells all brokers.
+ */
+function* completeReassignment(control: Control, partition: Partition): Steps<void> {
   const { cluster } = control;
   const { assignment, topic, number } = partition;
   const added = assignment.addingReplicas.map((brokerId) => ({ partition, brokerId }));
   yield* changeReplicas(control, added, 'OnlineReplica');
   const target = assignmentOf(targetReplicas(assignment));
   cluster.assign(topic.name, number, target);
+
   const leader = partition.leaderAndIsr?.leader ?? -1;
   const keepsLeader = target.replicas.includes(leader) && cluster.isOnline(leader, partition);
   if (keepsLeader) yield* raiseLeaderEpoch(control, partition);
   else yield* bringOnline(control, [partition], 'reassignment');
+
   yield* deleteReplicas(control, partition, assignment.removingReplicas);
   // The znode comes last: it is the only place from which another controller could continue.
   yield* writeAssignment(control, partition, target);
@@ -89,12 +106,14 @@ function* complete(control: Control, partition: Partition): Steps<void> {
     (named, replicas) => named === partition && isSameList(replicas, target.replicas),
   );
   cluster.endReassignment(partition);
+
   const batch = new ControlBatch(control);
   batch.updateMetadata([partition]);
   batch.send();
   yield* resumeDeletionsOf(control, [topic.name]); // STM-030
 }
 
+/** Takes these replicas offline and tells their brokers to delete them, without waiting for the responses. */
 function* deleteReplicas(control: Control, partition: Partition, brokerIds: readonly number[]): Steps<void> {
   const replicas = brokerIds.map((brokerId) => ({ partition, brokerId }));
   yield* changeReplicas(control, replicas, 'OfflineReplica');
@@ -103,7 +122,10 @@ function* deleteReplicas(control: Control, partition: Partition, brokerIds: read
   yield* changeReplicas(control, replicas, 'NonExistentReplica');
 }
 
-/** The leader learns of the replicas only with a new epoch. */
+/**
+ * Raises the leader epoch in ZooKeeper, and sends LeaderAndIsr to all replicas. The leader learns of changed
+ * replicas only with a new epoch.
+ */
 function* raiseLeaderEpoch(control: Control, partition: Partition): Steps<void> {
   for (;;) {
     const state = (yield* readStates(control, [partition])).get(partition);
@@ -112,6 +134,7 @@ function* raiseLeaderEpoch(control: Control, partition: Partition): Steps<void> 
     const { written, stale } = yield* writeStates(control, next);
     if (stale.length > 0) continue;
     if (written.size === 0) return;
+
     const batch = new ControlBatch(control);
     batch.leaderAndIsr(originReplicas(partition.assignment), partition);
     batch.leaderAndIsr(partition.assignment.addingReplicas, partition, true);
@@ -120,6 +143,10 @@ function* raiseLeaderEpoch(control: Control, partition: Partition): Steps<void> 
   }
 }
 
+/**
+ * Writes the assignment of one partition to the znode of its topic, retries after a conflict, and returns
+ * whether it succeeded.
+ */
 function* writeAssignment(
   control: Control,
   { topic, number }: Partition,
@@ -130,6 +157,7 @@ function* writeAssignment(
     // OURS: partitions that CreatePartitions has added stay, although the controller does not know them yet.
     const stored = yield* ask({ op: 'getData', path });
     if (isZkFailure(stored)) return false;
+
     const partitions = new Map(decodeTopic(stored.data)?.partitions);
     for (const [of, partition] of topic.partitions) partitions.set(of, partition.assignment);
     partitions.set(number, assignment);

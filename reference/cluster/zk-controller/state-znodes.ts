@@ -16,6 +16,10 @@ import { askAll, type Steps } from './steps.ts';
 
 const statePath = ({ topic, number }: Partition): string => partitionStatePath(topic.name, number);
 
+/**
+ * Reads leader and ISR of each partition from ZooKeeper. It leaves out a znode that is missing, malformed or
+ * written by a later controller.
+ */
 export function* readStates(
   control: Control,
   partitions: readonly Partition[],
@@ -62,6 +66,7 @@ export function* writeStates(
       return { op: 'setData', path: statePath(partition), data, version: state.partitionEpoch } as const; // STM-005
     }),
   );
+
   const written = new Set<Partition>();
   const stale: Partition[] = [];
   for (const [at, answer] of answers.entries()) {
@@ -74,7 +79,10 @@ export function* writeStates(
   return { written, stale };
 }
 
-/** The first states of new partitions. */
+/**
+ * Creates the state znodes of new partitions with their parents, and returns the partitions that now have a
+ * state.
+ */
 export function* createStates(
   control: Control,
   states: ReadonlyMap<Partition, LeaderAndIsr>,
@@ -83,16 +91,17 @@ export function* createStates(
   const topics = new Set(partitions.map(({ topic }) => topic.name));
   yield* writeAll(
     control,
-    [...topics].map((name) => created(partitionsPath(name), null)),
+    [...topics].map((name) => createRequest(partitionsPath(name), null)),
   );
   yield* writeAll(
     control,
-    partitions.map(({ topic, number }) => created(partitionPath(topic.name, number), null)),
+    partitions.map(({ topic, number }) => createRequest(partitionPath(topic.name, number), null)),
   );
   const answers = yield* writeAll(
     control,
-    [...states].map(([partition, state]) => created(statePath(partition), encodePartitionState(state))),
+    [...states].map(([partition, state]) => createRequest(statePath(partition), encodePartitionState(state))),
   );
+
   const existing: Partition[] = [];
   for (const [at, answer] of answers.entries()) {
     const partition = partitions[at]!;
@@ -103,5 +112,6 @@ export function* createStates(
   return new Set(partitions.filter(({ leaderAndIsr }) => leaderAndIsr !== undefined));
 }
 
-const created = (path: string, data: Uint8Array | null) =>
+/** The request that creates a persistent znode. */
+const createRequest = (path: string, data: Uint8Array | null) =>
   ({ op: 'create', path, data, mode: 'persistent' }) as const;

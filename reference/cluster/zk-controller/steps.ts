@@ -40,6 +40,7 @@ export function* askAll<Request extends ZkRequest>(
   return requests.length === 0 ? [] : ((yield { kind: 'ask', requests }) as readonly AnswerTo<Request>[]);
 }
 
+/** Sends one request to ZooKeeper, and waits for its response. */
 export function* ask<Request extends ZkRequest>(request: Request): Steps<AnswerTo<Request>> {
   const [answer] = yield* askAll([request]);
   return answer!;
@@ -99,7 +100,10 @@ export class StepRunner {
     return nearest;
   }
 
-  /** Begins with the next turn. One of the two callbacks is called, unless `forgetAll` is called first. */
+  /**
+   * Queues steps, which begin in the next turn. It calls `done` with their result, or `ended` if they give up
+   * or the session expires, unless `forgetAll` is called first.
+   */
   run<Result>(
     steps: Steps<Result>,
     done: (result: Result, now: Now) => void,
@@ -109,6 +113,10 @@ export class StepRunner {
     this.#ready.push((now) => this.#continue(work, undefined, now));
   }
 
+  /**
+   * Continues all work that is new, has its answer, or waits for a condition that is now true or has timed
+   * out.
+   */
   turn(now: Now): void {
     const waits = this.#waits;
     this.#waits = [];
@@ -117,17 +125,23 @@ export class StepRunner {
       if (wait.deadline <= now.monotonicMs || wait.isTrue()) this.#ready.push(wait.resume);
       else this.#waits.push(wait);
     }
+
     const ready = this.#ready;
     this.#ready = [];
     for (const step of ready) step(now);
   }
 
+  /** Drops all work without calling its callbacks, and ignores the responses that still arrive. */
   forgetAll(): void {
     this.#ready = [];
     this.#waits = [];
     this.#generation += 1;
   }
 
+  /**
+   * Runs the work up to its next pause, and starts the request, call or wait of that pause. At the end it
+   * calls the work's callback.
+   */
   #continue<Result>(work: Work<Result>, answer: unknown, now: Now): void {
     const step = work.steps.next(answer);
     if (step.done === true) work.done(step.value, now);
@@ -140,6 +154,7 @@ export class StepRunner {
     }
   }
 
+  /** Returns a callback that queues the work with an answer, unless `forgetAll` was called meanwhile. */
   #resumption<Result>(work: Work<Result>): (answer: unknown) => void {
     const generation = this.#generation;
     return (answer) => {
@@ -147,12 +162,17 @@ export class StepRunner {
     };
   }
 
+  /**
+   * Sends the requests, repeats each after a connection loss, and queues the work when all responses are
+   * there. An expired session ends the work.
+   */
   #ask<Result>(work: Work<Result>, requests: readonly ZkRequest[]): void {
     const generation = this.#generation;
     const resume = this.#resumption(work);
     const answers: (ZkAnswer<ZkRequest> | ZkFailure)[] = [];
     let missing = requests.length;
     let isExpired = false;
+
     const askOne = (request: ZkRequest, at: number): void =>
       this.#zookeeper.ask(request, (answer) => {
         if (generation !== this.#generation) return;
@@ -161,6 +181,7 @@ export class StepRunner {
           askOne(request, at);
           return;
         }
+
         answers[at] = answer;
         isExpired ||= failed === 'session-expired';
         missing -= 1;

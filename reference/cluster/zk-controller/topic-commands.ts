@@ -34,7 +34,10 @@ export interface TopicCommandContext extends TopicCreationContext {
 export const NOT_CONTROLLER: TopicFault = topicFault(errorCodes.NOT_CONTROLLER, null);
 const TIMED_OUT = topicFault(errorCodes.REQUEST_TIMED_OUT, null);
 
-/** For automatic topic creation, which any broker may perform. */
+/**
+ * Creates the topics in ZooKeeper, and waits until this broker knows their leaders or the timeout has passed.
+ * Only the controller does so, except for automatic topic creation, which any broker may perform.
+ */
 export function* createTopicsCommand(
   context: TopicCommandContext,
   { topics, validateOnly, timeoutMs, client, quota }: CreateTopicsCommand,
@@ -54,14 +57,17 @@ export function* createTopicsCommand(
     results.push('name' in created ? created : refusedTopic(topic.name, created));
   }
   if (validateOnly || timeoutMs === undefined) return results;
+
   const isMissing = ({ errorCode, name, numPartitions }: CreatedTopic): boolean =>
-    errorCode === errorCodes.NONE && !isLed(image(), name, numPartitions);
+    errorCode === errorCodes.NONE && !hasAllLeaders(image(), name, numPartitions);
   if (results.some(isMissing)) yield* awaitCondition(() => !results.some(isMissing), timeoutMs);
+
   const isLate = (result: CreatedTopic): boolean =>
     isMissing(result) || (timeoutMs <= 0 && result.errorCode === errorCodes.NONE);
   return results.map((result) => (isLate(result) ? refusedTopic(result.name, TIMED_OUT) : result));
 }
 
+/** The result for a topic that is not created. */
 const refusedTopic = (name: string, { errorCode, errorMessage }: TopicFault): CreatedTopic => ({
   name,
   topicId: ZERO_UUID,
@@ -72,13 +78,15 @@ const refusedTopic = (name: string, { errorCode, errorMessage }: TopicFault): Cr
   configs: [],
 });
 
-function isLed(image: MetadataImage, name: string, partitions: number): boolean {
+/** Whether the image has a leader for each of the topic's first `partitions` partitions. */
+function hasAllLeaders(image: MetadataImage, name: string, partitions: number): boolean {
   const topic = image.topics.get(name);
   for (let number = 0; number < partitions; number++)
     if ((topic?.partitions.get(number)?.leader ?? -1) < 0) return false;
   return true;
 }
 
+/** Returns a test for names that occur more than once. */
 function duplicates(topics: readonly { readonly name: string }[]): (name: string) => boolean {
   const seen = new Set<string>();
   const doubled = new Set<string>();
@@ -86,6 +94,10 @@ function duplicates(topics: readonly { readonly name: string }[]): (name: string
   return (name) => doubled.has(name);
 }
 
+/**
+ * Adds the partitions in ZooKeeper, and waits until this broker knows their leaders or the timeout has
+ * passed.
+ */
 export function* createPartitionsCommand(
   context: TopicCommandContext,
   { topics, validateOnly, timeoutMs, quota }: CreatePartitionsCommand,
@@ -108,12 +120,14 @@ export function* createPartitionsCommand(
       counts.set(name, typeof added === 'number' ? topic.count : added);
     }
   }
+
   const isMissing = (name: string): boolean => {
     const count = counts.get(name)!;
-    return typeof count === 'number' && !isLed(image(), name, count);
+    return typeof count === 'number' && !hasAllLeaders(image(), name, count);
   };
   const names = [...counts.keys()];
   if (!validateOnly && names.some(isMissing)) yield* awaitCondition(() => !names.some(isMissing), timeoutMs);
+
   return names.map((name) => {
     const count = counts.get(name)!;
     if (typeof count !== 'number') return { name, ...count };
@@ -122,6 +136,10 @@ export function* createPartitionsCommand(
   });
 }
 
+/**
+ * Marks the topics for deletion, and waits until they have left this broker's metadata or the timeout has
+ * passed.
+ */
 export function* deleteTopicsCommand(
   { controller, image }: TopicCommandContext,
   { topics, timeoutMs, quota }: DeleteTopicsCommand,
@@ -137,17 +155,20 @@ export function* deleteTopicsCommand(
     else errorCode = yield* markForDeletion(image(), known, quota);
     results.push({ name: known ?? null, topicId: topicId ?? ZERO_UUID, errorCode, errorMessage: null });
   }
+
   const isThere = ({ name, errorCode }: DeletedTopic): boolean =>
     errorCode === errorCodes.NONE && image().topics.has(name!);
   if (results.some(isThere)) yield* awaitCondition(() => !results.some(isThere), timeoutMs);
-  return results.map((result) =>
-    isThere(result) || (timeoutMs <= 0 && result.errorCode === errorCodes.NONE)
-      ? { ...result, ...TIMED_OUT }
-      : result,
-  );
+
+  const isLate = (result: DeletedTopic): boolean =>
+    isThere(result) || (timeoutMs <= 0 && result.errorCode === errorCodes.NONE);
+  return results.map((result) => (isLate(result) ? { ...result, ...TIMED_OUT } : result));
 }
 
-/** A topic that is already marked is deleted all the same. */
+/**
+ * Creates the topic's znode in `/admin/delete_topics` if the topic exists and the quota allows it, and
+ * returns an error code. A topic that is already marked is deleted all the same.
+ */
 function* markForDeletion(
   image: MetadataImage,
   name: string,

@@ -27,7 +27,11 @@ const partitionsOf = ({ topics }: ClusterState, names: readonly string[]): Parti
 
 const isIn = (state: ReplicaState) => (replica: Replica) => replicaStateOf(replica) === state;
 
-/** Continues with every topic that does not have to wait. @requirement STM-012 */
+/**
+ * Advances the pending topic deletions: completes those whose replicas are all deleted, and starts or retries
+ * those that are neither running nor halted.
+ * @requirement STM-012
+ */
 export function* resumeDeletions(control: Control): Steps<void> {
   const { cluster } = control;
   const failed: Replica[] = [];
@@ -36,18 +40,20 @@ export function* resumeDeletions(control: Control): Steps<void> {
     const replicas = partitionsOf(cluster, [name]).flatMap(replicasOf);
     const isRunning = replicas.some(isIn('ReplicaDeletionStarted'));
     if (replicas.every(isIn('ReplicaDeletionSuccessful'))) {
-      yield* complete(control, name, replicas);
+      yield* completeDeletion(control, name, replicas);
       continue;
     }
     if (!isRunning) failed.push(...replicas.filter(isIn('ReplicaDeletionIneligible')));
     if (!isRunning && !cluster.haltedDeletions.has(name)) ready.push(name);
   }
+
   yield* changeReplicas(control, failed, 'OfflineReplica');
   if (ready.length > 0) yield* deleteReplicas(control, ready);
 }
 
 /**
- * A replica of these topics is online again, or one of their reassignments is over.
+ * Lifts the halt on the deletion of these topics, and continues it. It is called when one of their replicas
+ * is online again, or one of their reassignments is over.
  *
  * OURS: a topic waits for all its reassignments. Apache Kafka begins the deletion here; a controller that is elected before its end would then
  * find a reassignment of a partition whose state is already deleted.
@@ -60,11 +66,15 @@ export function* resumeDeletionsOf(control: Control, names: Iterable<string>): S
   if (resumed.length > 0) yield* resumeDeletions(control);
 }
 
+/** Marks the pending deletions of these topics as halted, until `resumeDeletionsOf` is called for them. */
 export function haltDeletions({ cluster }: Control, names: Iterable<string>): void {
   for (const name of names) if (cluster.deletedTopics.has(name)) cluster.haltedDeletions.add(name);
 }
 
-/** For replicas whose brokers are offline or have returned an error. */
+/**
+ * Marks replicas of deleted topics as ineligible for deletion, and halts the deletion of these topics. It is
+ * called for replicas whose brokers are offline or have returned an error.
+ */
 export function* failDeletions(control: Control, replicas: readonly Replica[]): Steps<void> {
   const deleted = replicas.filter(({ partition }) => control.cluster.deletedTopics.has(partition.topic.name));
   if (deleted.length === 0) return;
@@ -76,6 +86,10 @@ export function* failDeletions(control: Control, replicas: readonly Replica[]): 
   yield* resumeDeletions(control);
 }
 
+/**
+ * Removes the topics from the metadata of all brokers, and tells the brokers to delete the online replicas.
+ * An offline replica halts the deletion of its topic.
+ */
 function* deleteReplicas(control: Control, names: readonly string[]): Steps<void> {
   const { cluster } = control;
   const unseen = names.filter((name) => !cluster.begunDeletions.has(name));
@@ -83,16 +97,19 @@ function* deleteReplicas(control: Control, names: readonly string[]): Steps<void
   setPartitionStates(control, unseenPartitions, 'OfflinePartition');
   setPartitionStates(control, unseenPartitions, 'NonExistentPartition');
   for (const name of unseen) cluster.begunDeletions.add(name);
+
   const partitions = partitionsOf(cluster, names);
   const batch = new ControlBatch(control);
   batch.updateMetadata(partitions);
   batch.send();
+
   const isOnline = ({ partition, brokerId }: Replica): boolean => cluster.isOnline(brokerId, partition);
   const replicas = partitions.flatMap(replicasOf);
   const lost = replicas.filter((replica) => !isOnline(replica));
   const deletable = replicas.filter(
     (replica) => isOnline(replica) && !isIn('ReplicaDeletionSuccessful')(replica),
   );
+
   yield* changeReplicas(control, lost, 'ReplicaDeletionIneligible');
   yield* changeReplicas(control, deletable, 'OfflineReplica');
   yield* changeReplicas(control, deletable, 'ReplicaDeletionStarted');
@@ -102,7 +119,8 @@ function* deleteReplicas(control: Control, names: readonly string[]): Steps<void
   );
 }
 
-function* complete(control: Control, name: string, replicas: readonly Replica[]): Steps<void> {
+/** Removes a topic whose replicas are all deleted from ZooKeeper and from the controller's state. */
+function* completeDeletion(control: Control, name: string, replicas: readonly Replica[]): Steps<void> {
   yield* changeReplicas(control, replicas, 'NonExistentReplica');
   yield* deleteTrees(control, [topicPath(name)]);
   yield* deleteAll(control, [configPath('topics', name)]);
@@ -110,7 +128,10 @@ function* complete(control: Control, name: string, replicas: readonly Replica[])
   control.cluster.removeTopic(name);
 }
 
-/** A whole level at once: the controller does nothing else meanwhile. */
+/**
+ * Deletes the znodes with all their descendants. It takes a whole level at once, because the controller does
+ * nothing else meanwhile.
+ */
 function* deleteTrees(control: Control, paths: readonly string[]): Steps<void> {
   const answers = yield* askAll(paths.map((path) => ({ op: 'getChildren', path }) as const));
   const below = answers.flatMap((answer, at) =>

@@ -19,30 +19,36 @@ import { haltDeletions, resumeDeletions } from './topic-deletion.ts';
 
 const NO_PARTITIONS: TopicAssignment = { topicId: undefined, partitions: new Map() };
 
+/** Lists the topics in ZooKeeper, and watches that list. */
 export function* listTopics(): Steps<readonly string[]> {
   const answer = yield* ask({ op: 'getChildren', path: TOPICS_PATH, watch: true });
   return isZkFailure(answer) ? [] : answer.children;
 }
 
-/** Adds topics with their partitions. Topics without an id get one. Returns the partitions. */
+/**
+ * Reads and watches the znodes of topics, adds them to the controller's state, and returns their partitions.
+ * Topics without an id get one.
+ */
 export function* loadTopics(control: Control, names: readonly string[]): Steps<readonly Partition[]> {
   const { cluster, random } = control;
   const answers = yield* askAll(
     names.map((name) => ({ op: 'getData', path: topicPath(name), watch: true }) as const),
   );
+
   const partitions: Partition[] = [];
   const withoutId: string[] = [];
   for (const [at, answer] of answers.entries()) {
     if (isZkFailure(answer)) continue;
     const name = names[at]!;
     const stored = decodeTopic(answer.data); // STM-011
-    const isUnnamed = stored !== undefined && stored.topicId === undefined;
-    if (isUnnamed) withoutId.push(name);
-    const topicId = isUnnamed ? randomUuid(random, 'topic-id') : stored?.topicId;
+    const lacksId = stored !== undefined && stored.topicId === undefined;
+    if (lacksId) withoutId.push(name);
+    const topicId = lacksId ? randomUuid(random, 'topic-id') : stored?.topicId;
     cluster.addTopic(name, topicId);
     for (const [number, assignment] of (stored ?? NO_PARTITIONS).partitions)
       partitions.push(cluster.assign(name, number, assignment));
   }
+
   yield* storeTopics(control, withoutId); // STM-010
   return partitions;
 }
@@ -58,6 +64,10 @@ function* storeTopics(control: Control, names: readonly string[]): Steps<void> {
   yield* writeAll(control, writes);
 }
 
+/**
+ * Compares the topics in ZooKeeper with the known ones: creates the partitions of new topics, and forgets
+ * those that are gone.
+ */
 export function* changeTopics(control: Control): Steps<void> {
   const { cluster } = control;
   const names = new Set(yield* listTopics());
@@ -66,7 +76,10 @@ export function* changeTopics(control: Control): Steps<void> {
   yield* createPartitions(control, yield* loadTopics(control, added));
 }
 
-/** The znode of a topic has new data: partitions may have been added. */
+/**
+ * Reads the changed znode of a topic, and creates the partitions that were added. If the topic is being
+ * deleted, it reverts the addition.
+ */
 export function* changeTopic(control: Control, name: string): Steps<void> {
   const { cluster } = control;
   const topic = cluster.topics.get(name);
@@ -75,11 +88,13 @@ export function* changeTopic(control: Control, name: string): Steps<void> {
     yield* createPartitions(control, yield* loadTopics(control, [name]));
     return;
   }
+
   const answer = yield* ask({ op: 'getData', path: topicPath(name), watch: true });
   const stored = isZkFailure(answer) ? undefined : decodeTopic(answer.data);
   if (stored === undefined) return;
   const added = [...stored.partitions].filter(([number]) => !topic.partitions.has(number));
   if (added.length === 0) return;
+
   if (cluster.deletedTopics.has(name)) {
     yield* storeTopics(control, [name]); // STM-022: a topic that is being deleted does not grow.
     return;
@@ -88,6 +103,7 @@ export function* changeTopic(control: Control, name: string): Steps<void> {
   yield* createPartitions(control, partitions);
 }
 
+/** Brings new partitions and their replicas online, which gives them their first leaders. */
 function* createPartitions(control: Control, partitions: readonly Partition[]): Steps<void> {
   if (partitions.length === 0) return;
   const replicas = partitions.flatMap(replicasOf);
@@ -97,22 +113,29 @@ function* createPartitions(control: Control, partitions: readonly Partition[]): 
   yield* changeReplicas(control, replicas, 'OnlineReplica');
 }
 
+/** Lists the topics in `/admin/delete_topics`, and watches that list. */
 export function* listDeletions(): Steps<readonly string[]> {
   const answer = yield* ask({ op: 'getChildren', path: DELETE_TOPICS_PATH, watch: true });
   return isZkFailure(answer) ? [] : answer.children;
 }
 
+/**
+ * Starts to delete the topics in `/admin/delete_topics`. It only removes the mark if a topic is unknown or
+ * delete.topic.enable is off.
+ */
 export function* deleteTopics(control: Control): Steps<void> {
   const { cluster, config } = control;
   const names = yield* listDeletions();
   const unknown = names.filter((name) => !cluster.topics.has(name));
   yield* deleteAll(control, unknown.map(deleteTopicPath)); // STM-034
+
   const known = names.filter((name) => cluster.topics.has(name));
   if (!config().boolean('delete.topic.enable')) {
     yield* deleteAll(control, known.map(deleteTopicPath)); // STM-021
     return;
   }
   if (known.length === 0) return;
+
   for (const name of known) cluster.deletedTopics.add(name);
   // OURS: a topic waits for its reassignments. Apache Kafka 3.9.2 begins the deletion at once.
   haltDeletions(control, new Set([...cluster.reassignedPartitions].map(({ topic }) => topic.name)));

@@ -38,6 +38,7 @@ const orders: ReadonlyMap<string, Job> = new Map<string, Job>([
   [PREFERRED_ELECTION_PATH, electFromZnode],
 ]);
 
+/** Returns the controller's job for a watch event, or `undefined` if the event needs none. */
 export function jobFor({ type, path }: ZkEvent): Job | undefined {
   if (type === 'children-changed') return ofChildren.get(path);
   const order = orders.get(path);

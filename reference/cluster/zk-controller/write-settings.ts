@@ -36,7 +36,10 @@ interface Companion {
   readonly exists?: TopicFault;
 }
 
-/** The version is `undefined` if there is no znode. */
+/**
+ * Reads the settings of an entity, and the version of their znode. The version is `undefined` if there is no
+ * znode.
+ */
 export function* readSettings(
   type: ConfigEntityType,
   name: string,
@@ -46,7 +49,11 @@ export function* readSettings(
   return { settings: decodeConfig(answer.data) ?? new Map(), version: answer.stat.version };
 }
 
-/** The usual companion is the notification, so that no broker misses a change whose writer has crashed. */
+/**
+ * Reads the settings of an entity, applies `change`, and writes the result in one transaction with the
+ * companion znode. It starts again after a conflict, and returns an error or `undefined`. The usual companion
+ * is the notification, so that no broker misses a change whose writer has crashed.
+ */
 export function* changeSettings(
   type: ConfigEntityType,
   name: string,
@@ -61,8 +68,9 @@ export function* changeSettings(
     if (settings === undefined || 'errorCode' in settings) return settings;
     const data = encodeConfig(settings);
     if (data.length + (companion.create.data?.length ?? 0) > MAX_ZNODE_BYTES) return TOO_MANY_SETTINGS;
+
     const controllerVersion = yield* readControllerVersion();
-    if (controllerVersion === undefined) return moved(type, name);
+    if (controllerVersion === undefined) return controllerMovedFault(type, name);
     const check = { op: 'check', path: CONTROLLER_PATH, version: controllerVersion } as const;
     const write: ZkWrite =
       version === undefined
@@ -70,8 +78,9 @@ export function* changeSettings(
         : { op: 'setData', path, data, version };
     const answer = yield* ask({ op: 'multi', operations: [check, write, companion.create] });
     if (!isZkFailure(answer)) return undefined;
+
     const failedAt = answer.results?.findIndex(({ failed }) => failed === answer.failed);
-    if (failedAt === 0) return moved(type, name);
+    if (failedAt === 0) return controllerMovedFault(type, name);
     const conflicts = version === undefined ? ['node-exists'] : ['bad-version', 'no-node'];
     if (failedAt === 1 && conflicts.includes(answer.failed)) continue;
     const unwritten = topicFault(
@@ -82,7 +91,7 @@ export function* changeSettings(
   }
 }
 
-/** `undefined` if no broker is the controller. */
+/** Reads the version of `/controller`; `undefined` if no broker is the controller. */
 function* readControllerVersion(): Steps<number | undefined> {
   const registration = yield* ask({ op: 'getData', path: CONTROLLER_PATH });
   if (isZkFailure(registration)) return undefined;
@@ -90,12 +99,13 @@ function* readControllerVersion(): Steps<number | undefined> {
   return controller === undefined || controller.kraftEpoch > 0 ? undefined : registration.stat.version;
 }
 
-const moved = (type: string, name: string): TopicFault =>
+const controllerMovedFault = (type: string, name: string): TopicFault =>
   topicFault(
     errorCodes.STALE_CONTROLLER_EPOCH,
     `Cannot set entity configs for ${type} ${name} when there is no controller.`,
   );
 
+/** The write that notifies all brokers of a change in the settings of an entity. */
 export const settingsNotification = (type: ConfigEntityType, name: string): Creation => ({
   op: 'create',
   path: NEXT_CONFIG_CHANGE_PATH,

@@ -125,7 +125,10 @@ export class ZkAdministrator implements Actor, ControllerChannel {
     this.run(listReassignmentsCommand(this.#context, request), reply, () => LOST);
   }
 
-  /** Only while this broker is the controller; others send AllocateProducerIds. */
+  /**
+   * Reserves a block of producer ids if this broker is the controller, and replies with `undefined`
+   * otherwise. Other brokers send AllocateProducerIds.
+   */
   allocateProducerIds(reply: (block: ProducerIdBlock | undefined) => void): void {
     this.#context.controller.submit(allocateOwnProducerIds, undefined, reply);
   }

@@ -23,7 +23,11 @@ export const zkControllerApis = (controller: ZkController): readonly ApiDefiniti
 
 const NOT_CONTROLLER = { errorCode: errorCodes.NOT_CONTROLLER };
 
-/** @requirement SHD-003 */
+/**
+ * Creates the handler that passes ControlledShutdown to the controller. At other brokers it answers
+ * STALE_CONTROLLER_EPOCH.
+ * @requirement SHD-003
+ */
 const controlledShutdownHandler =
   (controller: ZkController): ApiHandler<'ControlledShutdown'> =>
   ({ body }, respond) =>

@@ -57,7 +57,7 @@ export class ZkController implements Actor, ZkSessionListener {
   readonly #runner: StepRunner;
   #queue: Job[] = [];
   #running: Job | undefined;
-  /** While this broker leads the cluster. */
+  /** The current term. It is set exactly while this broker leads the cluster, as far as it knows. */
   #control: Control | undefined;
   #balanceAt: MonotonicMs | undefined;
   #now: Now | undefined;
@@ -78,14 +78,17 @@ export class ZkController implements Actor, ZkSessionListener {
     return this.#control?.cluster.deletedTopics.has(topic) === true;
   }
 
-  /** The broker has its znode: it takes part in the election. */
+  /** Queues this broker's attempt to become the controller. Call it once the broker has its znode. */
   registered(): void {
     this.#queue.push(this.#election);
   }
 
-  /** For one topic, or for all. */
+  /**
+   * Queues elections for the leaderless partitions of one topic, or of all, after unclean elections were
+   * enabled.
+   */
   uncleanElectionEnabled(topic?: string): void {
-    this.#push((control) => electMissingLeaders(control, topic));
+    this.#enqueue((control) => electMissingLeaders(control, topic));
   }
 
   /**
@@ -102,7 +105,7 @@ export class ZkController implements Actor, ZkSessionListener {
       if (!isAnswered) reply(value);
       isAnswered = true;
     };
-    this.#push(
+    this.#enqueue(
       (control) => steps(control, answer),
       () => answer(refusal),
     );
@@ -111,29 +114,32 @@ export class ZkController implements Actor, ZkSessionListener {
   /** Resigns. The session must be closed after it, so that another broker is elected. */
   close(): void {
     this.#isClosed = true;
-    this.#forgetAll();
+    this.#resignAndDropJobs();
   }
 
+  /** Does nothing: a new connection needs no work of the controller. */
   connected(): void {
     // Requests that waited are repeated by the runner; after a new session the node calls `registered`.
   }
 
+  /** Does nothing: a lost connection does not end the term. */
   disconnected(): void {
     // The session may still be valid, and this broker still the controller.
   }
 
-  /** @requirement CEL-006 */
+  /** Resigns and refuses all jobs, because the session has expired. @requirement CEL-006 */
   expired(): void {
-    this.#forgetAll();
+    this.#resignAndDropJobs();
   }
 
+  /** Queues the job for a watch event. A change of `/controller` queues a controller election. */
   watched(event: ZkEvent): void {
     if (event.path === CONTROLLER_PATH) {
       this.#queue.push(this.#election); // CEL-003
       return;
     }
     const job = jobFor(event);
-    if (job !== undefined) this.#push(job);
+    if (job !== undefined) this.#enqueue(job);
   }
 
   hasMail(): boolean {
@@ -144,26 +150,37 @@ export class ZkController implements Actor, ZkSessionListener {
     return this.#balanceAt;
   }
 
+  /**
+   * Queues the leader balancing if it is due, continues the running job, and starts the next one if none
+   * runs.
+   */
   turn(now: Now): void {
     this.#now = now;
     if (this.#balanceAt !== undefined && now.monotonicMs >= this.#balanceAt) {
       this.#balanceAt = undefined;
-      this.#push((control) => this.#balance(control));
+      this.#enqueue((control) => this.#balance(control));
     }
     this.#runner.turn(now);
-    if (this.#running === undefined) this.#next();
+    if (this.#running === undefined) this.#startNextJob();
   }
 
-  #push(steps: (control: Control) => Steps<unknown>, refuse?: () => void): void {
+  /**
+   * Queues a job that runs only if this broker is the controller by then, and that calls `refuse` otherwise.
+   */
+  #enqueue(steps: (control: Control) => Steps<unknown>, refuse?: () => void): void {
     const run = (): Steps<unknown> => {
       if (this.#control !== undefined) return steps(this.#control);
       refuse?.();
-      return nothing();
+      return noSteps();
     };
     this.#queue.push(refuse === undefined ? { steps: run } : { steps: run, refuse });
   }
 
-  #next(): void {
+  /**
+   * Starts the first job of the queue. If that job is aborted, it is refused, and a controller election comes
+   * next.
+   */
+  #startNextJob(): void {
     const job = this.#queue.shift();
     if (job === undefined) return;
     this.#running = job;
@@ -179,22 +196,32 @@ export class ZkController implements Actor, ZkSessionListener {
 
   readonly #election: Job = { steps: () => this.#elect() };
 
+  /**
+   * Reads `/controller`, and resigns unless it belongs to this session. If it is missing, this broker tries
+   * to win it and take over the cluster.
+   */
   *#elect(): Steps<void> {
     const { config } = this.#options;
     const named = yield* namedController(this.#options);
     if (this.#isClosed || named === 'this session') return;
     this.#resign();
     if (named === 'another') return;
+
     const leadership = yield* race(this.#options, this.#now!.wallMs);
     if (leadership === undefined) return;
+
     const features = yield* setUpFeatures(config().text('inter.broker.protocol.version') ?? '');
-    const control = this.#lead(leadership, features);
+    const control = this.#beginTerm(leadership, features);
     yield* takeOver(control);
     if (config().boolean('auto.leader.rebalance.enable'))
       this.#balanceAt = later(this.#now!.monotonicMs, FIRST_BALANCE_MS);
   }
 
-  #lead(leadership: ControllerTerm, features: ReadonlyMap<string, number>): Control {
+  /**
+   * Creates the state of a new term, with an empty cluster and senders to the brokers, and makes this
+   * controller active.
+   */
+  #beginTerm(leadership: ControllerTerm, features: ReadonlyMap<string, number>): Control {
     const { brokerId, channels, config, random } = this.#options;
     const cluster = new ClusterState();
     const senders = new ControlSenders({
@@ -206,6 +233,7 @@ export class ZkController implements Actor, ZkSessionListener {
         return broker === undefined ? undefined : peerEndpoint(broker, config());
       },
     });
+
     const control: Control = {
       brokerId,
       cluster,
@@ -214,17 +242,19 @@ export class ZkController implements Actor, ZkSessionListener {
       random,
       features,
       ...leadership,
-      leaderAndIsrAnswered: (id, answer) => ofThis(() => learnFailedReplicas(control, id, answer)),
+      leaderAndIsrAnswered: (id, answer) => enqueueInTerm(() => learnFailedReplicas(control, id, answer)),
       replicasStopped: (id, answer, stopped) =>
-        ofThis(() => learnDeletedReplicas(control, id, answer, stopped)),
+        enqueueInTerm(() => learnDeletedReplicas(control, id, answer, stopped)),
     };
+
     // A later leadership has a state of its own.
-    const ofThis = (steps: () => Steps<void>): void =>
-      this.#push((current) => (current === control ? steps() : nothing()));
+    const enqueueInTerm = (steps: () => Steps<void>): void =>
+      this.#enqueue((current) => (current === control ? steps() : noSteps()));
     this.#control = control;
     return control;
   }
 
+  /** Balances the leaders, and schedules the next balancing. */
   *#balance(control: Control): Steps<void> {
     yield* balanceLeaders(control);
     const intervalMs = control.config().number('leader.imbalance.check.interval.seconds') * 1_000;
@@ -237,7 +267,8 @@ export class ZkController implements Actor, ZkSessionListener {
     this.#balanceAt = undefined;
   }
 
-  #forgetAll(): void {
+  /** Resigns, and drops and refuses the running job and all queued ones. */
+  #resignAndDropJobs(): void {
     this.#resign();
     this.#runner.forgetAll();
     const jobs = this.#running === undefined ? this.#queue : [this.#running, ...this.#queue];
@@ -247,6 +278,6 @@ export class ZkController implements Actor, ZkSessionListener {
   }
 }
 
-function* nothing(): Steps<void> {
+function* noSteps(): Steps<void> {
   // The job is over.
 }
