@@ -15,6 +15,7 @@ const MAX_RECORDS_PER_BATCH = 10_000;
 const BATCH_OVERHEAD_BYTES = 64;
 const RECORD_OVERHEAD_BYTES = 32;
 
+/** An upper bound for the size of a record in a batch. */
 const bytesOf = (record: MetadataRecord): number => frameRecord(record).length + RECORD_OVERHEAD_BYTES;
 
 /** The records in as few batches as possible. */
@@ -23,7 +24,8 @@ export function* inBatches(records: readonly MetadataRecord[]): Iterable<readonl
   let sizeBytes = BATCH_OVERHEAD_BYTES;
   for (const [at, record] of records.entries()) {
     const recordBytes = bytesOf(record);
-    if (at - first === MAX_RECORDS_PER_BATCH || sizeBytes + recordBytes > MAX_METADATA_BATCH_BYTES) {
+    const isFull = at - first === MAX_RECORDS_PER_BATCH || sizeBytes + recordBytes > MAX_METADATA_BATCH_BYTES;
+    if (isFull) {
       yield records.slice(first, at);
       first = at;
       sizeBytes = BATCH_OVERHEAD_BYTES;

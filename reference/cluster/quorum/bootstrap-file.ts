@@ -44,13 +44,13 @@ function* recordsIn(bytes: Uint8Array, { digest, compression }: MetadataLogPorts
   for (let at = 0; at < bytes.length; ) {
     const size = batchSizeAt(bytes, at);
     if (size < 0 || !isIntact(bytes, at, size, digest)) return;
-    if (!isControlBatch(bytes, at)) yield* unpacked(bytes, at, size, compression).map(unframeRecord);
+    if (!isControlBatch(bytes, at)) yield* recordValues(bytes, at, size, compression).map(unframeRecord);
     at += size;
   }
 }
 
-/** The records of a batch; none if they cannot be decompressed. */
-function unpacked(bytes: Uint8Array, at: number, size: number, compression: Compression): Uint8Array[] {
+/** The values of the records of a batch; none if they cannot be decompressed. */
+function recordValues(bytes: Uint8Array, at: number, size: number, compression: Compression): Uint8Array[] {
   try {
     return readRecords(bytes, at, size, compression).records.flatMap(({ value }) => value ?? []);
   } catch (failure) {
@@ -59,5 +59,6 @@ function unpacked(bytes: Uint8Array, at: number, size: number, compression: Comp
   }
 }
 
+/** Whether the record sets metadata.version. */
 const isVersion = ({ type, value }: MetadataRecord): boolean =>
   type === 'FeatureLevelRecord' && value.name === METADATA_VERSION;

@@ -14,7 +14,7 @@ import type { StoredSnapshot } from './read-snapshot.ts';
 export class CommitFeed {
   readonly #log: MetadataLog;
   readonly #listener: () => QuorumListener | undefined;
-  /** Replaces everything that the listener has. */
+  /** A snapshot that waits to be delivered. It replaces everything that the listener has. */
   #snapshot: StoredSnapshot | undefined;
   #appliedOffset = offset(0);
   #appended: LoggedBatch[] = [];
@@ -25,21 +25,25 @@ export class CommitFeed {
     this.#listener = listener;
   }
 
-  /** The listener has everything below it. */
+  /** The offset below which the listener has all records. */
   get appliedOffset(): Offset {
     return this.#appliedOffset;
   }
 
+  /** Keeps a batch that this leader has appended, so that it is delivered without reading the log. */
   appended(batch: LoggedBatch): void {
     this.#appended.push(batch);
   }
 
-  /** The listener gets this snapshot next, followed by the later batches of the log. */
+  /**
+   * Queues a snapshot as the next delivery, unless the listener has its records already. The later batches of
+   * the log follow it.
+   */
   load(snapshot: StoredSnapshot): void {
     if (snapshot.id.endOffset > this.#appliedOffset) this.#snapshot = snapshot;
   }
 
-  /** Called when the leadership ends: the uncommitted batches may be replaced. */
+  /** Drops the kept batches when the leadership ends, because uncommitted batches may be replaced. */
   forget(): void {
     this.#appended = [];
   }
@@ -48,11 +52,12 @@ export class CommitFeed {
   feed(until: () => Offset, now: Now): void {
     if (this.#isFeeding) return;
     this.#isFeeding = true;
-    while (this.#appliedOffset < until()) this.#next(until(), now);
+    while (this.#appliedOffset < until()) this.#deliverNext(until(), now);
     this.#isFeeding = false;
   }
 
-  #next(until: Offset, now: Now): void {
+  /** Delivers the waiting snapshot, or the next kept batch, or else batches from the log below `until`. */
+  #deliverNext(until: Offset, now: Now): void {
     const [own] = this.#appended;
     const snapshot = this.#snapshot;
     if (snapshot !== undefined) {
@@ -61,14 +66,15 @@ export class CommitFeed {
       this.#listener()?.loaded(snapshot, now);
     } else if (own?.baseOffset === this.#appliedOffset) {
       this.#appended.shift();
-      this.#apply(own, now);
+      this.#deliver(own, now);
     } else {
       const end = offset(Math.min(until, own?.baseOffset ?? until));
-      this.#log.replay((batch) => this.#apply(batch, now), this.#appliedOffset, end);
+      this.#log.replay((batch) => this.#deliver(batch, now), this.#appliedOffset, end);
     }
   }
 
-  #apply(batch: LoggedBatch, now: Now): void {
+  /** Gives a batch to the listener, and advances the applied offset. */
+  #deliver(batch: LoggedBatch, now: Now): void {
     this.#appliedOffset = offset(batch.nextOffset);
     this.#listener()?.committed(batch, now);
   }

@@ -18,11 +18,12 @@ export class CommitWaits {
     this.#waits = [...this.#waits, wait];
   }
 
+  /** Ends the waits whose records are all below `offset` with `'committed'`. */
   committed(offset: number): void {
     this.#end(({ endOffset }) => endOffset <= offset, 'committed');
   }
 
-  /** The next leader may commit the records, or remove them. */
+  /** Ends all waits with `'resigned'`. The next leader may commit the records, or remove them. */
   resigned(): void {
     this.#end(() => true, 'resigned');
   }
@@ -31,10 +32,12 @@ export class CommitWaits {
     return this.#waits[0]?.deadline;
   }
 
+  /** Ends the waits whose deadline has passed with `'timed out'`. */
   turn(now: Now): void {
     this.#end(({ deadline }) => deadline <= now.monotonicMs, 'timed out'); // QUO-092
   }
 
+  /** Removes the matching waits, and calls their callbacks with the outcome. */
   #end(isOver: (wait: Wait) => boolean, outcome: CommitOutcome): void {
     const over = this.#waits.filter(isOver);
     this.#waits = this.#waits.filter((wait) => !isOver(wait));

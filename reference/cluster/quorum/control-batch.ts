@@ -25,13 +25,14 @@ export type ControlRecord = {
 
 const isKnown = (type: ControlType | undefined): type is Known => type !== undefined && type in messages;
 
-/** The records of a control batch that change the quorum. */
+/** Decodes the records of a control batch that change the quorum, and leaves out the others. */
 export function readControlRecords(
   records: readonly { readonly key: Uint8Array | null; readonly value: Uint8Array | null }[],
 ): ControlRecord[] {
   return records.flatMap(({ key, value }) => {
     const type = controlTypeOf(key);
     if (!isKnown(type) || value === null) return [];
+
     const version = ((value[0] ?? 0) << 8) | (value[1] ?? 0);
     const message = messageCodec(messages[type], version);
     if (message === undefined)
@@ -45,6 +46,7 @@ export function readControlRecords(
   });
 }
 
+/** Encodes a control record as an input of `buildBatch`. */
 export const controlDraft = ({ type, value }: ControlRecord, timestamp: number): RecordDraft => ({
   timestamp,
   key: controlKey(type),

@@ -18,7 +18,10 @@ import type { ReplicaKey } from './voter-set.ts';
 /** From this version on a response has directory ids and the listeners of the voters. */
 const FIRST_WITH_DIRECTORIES = 2;
 
-/** @requirement QUO-070 */
+/**
+ * Creates the handler of DescribeQuorum. Only the leader answers with the progress of the replicas.
+ * @requirement QUO-070
+ */
 export const describeQuorumHandler =
   (node: RaftNode, self: ReplicaKey): ApiHandler<'DescribeQuorum'> =>
   ({ body, apiVersion }, respond, now) => {
@@ -34,7 +37,9 @@ export const describeQuorumHandler =
       respond.answer({ topics });
       return;
     }
-    const known = node.leaderState === undefined ? refused : described(node, self, apiVersion, now);
+
+    const known =
+      node.leaderState === undefined ? NOT_LEADER : describePartition(node, self, apiVersion, now);
     const partitions = [{ partitionIndex: 0, ...known }];
     const nodes = node.voters.voters.map(({ id, endpoints }) => ({ nodeId: id, listeners: endpoints }));
     const isShown = apiVersion >= FIRST_WITH_DIRECTORIES && node.leaderState !== undefined;
@@ -44,17 +49,22 @@ export const describeQuorumHandler =
     });
   };
 
-const refused = { errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER };
+const NOT_LEADER = { errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER };
 
-function described(node: RaftNode, self: ReplicaKey, apiVersion: number, now: Now) {
+/**
+ * The partition of a leader's response: its epoch, its high watermark, and the progress of each voter and
+ * observer.
+ */
+function describePartition(node: RaftNode, self: ReplicaKey, apiVersion: number, now: Now) {
   const replicas = node.leaderState?.replicas ?? [];
-  const shown = (key: ReplicaKey, progress: Partial<Progress> = {}) => ({
+  const describeReplica = (key: ReplicaKey, progress: Partial<Progress> = {}) => ({
     replicaId: key.id,
     ...(apiVersion >= FIRST_WITH_DIRECTORIES ? { replicaDirectoryId: key.directoryId } : {}),
     logEndOffset: progress.endOffset ?? -1,
     lastFetchTimestamp: progress.lastFetchMs ?? -1,
     lastCaughtUpTimestamp: progress.lastCaughtUpMs ?? -1,
   });
+
   const own = { endOffset: node.log.logEndOffset, lastFetchMs: now.wallMs, lastCaughtUpMs: now.wallMs };
   return {
     errorCode: errorCodes.NONE,
@@ -62,12 +72,12 @@ function described(node: RaftNode, self: ReplicaKey, apiVersion: number, now: No
     leaderEpoch: node.epoch,
     highWatermark: node.highWatermark ?? -1,
     currentVoters: node.voters.voters.map((voter) => {
-      if (voter.id === self.id) return shown(self, own);
+      if (voter.id === self.id) return describeReplica(self, own);
       const progress = replicas.find(({ key }) => key.id === voter.id && node.voters.has(key));
-      return shown(progress?.key ?? voter, progress);
+      return describeReplica(progress?.key ?? voter, progress);
     }),
     observers: replicas
       .filter(({ key }) => !node.voters.has(key))
-      .map((progress) => shown(progress.key, progress)),
+      .map((progress) => describeReplica(progress.key, progress)),
   };
 }

@@ -34,7 +34,11 @@ interface RequestBody<Partition extends PartitionOf> {
   readonly topics: readonly { readonly topicName: string; readonly partitions: readonly Partition[] }[];
 }
 
-/** The partition of the metadata log, or the error of the whole response. @requirement QUO-050 */
+/**
+ * Returns the request's entry for the metadata log, or the error of the whole response if the request is for
+ * another cluster or partition.
+ * @requirement QUO-050
+ */
 function partitionOf<Partition extends PartitionOf>(
   { clusterId, topics }: RequestBody<Partition>,
   ownClusterId: string,
@@ -52,8 +56,12 @@ function partitionOf<Partition extends PartitionOf>(
 const isRefused = (partition: object): partition is { readonly errorCode: number } =>
   'errorCode' in partition;
 
-/** Adds the current leader, which every response names. */
-function answerOf<More extends object>(parts: ElectionRequestParts, apiVersion: number, more: More) {
+/** Builds a response whose partition has the fields of `more`, and the current leader and epoch. */
+function responseWithLeader<More extends object>(
+  parts: ElectionRequestParts,
+  apiVersion: number,
+  more: More,
+) {
   const { election, self, ownAddress } = parts;
   const { leader, epoch } = election;
   const address = leader?.id === self.id ? ownAddress : leader?.address;
@@ -70,6 +78,9 @@ function answerOf<More extends object>(parts: ElectionRequestParts, apiVersion: 
 const isForOther = (self: ReplicaKey, voterId: number, directoryId: string): boolean =>
   voterId >= 0 && (voterId !== self.id || (directoryId !== ZERO_UUID && directoryId !== self.directoryId));
 
+/**
+ * Creates the handler of Vote, which validates the request and lets the election grant or reject the vote.
+ */
 export const voteHandler =
   (parts: ElectionRequestParts): ApiHandler<'Vote'> =>
   ({ body, apiVersion }, respond, now) => {
@@ -79,28 +90,38 @@ export const voteHandler =
       respond.answer({ errorCode: partition.errorCode });
       return;
     }
+
     const { replicaEpoch, replicaId, lastOffsetEpoch, preVote: isPreVote } = partition;
     const answer = (errorCode: number, voteGranted: boolean): void =>
-      respond.answer(answerOf(parts, apiVersion, { errorCode, voteGranted }));
+      respond.answer(responseWithLeader(parts, apiVersion, { errorCode, voteGranted }));
+
     const lastOffset = Number(partition.lastOffset);
     const newestEpoch = isPreVote ? replicaEpoch : replicaEpoch - 1;
     const isSound = lastOffset >= 0 && lastOffsetEpoch >= 0 && lastOffsetEpoch <= newestEpoch; // QUO-052
-    const errorCode = isSound ? faultOf(election.epoch, replicaEpoch, replicaId) : errorCodes.INVALID_REQUEST;
+    const errorCode = isSound
+      ? senderFault(election.epoch, replicaEpoch, replicaId)
+      : errorCodes.INVALID_REQUEST;
     if (errorCode !== errorCodes.NONE) {
       answer(errorCode, false);
       return;
     }
+
     const epoch = quorumEpoch(replicaEpoch);
     if (isForOther(self, body.voterId, partition.voterDirectoryId)) {
       election.learn(epoch, undefined, now);
       answer(errorCodes.INVALID_VOTER_KEY, false);
       return;
     }
+
     const candidate = { id: replicaId, directoryId: partition.replicaDirectoryId };
     const request = { epoch, candidate, isPreVote, lastEpoch: lastOffsetEpoch, endOffset: lastOffset };
     answer(errorCodes.NONE, election.vote(request, now));
   };
 
+/**
+ * Creates the handler of BeginQuorumEpoch, which makes this node follow the announced leader unless its epoch
+ * is stale.
+ */
 export const beginQuorumEpochHandler =
   (parts: ElectionRequestParts): ApiHandler<'BeginQuorumEpoch'> =>
   ({ body, apiVersion }, respond, now) => {
@@ -110,16 +131,21 @@ export const beginQuorumEpochHandler =
       respond.answer({ errorCode: partition.errorCode });
       return;
     }
+
     const { leaderId, leaderEpoch } = partition;
-    let errorCode = faultOf(election.epoch, leaderEpoch, leaderId);
+    let errorCode = senderFault(election.epoch, leaderEpoch, leaderId);
     if (errorCode === errorCodes.NONE) {
       election.learn(quorumEpoch(leaderEpoch), leaderIn(parts, leaderId, body.leaderEndpoints), now);
       if (isForOther(self, body.voterId, partition.voterDirectoryId))
         errorCode = errorCodes.INVALID_VOTER_KEY;
     }
-    respond.answer(answerOf(parts, apiVersion, { errorCode }));
+    respond.answer(responseWithLeader(parts, apiVersion, { errorCode }));
   };
 
+/**
+ * Creates the handler of EndQuorumEpoch, which shortens a follower's timeout by its place among the
+ * successors of the resigning leader.
+ */
 export const endQuorumEpochHandler =
   (parts: ElectionRequestParts): ApiHandler<'EndQuorumEpoch'> =>
   ({ body, apiVersion }, respond, now) => {
@@ -129,8 +155,9 @@ export const endQuorumEpochHandler =
       respond.answer({ errorCode: partition.errorCode });
       return;
     }
+
     const { leaderId, leaderEpoch, preferredSuccessors, preferredCandidates } = partition;
-    const errorCode = faultOf(election.epoch, leaderEpoch, leaderId);
+    const errorCode = senderFault(election.epoch, leaderEpoch, leaderId);
     if (errorCode === errorCodes.NONE) {
       election.learn(quorumEpoch(leaderEpoch), leaderIn(parts, leaderId, body.leaderEndpoints), now);
       const successors =
@@ -139,15 +166,22 @@ export const endQuorumEpochHandler =
       if (election.leader?.id === leaderId)
         election.leaderLeaves(position < 0 ? successors.length : position, successors.length, now);
     }
-    respond.answer(answerOf(parts, apiVersion, { errorCode }));
+    respond.answer(responseWithLeader(parts, apiVersion, { errorCode }));
   };
 
-function faultOf(own: QuorumEpoch, epoch: number, nodeId: number): number {
+/**
+ * Returns FENCED_LEADER_EPOCH for an epoch below the own one, INVALID_REQUEST for a negative node id, and
+ * otherwise NONE.
+ */
+function senderFault(own: QuorumEpoch, epoch: number, nodeId: number): number {
   if (epoch < own) return errorCodes.FENCED_LEADER_EPOCH; // QUO-051
   return nodeId < 0 ? errorCodes.INVALID_REQUEST : errorCodes.NONE;
 }
 
-/** Version 1 says where the leader listens; before, the set of voters does. */
+/**
+ * The leader with its address, which comes from the request since version 1, and from the set of voters
+ * before.
+ */
 const leaderIn = (
   { addressOf }: ElectionRequestParts,
   id: number,

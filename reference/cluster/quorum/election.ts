@@ -60,7 +60,7 @@ export class Election {
   #granted = new Set<number>();
   #refused = new Set<number>();
 
-  /** `begin` has to follow. */
+  /** Restores the stored role without a timeout. Call `begin` next. */
   constructor(parts: ElectionParts, { name, electionState }: Pick<Role, 'name' | 'electionState'>) {
     this.#parts = parts;
     this.#role = { name, electionState, deadline: undefined, hearsLeader: false };
@@ -83,7 +83,7 @@ export class Election {
     return this.#granted;
   }
 
-  /** Starts in the role that the previous process has stored. */
+  /** Starts the timeout of the role that the previous process has stored. */
   begin(now: Now): void {
     const { name } = this.#role;
     if (name === 'Follower') this.#role.deadline = this.#fetchDeadline(now);
@@ -102,10 +102,14 @@ export class Election {
     return refused;
   }
 
-  /** Handles the epoch in a message, and its leader if the message names one. */
+  /**
+   * Moves to the epoch of a message if it is higher, and follows the leader that it names if the address is
+   * known. It ignores an older epoch, and a second leader of the current one.
+   */
   learn(epoch: QuorumEpoch, leader: KnownLeader | undefined, now: Now): void {
     const { self } = this.#parts;
     if (epoch < this.epoch || epoch >= LAST_EPOCH) return;
+
     const isNew = epoch > this.epoch;
     const known = isNew ? undefined : this.leader;
     if (known !== undefined && (known.id !== leader?.id || known.address !== undefined)) return; // QUO-065
@@ -119,6 +123,7 @@ export class Election {
   vote(request: VoteRequest, now: Now): boolean {
     if (request.epoch < this.epoch || request.epoch >= LAST_EPOCH) return false;
     this.learn(request.epoch, undefined, now); // QUO-067
+
     const { epoch, endOffset } = this.#parts.logEnd();
     const { candidate, isPreVote, lastEpoch } = request;
     // A candidate with a shorter log may lack committed records, and would remove them from the others.
@@ -129,13 +134,16 @@ export class Election {
     return isGranted;
   }
 
-  /** Records a voter's response to a request of this role. */
+  /** Records a voter's response to a request of this role, and changes the role if that decides the vote. */
   recordVote(voter: number, isGranted: boolean, now: Now): void {
     (isGranted ? this.#granted : this.#refused).add(voter); // QUO-072
-    this.#count(now);
+    this.#countVotes(now);
   }
 
-  /** The leader has resigned, and this node is at `position` in its list of preferred successors. */
+  /**
+   * Sets a follower's timeout after its leader has resigned. It is the shorter, the earlier this node's
+   * `position` is among the preferred successors.
+   */
   leaderLeaves(position: number, successors: number, now: Now): void {
     if (this.#role.name !== 'Follower') return;
     const { backoffMs } = this.#parts.timeouts;
@@ -145,13 +153,16 @@ export class Election {
     this.#role.deadline = later(now.monotonicMs, waitMs);
   }
 
-  /** The leader has answered a Fetch. */
+  /** Notes that the leader has answered a Fetch, and restarts the fetch timeout of a voter. */
   onFetchResponse(now: Now): void {
     this.#role.hearsLeader = true;
     if (this.#role.name !== 'Observer') this.#role.deadline = this.#fetchDeadline(now);
   }
 
-  /** The leader's address refuses connections, so its process has ended. A majority that sees the same may elect a new leader early. */
+  /**
+   * Shortens a follower's timeout, and lets it grant pre-votes, because the leader's address refuses
+   * connections and so its process has ended. A majority that sees the same may elect a new leader early.
+   */
   leaderIsGone(now: Now): void {
     if (this.#role.name !== 'Follower' || !this.#role.hearsLeader) return;
     this.#role.hearsLeader = false;
@@ -165,7 +176,10 @@ export class Election {
     this.#become('resignation', this.#role.electionState, now);
   }
 
-  /** The set of voters has changed. */
+  /**
+   * Makes this node a voter or an observer if the set of voters has added or removed it. A leader keeps its
+   * role.
+   */
   votersChanged(now: Now): void {
     const isVoter = this.#parts.voters().has(this.#parts.self);
     const { name, electionState } = this.#role;
@@ -186,76 +200,96 @@ export class Election {
     this.votersChanged(now);
     const { name, electionState, deadline } = this.#role;
     if (deadline === undefined || now.monotonicMs < deadline) return;
-    if (name === 'Prospective') this.#lose('timeout', now);
+    if (name === 'Prospective') this.#losePreVote('timeout', now);
     else if (name === 'Resigned')
       this.#become('timeout', { epoch: quorumEpoch(electionState.epoch + 1) }, now);
     else this.#become('timeout', electionState, now);
   }
 
-  #lose(event: 'timeout' | 'no majority', now: Now): void {
+  /** Ends a failed pre-vote: the node follows its known leader again, or becomes Unattached. */
+  #losePreVote(event: 'timeout' | 'no majority', now: Now): void {
     const { electionState } = this.#role;
     if (electionState.leader?.address !== undefined) this.#become('leader found', electionState, now);
     else this.#become(event, electionState, now);
   }
 
-  #count(now: Now): void {
+  /**
+   * Counts the votes. With a majority a Prospective becomes Candidate in the next epoch, and a Candidate
+   * becomes Leader. A Prospective gives up once no majority is possible.
+   */
+  #countVotes(now: Now): void {
     const { name, electionState } = this.#role;
     const { voters, self } = this.#parts;
     const { majority, ids } = voters();
     if (name !== 'Prospective' && name !== 'Candidate') return;
+
     const isSure = name === 'Prospective' && !this.#parts.preVotes;
-    if (isSure || ids.filter((id) => this.#granted.has(id)).length >= majority) {
+    const hasMajority = ids.filter((id) => this.#granted.has(id)).length >= majority;
+    const canReachMajority = ids.length - this.#refused.size >= majority;
+    if (isSure || hasMajority) {
       const epoch = quorumEpoch(electionState.epoch + 1);
       if (name === 'Prospective') this.#become('majority', { epoch, voted: self }, now);
       else this.#become('majority', { epoch: electionState.epoch, leader: { id: self.id } }, now);
-    } else if (name === 'Prospective' && ids.length - this.#refused.size < majority)
-      this.#lose('no majority', now);
+    } else if (name === 'Prospective' && !canReachMajority) this.#losePreVote('no majority', now);
   }
 
+  /**
+   * Enters the role that the table gives for the event. It first stores a changed election state, and then
+   * resets timeout and votes, and notifies the node.
+   */
   #become(event: QuorumEvent, electionState: ElectionState, now: Now): void {
     const before = this.#role;
     const name = roleRules[before.name].after[event];
     assert(name !== undefined, `a ${before.name} does not expect the event "${event}"`); // QUO-002
+
     const isElected = name === 'Candidate' && this.#parts.voters().ids.length === 1; // Its leadership is written next.
     // A node that forgot its vote in a crash could vote again, and the epoch would have two leaders.
     if (!isElected && !isSame(electionState, before.electionState)) this.#parts.persistState(electionState); // QUO-001
+
     this.#role = {
       name,
       electionState,
-      deadline: this.#deadline(event, name, before, now),
+      deadline: this.#deadlineOfRole(event, name, before, now),
       hearsLeader: false,
     };
     const asks = name === 'Prospective' || name === 'Candidate';
     if (name !== 'Leader') this.#granted = new Set(asks ? [this.#parts.self.id] : []);
     this.#refused = new Set();
+
     this.#parts.entered(this.#role, before, now);
-    if (asks) this.#count(now);
+    if (asks) this.#countVotes(now);
   }
 
-  #deadline(event: QuorumEvent, name: RoleName, before: Role, now: Now): MonotonicMs | undefined {
+  /** The time at which the new role `name` times out; `undefined` for a leader or an observer. */
+  #deadlineOfRole(event: QuorumEvent, name: RoleName, before: Role, now: Now): MonotonicMs | undefined {
     if (name === 'Observer' || name === 'Leader') return undefined;
     if (name === 'Follower') return this.#fetchDeadline(now);
     const isAlone = this.#parts.voters().ids.length === 1;
     if (isAlone || (before.name === 'Resigned' && event === 'timeout')) return now.monotonicMs;
+
     const waited: readonly RoleName[] = ['Unattached', 'Prospective', 'Candidate'];
-    const goesOn = name === 'Unattached' && event !== 'vote given' && waited.includes(before.name);
-    return goesOn ? before.deadline : this.#electionDeadline(now);
+    const keepsDeadline = name === 'Unattached' && event !== 'vote given' && waited.includes(before.name);
+    return keepsDeadline ? before.deadline : this.#electionDeadline(now);
   }
 
+  /** A random deadline between one and two election timeouts from now. */
   #electionDeadline(now: Now): MonotonicMs {
     const { electionMs } = this.#parts.timeouts;
     return later(now.monotonicMs, electionMs + this.#drawn(electionMs));
   }
 
+  /** The deadline after the fetch timeout, extended at random by up to a quarter. */
   #fetchDeadline(now: Now): MonotonicMs {
     const { fetchMs } = this.#parts.timeouts;
     return later(now.monotonicMs, fetchMs + this.#drawn(fetchMs / 4)); // QUO-088
   }
 
+  /** A random number of milliseconds below the bound. */
   #drawn(boundMs: number): number {
     return this.#parts.draw(Math.max(1, Math.floor(boundMs)));
   }
 }
 
+/** Whether two states have the same epoch, leader id and voted id. */
 const isSame = (one: ElectionState, other: ElectionState): boolean =>
   one.epoch === other.epoch && one.leader?.id === other.leader?.id && one.voted?.id === other.voted?.id;

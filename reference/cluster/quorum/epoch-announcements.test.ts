@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Now } from '../../core/base/actor.ts';
 import { monotonicMs, quorumEpoch, wallMs, ZERO_UUID } from '../../core/base/ids.ts';
 import { EpochAnnouncements } from './epoch-announcements.ts';
-import type { CollectionParts } from './role-requests.ts';
+import type { RoleRequestParts } from './role-requests.ts';
 
 const SILENCE_MS = 1_000;
 const at = (ms: number): Now => ({ monotonicMs: monotonicMs(ms), wallMs: wallMs(ms) });
@@ -25,7 +25,7 @@ test('announces the epoch to silent voters only', () => {
     hearsLeader: false,
   } as const;
   const parts = { self: voter(1), clusterId: 'c', endpoints: [], peers, election: () => ({ role }) };
-  const announcements = new EpochAnnouncements(parts as unknown as CollectionParts, role, SILENCE_MS, at(0));
+  const announcements = new EpochAnnouncements(parts as unknown as RoleRequestParts, role, SILENCE_MS, at(0));
   expect(announcements.nextDeadline()).toBe(0);
   announcements.turn([voter(2), voter(3)], [], at(0));
   expect(told).toEqual([2, 3]);

@@ -8,6 +8,10 @@ import { ZERO_UUID } from '../../core/base/ids.ts';
 import type { ControlRecord } from './control-batch.ts';
 import type { VoterHistory } from './voter-history.ts';
 
+/**
+ * The control records with which a leader begins its epoch: the leader change, and also kraft.version and the
+ * voters if they belong in the log and are not there yet.
+ */
 export function epochRecords(
   leaderId: number,
   granted: ReadonlySet<number>,
@@ -21,6 +25,7 @@ export function epochRecords(
     grantingVoters: voters.ids.filter((id) => granted.has(id)).map(asVoter),
   };
   const leaderChange = { type: 'LEADER_CHANGE', value } as const; // QUO-084
+
   const isInLog = kraftVersion === 0 || offset >= 0;
   if (isInLog) return [leaderChange];
   return [

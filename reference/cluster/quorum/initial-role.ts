@@ -20,6 +20,10 @@ export interface Beginning {
   readonly lastEpoch: number;
 }
 
+/**
+ * Derives the role of a starting node from its stored state: Observer if it is no voter, Resigned if it led
+ * other voters, Follower if it knows the leader's address, and otherwise Unattached.
+ */
 export function initialRole(
   state: QuorumState | undefined,
   { self, voters, lastEpoch }: Beginning,
@@ -33,6 +37,10 @@ export function initialRole(
   return { name: leader?.address === undefined ? 'Unattached' : 'Follower', electionState };
 }
 
+/**
+ * Converts the stored `quorum-state`. If it is missing or older than the log, the result has only the log's
+ * last epoch.
+ */
 function electionStateOf(state: QuorumState | undefined, voters: VoterSet, lastEpoch: number): ElectionState {
   const epoch = quorumEpoch(Math.max(state?.leaderEpoch ?? 0, lastEpoch)); // CKP-012
   if (state === undefined || state.leaderEpoch < lastEpoch) return { epoch };
@@ -71,11 +79,13 @@ export function refusalAlone(
       refused: `${whose}, but this log does not list them: replace it with the log of another controller`,
     };
   }
+
   const known = kraftVersion === 0 ? (state?.voters ?? []) : voters.ids;
   if (known.some((id) => id !== self.id)) {
     const whose = `${directory} belongs to a quorum of the voters ${known.join(', ')}`;
     return { refused: `${whose}; this node is ${self.id} and a quorum of its own` };
   }
+
   if (voters.has(self)) return undefined;
   const what = `the voter in ${directory} has a different directory.id from meta.properties`;
   return { refused: `${what}: put back the meta.properties that belongs to this log` };

@@ -24,7 +24,7 @@ export function completeVoters(voters: VoterSet, introduced: ReadonlyMap<number,
     : `Invalid upgrade of ${KRAFT_VERSION} to 1 because not all of the voters support it`;
 }
 
-/** @requirement QUO-069 */
+/** The control records that set kraft.version to 1, and put the voters into the log. @requirement QUO-069 */
 export const upgradeRecords = (voters: VoterSet): readonly ControlRecord[] => [
   { type: 'KRAFT_VERSION', value: { version: 0, kRaftVersion: 1 } },
   { type: 'KRAFT_VOTERS', value: voters.toRecord() },

@@ -47,6 +47,7 @@ export class LeaderState {
   #majorityUntil: MonotonicMs;
   /** The leader's own log, as far as it is durable. */
   #durableEndOffset: Offset;
+  /** It never decreases, and is `undefined` until a majority has a record of this epoch. */
   #highWatermark: Offset | undefined;
 
   constructor(parts: LeaderStateParts, now: Now) {
@@ -60,7 +61,10 @@ export class LeaderState {
     return this.#highWatermark;
   }
 
-  /** Until then a majority counts as connected; `undefined` if this node alone is a majority. */
+  /**
+   * The time at which the leader must resign unless a majority fetches again; `undefined` if this node alone
+   * is a majority.
+   */
   get majorityUntil(): MonotonicMs | undefined {
     return this.#othersNeeded() <= 0 ? undefined : this.#majorityUntil;
   }
@@ -70,22 +74,28 @@ export class LeaderState {
   }
 
   progressOf(key: ReplicaKey): Progress | undefined {
-    return this.#replicas.get(this.#nameOf(key));
+    return this.#replicas.get(this.#mapKeyOf(key));
   }
 
-  /** The log of this node is durable up to its end. */
+  /**
+   * Notes that the leader's own log is durable below `endOffset`, and advances the high watermark if
+   * possible.
+   */
   flushed(endOffset: Offset): void {
     this.#durableEndOffset = endOffset;
-    this.#advance();
+    this.#advanceHighWatermark();
   }
 
-  /** Records a Fetch of a replica from `endOffset`. */
+  /**
+   * Records a Fetch of a replica from `endOffset`, advances the high watermark if possible, and forgets
+   * silent observers.
+   */
   fetched(key: ReplicaKey, endOffset: Offset, leaderEndOffset: Offset, now: Now): void {
     const before = this.progressOf(key);
     const hasCaughtUp = endOffset >= leaderEndOffset; // QUO-075
     const hadCaughtUp = before !== undefined && endOffset >= before.leaderEndOffset;
     const lastCaughtUpMs = hasCaughtUp ? now.wallMs : hadCaughtUp ? before.lastFetchMs : -1;
-    this.#replicas.set(this.#nameOf(key), {
+    this.#replicas.set(this.#mapKeyOf(key), {
       key,
       endOffset,
       leaderEndOffset,
@@ -93,16 +103,18 @@ export class LeaderState {
       lastFetchMs: now.wallMs,
       lastCaughtUpMs: Math.max(lastCaughtUpMs, before?.lastCaughtUpMs ?? -1),
     });
+
     this.alive(key, now);
-    this.#advance();
+    this.#advanceHighWatermark();
+
     for (const [name, { key: other, fetchedAt }] of this.#replicas) {
       const isForgotten = later(fetchedAt, OBSERVER_SESSION_MS) < now.monotonicMs;
-      const isRenamed = name !== this.#nameOf(other); // The set of voters has learned its directory id.
+      const isRenamed = name !== this.#mapKeyOf(other); // The set of voters has learned its directory id.
       if (isRenamed || (isForgotten && !this.#parts.voters().has(other))) this.#replicas.delete(name);
     }
   }
 
-  /** A voter shows that it follows this leader: by a Fetch, or by a FetchSnapshot. */
+  /** Notes a Fetch or FetchSnapshot of a voter, and extends `majorityUntil` once a majority has sent one. */
   alive(key: ReplicaKey, now: Now): void {
     if (!this.#parts.voters().has(key) || key.id === this.#parts.self.id) return;
     this.#fetched.add(key.id);
@@ -114,12 +126,15 @@ export class LeaderState {
   /** The other voters, those with the longest logs first. */
   successors(): readonly ReplicaKey[] {
     const { self, voters } = this.#parts;
-    const endOf = (key: ReplicaKey): number => this.#progressOfVoter(key) ?? -1;
+    const endOf = (key: ReplicaKey): number => this.#endOffsetOfVoter(key) ?? -1;
     return [...voters().others(self)].sort((a, b) => endOf(b) - endOf(a));
   }
 
-  /** A voter whose directory is not known to the set stays the same replica when its disk was replaced. */
-  #nameOf({ id, directoryId }: ReplicaKey): string {
+  /**
+   * The key of a replica in `#replicas`: its id and directory id. A voter whose directory is not known to the
+   * set stays the same replica when its disk was replaced.
+   */
+  #mapKeyOf({ id, directoryId }: ReplicaKey): string {
     const voter = this.#parts.voters().voters.find((one) => one.id === id);
     return `${id}:${voter?.directoryId === ZERO_UUID ? ZERO_UUID : directoryId}`;
   }
@@ -130,7 +145,11 @@ export class LeaderState {
     return voters().majority - (voters().has(self) ? 1 : 0);
   }
 
-  #progressOfVoter({ id }: ReplicaKey): Offset | undefined {
+  /**
+   * The offset up to which a voter has the log, or `undefined` if it has not fetched. For this node it is the
+   * durable end.
+   */
+  #endOffsetOfVoter({ id }: ReplicaKey): Offset | undefined {
     const { self, voters } = this.#parts;
     if (id === self.id) return this.#durableEndOffset;
     return this.replicas.find(({ key }) => key.id === id && voters().has(key))?.endOffset;
@@ -140,9 +159,9 @@ export class LeaderState {
    * Advances the high watermark to the offset that a majority has reached, once that includes a record of this epoch.
    * @requirement QUO-064
    */
-  #advance(): void {
+  #advanceHighWatermark(): void {
     const { voters } = this.#parts.voters();
-    const ends = voters.map((voter) => this.#progressOfVoter(voter) ?? offset(0)).sort((a, b) => b - a);
+    const ends = voters.map((voter) => this.#endOffsetOfVoter(voter) ?? offset(0)).sort((a, b) => b - a);
     const replicated = ends[this.#parts.voters().majority - 1]; // QUO-081
     // A record of an earlier epoch can still be replaced, even if a majority has it.
     if (replicated === undefined || replicated <= this.epochStartOffset) return; // QUO-005

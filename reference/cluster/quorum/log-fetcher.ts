@@ -66,7 +66,8 @@ export class LogFetcher {
   readonly #parts: LogFetcherParts;
   readonly #channel: Channel;
   #target: NodeAddress | undefined;
-  #asks = false;
+  /** Whether a Fetch is in flight or a snapshot is being loaded. No Fetch is sent meanwhile. */
+  #isWaiting = false;
   #askAt = monotonicMs(0);
   /** The leader did not answer last time. */
   #asksOtherVoter = false;
@@ -83,34 +84,42 @@ export class LogFetcher {
     });
   }
 
-  /** Called when the role or the leader changes. Responses to earlier requests are ignored. */
+  /**
+   * Drops the request in flight, and makes the next Fetch due at once. It is called when the role or the
+   * leader changes.
+   */
   restart(now: Now): void {
     this.#channel.close();
-    this.#asks = false;
+    this.#isWaiting = false;
     this.#askAt = now.monotonicMs;
     this.#asksOtherVoter = false;
   }
 
   nextDeadline(): MonotonicMs | undefined {
-    return this.#asks || !this.#fetches() ? undefined : this.#askAt;
+    return this.#isWaiting || !this.#isFetchingRole() ? undefined : this.#askAt;
   }
 
+  /** Sends the next Fetch if this role fetches, none is in flight, and the backoff is over. */
   turn(now: Now): void {
-    if (this.#asks || !this.#fetches() || now.monotonicMs < this.#askAt) return;
+    if (this.#isWaiting || !this.#isFetchingRole() || now.monotonicMs < this.#askAt) return;
     const target = this.#nextTarget();
     if (target === undefined) {
-      this.#wait(now);
+      this.#backOff(now);
       return;
     }
-    if (!isSame(target, this.#target)) this.#channel.close();
+    if (!isSameAddress(target, this.#target)) this.#channel.close();
     this.#target = target;
-    this.#ask();
+    this.#sendFetch();
   }
 
-  #fetches(): boolean {
+  #isFetchingRole(): boolean {
     return FETCHING.includes(this.#parts.election.role.name);
   }
 
+  /**
+   * The address for the next Fetch: the leader's, or that of a random other node if the leader is unknown or
+   * has just failed.
+   */
   #nextTarget(): NodeAddress | undefined {
     const { election, others, draw } = this.#parts;
     const leader = election.leader?.address;
@@ -119,9 +128,11 @@ export class LogFetcher {
     return known[draw(Math.max(1, known.length))] ?? leader;
   }
 
-  #ask(): void {
+  /** Sends a Fetch from the log end offset to the current target. */
+  #sendFetch(): void {
     const { self, clusterId, log, election, replicaEpoch, highWatermark, fetchVersion } = this.#parts;
-    this.#asks = true;
+    this.#isWaiting = true;
+
     const { role } = election;
     const partition = {
       partition: 0,
@@ -142,59 +153,76 @@ export class LogFetcher {
       sessionEpoch: -1,
       topics: [{ topicId: CLUSTER_METADATA_TOPIC_ID, partitions: [partition] }],
     };
-    this.#channel.send('Fetch', fetchVersion, body, (reply, now) => this.#answered(reply, role, now));
+
+    this.#channel.send('Fetch', fetchVersion, body, (reply, now) => this.#handleReply(reply, role, now));
   }
 
-  #answered(reply: Reply | Disconnected, role: Role, now: Now): void {
-    this.#asks = false;
+  /**
+   * Handles the outcome of a Fetch: learns the leader that it names, applies a successful response of that
+   * leader, and backs off after a failure.
+   */
+  #handleReply(reply: Reply | Disconnected, role: Role, now: Now): void {
+    this.#isWaiting = false;
     if (!isDisconnected(reply) && reply.errorCode === errorCodes.INCONSISTENT_CLUSTER_ID)
       this.#parts.foreignCluster?.();
+
     const partition = isDisconnected(reply) ? undefined : reply.responses[0]?.partitions[0];
     if (isDisconnected(reply) || partition === undefined) {
       const isGone = isDisconnected(reply) && (reply.reason === 'refused' || reply.reason === 'closed');
-      if (isGone && isSame(this.#target, this.#parts.election.leader?.address))
+      if (isGone && isSameAddress(this.#target, this.#parts.election.leader?.address))
         this.#parts.election.leaderIsGone(now);
-      this.#wait(now);
+      this.#backOff(now);
       return;
     }
+
     const { election, addressOf } = this.#parts;
     const { leaderId, leaderEpoch } = partition.currentLeader;
     const named = reply.nodeEndpoints.find(({ nodeId }) => nodeId === leaderId);
     const leader = leaderId < 0 ? undefined : { id: leaderId, address: named ?? addressOf(leaderId) };
     if (leaderEpoch >= 0) election.learn(quorumEpoch(leaderEpoch), leader, now);
     if (election.role !== role) return; // `restart` was called.
+
     const isFromLeader = leaderId === election.leader?.id && leaderEpoch === election.epoch;
-    if (partition.errorCode !== errorCodes.NONE || !isFromLeader) this.#wait(now);
-    else this.#take(partition, now);
+    if (partition.errorCode !== errorCodes.NONE || !isFromLeader) this.#backOff(now);
+    else this.#applyResponse(partition, now);
   }
 
-  /** After a failure the next Fetch is delayed, and goes to another node. */
-  #wait(now: Now): void {
+  /** Delays the next Fetch after a failure, and alternates its target between the leader and another node. */
+  #backOff(now: Now): void {
     this.#asksOtherVoter = !this.#asksOtherVoter;
     this.#askAt = later(now.monotonicMs, Math.max(1, this.#parts.timeouts.retryMs));
   }
 
-  #take(partition: PartitionReply, now: Now): void {
+  /**
+   * Applies a successful response of the leader: truncates a diverging log, starts to load a snapshot, or
+   * appends the records and reports the high watermark.
+   */
+  #applyResponse(partition: PartitionReply, now: Now): void {
     const { election, log, changed, copied, needsSnapshot } = this.#parts;
     const { divergingEpoch, snapshotId, records } = partition;
     election.onFetchResponse(now);
     this.#asksOtherVoter = false;
     this.#askAt = now.monotonicMs;
+
     if (divergingEpoch.endOffset >= 0) this.#truncate(divergingEpoch, now);
     else if (snapshotId.endOffset >= 0) {
       const id = { endOffset: offset(Number(snapshotId.endOffset)), epoch: snapshotId.epoch };
-      this.#asks = true;
+      this.#isWaiting = true;
       needsSnapshot(id, this.#target!);
     } else {
       const from = log.logEndOffset;
       const isSound = log.appendFetched(records ?? new Uint8Array(0), now);
       if (log.logEndOffset > from) changed(from, now);
-      if (!isSound) this.#wait(now);
+      if (!isSound) this.#backOff(now);
       const highWatermark = Number(partition.highWatermark);
       if (highWatermark >= 0) copied(offset(highWatermark), now); // QUO-087
     }
   }
 
+  /**
+   * Truncates the log where it diverges from the leader's. Throws a `MetadataFault` if that would remove
+   * committed records.
+   */
   #truncate(diverging: PartitionReply['divergingEpoch'], now: Now): void {
     const { log, highWatermark, changed } = this.#parts;
     const end = { epoch: diverging.epoch, endOffset: Number(diverging.endOffset) };
@@ -205,10 +233,11 @@ export class LogFetcher {
         `the metadata log is not a prefix of the leader's: ${where}. Records that a majority had are lost: a voter has lost its disk`,
       ); // QUO-006
     }
+
     log.truncate(end, now);
     changed(log.logEndOffset, now);
   }
 }
 
-const isSame = (one: NodeAddress | undefined, other: NodeAddress | undefined): boolean =>
+const isSameAddress = (one: NodeAddress | undefined, other: NodeAddress | undefined): boolean =>
   one?.host === other?.host && one?.port === other?.port;

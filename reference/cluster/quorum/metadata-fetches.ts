@@ -65,40 +65,50 @@ export class MetadataFetches implements Actor {
   readonly name = 'metadata-fetches';
   readonly #options: MetadataFetchesOptions;
   /** The high watermark that was last sent to each replica. */
-  readonly #told = new Map<number, number>();
+  readonly #sentHighWatermarks = new Map<number, number>();
   #waiting: Waiting[] = [];
 
   constructor(options: MetadataFetchesOptions) {
     this.#options = options;
   }
 
+  /**
+   * Handles a Fetch of the metadata log: validates it, records the replica's progress, and responds at once,
+   * or lets it wait if there are no records.
+   */
   readonly handler: ApiHandler<'Fetch'> = ({ body, apiVersion }, respond, now) => {
     const { voter, clusterId, fetches } = this.#options;
     const partition = partitionOf(body);
-    const errorCode = isForeign(body, clusterId) ? errorCodes.INCONSISTENT_CLUSTER_ID : errorCodes.NONE; // REG-010
+    const errorCode = isForOtherCluster(body, clusterId)
+      ? errorCodes.INCONSISTENT_CLUSTER_ID
+      : errorCodes.NONE; // REG-010
     if (errorCode !== errorCodes.NONE || partition === undefined) {
       respond.answer({ errorCode: errorCode || errorCodes.INVALID_REQUEST });
       return;
     }
+
     const refusal = this.#refusal(body, partition);
     if (refusal !== undefined) {
-      respond.answer(this.#answer(refusal, apiVersion));
+      respond.answer(this.#buildResponse(refusal, apiVersion));
       return;
     }
+
     const { replicaId } = body.replicaState;
     const fetchOffset = Number(partition.fetchOffset);
     if (replicaId >= 0)
       voter.fetched?.({ id: replicaId, directoryId: partition.replicaDirectoryId }, offset(fetchOffset), now);
+
     const maxBytes = Math.max(0, body.maxBytes);
     const answer = (): void => {
       if (!voter.isLeader)
-        respond.answer(this.#answer({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER }, apiVersion));
+        respond.answer(this.#buildResponse({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER }, apiVersion));
       else {
         const records = voter.log.regionFrom(offset(fetchOffset), maxBytes) ?? new Uint8Array(0);
-        respond.answer(this.#answer({ errorCode: errorCodes.NONE, records }, apiVersion));
-        this.#told.set(replicaId, voter.highWatermark ?? -1);
+        respond.answer(this.#buildResponse({ errorCode: errorCodes.NONE, records }, apiVersion));
+        this.#sentHighWatermarks.set(replicaId, voter.highWatermark ?? -1);
       }
     };
+
     const waitMs = Math.min(MAX_WAIT_MS, Math.max(0, body.maxWaitMs));
     const knownHighWatermark = this.#knownTo(replicaId, partition); // QUO-085
     fetches(replicaId, Math.min(fetchOffset, knownHighWatermark));
@@ -118,6 +128,7 @@ export class MetadataFetches implements Actor {
     );
   }
 
+  /** Responds to the waiting requests that have news or have timed out. */
   turn(now: Now): void {
     const waiting = this.#waiting;
     this.#waiting = [];
@@ -127,6 +138,10 @@ export class MetadataFetches implements Actor {
     }
   }
 
+  /**
+   * Whether a waiting request can be answered: there are new records or a higher high watermark, or the
+   * leadership has ended.
+   */
   #hasNews({ fetchOffset, epoch, knownHighWatermark }: Waiting): boolean {
     const { voter } = this.#options;
     if (!voter.isLeader || voter.epoch !== epoch) return true;
@@ -135,15 +150,21 @@ export class MetadataFetches implements Actor {
 
   /** The high watermark that the replica knows: from the request since version 18, otherwise the one that was last sent. */
   #knownTo(replicaId: number, { highWatermark }: PartitionRequest): number {
-    return typeof highWatermark === 'number' ? highWatermark : (this.#told.get(replicaId) ?? -1);
+    return typeof highWatermark === 'number'
+      ? highWatermark
+      : (this.#sentHighWatermarks.get(replicaId) ?? -1);
   }
 
-  /** A response without records: an error, or a diverging epoch. */
+  /**
+   * Returns the response for a request that gets no records: an error, the id of a snapshot, or a diverging
+   * epoch. Returns `undefined` if the log can be read.
+   */
   #refusal(body: Request, partition: PartitionRequest): PartitionAnswer | undefined {
     const { voter } = this.#options;
     const errorCode = faultOf(body.maxWaitMs, partition, voter.epoch);
     if (errorCode !== errorCodes.NONE) return { errorCode };
     if (!voter.isLeader) return { errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER }; // QUO-058
+
     const fetchOffset = Number(partition.fetchOffset);
     const { latestSnapshot, log } = voter;
     const isBehind = fetchOffset === 0 || fetchOffset < log.logStartOffset;
@@ -152,7 +173,11 @@ export class MetadataFetches implements Actor {
     return divergingEpoch === undefined ? undefined : { errorCode, divergingEpoch };
   }
 
-  #answer(partition: PartitionAnswer, apiVersion: number): Answer {
+  /**
+   * Builds the whole response around the result for the partition, with the log's offsets and the current
+   * leader.
+   */
+  #buildResponse(partition: PartitionAnswer, apiVersion: number): Answer {
     const { voter, nodeId, address } = this.#options;
     const { leader } = voter;
     const isRead = partition.errorCode === errorCodes.NONE;
@@ -165,19 +190,22 @@ export class MetadataFetches implements Actor {
       currentLeader: { leaderId: leader?.id ?? -1, leaderEpoch: voter.epoch },
       ...partition,
     };
+
     const leaderAddress = leader?.id === nodeId ? address : leader?.address;
+    const namesLeader =
+      leader !== undefined && leaderAddress !== undefined && apiVersion >= FIRST_WITH_ENDPOINTS;
     return {
       errorCode: errorCodes.NONE,
       responses: [{ topicId: CLUSTER_METADATA_TOPIC_ID, partitions: [full] }],
-      nodeEndpoints:
-        leader === undefined || leaderAddress === undefined || apiVersion < FIRST_WITH_ENDPOINTS
-          ? []
-          : [{ nodeId: leader.id, host: leaderAddress.host, port: leaderAddress.port, rack: null }],
+      nodeEndpoints: namesLeader
+        ? [{ nodeId: leader.id, host: leaderAddress.host, port: leaderAddress.port, rack: null }]
+        : [],
     };
   }
 }
 
-const isForeign = ({ clusterId }: Request, own: string): boolean => clusterId !== null && clusterId !== own;
+const isForOtherCluster = ({ clusterId }: Request, own: string): boolean =>
+  clusterId !== null && clusterId !== own;
 
 /** The one partition of the metadata log; `undefined` if the request is about anything else. */
 function partitionOf({ topics }: Request): PartitionRequest | undefined {
@@ -187,6 +215,7 @@ function partitionOf({ topics }: Request): PartitionRequest | undefined {
   return topic.partitions.find(({ partition }) => partition === 0);
 }
 
+/** The error code for a Fetch with invalid numbers or another epoch than the quorum's, or NONE. */
 function faultOf(maxWaitMs: number, partition: PartitionRequest, epoch: number): number {
   const { currentLeaderEpoch, lastFetchedEpoch, fetchOffset } = partition;
   const isSound =

@@ -83,7 +83,7 @@ export class MetadataLog {
     return this.#log.logEndOffset;
   }
 
-  /** Everything below it is committed. */
+  /** The offset below which all records are committed. */
   get highWatermark(): Offset {
     return this.#log.highWatermark;
   }
@@ -110,6 +110,7 @@ export class MetadataLog {
     });
   }
 
+  /** Calls `visit` with the bytes of each batch between two offsets. */
   #scan(
     from: Offset,
     until: Offset,
@@ -128,12 +129,14 @@ export class MetadataLog {
     }
   }
 
+  /** Reads bytes of one segment, from the batch with the offset `at` on. The last batch may be cut off. */
   #readFrom(at: Offset, upperBoundOffset: Offset): Uint8Array {
     const limits = { maxBytes: MAX_METADATA_BATCH_BYTES, minOneBatch: true, upperBoundOffset };
     const read = this.#log.read(at, limits);
-    if (isLogError(read)) throw this.#fault(read);
+    if (isLogError(read)) throw this.#diskFaultOf(read);
     const { region } = read;
     assert(region !== undefined, 'there is a batch below the log end offset');
+
     try {
       const bytes = new Uint8Array(region.length);
       const length = region.file.read(region.position, bytes);
@@ -144,6 +147,7 @@ export class MetadataLog {
     }
   }
 
+  /** Decodes a batch with its metadata or control records. Throws a `MetadataFault` if it is damaged. */
   #batchAt(bytes: Uint8Array, position: number, size: number): LoggedBatch {
     const base = baseOffset(bytes, position);
     const batch = {
@@ -153,6 +157,7 @@ export class MetadataLog {
       timestampMs: maxTimestamp(bytes, position),
       sizeBytes: size,
     };
+
     const { records, damage } = readRecords(bytes, position, size, this.#ports.compression);
     if (damage !== undefined) throw new MetadataFault(`the metadata batch at ${base} is damaged: ${damage}`);
     if (isControlBatch(bytes, position))
@@ -164,7 +169,7 @@ export class MetadataLog {
     return { ...batch, records: values, control: [] };
   }
 
-  /** Appends records as one batch. Nothing is committed before `commit`. */
+  /** Appends metadata records as one batch, without a flush. */
   append(records: readonly MetadataRecord[], epoch: QuorumEpoch, now: Now): LoggedBatch {
     const drafts = records.map((record) => ({
       timestamp: now.wallMs,
@@ -184,7 +189,7 @@ export class MetadataLog {
   regionFrom(from: Offset, maxBytes: number): FileRegion | undefined {
     const upperBoundOffset = this.#log.logEndOffset;
     const read = this.#log.read(from, { maxBytes, minOneBatch: true, upperBoundOffset });
-    if (isLogError(read)) throw this.#fault(read);
+    if (isLogError(read)) throw this.#diskFaultOf(read);
     return read.region;
   }
 
@@ -209,32 +214,32 @@ export class MetadataLog {
     return offset(isShared ? Math.min(own.endOffset, diverging.endOffset) : own.endOffset);
   }
 
-  /** Removes what the leader does not have. */
+  /** Truncates the log to the offset at which it diverges from the leader's. */
   truncate(diverging: EpochEnd, now: Now): void {
     const refused = this.#log.truncateTo(this.truncationOffset(diverging), now);
-    if (refused !== undefined) throw this.#fault(refused);
+    if (refused !== undefined) throw this.#diskFaultOf(refused);
   }
 
-  /** The log begins at the end of a snapshot that is on the disk. */
+  /** Notes the stored snapshot at whose end the log begins. */
   startsAfter(snapshot: SnapshotId): void {
     this.#start = snapshot;
   }
 
-  /** Removes everything: the log continues a snapshot that ends elsewhere. */
+  /** Deletes all records, and continues the log at the end of a snapshot. */
   restartAfter(snapshot: SnapshotId, now: Now): void {
     const refused = this.#log.restartAt(snapshot.endOffset, now);
-    if (refused !== undefined) throw this.#fault(refused);
+    if (refused !== undefined) throw this.#diskFaultOf(refused);
     this.startsAfter(snapshot);
     this.updateHighWatermark(snapshot.endOffset);
   }
 
-  /** Deletes the segments that end before a snapshot does. */
+  /** Moves the log start offset to the end of a snapshot, and deletes the segments below it. */
   deleteBefore(snapshot: SnapshotId, now: Now): void {
     const refused = this.#log.raiseLogStartOffset(snapshot.endOffset);
-    if (refused !== undefined) throw this.#fault(refused);
+    if (refused !== undefined) throw this.#diskFaultOf(refused);
     this.startsAfter(snapshot);
     const deleted = this.#log.applyRetention(now);
-    if (typeof deleted !== 'number') throw this.#fault(deleted);
+    if (typeof deleted !== 'number') throw this.#diskFaultOf(deleted);
   }
 
   /**
@@ -249,13 +254,14 @@ export class MetadataLog {
       const follows = baseOffset(bytes, position) === this.#log.logEndOffset;
       if (!follows || !isIntact(bytes, position, size, this.#ports.digest)) return false;
       const refused = this.#log.appendAsFollower(bytes.subarray(position, position + size), now);
-      if (refused !== undefined) throw this.#fault(refused);
+      if (refused !== undefined) throw this.#diskFaultOf(refused);
       position += size;
     }
     if (position > 0) this.flush();
     return position > 0 || bytes.length === 0;
   }
 
+  /** Builds one batch, appends it as leader without a flush, and returns its offsets and size. */
   #append(
     records: readonly RecordDraft[],
     control: boolean,
@@ -265,30 +271,30 @@ export class MetadataLog {
     assert(records.length > 0, 'a batch holds a record');
     const batch = buildBatch({ records, control, partitionLeaderEpoch: epoch }, this.#ports);
     assert(batch.length <= MAX_METADATA_BATCH_BYTES, 'a metadata batch has a bounded size');
+
     const expected = this.#log.logEndOffset;
     const info = this.#log.appendAsLeader(batch, { leaderEpoch: toLeaderEpoch(epoch), now, origin: 'raft' });
-    if (isLogError(info)) throw this.#fault(info);
+    if (isLogError(info)) throw this.#diskFaultOf(info);
     assert(info.firstOffset === expected, 'offsets of the metadata log are dense');
     const nextOffset = expected + records.length;
     return { baseOffset: expected, nextOffset, epoch, timestampMs: now.wallMs, sizeBytes: batch.length };
   }
 
-  /** Everything below `highWatermark` is committed. */
   updateHighWatermark(highWatermark: Offset): void {
     this.#log.updateHighWatermark(highWatermark);
   }
 
-  /** Everything appended is durable. */
+  /** Makes all appended records durable. */
   flush(): void {
     const refused = this.#log.flush(); // GUA-086
-    if (refused !== undefined) throw this.#fault(refused);
+    if (refused !== undefined) throw this.#diskFaultOf(refused);
   }
 
-  #fault(error: LogError): Error {
+  #diskFaultOf(error: LogError): Error {
     return new DiskFault('EIO', CLUSTER_METADATA_TOPIC, error.reason);
   }
 
-  /** The log may be closed or handed to a dump. */
+  /** The underlying log, for example to close or dump it. */
   get log(): PartitionLog {
     return this.#log;
   }
@@ -296,6 +302,6 @@ export class MetadataLog {
   /** @internal Begins an epoch in the leader epoch cache. */
   beginEpoch(epoch: QuorumEpoch): void {
     const refused = this.#log.assignEpochStartOffset(toLeaderEpoch(epoch));
-    if (refused !== undefined) throw this.#fault(refused);
+    if (refused !== undefined) throw this.#diskFaultOf(refused);
   }
 }

@@ -11,19 +11,26 @@ import type { Refusal } from './quorum-state.ts';
 import { Snapshots } from './snapshots.ts';
 import type { SnapshotPlace } from './write-snapshot.ts';
 
+/**
+ * Opens the snapshots of a metadata log. If the latest one is ahead of the log, the log is emptied and
+ * restarts at its end.
+ */
 export function openSnapshots(log: MetadataLog, place: SnapshotPlace, now: Now): Snapshots | Refusal {
   const snapshots = Snapshots.open(place, log.logStartOffset);
   if ('refused' in snapshots) return snapshots;
+
   const { latest } = snapshots;
   const first = snapshots.ids.find(({ endOffset }) => endOffset === log.logStartOffset);
   if (first !== undefined) log.startsAfter(first);
   if (latest === undefined) return snapshots;
+
   const isAhead =
     latest.epoch > log.lastEpoch || (latest.epoch === log.lastEpoch && latest.endOffset > log.logEndOffset);
   if (!isAhead) {
     snapshots.logReaches(log.logEndOffset);
     return snapshots;
   }
+
   snapshots.open(latest); // The log is deleted only for a snapshot that can be read.
   log.restartAfter(latest, now); // SNP-008
   return snapshots;

@@ -40,9 +40,13 @@ export class Peers {
     this.#parts = parts;
   }
 
+  /**
+   * Sends a request to a voter, and repeats it after a lost connection for as long as it is wanted. It keeps
+   * `gone` up to date.
+   */
   ask<Name extends PeerApi>(voter: number, request: PeerRequest<Name>): void {
     const { name, version, body, isWanted, answered } = request;
-    this.#to(voter).send(name, version, body, (reply, now) => {
+    this.#channelTo(voter).send(name, version, body, (reply, now) => {
       if (isDisconnected(reply) && reply.reason === 'refused') this.gone.add(voter);
       else this.gone.delete(voter);
       if (!isDisconnected(reply)) answered(reply, now);
@@ -56,7 +60,8 @@ export class Peers {
     for (const channel of this.#channels.values()) if (channel.waiting > 0) channel.close();
   }
 
-  #to(voter: number): Channel {
+  /** The channel to a voter, which is opened at the first use. */
+  #channelTo(voter: number): Channel {
     const { channels, clientId, address, timeouts } = this.#parts;
     const known = this.#channels.get(voter);
     if (known !== undefined) return known;

@@ -47,9 +47,13 @@ const NEEDED: ReadonlySet<number> = new Set(
 const TYPE_AT = 1;
 const DAMAGE = [DiskFault, MetadataFault, DecompressionFailed, InvariantBroken];
 
+/** The path of the metadata log in a log directory. */
 export const metadataLogIn = (directory: string): string => `${directory}/${CLUSTER_METADATA_TOPIC}-0`;
 
-/** Previews the log in a log directory; empty if there is none. */
+/**
+ * Reads topics, access rules and voters from the metadata log in a log directory, without changing a file.
+ * The result is empty if there is no log.
+ */
 export function previewLog(ports: Ports, directory: string): LogPreview {
   const loader = new MetadataLoader();
   let voters: VoterSet | undefined;
@@ -61,6 +65,7 @@ export function previewLog(ports: Ports, directory: string): LogPreview {
           if (type === 'KRAFT_VOTERS') voters = VoterSet.fromRecord(value);
         continue;
       }
+
       const records = stored.flatMap(({ value }) =>
         value && NEEDED.has(value[TYPE_AT]!) ? [unframeRecord(value)] : [],
       );
@@ -70,15 +75,18 @@ export function previewLog(ports: Ports, directory: string): LogPreview {
   } catch (error) {
     if (!DAMAGE.some((kind) => error instanceof kind)) throw error;
   }
+
   return { image: loader.image, voters };
 }
 
+/** Yields the batches of the newest complete snapshot, and then those of the log after it. */
 function* batchesOfLog(ports: Ports, path: string): Iterable<Uint8Array> {
   if (!ports.disk.exists(path)) return;
   const names = ports.disk
     .list(path)
     .map(({ name }) => name)
     .sort();
+
   const snapshot = names
     .flatMap((name) => {
       const parsed = parseSnapshotName(name);
@@ -87,12 +95,14 @@ function* batchesOfLog(ports: Ports, path: string): Iterable<Uint8Array> {
     .sort(bySnapshotId)
     .at(-1);
   if (snapshot !== undefined) yield* batchesOfFile(ports, `${path}/${snapshot.name}`, 0);
+
   const from = snapshot?.endOffset ?? 0;
   const segments = names.filter((name) => /^\d{20}\.log$/.test(name));
   const first = segments.findLastIndex((name) => Number.parseInt(name, 10) <= from);
   for (const name of segments.slice(Math.max(0, first))) yield* batchesOfFile(ports, `${path}/${name}`, from);
 }
 
+/** Yields the batches of a file from `fromOffset` on, up to the first damage. */
 function* batchesOfFile({ disk, digest }: Ports, path: string, fromOffset: number): Iterable<Uint8Array> {
   const file = disk.open(path, 'read');
   try {

@@ -26,7 +26,7 @@ export interface QuorumApiParts {
   readonly channels: Channels;
 }
 
-/** All but Fetch, which `MetadataFetches` answers. */
+/** Defines the APIs of the quorum, except Fetch, which `MetadataFetches` answers. */
 export function quorumApis(options: QuorumApiParts): readonly ApiDefinition[] {
   const { node, self, clusterId, ownAddress } = options;
   const addressOf = (id: number): NodeAddress | undefined => node.voters.address(id);
@@ -43,6 +43,7 @@ export function quorumApis(options: QuorumApiParts): readonly ApiDefinition[] {
   ];
 }
 
+/** Defines the FetchSnapshot API of this node. */
 function snapshotApi(
   { node, self, clusterId, ownAddress }: QuorumApiParts,
   snapshots: Snapshots,

@@ -48,10 +48,12 @@ export function parseQuorumState(text: string): QuorumState | string {
   if (fields === undefined) return 'is not JSON'; // CKP-011
   const version = fields.data_version;
   if (version !== 0 && version !== 1) return 'has an unknown version: start the newer release that wrote it'; // CKP-011
+
   const { leaderId, leaderEpoch, votedId, votedDirectoryId, currentVoters } = fields;
   if (!isInt(leaderId) || !isInt(leaderEpoch) || !isInt(votedId)) return 'lacks a field';
   if (leaderEpoch >= LAST_EPOCH)
     return 'has the largest possible epoch: delete the directory, and the node copies the log again';
+
   if (version === 1) {
     const directoryId = typeof votedDirectoryId === 'string' ? uuidFromBase64(votedDirectoryId) : undefined;
     return { leaderId, leaderEpoch, votedId, votedDirectoryId: directoryId ?? ZERO_UUID };
@@ -71,7 +73,10 @@ function parseObject(text: string): Record<string, unknown> | undefined {
 
 const isInt = (value: unknown): value is number => typeof value === 'number' && Number.isInteger(value);
 
-/** Fields in Kafka's order. */
+/**
+ * Formats the state as JSON with the fields in Kafka's order: in version 0 for static voters, and otherwise
+ * in version 1.
+ */
 export function formatQuorumState(state: QuorumState): string {
   const { leaderId, leaderEpoch, votedId, votedDirectoryId, voters } = state;
   if (voters === undefined) {

@@ -59,12 +59,14 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
   readonly #snapshotFetcher: SnapshotFetcher | undefined;
   readonly #messages: RoleMessages;
   #listener: QuorumListener | undefined;
+  /** It is set exactly while the role is Leader. */
   #leading: LeaderState | undefined;
   readonly #history: VoterHistory;
   readonly #waits = new CommitWaits();
   #isLeaderAnnounced = false;
   #isLeaving = false;
   #isCaughtUp = false;
+  /** The highest offset that this node knows as committed and has in its log. It never decreases. */
   #committedOffset: Offset | undefined;
   readonly #feed: CommitFeed;
 
@@ -74,6 +76,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     this.log = options.log;
     this.#feed = new CommitFeed(options.log, () => this.#listener);
     if (snapshot !== undefined) this.#feed.load(snapshot);
+
     const { self, clusterId, log, channels, timeouts, random, endpoints, isBefore4 = false } = options;
     const addressOf = (node: number): NodeAddress | undefined => this.voters.address(node);
     const draw = (bound: number): number => random.draw('quorum', bound);
@@ -86,10 +89,11 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
         draw,
         persistState: (electionState) => this.#persistState(electionState),
         logEnd: () => ({ epoch: log.lastEpoch, endOffset: log.logEndOffset }),
-        entered: (entered, before, now) => this.#entered(entered, before, now),
+        entered: (entered, before, now) => this.#enterRole(entered, before, now),
       },
       role,
     );
+
     this.#peers = new Peers({ channels, clientId: `raft-client-${self.id}`, address: addressOf, timeouts });
     const shared = { self, clusterId, addressOf };
     const asking = { peers: this.#peers, election: () => this.election, endpoints, preVotes: !isBefore4 };
@@ -98,6 +102,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
       voters: () => this.voters,
       silenceMs: Math.floor(timeouts.fetchMs / 2),
     });
+
     this.#fetcher = new LogFetcher({
       ...shared,
       log,
@@ -120,6 +125,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
         this.#snapshotFetcher.begin(id, leader);
       },
     });
+
     if (options.snapshots !== undefined)
       this.#snapshotFetcher = new SnapshotFetcher({
         self,
@@ -130,14 +136,17 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
         maxBytes: options.snapshotPieceBytes ?? SNAPSHOT_PIECE_BYTES,
         leaderEpoch: () => this.epoch,
         onFetchResponse: (now) => this.election.onFetchResponse(now),
-        done: (snapshot, now) => this.#received(snapshot, now),
+        done: (snapshot, now) => this.#installSnapshot(snapshot, now),
       });
   }
 
-  /** Reads what the last process has written. */
+  /**
+   * Creates the node from the state that the last process has stored, or refuses a directory that is invalid
+   * or belongs to another quorum.
+   */
   static open(options: RaftNodeOptions): RaftNode | Refusal {
-    const left = recoverState(options);
-    return 'refused' in left ? left : new RaftNode(options, left);
+    const recovered = recoverState(options);
+    return 'refused' in recovered ? recovered : new RaftNode(options, recovered);
   }
 
   get voters(): VoterSet {
@@ -174,7 +183,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     return this.#leading !== undefined;
   }
 
-  /** The first record of its epoch is committed, and the listener has been told. */
+  /** Whether this node leads, the first record of its epoch is committed, and the listener has been told. */
   get isLeaderAnnounced(): boolean {
     return this.#isLeaderAnnounced;
   }
@@ -191,12 +200,12 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     return this.#options.snapshots?.latest;
   }
 
-  /** Everything that was committed when this node found the leader has been given to the listener. */
+  /** Whether the listener has everything that was committed when this node found the leader. */
   get isCaughtUp(): boolean {
     return this.#isCaughtUp;
   }
 
-  /** What the leader knows of the others. */
+  /** The progress of the other replicas; `undefined` unless this node leads. */
   get leaderState(): LeaderState | undefined {
     return this.#leading;
   }
@@ -214,6 +223,10 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     return name === 'Resigned' ? this.isMajorityUnreachable : name !== 'Leader';
   }
 
+  /**
+   * Sets the listener, and starts the timeout of the stored role. A single voter commits its log and elects
+   * itself at once.
+   */
   start(listener: QuorumListener, now: Now): void {
     this.#listener = listener;
     const isAlone = this.voters.has(this.#options.self) && this.voters.ids.length === 1;
@@ -224,6 +237,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     else if (role.name === 'Resigned') this.#messages.resigned(role, []);
   }
 
+  /** Appends records as leader in the current epoch, without a flush. */
   append(records: readonly MetadataRecord[], now: Now): LoggedBatch {
     assert(this.#isLeaderAnnounced, 'only the leader appends');
     const batch = this.log.append(records, this.epoch, now);
@@ -231,6 +245,10 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     return batch;
   }
 
+  /**
+   * As leader, makes the log durable and commits the records that a majority now has. In other roles it does
+   * nothing.
+   */
   flush(now: Now): void {
     const state = this.#leading;
     if (state === undefined) return;
@@ -253,17 +271,23 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     this.flush(now);
   }
 
+  /** Returns why kraft.version cannot become 1 now, or `undefined` if it can. */
   upgradeFault(): string | undefined {
     const voters = this.#completeVoters();
     return typeof voters === 'string' ? voters : undefined;
   }
 
+  /** Appends the records that raise kraft.version to 1. `upgradeFault` must have found no obstacle. */
   upgradeVersion(now: Now): void {
     const voters = this.#completeVoters();
     assert(typeof voters !== 'string', 'kraft.version is upgraded if nothing prevents it');
     this.#appendControl(upgradeRecords(voters), now);
   }
 
+  /**
+   * The voters with the directory ids and endpoints that they have reported, or an error message if one is
+   * missing.
+   */
   #completeVoters(): VoterSet | string {
     const { self, endpoints } = this.#options;
     const introduced = this.#leading?.introduced ?? [];
@@ -274,12 +298,19 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     if (this.isLeader) this.election.resign(now);
   }
 
-  /** The node is about to stop: a leader asks the others to elect another one. */
+  /**
+   * Prepares the node to stop: it starts no more elections, and a leader resigns so that the others elect
+   * another one.
+   */
   leave(now: Now): void {
     this.#isLeaving = true;
     this.resign(now);
   }
 
+  /**
+   * As leader, notes that a replica has all records below `endOffset`, and commits those that a majority now
+   * has.
+   */
   fetched(replica: ReplicaKey, endOffset: Offset, now: Now): void {
     const state = this.#leading;
     if (state === undefined || replica.id === this.#options.self.id) return;
@@ -297,6 +328,10 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     return earliest(earliest(asFollower, asLeader), this.#waits.nextDeadline());
   }
 
+  /**
+   * Handles the timeouts of the role and of pending commits, and sends the requests that are due. A leader
+   * resigns if no majority fetches from it.
+   */
   turn(now: Now): void {
     if (this.#mayTimeOut) this.election.turn(now);
     const { majorityUntil } = this.#leading ?? {};
@@ -308,8 +343,8 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
   }
 
   /**
-   * A stopping node starts no election: a single voter would win it and resign in a loop. Its timeout only ends the wait for a
-   * successor.
+   * Whether the timeout of the role applies. A stopping node starts no election: a single voter would win it
+   * and resign in a loop. Its timeout only ends the wait for a successor.
    */
   get #mayTimeOut(): boolean {
     return !this.#isLeaving || this.election.role.name === 'Resigned';
@@ -319,6 +354,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     return this.#mayTimeOut ? this.election.role.deadline : undefined;
   }
 
+  /** Writes epoch, leader and vote durably to `quorum-state`. */
   #persistState({ epoch, leader, voted }: ElectionState): void {
     const { disk, directory } = this.#options;
     writeQuorumState(disk, directory, {
@@ -330,12 +366,17 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     });
   }
 
+  /** The addresses of the other voters and of the bootstrap servers. */
   #otherAddresses(): readonly NodeAddress[] {
     const { self, bootstrap = [] } = this.#options;
     return [...this.voters.others(self).flatMap(({ endpoints }) => endpoints[0] ?? []), ...bootstrap];
   }
 
-  #entered(role: Role, before: Role, now: Now): void {
+  /**
+   * Switches the node to a new role: ends the leadership and the requests of the former role, and starts
+   * those of the new one.
+   */
+  #enterRole(role: Role, before: Role, now: Now): void {
     const successors = this.#leading?.successors() ?? [];
     if (before.name === 'Leader') this.#stopLeading(now);
     this.#peers.forget();
@@ -347,19 +388,24 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
   }
 
   /** Continues the log after the snapshot that the leader has sent. If the transfer has failed, fetching starts again. */
-  #received(snapshot: StoredSnapshot | undefined, now: Now): void {
+  #installSnapshot(snapshot: StoredSnapshot | undefined, now: Now): void {
     this.#fetcher.restart(now);
     if (snapshot === undefined) return;
     const { id, control } = snapshot;
     this.log.restartAfter(id, now); // SNP-009
+
     this.#history.truncated(0);
     this.#history.appended(id.endOffset - control.length, control);
     this.election.votersChanged(now);
+
     this.#feed.load(snapshot);
     this.#commit(id.endOffset, now);
   }
 
-  /** Appends the leader change as the first batch of the epoch. Its commit also commits all earlier records. */
+  /**
+   * Begins a leadership, and appends and flushes the leader change as the first batch of the epoch. Its
+   * commit also commits all earlier records.
+   */
   #lead(role: Role, now: Now): void {
     const { self, timeouts } = this.#options;
     const { epoch } = role.electionState;
@@ -369,24 +415,33 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
       { self, voters: () => this.voters, epochStartOffset, checkQuorumMs },
       now,
     );
+
     this.log.beginEpoch(epoch);
     this.#appendControl(epochRecords(self.id, this.election.granted, this.#history), now);
     this.flush(now);
   }
 
+  /** Appends a control batch as leader, without a flush. A set of voters in it takes effect at once. */
   #appendControl(control: readonly ControlRecord[], now: Now): void {
     const batch = this.log.appendControl(control, this.epoch, now);
     this.#feed.appended(batch);
     this.#history.appended(batch.baseOffset, control);
   }
 
-  /** Called after the leader's batches have changed the log from this offset on. */
+  /**
+   * Reads the sets of voters again after the log has changed from this offset on, and updates this node's
+   * role.
+   */
   #readVoters(from: Offset, now: Now): void {
     this.#history.truncated(from); // QUO-073
     this.log.replayControl(({ baseOffset, control }) => this.#history.appended(baseOffset, control), from);
     this.election.votersChanged(now);
   }
 
+  /**
+   * Drops the leader's state, ends the waits for commits, and tells the listener if it knew of the
+   * leadership.
+   */
   #stopLeading(now: Now): void {
     const wasElected = this.#isLeaderAnnounced;
     this.#leading = undefined;
@@ -396,7 +451,10 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     if (wasElected) this.#listener?.resigned(now);
   }
 
-  /** Everything below the offset is committed, as far as this log has it. */
+  /**
+   * Advances the committed offset to the high watermark, as far as this log reaches, and delivers the newly
+   * committed batches to the listener.
+   */
   #commit(highWatermark: Offset | undefined, now: Now): void {
     if (highWatermark === undefined) return;
     const until = offset(Math.min(highWatermark, this.log.logEndOffset));
@@ -404,11 +462,16 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
       this.#committedOffset = until;
       this.log.updateHighWatermark(until);
     }
+
     this.#feed.feed(() => this.#committedOffset!, now);
     this.#isCaughtUp ||= this.#feed.appliedOffset >= highWatermark;
     if (this.#leading?.highWatermark !== undefined) this.#committedAsLeader(this.#committedOffset!, now);
   }
 
+  /**
+   * Ends the waits that a commit satisfies. The leader then resigns if its own removal is committed, and
+   * otherwise announces its leadership once.
+   */
   #committedAsLeader(committedOffset: Offset, now: Now): void {
     this.#waits.committed(committedOffset);
     const isRemoved = this.votersOffset < committedOffset && !this.voters.has(this.#options.self);

@@ -43,31 +43,37 @@ export function readSnapshot(
 ): StoredSnapshot | string {
   const batches = wholeBatches(bytes, id, ports);
   if (typeof batches === 'string') return batches;
-  const [header] = recordsAt(bytes, batches[0], ports);
-  const footer = recordsAt(bytes, batches.at(-1), ports).at(-1);
+
+  const [header] = controlRecordsAt(bytes, batches[0], ports);
+  const footer = controlRecordsAt(bytes, batches.at(-1), ports).at(-1);
   if (header === undefined || controlTypeOf(header.key) !== 'SNAPSHOT_HEADER') return 'has no header';
   if (footer === undefined || controlTypeOf(footer.key) !== 'SNAPSHOT_FOOTER') return 'has no footer';
+
   return {
     id,
     lastTimestampMs: lastTimestampOf(header),
-    control: readControlRecords(recordsAt(bytes, batches[0], ports)),
+    control: readControlRecords(controlRecordsAt(bytes, batches[0], ports)),
     replay: (visit) => {
       for (const batch of batches) visit(contentsOf(bytes, batch, ports));
     },
   };
 }
 
-interface Place {
+interface BatchRange {
   readonly position: number;
   readonly size: number;
 }
 
+/**
+ * Returns position and size of all batches, or an error message if one has a wrong size, checksum, offset or
+ * epoch.
+ */
 function wholeBatches(
   bytes: Uint8Array,
   { epoch }: SnapshotId,
   { digest }: MetadataLogPorts,
-): Place[] | string {
-  const batches: Place[] = [];
+): BatchRange[] | string {
+  const batches: BatchRange[] = [];
   let next = 0;
   for (let position = 0; position < bytes.length; ) {
     const size = batchSizeAt(bytes, position);
@@ -77,6 +83,7 @@ function wholeBatches(
       baseOffset(bytes, position) === next &&
       partitionLeaderEpoch(bytes, position) === epoch;
     if (!isGood) return `is damaged at byte ${position}`;
+
     batches.push({ position, size });
     next = nextOffset(bytes, position);
     position += size;
@@ -84,24 +91,28 @@ function wholeBatches(
   return batches;
 }
 
-/** None where the batch holds no control records. */
-function recordsAt(
+/** The records of a control batch; none for any other batch. */
+function controlRecordsAt(
   bytes: Uint8Array,
-  batch: Place | undefined,
+  batch: BatchRange | undefined,
   { compression }: MetadataLogPorts,
 ): readonly StoredRecord[] {
   if (batch === undefined || !isControlBatch(bytes, batch.position)) return [];
   return readRecords(bytes, batch.position, batch.size, compression).records;
 }
 
-/** The timestamp follows the two bytes of the message version. */
+/**
+ * Reads the timestamp of the last contained record from a snapshot header, or returns 0 if the header is too
+ * short. It follows the two bytes of the message version.
+ */
 function lastTimestampOf({ value }: StoredRecord): number {
   return value === null || value.length < 10 ? 0 : Number(readInt64(value, 2));
 }
 
+/** Decodes the metadata or control records of a batch. Throws a `MetadataFault` if it is damaged. */
 function contentsOf(
   bytes: Uint8Array,
-  { position, size }: Place,
+  { position, size }: BatchRange,
   { compression }: MetadataLogPorts,
 ): SnapshotBatch {
   const { records, damage } = readRecords(bytes, position, size, compression);

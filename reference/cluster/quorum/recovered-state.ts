@@ -18,6 +18,10 @@ export interface RecoveredState {
   readonly snapshot: StoredSnapshot | undefined;
 }
 
+/**
+ * Reads the latest snapshot, the voters and `quorum-state`, and derives the first role. It refuses an invalid
+ * state, or that of another quorum.
+ */
 export function recoverState(options: RaftNodeOptions): RecoveredState | Refusal {
   const { disk, directory, self, log, snapshots, firstVoters = [] } = options;
   const history = new VoterHistory(options.voters);
@@ -25,8 +29,10 @@ export function recoverState(options: RaftNodeOptions): RecoveredState | Refusal
   const first = log.logEndOffset === 0 ? firstVoters : [];
   const known = snapshot?.control.length ? snapshot.control : first;
   history.read(log, snapshot?.id.endOffset ?? 0, known);
+
   const state: QuorumState | undefined | Refusal = readQuorumState(disk, directory);
   if (state !== undefined && 'refused' in state) return state;
+
   const { voters } = history;
   const role = initialRole(state, { self, voters, lastEpoch: log.lastEpoch });
   const refused = options.isAlone

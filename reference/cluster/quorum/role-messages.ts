@@ -10,19 +10,19 @@ import type { Now } from '../../core/base/actor.ts';
 import { earliest, type MonotonicMs } from '../../core/base/ids.ts';
 import { EpochAnnouncements } from './epoch-announcements.ts';
 import type { Progress } from './leader-state.ts';
-import { type CollectionParts, endEpoch, introduce } from './role-requests.ts';
+import { endEpoch, introduce, type RoleRequestParts } from './role-requests.ts';
 import type { Role } from './roles/role.ts';
 import { VoteCollection } from './vote-collection.ts';
 import type { ReplicaKey, VoterSet } from './voter-set.ts';
 
 export interface RoleMessagesParts {
-  readonly requests: CollectionParts;
+  readonly requests: RoleRequestParts;
   readonly voters: () => VoterSet;
   /** A voter that has not fetched for this long gets BeginQuorumEpoch again. */
   readonly silenceMs: number;
 }
 
-interface Moment {
+interface RoleContext {
   /** Where the log of this node ends. */
   readonly log: { readonly epoch: number; readonly endOffset: number };
   /** The preferred successors of this node. */
@@ -47,17 +47,21 @@ export class RoleMessages {
     return ids.length - requests.peers.gone.size < majority;
   }
 
-  entered(role: Role, { log, successors }: Moment, now: Now): void {
+  /**
+   * Starts the requests of a new role in place of the former ones: Vote, BeginQuorumEpoch or EndQuorumEpoch.
+   */
+  entered(role: Role, { log, successors }: RoleContext, now: Now): void {
     const { requests, silenceMs } = this.#parts;
     const asks = role.name === 'Candidate' || (role.name === 'Prospective' && requests.preVotes);
-    this.#votes = asks ? new VoteCollection(requests, role, this.#others, log, now) : undefined;
+    this.#votes = asks ? new VoteCollection(requests, role, this.#otherVoters, log, now) : undefined;
     this.#announcements =
       role.name === 'Leader' ? new EpochAnnouncements(requests, role, silenceMs, now) : undefined;
     if (role.name === 'Resigned') this.resigned(role, successors); // QUO-074
   }
 
+  /** Sends EndQuorumEpoch to all other voters. */
   resigned(role: Role, successors: readonly ReplicaKey[]): void {
-    for (const voter of this.#others) endEpoch(this.#parts.requests, voter, role, successors);
+    for (const voter of this.#otherVoters) endEpoch(this.#parts.requests, voter, role, successors);
   }
 
   /** A follower tells its leader once per epoch where it listens. */
@@ -72,13 +76,16 @@ export class RoleMessages {
     return earliest(this.#announcements?.nextDeadline(), this.#votes?.nextDeadline());
   }
 
-  /** `replicas` are what the others have fetched from this node as their leader. */
+  /**
+   * Sends the BeginQuorumEpoch requests and repeated pre-vote requests that are due. `replicas` are what the
+   * others have fetched from this node as their leader.
+   */
   turn(replicas: readonly Progress[], now: Now): void {
-    this.#announcements?.turn(this.#others, replicas, now);
+    this.#announcements?.turn(this.#otherVoters, replicas, now);
     this.#votes?.turn(now);
   }
 
-  get #others() {
+  get #otherVoters() {
     const { requests, voters } = this.#parts;
     return voters().others(requests.self);
   }

@@ -16,7 +16,7 @@ import type { Peers } from './peers.ts';
 import type { Role } from './roles/role.ts';
 import { KRAFT_VERSIONS, type ReplicaKey, type Voter, type VoterEndpoint } from './voter-set.ts';
 
-export interface CollectionParts {
+export interface RoleRequestParts {
   readonly self: ReplicaKey;
   readonly clusterId: string;
   readonly peers: Peers;
@@ -38,7 +38,7 @@ interface LeaderAnswer {
 }
 
 /** Applies the leader and epoch that a response names. */
-function learnFrom(parts: CollectionParts, { topics, nodeEndpoints }: LeaderAnswer, now: Now): void {
+function learnFrom(parts: RoleRequestParts, { topics, nodeEndpoints }: LeaderAnswer, now: Now): void {
   const partition = topics[0]?.partitions[0];
   if (partition === undefined || partition.leaderEpoch < 0) return;
   const { leaderId: id, leaderEpoch } = partition;
@@ -46,9 +46,9 @@ function learnFrom(parts: CollectionParts, { topics, nodeEndpoints }: LeaderAnsw
   parts.election().learn(quorumEpoch(leaderEpoch), id < 0 ? undefined : { id, address }, now);
 }
 
-/** Asks a voter for its vote or pre-vote. */
+/** Asks a voter for its vote or pre-vote, and records the response if this node still has the role. */
 export function askForVote(
-  parts: CollectionParts,
+  parts: RoleRequestParts,
   voter: Voter,
   role: Role,
   log: { readonly epoch: number; readonly endOffset: number },
@@ -65,6 +65,7 @@ export function askForVote(
     preVote: role.name === 'Prospective',
   };
   const topics = [{ topicName: CLUSTER_METADATA_TOPIC, partitions: [partition] }];
+
   peers.ask(voter.id, {
     name: 'Vote',
     version: preVotes ? 2 : 1,
@@ -81,7 +82,12 @@ export function askForVote(
 }
 
 /** Tells a voter that this node leads. */
-export function beginEpoch(parts: CollectionParts, voter: Voter, role: Role, done: (now: Now) => void): void {
+export function beginEpoch(
+  parts: RoleRequestParts,
+  voter: Voter,
+  role: Role,
+  done: (now: Now) => void,
+): void {
   const { self, clusterId, peers, election, endpoints } = parts;
   const { epoch: leaderEpoch } = role.electionState;
   const partition = {
@@ -91,6 +97,7 @@ export function beginEpoch(parts: CollectionParts, voter: Voter, role: Role, don
     leaderEpoch,
   };
   const topics = [{ topicName: CLUSTER_METADATA_TOPIC, partitions: [partition] }];
+
   peers.ask(voter.id, {
     name: 'BeginQuorumEpoch',
     version: 1,
@@ -104,7 +111,7 @@ export function beginEpoch(parts: CollectionParts, voter: Voter, role: Role, don
 }
 
 /** Tells the leader where this voter listens, and which directory it has. */
-export function introduce(parts: CollectionParts, leaderId: number, role: Role): void {
+export function introduce(parts: RoleRequestParts, leaderId: number, role: Role): void {
   const { self, clusterId, peers, election, endpoints } = parts;
   const body = {
     clusterId,
@@ -120,7 +127,7 @@ export function introduce(parts: CollectionParts, leaderId: number, role: Role):
 
 /** Tells a voter that this node has resigned, and names the preferred successors. */
 export function endEpoch(
-  parts: CollectionParts,
+  parts: RoleRequestParts,
   voter: Voter,
   role: Role,
   successors: readonly ReplicaKey[],
@@ -133,6 +140,7 @@ export function endEpoch(
   const { epoch: leaderEpoch } = role.electionState;
   const partition = { partitionIndex: 0, leaderId: self.id, leaderEpoch, preferredCandidates };
   const topics = [{ topicName: CLUSTER_METADATA_TOPIC, partitions: [partition] }];
+
   peers.ask(voter.id, {
     name: 'EndQuorumEpoch',
     version: 1,

@@ -43,6 +43,7 @@ export class SnapshotCleaner implements Actor {
     return removeAt !== undefined && removeAt < this.#cleanAt ? removeAt : this.#cleanAt;
   }
 
+  /** Removes the files whose delay is over, and applies retention once a minute. */
   turn(now: Now): void {
     this.#removals.runDue(now.monotonicMs);
     if (now.monotonicMs < this.#cleanAt) return;
@@ -50,12 +51,16 @@ export class SnapshotCleaner implements Actor {
     this.#clean(now);
   }
 
-  /** Files are removed after a delay, so that running reads can finish. */
+  /** The queue of files that are removed after a delay, so that running reads can finish. */
   get #removals(): DeferredRemovals {
     return this.#options.log.log.logDir.removals;
   }
 
-  /** @requirement SNP-007 */
+  /**
+   * Deletes the oldest snapshots with their part of the log, first by the size limit and then by the age
+   * limit.
+   * @requirement SNP-007
+   */
   #clean(now: Now): void {
     const { log, snapshots, retentionBytes, retentionMs } = this.#options;
     let snapshotBytes = snapshots.all.reduce((sum, id) => sum + snapshots.sizeOf(id), 0);
@@ -70,6 +75,10 @@ export class SnapshotCleaner implements Actor {
     );
   }
 
+  /**
+   * Deletes the oldest snapshot and the log before the next one, for as long as `isExpired` holds. The latest
+   * snapshot stays.
+   */
   #deleteWhile(isExpired: (oldest: SnapshotId) => boolean, now: Now): void {
     const { log, snapshots } = this.#options;
     for (;;) {

@@ -60,20 +60,22 @@ export class SnapshotFetcher {
     return this.#receiver !== undefined;
   }
 
+  /** Starts to load a snapshot from the leader, in place of a running transfer. */
   begin(id: SnapshotId, leader: NodeAddress): void {
     this.stop();
     this.#leader = leader;
     this.#receiver = this.#parts.snapshots.receive(id);
-    this.#ask(id, this.#receiver);
+    this.#requestPiece(id, this.#receiver);
   }
 
-  /** The leader or the role of this node has changed. `done` is not called. */
+  /** Abandons the transfer without calling `done`, when the leader or the role of this node has changed. */
   stop(): void {
     this.#channel.close();
     this.#receiver = undefined;
   }
 
-  #ask(id: SnapshotId, receiver: SnapshotReceiver): void {
+  /** Sends FetchSnapshot for the bytes after those received so far. */
+  #requestPiece(id: SnapshotId, receiver: SnapshotReceiver): void {
     const { self, clusterId, maxBytes, leaderEpoch } = this.#parts;
     const partition = {
       partition: 0,
@@ -85,12 +87,16 @@ export class SnapshotFetcher {
     const topics = [{ name: CLUSTER_METADATA_TOPIC, partitions: [partition] }];
     const body = { clusterId, replicaId: self.id, maxBytes, topics };
     this.#channel.send('FetchSnapshot', VERSION, body, (reply, now) => {
-      if (receiver === this.#receiver) this.#answered(id, receiver, reply, now);
+      if (receiver === this.#receiver) this.#handlePiece(id, receiver, reply, now);
     });
   }
 
-  /** @requirement SNP-009 */
-  #answered(id: SnapshotId, receiver: SnapshotReceiver, reply: Reply | Disconnected, now: Now): void {
+  /**
+   * Appends a received piece, and requests the next one or completes the snapshot. An error or an unexpected
+   * piece ends the transfer without a snapshot.
+   * @requirement SNP-009
+   */
+  #handlePiece(id: SnapshotId, receiver: SnapshotReceiver, reply: Reply | Disconnected, now: Now): void {
     const piece = isDisconnected(reply) ? undefined : reply.topics[0]?.partitions[0];
     const bytes = piece?.unalignedRecords ?? new Uint8Array(0);
     const isNext =
@@ -102,12 +108,14 @@ export class SnapshotFetcher {
       this.#end(undefined, now);
       return;
     }
+
     this.#parts.onFetchResponse(now);
     receiver.append(bytes);
-    if (receiver.sizeBytes < Number(piece.size)) this.#ask(id, receiver);
+    if (receiver.sizeBytes < Number(piece.size)) this.#requestPiece(id, receiver);
     else this.#end(receiver.complete(), now);
   }
 
+  /** Ends the transfer, and calls `done`. */
   #end(snapshot: StoredSnapshot | undefined, now: Now): void {
     this.#receiver = undefined;
     this.#parts.done(snapshot, now);

@@ -56,7 +56,10 @@ export class SnapshotGenerator implements Actor {
     this.#options = options;
   }
 
-  /** @requirement SNP-006 */
+  /**
+   * Notes a committed batch, and makes a snapshot due if enough bytes or time have passed since the last one.
+   * @requirement SNP-006
+   */
   committed(batch: LoggedBatch, now: Now): void {
     this.#last = batch;
     this.#keepControl(batch.control);
@@ -67,28 +70,34 @@ export class SnapshotGenerator implements Actor {
     if (isLate || this.#bytesSince >= this.#options.maxBytesBetween()) this.#isDue = true;
   }
 
-  /** A snapshot was loaded: resets the counts of bytes and time. */
+  /**
+   * Starts anew from a loaded snapshot: abandons the file that is being written, and resets the counts of
+   * bytes and time.
+   */
   loaded(snapshot: StoredSnapshot, now: Now): void {
     this.#writing?.file.abandon();
     this.#writing?.loader.thaw();
     this.#writing = undefined;
     this.#control.clear();
     this.#keepControl(snapshot.control);
-    this.#begun(now);
+    this.#resetCounts(now);
   }
 
-  /** LEADER_CHANGE belongs to the log alone. */
+  /**
+   * Remembers the newest voters and kraft.version for the next snapshot. LEADER_CHANGE belongs to the log
+   * alone.
+   */
   #keepControl(records: readonly ControlRecord[]): void {
     for (const record of records) if (record.type !== 'LEADER_CHANGE') this.#control.set(record.type, record);
   }
 
-  #begun(now: Now): void {
+  #resetCounts(now: Now): void {
     this.#isDue = false;
     this.#bytesSince = 0;
     this.#lastAt = now.monotonicMs;
   }
 
-  /** The image is that of the last committed batch. */
+  /** Whether a snapshot is due, and the image is that of the last committed batch, outside a transaction. */
   get #canBegin(): boolean {
     if (!this.#isDue) return false;
     const { image, isInTransaction } = this.#options.loader();
@@ -104,13 +113,18 @@ export class SnapshotGenerator implements Actor {
     return this.#writing === undefined ? undefined : monotonicMs(0);
   }
 
+  /** Writes the next slice of the running snapshot, or begins one that is due. */
   turn(now: Now): void {
-    if (this.#writing !== undefined) this.#continue(this.#writing, now);
-    else if (this.#canBegin && this.#last !== undefined) this.#begin(this.#last, now);
+    if (this.#writing !== undefined) this.#writeSlice(this.#writing, now);
+    else if (this.#canBegin && this.#last !== undefined) this.#beginSnapshot(this.#last, now);
   }
 
-  #begin({ nextOffset, epoch, timestampMs }: LoggedBatch, now: Now): void {
-    this.#begun(now);
+  /**
+   * Creates the file of a snapshot that ends with this batch, writes its header, and freezes the image. It
+   * skips a snapshot that exists.
+   */
+  #beginSnapshot({ nextOffset, epoch, timestampMs }: LoggedBatch, now: Now): void {
+    this.#resetCounts(now);
     const id = { endOffset: offset(nextOffset), epoch };
     const file = this.#options.snapshots.write(id);
     if (file === undefined) return;
@@ -119,7 +133,8 @@ export class SnapshotGenerator implements Actor {
     this.#writing = { id, file, records: imageRecords(loader.freeze()), loader };
   }
 
-  #continue({ id, file, records, loader }: Writing, now: Now): void {
+  /** Writes the next records of the frozen image, and completes the snapshot after the last ones. */
+  #writeSlice({ id, file, records, loader }: Writing, now: Now): void {
     const batch: MetadataRecord[] = [];
     while (batch.length < RECORDS_PER_BATCH) {
       const next = records.next();
@@ -128,6 +143,7 @@ export class SnapshotGenerator implements Actor {
     }
     for (const part of inBatches(batch)) file.append(part, now);
     if (batch.length === RECORDS_PER_BATCH) return;
+
     file.complete(now);
     this.#options.snapshots.written(id);
     loader.thaw();

@@ -14,11 +14,14 @@ export interface SnapshotName extends SnapshotId {
 
 const STATES = { '': 'complete', '.part': 'part', '.deleted': 'deleted' } as const;
 
-/** @requirement SNP-002 */
+/** The file name of a complete snapshot. @requirement SNP-002 */
 export const snapshotName = ({ endOffset, epoch }: SnapshotId): string =>
   `${String(endOffset).padStart(20, '0')}-${String(epoch).padStart(10, '0')}.checkpoint`;
 
-/** Kafka appends a random number to the epoch in the name of a file that it is still writing. */
+/**
+ * Parses the name of a snapshot file into its id and state. Kafka appends a random number to the epoch in the
+ * name of a file that it is still writing.
+ */
 export function parseSnapshotName(name: string): SnapshotName | undefined {
   const parts = /^(\d{20})-(\d{10}).*\.checkpoint(\.part|\.deleted)?$/.exec(name);
   if (parts === null || !Number.isSafeInteger(Number(parts[1]))) return undefined;
@@ -26,7 +29,7 @@ export function parseSnapshotName(name: string): SnapshotName | undefined {
   return { endOffset: offset(Number(parts[1])), epoch: Number(parts[2]), state };
 }
 
-/** In the order of the log. */
+/** Compares snapshot ids in the order of the log: by end offset, then by epoch. */
 export const bySnapshotId = (one: SnapshotId, other: SnapshotId): number =>
   one.endOffset - other.endOffset || one.epoch - other.epoch;
 

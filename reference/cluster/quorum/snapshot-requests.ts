@@ -3,7 +3,7 @@
  *
  * Shape   one handler. Each response holds a chunk of the file, cut at any byte; the host sends it from the file.
  * Units   positions and sizes are bytes.
- * Errors  INCONSISTENT_CLUSTER_ID for another cluster, INVALID_REQUEST for more than one partition, UNKNOWN_TOPIC_OR_PARTITION for
+ * Errors  INCONSISTENT_CLUSTER_ID for another cluster, INVALID_REQUEST without a partition, UNKNOWN_TOPIC_OR_PARTITION for
  *         anything but the metadata log; FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH and NOT_LEADER_OR_FOLLOWER as for Fetch;
  *         SNAPSHOT_NOT_FOUND for a snapshot that is not there, POSITION_OUT_OF_RANGE for a position outside of it.
  * Source  KIP-630; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleFetchSnapshotRequest
@@ -36,6 +36,10 @@ type PartitionRequest = Request['topics'][number]['partitions'][number];
 type Answer = Draft<Messages['FetchSnapshotResponse']>;
 type PartitionAnswer = NonNullable<NonNullable<Answer['topics']>[number]['partitions']>[number];
 
+/**
+ * Creates the handler of FetchSnapshot, which serves one piece of a snapshot file and counts its sender as
+ * alive.
+ */
 export const fetchSnapshotHandler =
   (options: SnapshotRequestsOptions): ApiHandler<'FetchSnapshot'> =>
   ({ body, apiVersion }, respond, now) => {
@@ -52,10 +56,16 @@ export const fetchSnapshotHandler =
           : { errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION };
       const replica = { id: body.replicaId, directoryId: partition.replicaDirectoryId };
       if (answer.errorCode === errorCodes.NONE) options.alive?.(replica, now);
-      respond.answer(answered(options, apiVersion, topic.name, { index: partition.partition, ...answer }));
+      respond.answer(
+        responseWithLeader(options, apiVersion, topic.name, { index: partition.partition, ...answer }),
+      );
     }
   };
 
+/**
+ * Returns up to `maxBytes` of the requested snapshot from the requested position, or the error for the
+ * partition.
+ */
 function pieceOf(
   { snapshots, quorum }: SnapshotRequestsOptions,
   { currentLeaderEpoch, snapshotId, position }: PartitionRequest,
@@ -63,6 +73,7 @@ function pieceOf(
 ): PartitionAnswer {
   const errorCode = faultOf(quorum(), currentLeaderEpoch);
   if (errorCode !== errorCodes.NONE) return { errorCode };
+
   const id = { endOffset: offset(Number(snapshotId.endOffset)), epoch: snapshotId.epoch };
   const file = snapshots.read(id);
   if (file === undefined) return { errorCode: errorCodes.SNAPSHOT_NOT_FOUND };
@@ -72,13 +83,15 @@ function pieceOf(
   return { errorCode, snapshotId: id, size: file.sizeBytes, position: from, unalignedRecords };
 }
 
+/** The error code if the request has another epoch or this node does not lead, and otherwise NONE. */
 function faultOf({ epoch, isLeader }: ReturnType<SnapshotRequestsOptions['quorum']>, asked: number): number {
   if (asked < epoch) return errorCodes.FENCED_LEADER_EPOCH; // QUO-066
   if (asked > epoch) return errorCodes.UNKNOWN_LEADER_EPOCH;
   return isLeader ? errorCodes.NONE : errorCodes.NOT_LEADER_OR_FOLLOWER;
 }
 
-function answered(
+/** Builds the whole response around the result for the partition, with the current leader. */
+function responseWithLeader(
   { quorum }: SnapshotRequestsOptions,
   apiVersion: number,
   name: string,

@@ -21,7 +21,9 @@ export interface SnapshotReceiver {
   /** The bytes received so far. */
   readonly sizeBytes: number;
   append(bytes: Uint8Array): void;
-  /** All bytes have arrived. A damaged file is deleted: `undefined`. */
+  /**
+   * Validates and publishes the file after its last byte. A damaged file is deleted, and gives `undefined`.
+   */
   complete(): StoredSnapshot | undefined;
 }
 
@@ -42,7 +44,10 @@ export class Snapshots {
     this.#ids = ids;
   }
 
-  /** Removes incomplete and deleted files, and snapshots that end before the log begins. */
+  /**
+   * Finds the snapshots in the directory, and refuses a log whose beginning is in none. It removes incomplete
+   * and deleted files, and snapshots that end before the log begins.
+   */
   static open(place: SnapshotPlace, logStartOffset: number): Snapshots | Refusal {
     const { disk, directory } = place;
     const found = disk.list(directory).flatMap(({ name }) => {
@@ -51,6 +56,7 @@ export class Snapshots {
     });
     const isKept = ({ state, endOffset }: (typeof found)[number]): boolean =>
       state === 'complete' && endOffset >= logStartOffset;
+
     const kept = found.filter(isKept).sort(bySnapshotId);
     if (logStartOffset > 0 && kept.length === 0) {
       const what = `The metadata log in ${directory} begins at offset ${logStartOffset}, and there is no snapshot of what came before`;
@@ -58,6 +64,7 @@ export class Snapshots {
         refused: `${what}. Copy the newest .checkpoint file of another controller into the directory`,
       }; // SNP-005
     }
+
     for (const other of found) if (!isKept(other)) disk.remove(`${directory}/${other.name}`); // SNP-004
     return new Snapshots(
       place,
@@ -66,12 +73,18 @@ export class Snapshots {
     );
   }
 
-  /** Oldest first, without the file at offset 0 that holds the initial voters of a formatted directory. */
+  /**
+   * The ids of the snapshots, oldest first, without the file at offset 0 that holds the initial voters of a
+   * formatted directory.
+   */
   get ids(): readonly SnapshotId[] {
     return this.#ids.filter(({ endOffset }) => endOffset > 0);
   }
 
-  /** The first voters of a formatted directory included. */
+  /**
+   * The ids of all snapshots, oldest first, including the file with the initial voters of a formatted
+   * directory.
+   */
   get all(): readonly SnapshotId[] {
     return this.#ids;
   }
@@ -80,13 +93,13 @@ export class Snapshots {
     return this.ids.at(-1);
   }
 
-  /** The newest snapshot, or the first voters of a formatted directory. */
+  /** Reads the newest snapshot, which may be the file with the initial voters of a formatted directory. */
   load(): StoredSnapshot | undefined {
     const id = this.#ids.at(-1);
     return id === undefined ? undefined : this.open(id);
   }
 
-  /** One of `ids`. */
+  /** Reads and validates an existing snapshot. Throws a `MetadataFault` with advice if it is damaged. */
   open(id: SnapshotId): StoredSnapshot {
     const path = this.#pathOf(id);
     const snapshot = readSnapshot(readWholeFile(this.#place.disk, path), id, this.#place.ports);
@@ -97,7 +110,7 @@ export class Snapshots {
     throw new MetadataFault(`${path} ${snapshot}. ${advice}`); // SNP-005
   }
 
-  /** The log has all records up to this offset. */
+  /** Notes the log end offset, which decides the advice for a damaged snapshot. */
   logReaches(endOffset: number): void {
     this.#knownLogEnd = endOffset;
   }
@@ -120,7 +133,10 @@ export class Snapshots {
     return this.#place.disk.sizeOf(this.#pathOf(id));
   }
 
-  /** For FetchSnapshot; `undefined` if there is no such snapshot. */
+  /**
+   * Returns the size of a snapshot and access to regions of its file, for FetchSnapshot; `undefined` if there
+   * is no such snapshot.
+   */
   read(
     id: SnapshotId,
   ): { sizeBytes: number; region(position: number, maxBytes: number): FileRegion } | undefined {
@@ -141,7 +157,7 @@ export class Snapshots {
     return this.#ids.some((one) => isSameId(one, id)) ? undefined : SnapshotFileWriter.begin(this.#place, id);
   }
 
-  /** A file that was written is complete. */
+  /** Adds a snapshot whose file is complete to the known ones. */
   written(id: SnapshotId): void {
     this.#ids = [...this.#ids, id].sort(bySnapshotId);
   }
@@ -158,12 +174,16 @@ export class Snapshots {
       append: (bytes) => file.appendBytes(bytes),
       complete: () => {
         this.#receiving = undefined;
-        return this.#received(file, id);
+        return this.#publishIfValid(file, id);
       },
     };
   }
 
-  #received(file: SnapshotFileWriter, id: SnapshotId): StoredSnapshot | undefined {
+  /**
+   * Validates a received file, and publishes it as a snapshot. A damaged file is deleted, and gives
+   * `undefined`.
+   */
+  #publishIfValid(file: SnapshotFileWriter, id: SnapshotId): StoredSnapshot | undefined {
     const snapshot = readSnapshot(file.contents(), id, this.#place.ports);
     if (typeof snapshot === 'string') {
       file.abandon(); // SNP-009

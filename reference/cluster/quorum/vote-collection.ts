@@ -9,21 +9,22 @@
  */
 import type { Now } from '../../core/base/actor.ts';
 import { later, type MonotonicMs } from '../../core/base/ids.ts';
-import { askForVote, type CollectionParts } from './role-requests.ts';
+import { askForVote, type RoleRequestParts } from './role-requests.ts';
 import type { Role } from './roles/role.ts';
 import type { Voter } from './voter-set.ts';
 
 const ASK_AGAIN_MS = 100;
 
 export class VoteCollection {
-  readonly #requests: CollectionParts;
+  readonly #requests: RoleRequestParts;
   readonly #role: Role;
   readonly #voters: readonly Voter[];
   readonly #log: { readonly epoch: number; readonly endOffset: number };
   #askAgainAt: MonotonicMs;
 
+  /** Sends the request for a vote or pre-vote to all these voters. */
   constructor(
-    requests: CollectionParts,
+    requests: RoleRequestParts,
     role: Role,
     voters: readonly Voter[],
     log: { readonly epoch: number; readonly endOffset: number },
@@ -41,6 +42,7 @@ export class VoteCollection {
     return this.#asksAgain() ? this.#askAgainAt : undefined;
   }
 
+  /** Asks the voters that have rejected a pre-vote again, once the delay is over. */
   turn(now: Now): void {
     if (!this.#asksAgain() || now.monotonicMs < this.#askAgainAt) return;
     this.#askAgainAt = later(now.monotonicMs, ASK_AGAIN_MS);
@@ -49,6 +51,7 @@ export class VoteCollection {
       if (refused.has(voter.id)) askForVote(this.#requests, voter, this.#role, this.#log);
   }
 
+  /** Whether this node is still the same Prospective, and a voter has rejected its pre-vote. */
   #asksAgain(): boolean {
     const { role, refusals } = this.#requests.election();
     return this.#role === role && role.name === 'Prospective' && refusals > 0;

@@ -76,6 +76,10 @@ function change(
   node.changeVoters(voters, (outcome) => answer(answers[outcome]), now);
 }
 
+/**
+ * Creates the handler of AddRaftVoter, which asks the new node for its versions, and adds it to the voters if
+ * it is compatible and caught up.
+ */
 export const addVoterHandler =
   (parts: VoterChangeParts): ApiHandler<'AddRaftVoter'> =>
   ({ body }, respond) => {
@@ -85,11 +89,12 @@ export const addVoterHandler =
     const refused =
       voterDirectoryId === ZERO_UUID || address === undefined
         ? refusal(errorCodes.INVALID_REQUEST, 'A voter must have a directory id and a listener')
-        : (refusalOf(parts, clusterId) ?? duplicateOf(node, voterId));
+        : (refusalOf(parts, clusterId) ?? duplicateVoterFault(node, voterId));
     if (refused !== undefined || address === undefined) {
       respond.answer(refused ?? done);
       return;
     }
+
     const voter = { id: voterId, directoryId: voterDirectoryId, endpoints: listeners };
     const channel = channels.open({
       clientId: 'raft-client-new-voter',
@@ -98,6 +103,7 @@ export const addVoterHandler =
       requestTimeoutMs: node.requestTimeoutMs,
       backoffMs: { first: 1, most: 1 },
     });
+
     const { epoch } = node;
     const leaderState = node.leaderState!;
     leaderState.isAddingVoter = true;
@@ -105,8 +111,9 @@ export const addVoterHandler =
     channel.send('ApiVersions', API_VERSIONS, client, (reply, then) => {
       channels.close(channel);
       leaderState.isAddingVoter = false;
+
       const late = node.epoch === epoch ? refusalOf(parts, null) : lost;
-      const unfit = late ?? duplicateOf(node, voterId) ?? newVoterFault(node, voter, reply);
+      const unfit = late ?? duplicateVoterFault(node, voterId) ?? newVoterFault(node, voter, reply);
       if (unfit !== undefined) respond.answer(unfit);
       else if (ackWhenCommitted)
         change(node, node.voters.with(voter), (outcome) => respond.answer(outcome), then);
@@ -117,7 +124,8 @@ export const addVoterHandler =
     });
   };
 
-const duplicateOf = (node: RaftNode, voterId: number): Refused | undefined =>
+/** Returns DUPLICATE_VOTER if the node is a voter already. */
+const duplicateVoterFault = (node: RaftNode, voterId: number): Refused | undefined =>
   node.voters.ids.includes(voterId)
     ? refusal(errorCodes.DUPLICATE_VOTER, `Node ${voterId} is already a voter`)
     : undefined;
@@ -130,18 +138,24 @@ function newVoterFault(
 ): Refused | undefined {
   if (isDisconnected(reply))
     return refusal(errorCodes.REQUEST_TIMED_OUT, `Node ${voter.id} does not respond on its listener`);
+
   const range = reply.supportedFeatures.find(({ name }) => name === 'kraft.version');
   if (range === undefined || range.minVersion > node.kraftVersion || range.maxVersion < node.kraftVersion)
     return refusal(
       errorCodes.INVALID_REQUEST,
       `Node ${voter.id} does not support kraft.version ${node.kraftVersion}`,
     );
+
   const progress = node.leaderState?.progressOf(voter); // QUO-080
   return progress === undefined || progress.lastCaughtUpMs < 0
     ? refusal(errorCodes.REQUEST_TIMED_OUT, `Node ${voter.id} has not copied the metadata log yet`)
     : undefined;
 }
 
+/**
+ * Creates the handler of RemoveRaftVoter, which removes any voter but the last, and responds when that is
+ * committed.
+ */
 export const removeVoterHandler =
   (parts: VoterChangeParts): ApiHandler<'RemoveRaftVoter'> =>
   ({ body }, respond, now) => {
@@ -158,7 +172,10 @@ export const removeVoterHandler =
     else change(node, node.voters.without(key), (outcome) => respond.answer(outcome), now);
   };
 
-/** A voter says where it listens. With static voters the leader only remembers it. */
+/**
+ * Creates the handler of UpdateRaftVoter, which writes a voter's new address to the log. With static voters
+ * the leader only remembers it.
+ */
 export const updateVoterHandler =
   (parts: VoterChangeParts): ApiHandler<'UpdateRaftVoter'> =>
   ({ body }, respond, now) => {
@@ -166,9 +183,10 @@ export const updateVoterHandler =
     const { leader, epoch } = node;
     const address = node.isLeader ? ownAddress : leader?.address;
     const currentLeader = { leaderId: leader?.id ?? -1, leaderEpoch: epoch, host: '', port: -1, ...address };
+
     const errorCode = updateFault(parts, body);
     const { voterId: id, voterDirectoryId: directoryId, listeners: endpoints } = body;
-    const isNew = !isSame(node.voters.address(id), endpoints[0]);
+    const isNew = !isSameAddress(node.voters.address(id), endpoints[0]);
     const voter = { id, directoryId, endpoints };
     const isSupported = body.kRaftVersionFeature.maxSupportedVersion > 0;
     if (errorCode === errorCodes.NONE && node.kraftVersion > 0 && isNew)
@@ -177,9 +195,13 @@ export const updateVoterHandler =
     respond.answer({ errorCode, currentLeader });
   };
 
-const isSame = (one: NodeAddress | undefined, other: NodeAddress | undefined): boolean =>
+const isSameAddress = (one: NodeAddress | undefined, other: NodeAddress | undefined): boolean =>
   one?.host === other?.host && one?.port === other?.port;
 
+/**
+ * Checks epoch, leadership, listeners and sender of an UpdateRaftVoter request, and returns an error code or
+ * NONE.
+ */
 function updateFault(parts: VoterChangeParts, body: Messages['UpdateRaftVoterRequest']): number {
   const { node } = parts;
   const { clusterId, currentLeaderEpoch, voterId, voterDirectoryId, listeners } = body;

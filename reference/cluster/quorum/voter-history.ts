@@ -15,7 +15,10 @@ interface Entry<Value> {
   readonly value: Value;
 }
 
-/** @requirement QUO-011 */
+/**
+ * The sets of voters and the levels of kraft.version by offset. The last ones are in force.
+ * @requirement QUO-011
+ */
 export class VoterHistory {
   #sets: Entry<VoterSet>[];
   #versions: Entry<number>[] = [{ offset: Number.NEGATIVE_INFINITY, value: 0 }];
@@ -44,6 +47,9 @@ export class VoterHistory {
     log.replayControl((batch) => this.appended(batch.baseOffset, batch.control), log.logStartOffset);
   }
 
+  /**
+   * Records the sets of voters and the levels of kraft.version in a control batch, which take effect at once.
+   */
   appended(baseOffset: number, control: readonly ControlRecord[]): void {
     for (const [at, { type, value }] of control.entries()) {
       const offset = baseOffset + at;
@@ -52,7 +58,7 @@ export class VoterHistory {
     }
   }
 
-  /** The log ends at `endOffset`. */
+  /** Drops the entries at or above `endOffset`, so that the previous ones apply again. */
   truncated(endOffset: number): void {
     this.#sets = this.#sets.filter(({ offset }) => offset < endOffset);
     this.#versions = this.#versions.filter(({ offset }) => offset < endOffset);

@@ -33,6 +33,7 @@ export const CONTROLLER_LISTENER = 'CONTROLLER';
 const VOTER = /^(\d+)@(\[[^\]]+\]|[^:\s]+):(\d+)$/;
 
 export class VoterSet {
+  /** Sorted by id. */
   readonly voters: readonly Voter[];
 
   constructor(voters: readonly Voter[]) {
@@ -87,7 +88,10 @@ export class VoterSet {
     return Math.floor(this.voters.length / 2) + 1;
   }
 
-  /** A voter whose directory is not known is recognised by its id. */
+  /**
+   * Whether the replica is a voter, by id and directory id. A voter whose directory is not known is
+   * recognised by its id.
+   */
   has({ id, directoryId }: ReplicaKey): boolean {
     const voter = this.voters.find((one) => one.id === id);
     return voter !== undefined && (voter.directoryId === ZERO_UUID || voter.directoryId === directoryId);
@@ -101,7 +105,7 @@ export class VoterSet {
     return this.voters.find((voter) => voter.id === id)?.endpoints[0];
   }
 
-  /** With this voter, in the place of the one that has its id. */
+  /** Returns a set with this voter, in the place of the one that has its id. */
   with(voter: Voter): VoterSet {
     return new VoterSet([...this.voters.filter(({ id }) => id !== voter.id), voter]);
   }

@@ -44,6 +44,7 @@ export class SnapshotFileWriter {
     this.#file.truncate(0);
   }
 
+  /** Creates the empty `.part` file of a snapshot. */
   static begin(place: SnapshotPlace, id: SnapshotId): SnapshotFileWriter {
     return new SnapshotFileWriter(place, id);
   }
@@ -52,45 +53,49 @@ export class SnapshotFileWriter {
     return this.#sizeBytes;
   }
 
-  /** `control`: voters and kraft.version, if they are kept in the log. */
+  /**
+   * Writes the first batch: the snapshot header, and `control`, which has the voters and kraft.version if
+   * they are kept in the log.
+   */
   header(lastContainedLogTimestamp: number, control: readonly ControlRecord[], now: Now): void {
     const value = codec('SnapshotHeaderRecord', 0).encode({ version: 0, lastContainedLogTimestamp });
     const first = { timestamp: now.wallMs, key: controlKey('SNAPSHOT_HEADER'), value };
-    this.#batch([first, ...control.map((record) => controlDraft(record, now.wallMs))], true);
+    this.#appendBatch([first, ...control.map((record) => controlDraft(record, now.wallMs))], true);
   }
 
+  /** Writes metadata records as one batch, unless there are none. */
   append(records: readonly MetadataRecord[], now: Now): void {
     const drafts = records.map((record) => ({
       timestamp: now.wallMs,
       key: null,
       value: frameRecord(record),
     }));
-    if (drafts.length > 0) this.#batch(drafts, false);
+    if (drafts.length > 0) this.#appendBatch(drafts, false);
   }
 
-  /** Bytes of a snapshot that another node has written. */
+  /** Appends bytes unchanged, such as a piece of a snapshot that another node has written. */
   appendBytes(bytes: Uint8Array): void {
     this.#file.write(this.#sizeBytes, [bytes]);
     this.#sizeBytes += bytes.length;
   }
 
-  /** What has been written. */
+  /** Reads all bytes that were written so far. */
   contents(): Uint8Array {
     const bytes = new Uint8Array(this.#sizeBytes);
     this.#file.read(0, bytes);
     return bytes;
   }
 
-  #batch(records: readonly RecordDraft[], control: boolean): void {
+  #appendBatch(records: readonly RecordDraft[], control: boolean): void {
     const place = { baseOffset: this.#nextOffset, partitionLeaderEpoch: this.#id.epoch };
     this.appendBytes(buildBatch({ records, control, ...place }, this.#place.ports));
     this.#nextOffset += records.length;
   }
 
-  /** Ends a file that this node has written. @requirement BAT-013 */
+  /** Writes the footer, and publishes the file. @requirement BAT-013 */
   complete(now: Now): void {
     const value = codec('SnapshotFooterRecord', 0).encode({ version: 0 });
-    this.#batch([{ timestamp: now.wallMs, key: controlKey('SNAPSHOT_FOOTER'), value }], true);
+    this.#appendBatch([{ timestamp: now.wallMs, key: controlKey('SNAPSHOT_FOOTER'), value }], true);
     this.publish();
   }
 
@@ -103,6 +108,7 @@ export class SnapshotFileWriter {
     disk.syncDirectory(directory);
   }
 
+  /** Closes and removes the unfinished file. */
   abandon(): void {
     this.#file.close();
     this.#place.disk.remove(this.#part);

@@ -16,7 +16,10 @@ export const unattached: RoleRules = {
   grants: grantsOnce,
 };
 
-/** At most one vote in an epoch, none if the leader is known, and none for a candidate whose log is behind. */
+/**
+ * Whether to grant a vote: to at most one candidate in an epoch, not if the leader is known, and not if the
+ * candidate's log is behind. A pre-vote depends only on the log.
+ */
 export function grantsOnce({ electionState }: Role, { candidate, isPreVote, isUpToDate }: Ballot): boolean {
   const { leader, voted } = electionState;
   if (isPreVote) return isUpToDate;
