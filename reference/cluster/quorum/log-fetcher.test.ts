@@ -7,6 +7,7 @@ import type { Now } from '../../core/base/actor.ts';
 import { monotonicMs, offset, quorumEpoch, wallMs, ZERO_UUID } from '../../core/base/ids.ts';
 import { parseBrokerConfig } from '../../core/config/broker-config.ts';
 import { isConfigError } from '../../core/config/config-value.ts';
+import { buildBatch } from '../../core/records/build-batch.ts';
 import { nodeCompression } from '../../hosts/node/ports/compression.ts';
 import { nodeDigest } from '../../hosts/node/ports/digest.ts';
 import { SimDisk } from '../../hosts/sim/sim-disk.ts';
@@ -136,4 +137,23 @@ test('asks another voter when the leader is silent, and then the leader again', 
     return target();
   });
   expect(targets).toMatchObject([{ port: 2 }, { port: 3 }, { port: 2 }]);
+});
+
+function batchAt(baseOffset: number): Uint8Array {
+  const records = [{ timestamp: 0, key: null, value: Uint8Array.of(1) }];
+  const ports = { compression: nodeCompression(), digest: nodeDigest() };
+  return buildBatch({ records, baseOffset, partitionLeaderEpoch: 3 }, ports);
+}
+
+test.each([
+  ['damaged', batchAt(5).fill(0xff, -1)],
+  ['out of order', batchAt(6)],
+  ['cut off', batchAt(5).subarray(0, -1)],
+])('flushes a valid batch before it reports it, if the next batch is %s', (_, next) => {
+  fetcher.turn(at(0));
+  answer({ records: Uint8Array.of(...batchAt(4), ...next) });
+  fetcher.turn(at(1 + timeouts.retryMs));
+
+  expect(asked[1]?.body).toMatchObject({ topics: [{ partitions: [{ fetchOffset: 5 }] }] });
+  expect(log.log.recoveryPoint).toBe(5);
 });

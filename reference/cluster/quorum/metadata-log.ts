@@ -248,17 +248,22 @@ export class MetadataLog {
    */
   appendFetched(bytes: Uint8Array, now: Now): boolean {
     let position = 0;
+    let isValid = true;
     while (position < bytes.length) {
       const size = batchSizeAt(bytes, position);
       if (size < 0 || position + size > bytes.length) break; // The rest comes with the next response.
       const follows = baseOffset(bytes, position) === this.#log.logEndOffset;
-      if (!follows || !isIntact(bytes, position, size, this.#ports.digest)) return false;
+      isValid = follows && isIntact(bytes, position, size, this.#ports.digest);
+      if (!isValid) break;
+
       const refused = this.#log.appendAsFollower(bytes.subarray(position, position + size), now);
       if (refused !== undefined) throw this.#diskFaultOf(refused);
       position += size;
     }
+
+    // The next Fetch names the log end offset, and the leader counts all records below it as durable.
     if (position > 0) this.flush();
-    return position > 0 || bytes.length === 0;
+    return isValid && (position > 0 || bytes.length === 0);
   }
 
   /** Builds one batch, appends it as leader without a flush, and returns its offsets and size. */
