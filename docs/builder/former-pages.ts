@@ -72,6 +72,7 @@ const movedModules: Readonly<Record<string, string>> = {
   'conformance/runner/deadline-failures': 'conformance/verdict/result-of',
   'conformance/runner/failed-run': 'conformance/runner/scheduling/run-record',
   'reference/hosts/node/ports/accepted-socket': 'reference/hosts/node/ports/socket-io',
+  'reference/storage/compaction/round-tools': 'reference/storage/compaction/cleaning-tools',
 };
 
 /** Declarations that were renamed, moved or removed, by module. Each redirects to the page of that module. */
@@ -112,6 +113,7 @@ const formerDeclarations: Readonly<Record<string, readonly string[]>> = {
   'reference/cluster/election/elect-leader': ['IsFit'],
   'reference/cluster/membership/registration': ['leavingRecords'],
   'reference/cluster/migration/migrate-credentials': ['changesCredentials', 'writeAllCredentials'],
+  'reference/cluster/quorum/role-requests': ['CollectionParts'],
   'reference/cluster/zk-controller/credential-znodes': ['removeToken'],
   'reference/cluster/zk-controller/reassignment': ['forgetOrders'],
   'reference/cluster/zk-controller/write-settings': ['notifyOfSettings', 'writeSettings'],
@@ -125,7 +127,12 @@ const formerDeclarations: Readonly<Record<string, readonly string[]>> = {
   'reference/partitions/fetch/read-partition': ['shownTo'],
   'reference/partitions/produce/entries': ['lastWins'],
   'reference/partitions/produce/whole-request': ['firstLook', 'producersOf'],
+  'reference/storage/compaction/batch-filter': ['RoundRules'],
+  'reference/storage/compaction/clean-log': ['Round'],
+  'reference/storage/compaction/round-tools': ['RoundTools'],
   'reference/storage/log/append': ['endBehind'],
+  'reference/storage/log/checkpoint-file': ['isCountable'],
+  'reference/storage/log/segment-files': ['MadeSegment'],
 };
 
 export type Redirect = readonly [slug: string, target: string];
