@@ -9,6 +9,8 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import {
   type Adapter,
+  type AdapterOptions,
+  type NodeDescription,
   type Subject,
   SubjectUnavailable,
   securityCapabilities,
@@ -20,11 +22,13 @@ import { asksForTier, directoryTierSettings, objectsBelow, remoteHandlers } from
 import { accountHandlers, SecuredSockets } from '../common/secured-cluster.ts';
 import { socketOperations } from '../common/sockets.ts';
 import { type Handlers, Refused, subjectOf } from '../common/subject.ts';
+import { WholeOutput } from '../common/whole-output.ts';
 import { parseApacheAddress } from './address.ts';
 import { ApacheBroker } from './broker.ts';
 import { BrokerJvms } from './broker-jvm.ts';
 import { prepareClassArchive } from './class-archive.ts';
 import { ApacheCluster, type Config, type RunningCluster } from './cluster.ts';
+import type { LogLevel } from './logging.ts';
 import { MigratingCluster } from './migrating-cluster.ts';
 import { memberOfEither } from './reference-member.ts';
 import { storagePlugInSettings } from './storage-plug-in.ts';
@@ -32,10 +36,13 @@ import { resolveToolchain } from './toolchain.ts';
 import { wipeHome } from './wipe.ts';
 import { ZkCluster } from './zk-cluster.ts';
 
-/** The adapter; the flags come after its own, which suit many small clusters. */
-export const apacheKafkaWith = (flags: readonly string[]): Adapter => ({
+/**
+ * Makes the adapter. The flags come after its own, which suit many small clusters.
+ * At the level INFO, the log of each node is kept beside the report.
+ */
+export const apacheKafkaWith = (flags: readonly string[], logLevel: LogLevel = 'WARN'): Adapter => ({
   scheme: 'apache-kafka',
-  open: async (address, { workDirectory, progress }): Promise<Subject> => {
+  open: async (address, { workDirectory, progress, outputFile }): Promise<Subject> => {
     const parsed = parseApacheAddress(address);
     if (typeof parsed === 'string') throw new SubjectUnavailable(parsed);
     const { release } = parsed;
@@ -48,6 +55,7 @@ export const apacheKafkaWith = (flags: readonly string[]): Adapter => ({
       directory: join(workDirectory, 'jvms'),
       reuse: isKraft,
       flags,
+      logLevel,
     });
     let opened = 0;
     const open = (): Subject =>
@@ -73,6 +81,7 @@ export const apacheKafkaWith = (flags: readonly string[]): Adapter => ({
           return ApacheCluster.ofOne(new ApacheBroker(home, release, toolchain, [], jvms));
         },
         directory: join(workDirectory, `subject-${++opened}`),
+        outputFile: logLevel === 'INFO' ? outputFile : undefined,
         openAnother: async () => open(),
       });
     const first = open();
@@ -99,6 +108,8 @@ export interface SubjectParts {
   readonly makeCluster: (home: string, brokers: number, controllers?: number) => RunningCluster;
   /** For the files of this subject alone. */
   readonly directory: string;
+  /** Creates the file for the whole log of a node. */
+  readonly outputFile?: AdapterOptions['outputFile'];
   readonly openAnother: () => Promise<Subject>;
 }
 
@@ -114,11 +125,12 @@ export const replicatedInternalTopics: Config = {
 /** A subject that holds one cluster at a time. */
 export function openSubject(parts: SubjectParts): Subject {
   const { address, release, isKraft, migrates, isSecurable, makeCluster, directory, openAnother } = parts;
-  const { plugInSettings } = parts;
+  const { plugInSettings, outputFile } = parts;
   let cluster: RunningCluster | undefined;
   let clusters = 0;
   /** Of the cluster, once it has started. */
   let nodeIds: readonly number[] = [];
+  const paused = new Set<number>();
   const currentHome = (): string => join(directory, `cluster-${clusters}`);
   const current = (): RunningCluster => {
     if (!cluster) throw new Refused('NO_CLUSTER', 'no cluster was started');
@@ -132,6 +144,7 @@ export function openSubject(parts: SubjectParts): Subject {
   const discard = async (how: 'clean' | 'kill' = 'clean'): Promise<void> => {
     sockets.closeAll();
     nodeIds = [];
+    paused.clear();
     await cluster?.discard(how);
     cluster = undefined;
   };
@@ -163,6 +176,7 @@ export function openSubject(parts: SubjectParts): Subject {
         const home = currentHome();
         mkdirSync(home, { recursive: true });
         cluster = makeCluster(home, nodes, wanted);
+        if (outputFile) keepLogs(cluster, nodes, outputFile);
         const { 'delegation.token.secret.key': tokenKey, ...ofSecurity } = secured
           ? await security.settings(home, !isKraft)
           : {};
@@ -189,11 +203,12 @@ export function openSubject(parts: SubjectParts): Subject {
         await discard();
         return {};
       },
-      ...nodeHandlers(current),
+      ...nodeHandlers(current, paused),
     },
     diagnostics: () => cluster?.diagnostics() ?? '',
     outputs: (sinceMs) =>
       nodeIds.map((node) => ({ node, lines: current().node(node).log?.linesSince(sinceMs) ?? [] })),
+    describeNodes: () => nodeIds.map((id) => describeNode(current(), id, currentHome(), paused.has(id))),
     stop: async () => {
       await discard('kill'); // Its JVMs are not needed any more.
       rmSync(directory, { recursive: true, force: true });
@@ -202,15 +217,38 @@ export function openSubject(parts: SubjectParts): Subject {
   });
 }
 
+/** Gives each broker and controller a file for its whole log. */
+function keepLogs(
+  cluster: RunningCluster,
+  brokers: number,
+  outputFile: NonNullable<AdapterOptions['outputFile']>,
+): void {
+  const brokerIds = Array.from({ length: brokers }, (_, at) => at + 1);
+  for (const id of [...brokerIds, ...cluster.controllers]) {
+    const { log } = cluster.node(id);
+    if (log) log.file = new WholeOutput(() => outputFile(`node-${id}`));
+  }
+}
+
+/** Describes a node for `--hold` and `--keep-data`. Its directory has its settings and all its data. */
+function describeNode(cluster: RunningCluster, id: number, home: string, isPaused: boolean): NodeDescription {
+  const { address, pid, running } = cluster.node(id);
+  const state = !running ? 'stopped' : isPaused ? 'paused' : 'running';
+  return id === cluster.zookeeper?.id
+    ? { name: 'zookeeper', address, pid, state, dataDir: join(home, 'zookeeper') }
+    : { name: `node-${id}`, address, pid, state, dataDir: dirname(cluster.directory(id, 0)) };
+}
+
 function linksOf({ links }: RunningCluster): Links {
   if (!links) throw new Refused('NO_LINKS', 'the cluster has one node');
   return links;
 }
 
 /** The operations on single nodes and on the links between them. */
-const nodeHandlers = (current: () => RunningCluster): Handlers => ({
+const nodeHandlers = (current: () => RunningCluster, paused: Set<number>): Handlers => ({
   'node.stop': async ({ node, how }) => await current().node(node).stop(how),
   'node.start': async ({ node, config }) => {
+    paused.delete(node);
     await current().startNode(node, config);
     return { node: current().node(node).address };
   },
@@ -220,10 +258,12 @@ const nodeHandlers = (current: () => RunningCluster): Handlers => ({
   },
   'node.pause': async ({ node }) => {
     await current().node(node).pause();
+    paused.add(node);
     return {};
   },
   'node.resume': async ({ node }) => {
     current().node(node).resume();
+    paused.delete(node);
     return {};
   },
   'node.wipe': async ({ node }) => {

@@ -14,7 +14,7 @@ import type { OutputLog } from '../common/output-log.ts';
 import { ManagedProcess } from '../common/processes.ts';
 import { hostClass } from './broker-host.ts';
 import { followJvm, sizeOf, textBetween } from './log-file.ts';
-import { loggingFlags } from './logging.ts';
+import { type LogLevel, loggingFlags } from './logging.ts';
 import type { Toolchain } from './toolchain.ts';
 
 /** Each broker leaves some memory behind, so a JVM is not used forever. */
@@ -31,6 +31,7 @@ export interface JvmOptions {
   readonly directory: string;
   /** They replace `shortLifeFlags`, and win over `quickStartFlags`. */
   readonly flags?: readonly string[];
+  readonly logLevel?: LogLevel;
   /** Whether a JVM runs several brokers, one after the other. */
   readonly reuse: boolean;
 }
@@ -87,11 +88,11 @@ export class BrokerJvms {
   }
 
   #spawn(properties: string): Jvm {
-    const { toolchain, release, directory, flags = [] } = this.#options;
+    const { toolchain, release, directory, flags = [], logLevel } = this.#options;
     const name = `server-${++this.#spawned}`;
     mkdirSync(directory, { recursive: true });
     const own = flags.length > 0 ? flags : shortLifeFlags;
-    const jvm = [...quickStartFlags(toolchain), ...own, ...loggingFlags(directory, release, name)];
+    const jvm = [...quickStartFlags(toolchain), ...own, ...loggingFlags(directory, release, name, logLevel)];
     const main = this.#isHost ? [hostClass] : ['kafka.Kafka', properties];
     const args = [...jvm, '-cp', toolchain.classPath, ...main];
     const process = new ManagedProcess(toolchain.java, args, { cwd: directory });

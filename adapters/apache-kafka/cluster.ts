@@ -36,6 +36,7 @@ export interface RunningNode {
   readonly securedPorts?: ListenerPorts;
   readonly log?: OutputLog | undefined;
   readonly running: boolean;
+  readonly pid?: number | undefined;
   /** How it ended, if it did. */
   readonly exit: string | undefined;
   pause(): Promise<void>;

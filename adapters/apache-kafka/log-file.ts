@@ -8,10 +8,15 @@ const mostBytes = 64 * 1024;
 
 export const sizeOf = (file: string): number => statSync(file, { throwIfNoEntry: false })?.size ?? 0;
 
-/** The text between two positions, or the last 64 KiB of it. */
-export function textBetween(file: string, position: number, endPosition: number): string {
+/** The text between two positions, or its end if it has more than `limitBytes`. */
+export function textBetween(
+  file: string,
+  position: number,
+  endPosition: number,
+  limitBytes = mostBytes,
+): string {
   if (endPosition <= position) return '';
-  const bytes = Buffer.alloc(Math.min(endPosition - position, mostBytes));
+  const bytes = Buffer.alloc(Math.min(endPosition - position, limitBytes));
   const descriptor = openSync(file, 'r');
   readSync(descriptor, bytes, 0, bytes.byteLength, endPosition - bytes.byteLength);
   closeSync(descriptor);
@@ -28,7 +33,7 @@ export async function followJvm(
   let position = sizeOf(file);
   const read = (): void => {
     const size = sizeOf(file);
-    log.add(textBetween(file, position, size), file);
+    log.add(textBetween(file, position, size, log.file ? Infinity : mostBytes), file);
     position = size;
   };
   const keep = (bytes: Buffer): void => log.add(bytes.toString('utf8'));

@@ -28,10 +28,10 @@ export const addDebugFlags = (command: Command): Command =>
 export function prepareDebugging({ keepData, hold }: DebugFlags, subject?: Subject): void {
   if (keepData === undefined && !hold) return;
   if (subject?.describeNodes === undefined) {
-    const next = 'use a subject file with "launch" or "commands", or exec:COMMAND';
+    const next = 'use a subject file with "launch" or "commands", exec:COMMAND or apache-kafka@RELEASE';
     throw new CommandError(
       exitCodes.usage,
-      `${hold ? '--hold' : '--keep-data'} needs a broker that your own command starts: ${next}.`,
+      `${hold ? '--hold' : '--keep-data'} needs a broker whose processes ktck starts: ${next}.`,
     );
   }
   try {
