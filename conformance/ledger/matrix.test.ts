@@ -4,6 +4,7 @@ import { requirements } from '../../spec/requirements/index.ts';
 import { checkedState } from '../verdict/case-outcomes.ts';
 import { matrixPage } from './matrix.ts';
 import { productPages } from './product-page.ts';
+import { setupOf } from './product-setups.ts';
 
 const ids = ['PRD-001', 'PRD-002', 'PRD-007'];
 const product = (name, states, more = {}) => ({
@@ -48,7 +49,7 @@ test('a requirement that a run left out is shown as not run, and does not count 
 });
 
 test('a run of one case does not make the other verdicts look newer', () => {
-  expect(text).toContain('| `0123abcd`<br>2026-12-20 | `aaaaaaaa`<br>`bbbbbbbb`<br>2026-12-24 |');
+  expect(text.split('## Runs')[0]).not.toContain('aaaaaaaa');
   expect(text.replaceAll('&nbsp;', ' ')).toContain('2026-12-24 `aaaaaaaa` (2)<br>2026-12-26 `bbbbbbbb` (1)');
   expect(productPages(ledger)[2].text).toContain('at commit aaaaaaaa (2 cases), bbbbbbbb (1 case)');
 });
@@ -59,14 +60,35 @@ test('a violation links to its evidence, and a requirement without a case is not
   expect(text).toMatch(/PRD-007.* \| · \| · \| · \|/);
 });
 
-test('other products come first, and Apache Kafka has its own overview', () => {
-  const products = ['apache-kafka-1', 'reference', 'tansu'].map((name) => product(name, {}));
+test('other products come first, and test doubles and Apache Kafka have their own overviews', () => {
+  const products = ['apache-kafka-1', 'kfake', 'reference', 'tansu'].map((name) => product(name, {}));
   const heads = matrixPage({ ...ledger, products }).text.match(/^\| (feature|requirement) .*/gm);
-  expect(heads.slice(0, 3).map((head) => head.match(/(?<=\[)[^\]]+/g))).toEqual([
+  expect(heads.slice(0, 4).map((head) => head.match(/(?<=\[)[^\]]+/g))).toEqual([
     ['tansu', 'reference'],
+    ['kfake'],
     ['apache-kafka-1'],
-    ['tansu', 'reference', 'apache-kafka-1'],
+    ['tansu', 'reference', 'kfake', 'apache-kafka-1'],
   ]);
+});
+
+test.each([
+  [['works', 'works', 'not tested'], '✓ 2/2'],
+  [['works', 'breaks', 'not offered'], '1/3'],
+  [['not offered', 'not tested'], 'not offered'],
+  [['not tested'], 'not tested'],
+])('the first table shows clients with the states %j as "%s"', (states, shown) => {
+  const clients = states.map((state, at) => ({ client: `c${at}`, feature: 'groups', state, cause: 'why' }));
+  const page = matrixPage({ ...ledger, products: [product('tansu', {}, { clients })] });
+  expect(page.text.match(/^\| .*/gm).slice(0, 2)).toEqual([
+    '| product | storage | groups |',
+    `| [tansu 1](products/tansu.md) | memory engine | ${shown} |`,
+  ]);
+});
+
+test('product-setups.ts has the storage of each published product', () => {
+  const files = globSync('*.json', { cwd: `${import.meta.dirname}/../../docs/generated/verdicts` });
+  expect(files).toContain('tansu.json');
+  expect(files.filter((file) => setupOf({ file }).storage === 'not recorded')).toEqual([]);
 });
 
 test('a requirement counts under the mode and release in which its case ran', () => {

@@ -1,11 +1,13 @@
 /**
- * The matrix of committed verdicts: an overview of features against products, and a table of requirements for each feature.
+ * The matrix of committed verdicts: what clients can do on each product, features against products, and a
+ * table of requirements for each feature.
  * `npm run verdicts` writes the page.
  *
  * Shape   pure functions that return Markdown for a page in `docs/generated`. A requirement that a run left out is never counted as checked.
  */
 import type { Feature } from '../../spec/features/index.ts';
 import { type Claims, isEnforced } from '../claims.ts';
+import type { ClientCell } from '../result.ts';
 import type { CaseEntry, Chapter, Ledger, Product } from './model.ts';
 import {
   anchorOf,
@@ -15,8 +17,9 @@ import {
   productName,
   productPath,
 } from './product-page.ts';
+import { setupOf } from './product-setups.ts';
 import { cell, flowed, type Page, requirementLink } from './render.ts';
-import { type MeasuredRun, runsOf } from './renewed-verdicts.ts';
+import { runsOf } from './renewed-verdicts.ts';
 
 const symbol: Readonly<Record<string, string>> = {
   'covered-pass': '✓',
@@ -51,10 +54,13 @@ export function anchorsOf(ledger: Ledger, feature: Feature): string[] {
 export const isApacheKafka = ({ file }: Pick<Product, 'file'>): boolean => file.startsWith('apache-kafka');
 export const isReference = ({ file }: Product): boolean => file.startsWith('reference');
 
-/** Other products first, then the reference, then Apache Kafka. */
+const isTestDouble = (product: Product): boolean => setupOf(product).kind === 'test double';
+
+/** Other brokers and proxies first, then the reference, the test doubles, and Apache Kafka. */
 const inColumnOrder = ({ products }: Ledger): Product[] => [
-  ...products.filter((product) => !isApacheKafka(product) && !isReference(product)),
+  ...products.filter((product) => !isApacheKafka(product) && !isReference(product) && !isTestDouble(product)),
   ...products.filter(isReference).sort((a, b) => a.file.localeCompare(b.file)),
+  ...products.filter(isTestDouble),
   ...products.filter(isApacheKafka),
 ];
 
@@ -82,24 +88,12 @@ function shortName({ products }: Ledger, { verdicts: { subject, claims } }: Prod
   return `${name}${hasSiblings ? ` ${subject.version}` : ''}${claims.mode === 'zk' ? ' ZK' : ''}`;
 }
 
-/** The head of every table repeats them. */
-const runsByVerdicts = new WeakMap<Product['verdicts'], MeasuredRun[]>();
-
-/** The commits of all runs, and the day of the oldest verdict. */
-function originOf({ verdicts }: Product): string {
-  const runs = runsByVerdicts.get(verdicts) ?? runsOf(verdicts);
-  runsByVerdicts.set(verdicts, runs);
-  const [oldest = 'unknown'] = runs.map(({ date }) => date).sort();
-  return [...new Set(runs.map(({ commit }) => `\`${commit}\``)), oldest].join('<br>');
-}
-
 const row = (cells: readonly (string | number)[]): string => `| ${cells.join(' | ')} |`;
 
 function tableHead(ledger: Ledger, first: string, products: readonly Product[]): string[] {
   return [
     row([first, ...products.map((product) => `[${shortName(ledger, product)}](${productPath(product)})`)]),
     `|---|${':-:|'.repeat(products.length)}`,
-    row(['commit, oldest verdict', ...products.map(originOf)]),
   ];
 }
 
@@ -162,6 +156,30 @@ function apacheCoverage(ledger: Ledger): string {
   return [lead, ...exceptions].join('\n');
 }
 
+/** Says for how many of the tested clients a feature works. */
+function clientSummaryCell(cells: readonly ClientCell[]): string {
+  const tested = cells.filter(({ state }) => state !== 'not tested');
+  if (tested.length === 0) return 'not tested';
+  if (tested.every(({ state }) => state === 'not offered')) return 'not offered';
+
+  const working = tested.filter(({ state }) => state === 'works').length;
+  return `${working === tested.length ? '✓ ' : ''}${working}/${tested.length}`;
+}
+
+/** Returns a table with a row for each product, and a column for each thing that clients do. */
+function clientSummary(products: readonly Product[]): string {
+  const cellsOf = ({ verdicts }: Product): readonly ClientCell[] => verdicts.clients ?? [];
+  const uses = [...new Set(products.flatMap(cellsOf).map(({ feature }) => feature))];
+  const rows = products.map((product) =>
+    row([
+      `[${productName(product.verdicts)}](${productPath(product)})`,
+      setupOf(product).storage,
+      ...uses.map((use) => clientSummaryCell(cellsOf(product).filter(({ feature }) => feature === use))),
+    ]),
+  );
+  return [row(['product', 'storage', ...uses]), `|---|---|${':-:|'.repeat(uses.length)}`, ...rows].join('\n');
+}
+
 function clientTables(ledger: Ledger): string[] {
   const tables = inColumnOrder(ledger).flatMap(({ verdicts }) =>
     verdicts.clients
@@ -188,19 +206,31 @@ function overviewTable(ledger: Ledger, products: readonly Product[], address: Ad
 /** All but the tables of requirements. */
 export function matrixOverview(ledger: Ledger, address: Address): string {
   const others = inColumnOrder(ledger).filter((product) => !isApacheKafka(product));
+  const brokers = others.filter((product) => !isTestDouble(product));
+  const doubles = others.filter(isTestDouble);
+  const newestKafka = ledger.products.filter(({ file }) => /^apache-kafka-[\d.]+$/.test(file)).slice(-1);
+
   return [
     '# Matrix',
-    'Requirements **met of those checked**, by feature and product. A cell opens its requirements. [Apache Kafka](#apache-kafka) and [client libraries](clients.md) have their own tables.',
+    '## What clients can do',
+    'A cell says for how many of the tested client libraries a feature works. The runner replays their recorded requests, and counts a library only if all its uses of the feature work: for example, `produce` includes acks=0. [The tables below](#what-works-for-which-client) name each library and cause.',
+    clientSummary([...brokers, ...newestKafka]),
+    'The results hold for this version and storage engine only. **Test doubles** are made for the tests of clients, and may omit a behaviour on purpose:',
+    clientSummary(doubles),
+    '## Brokers and proxies',
+    'Requirements **met of those checked**, by feature. They include errors and rare sequences, and one bug can violate many of them, so a feature can work for clients and still have a low count. A cell opens its requirements. [Client libraries](clients.md) have their own page.',
     legend,
-    overviewTable(ledger, others, address),
+    overviewTable(ledger, brokers, address),
     'ZK marks a whole run in ZooKeeper mode. The column "reference" runs each case in KRaft mode, or in ZooKeeper mode if the case needs it.',
+    '## Test doubles',
+    overviewTable(ledger, doubles, address),
     '## Apache Kafka',
     overviewTable(ledger, ledger.products.filter(isApacheKafka), address),
+    ...clientTables(ledger),
     '## Runs',
     '`npm run verdicts -- --all` repeats these runs. Each verdict is a measurement at one commit of this project; cases and runner may have changed since. A run of some cases keeps the verdicts of the others. Compare two products only where both were checked.',
     runTable(ledger),
     apacheCoverage(ledger),
-    ...clientTables(ledger),
     '## Known bugs of Apache Kafka',
     '[Bugs found in released software](faults.md) describes the bug behind each K.',
   ].join('\n\n');

@@ -14,6 +14,7 @@ import { knownFaults } from '../verdict/known-faults.ts';
 import { harmless } from '../wire/harmless.ts';
 import { requirementsOfLines } from './case-line.ts';
 import type { Ledger, Product } from './model.ts';
+import { setupOf } from './product-setups.ts';
 import { flowed, type Page, requirementLink } from './render.ts';
 import { runsOf } from './renewed-verdicts.ts';
 import type { ApiFacts, CommittedFailure } from './verdict-file.ts';
@@ -66,14 +67,18 @@ export function productPages(ledger: Ledger): Page[] {
   }));
 }
 
-function introduction({ verdicts }: Product): string {
+function introduction({ file, verdicts }: Product): string {
+  const { kind, storage } = setupOf({ file });
+  const caveat = kind === 'test double' ? ', which may omit a behaviour on purpose' : '';
   const { claims, subject, repeated, limits } = verdicts;
   const { runs = 0, differing = [] } = repeated ?? {};
   const same = differing.length === 0 ? 'the same verdicts' : `other verdicts in ${differing.join(', ')}`;
   const profiles = claims.profiles.length === 1 ? 'profile' : 'profiles';
   return `# ${productName(verdicts)}
 
-How this product differs from the behaviour of Apache Kafka ${claims.release} that the [specification](${toRoot}spec/text) describes, under the
+This is a ${kind}${caveat}. Storage in this test: ${storage}.
+
+The page shows how it differs from the behaviour of Apache Kafka ${claims.release} that the [specification](${toRoot}spec/text) describes, under the
 ${profiles} [${claims.profiles.join(', ')}](../../verdicts.md#profiles). The numbers are requirements; the [matrix](../matrix.md) has each of them for all products.
 \`npm run test:external -- --only ${quoted(subject.address)}\` repeats the test.${runs > 0 ? ` In a separate measurement, with the cases of that time, ${runs} runs with different seeds gave ${same}.` : ''}${limits ? `\n\n${limits}` : ''}`;
 }

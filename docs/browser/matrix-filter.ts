@@ -42,14 +42,14 @@ export function addMatrixFilter(matrix: HTMLElement): void {
   apply();
 }
 
-/** Returns how many requirements are left. The first row of the body has the age of each column. */
+/** Hides the other columns and rows, and returns how many requirements are left. */
 function filterRows(table: HTMLTableElement, columns: ReadonlySet<number>, onlyDifferences: boolean): number {
   for (const row of table.rows) {
     const cells = [...row.cells].slice(1);
     for (const cell of cells) cell.hidden = !columns.has(cell.cellIndex);
     const marks = cells.filter((cell) => !cell.hidden && verdicts.includes(cell.textContent));
     row.hidden =
-      onlyDifferences && row.rowIndex > 1 && new Set(marks.map((cell) => cell.textContent)).size < 2;
+      onlyDifferences && row.rowIndex > 0 && new Set(marks.map((cell) => cell.textContent)).size < 2;
   }
-  return [...table.rows].slice(2).filter((row) => !row.hidden).length;
+  return [...table.rows].slice(1).filter((row) => !row.hidden).length;
 }

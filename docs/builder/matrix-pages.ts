@@ -63,7 +63,10 @@ export function matrixPages(ledger: Ledger, below: readonly string[]): SitePage[
     slug: 'matrix',
     entry: 'Results',
     title: 'Matrix',
-    text: inColour(text).replace(/^\| feature \|.*?\n\n/gms, '<div class="matrix">\n\n$&</div>\n\n'),
+    text: inColour(text).replace(
+      /^\| (feature|product \| storage) \|.*?\n\n/gms,
+      '<div class="matrix">\n\n$&</div>\n\n',
+    ),
     names: ['matrix'],
     children: [...below, ...pages.map(({ path }) => path)],
   };

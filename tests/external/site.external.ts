@@ -97,7 +97,7 @@ async function faultsOfMatrix(page: Page): Promise<string[]> {
   const differing = await rows();
   await page.locator('.violated a[href*="tansu"]').first().click();
   await page.locator('details[open] pre').waitFor();
-  const isRight = columns === 2 && alone === 1 && differing > alone && differing < all;
+  const isRight = columns === 2 && alone === 0 && differing > alone && differing < all;
   return isRight ? [] : [`the matrix shows ${columns} columns, and ${all}, ${alone} and ${differing} rows`];
 }
 
