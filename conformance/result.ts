@@ -171,8 +171,12 @@ export interface KnownFault {
   /** What an application sees, and what it takes. Reports of earlier releases lack both. */
   readonly symptom?: string;
   readonly condition?: string;
-  /** The issue in which the Apache Kafka project has confirmed it. */
+  /** Its ticket in the Apache Kafka project. */
   readonly upstream?: string;
+  /** How to reproduce it without this kit; `evidence` has the result. Reports of earlier releases lack it. */
+  readonly steps?: readonly string[];
+  /** The cause in Kafka's source, if it is known. */
+  readonly cause?: { readonly says: string; readonly source: string };
   /** The releases that have it; `until` is exclusive. */
   readonly since: string;
   readonly until: string;

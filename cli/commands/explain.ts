@@ -31,6 +31,7 @@ import { type RequirementId, requirements } from '../../spec/requirements/index.
 import { CommandError, exitCodes } from '../exit.ts';
 import { codeLines, marksOfRequirement, shownPath } from '../explain/code-lines.ts';
 import { featureLines, featuresOfApi } from '../explain/feature-lines.ts';
+import { bugNamed, explainBug } from '../explain/known-bug.ts';
 import { section, wrap } from '../explain/layout.ts';
 import { knownSettings, settingLines } from '../explain/setting-lines.ts';
 import { knownWords, wordLines } from '../explain/words.ts';
@@ -50,6 +51,7 @@ Examples:
   ktck explain compaction
   ktck explain max.message.bytes
   ktck explain ISR
+  ktck explain FAULT-9
   ktck explain ktck.subject.yaml`;
 
 /** The command. */
@@ -58,13 +60,16 @@ export function explainCommand(): Command {
     .description('explain a requirement, a case, a feature, an API, a setting, a term or a subject file')
     .argument(
       '<id>',
-      'requirement such as PRD-002, id of a case, name of a feature, API or setting, a term of Kafka, or a file',
+      'requirement such as PRD-002, id of a case or known bug, name of a feature, API or setting, a term of Kafka, or a file',
     )
     .addHelpText('after', helpText(examples))
     .action(async (id: string) => void process.stdout.write(await explanationOf(id)));
 }
 
 export async function explanationOf(id: string): Promise<string> {
+  const bug = bugNamed(id);
+  if (bug) return explainBug(bug);
+
   const ofBrokers = await outlineSuite();
   const suite: readonly Explained[] = [...ofBrokers, ...caseIndex.clients, ...caseIndex.libraries];
   const replacement = replacedCases.get(id);

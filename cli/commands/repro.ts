@@ -9,7 +9,9 @@ import { traceFrame } from '../../conformance/checks/checked-field.ts';
 import { isViolation } from '../../conformance/checks/checks.ts';
 import { grouped } from '../../conformance/driver/grouped.ts';
 import { accountLines, frameTitle } from '../../conformance/reports/account-text.ts';
+import type { BugEntry } from '../../conformance/reports/bug-entries.ts';
 import { frameOf } from '../../conformance/reports/evidence-frames.ts';
+import { faultTitle } from '../../conformance/reports/known-faults.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 import { totalsText, verdictWords } from '../../conformance/reports/verdict-words.ts';
 import type { CaseResult } from '../../conformance/result.ts';
@@ -17,6 +19,7 @@ import { caseName } from '../../conformance/result.ts';
 import { asTyped, repeatFolder } from '../../conformance/runner/command-line.ts';
 import { renderFrame } from '../../conformance/wire/hexdump.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
+import { bugNamed } from '../explain/known-bug.ts';
 import { helpText } from '../help.ts';
 import { withOwnCases } from '../io/cases-flag.ts';
 import { CheckedAttempts } from '../repro/checked-exchanges.ts';
@@ -32,10 +35,12 @@ import { addClaims, type ClaimFlags, claimsIn, integer, positiveNumber } from '.
 const examples = `
 In a terminal it shows the requests and responses that decide the checks; in a pipe or a file every frame.
 For a requirement or an API it repeats a failure of the subject's last report, or else runs the simplest cases and shows one.
+For a known bug it starts Apache Kafka, and leaves steps, settings, logs and data in one folder.
 
 Examples:
   ktck repro GUA-014 --subject ktck.subject.yaml
   ktck repro InitProducerId
+  ktck repro FAULT-9
   ktck repro produce/invalid-acks
   ktck repro produce/invalid-acks --frames
   ktck repro 'produce/invalid-acks[version=9]' apache-kafka@4.3.1 --seed 7`;
@@ -51,7 +56,10 @@ interface ReproFlags extends SubjectFlags, DebugFlags, ClaimFlags {
 export function reproCommand(): Command {
   return addDebugFlags(addClaims(addSubjectFlags(withOwnCases(new Command('repro')))))
     .description('run one case and show what it sent, received and checked')
-    .argument('<case>', 'id of the case, optionally with parameters in brackets; or a requirement, or an API')
+    .argument(
+      '<case>',
+      'id of the case, optionally with parameters in brackets; or a requirement, an API or a known bug',
+    )
     .argument(
       '[subject]',
       'what to test (default: builtin:reference, in the mode and release that the case needs)',
@@ -69,16 +77,19 @@ export function reproCommand(): Command {
 async function subjectOf(
   address: string | undefined,
   flags: ReproFlags,
+  usual = 'builtin:reference',
 ): ReturnType<typeof describedRequest> {
   const { subject, ...others } = flags;
   if (address !== undefined) return await describedRequest(address, flags);
-  if (subject === undefined)
-    return await describedRequest(flags.adapter ? undefined : 'builtin:reference', flags);
+  if (subject === undefined) return await describedRequest(flags.adapter ? undefined : usual, flags);
   const isPath = isFile(subject) || /^[^:]*\.ya?ml$/.test(subject);
   return await (isPath ? describedRequest(undefined, flags) : describedRequest(subject, others));
 }
 
 async function reproAction(pattern: string, address: string | undefined, flags: ReproFlags): Promise<void> {
+  const bug = bugNamed(pattern);
+  if (bug) return await reproBug(bug, address, flags);
+
   const screen = standardScreen();
   const { subject: file, adapter, frames: showsFrames = !process.stdout.isTTY, ...rest } = flags;
   if ((address ?? file ?? adapter) === undefined && isFile(usualName))
@@ -106,6 +117,29 @@ async function reproAction(pattern: string, address: string | undefined, flags: 
   if (showsFrames) for (const result of shown) process.stdout.write(story(result, outcome.frames));
   else process.stdout.write(shortStories(shown, attempts, outcome.frames));
   process.stdout.write(totalLines(outcome, standardScreen('stdout')));
+  process.exitCode = outcome.exitCode;
+}
+
+/** Reproduces a known bug, by default on a release of Apache Kafka that has it. */
+async function reproBug(bug: BugEntry, address: string | undefined, flags: ReproFlags): Promise<void> {
+  const { bugEnding, runBug } = await import('../repro/known-bug.ts');
+  const { subject: _file, adapter: _adapter, frames: showsFrames, ...rest } = flags;
+  const screen = standardScreen();
+  screen.write(`${faultTitle(bug)}\n`);
+
+  const outcome = await runBug(bug, {
+    ...(await subjectOf(address, flags, `apache-kafka@${bug.reproduction.release}`)),
+    ...rest,
+    ...claimsIn(flags),
+    jobs: 1,
+    keepEveryFrame: true,
+    progress: new Progress(screen),
+    argv: process.argv.slice(2),
+  });
+
+  if (showsFrames)
+    for (const result of outcome.report?.cases ?? []) process.stdout.write(story(result, outcome.frames));
+  process.stdout.write(bugEnding(bug, outcome, standardScreen('stdout')));
   process.exitCode = outcome.exitCode;
 }
 

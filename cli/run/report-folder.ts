@@ -18,6 +18,9 @@ const locks = new Map<string, { release(): void }>();
 export const openReportFolder = (path: string): ReportFolder =>
   opening(path, () => new ReportFolder(claimFolder(path)));
 
+/** Locks the folder of a report that is opened later, and returns it. */
+export const claimReportFolder = (path: string): string => opening(path, () => claimFolder(path));
+
 /** Writes a whole report. The former one, which may be its source, stays until the new one is complete. */
 export function replaceReport<Result>(
   path: string,

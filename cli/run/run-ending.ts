@@ -3,7 +3,7 @@
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { featureTable } from '../../conformance/reports/feature-table.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
-import { faultsIn } from '../../conformance/reports/known-faults.ts';
+import { faultsIn, withoutKnownFault } from '../../conformance/reports/known-faults.ts';
 import {
   leftOutText,
   nothingTestedText,
@@ -45,12 +45,27 @@ export function endingText(run: SubjectRun, screen: Screen, options: EndingOptio
     '\n',
     verbose ? clientsText(summary.clients, screen) : '',
     findingsText(findingsOf(report), screen, detail, options.shown),
+    knownBugsText(report, screen, verbose),
     ...changes.map((line) => `${line}\n`),
     ...rowsOf(remarksOn(report), (lead, text) => paragraph(text, screen, lead)),
     // A wrapped command cannot be pasted.
     ...rowsOf(commandsAfter(report, run), (lead, text) => `${lead}${text}\n`),
     totalLines(run, screen),
   ].join('');
+}
+
+/** Prints known bugs like other failures: those whose case was selected by its id, or all with `verbose`. */
+function knownBugsText({ cases, header }: Report, screen: Screen, verbose = false): string {
+  const named = header.invocation.select.map((pattern) => pattern.split('[')[0]);
+  const shown = cases.filter(({ knownFault, caseId }) => knownFault && (verbose || named.includes(caseId)));
+  const findings = faultsIn(shown).flatMap(({ id }) => {
+    const own = shown.filter(({ knownFault }) => knownFault?.id === id).map(withoutKnownFault);
+    return findingsOf({ cases: own, header }).map((each) => ({
+      ...each,
+      command: runCommand(['repro', id]),
+    }));
+  });
+  return findingsText(findings, screen, 'all');
 }
 
 /** The last lines of a run, and why it has tested nothing if that is so. */

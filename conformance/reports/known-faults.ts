@@ -24,8 +24,15 @@ export function isViolatedByKnownFaults(id: string, results: readonly CaseResult
 /** Its id and title in one line. */
 export const faultTitle = ({ id, title }: KnownFault): string => `${id}: ${title}`;
 
-/** One line for each piece of evidence, and one for the releases. */
-export const evidenceLines = ({ evidence, reproducedOn }: KnownFault): string[] => [
+/** Returns one line for the steps, each piece of evidence, the cause and the releases. */
+export const evidenceLines = ({ steps, evidence, cause, reproducedOn }: KnownFault): string[] => [
+  ...(steps ? [`Steps: ${steps.join(' ')}`] : []),
   ...evidence.map(({ shows, source }) => `${shows} (${source})`),
+  ...(cause ? [`Cause: ${cause.says} (${cause.source})`] : []),
   `Reproduced on Apache Kafka ${reproducedOn.join(', ')}.`,
 ];
+
+/** Returns the result as an ordinary failure if a known bug explains it, so that it is printed like one. */
+export function withoutKnownFault({ knownFault, ...result }: CaseResult): CaseResult {
+  return knownFault ? { ...result, expectation: 'unexpected' } : result;
+}

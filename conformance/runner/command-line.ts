@@ -57,6 +57,9 @@ export const repeatFolder = '.ktck/repeat';
 
 /** The command that repeats one case of a run, from `repro.command` of its result. */
 export function repeatCommand(command: string, argv: readonly string[]): string {
+  // The test of a known bug may be one that `ktck run` cannot select.
+  if (argv[0] === 'repro' && argv.some((word) => /^FAULT-\d+$/i.test(word))) return runCommand(argv);
+
   const flags = carrying.includes(argv[0] ?? '') ? carriedFlags(argv) : [];
   return asTyped([command, ...flags.map(quoted), '--out', repeatFolder].join(' '));
 }

@@ -1,5 +1,8 @@
 /** Collects the names that the search knows, in the order in which it lists pages of the same name. */
 import { glossaryRows } from '../../conformance/ledger/glossary.ts';
+import { anchorOf } from '../../conformance/ledger/product-page.ts';
+import { bugEntries } from '../../conformance/reports/bug-entries.ts';
+import { faultTitle } from '../../conformance/reports/known-faults.ts';
 import { descriptionOf } from './head.ts';
 import type { NamedPage } from './page-names.ts';
 import type { SitePage } from './site-page.ts';
@@ -17,8 +20,15 @@ export function searchNames(pages: readonly SitePage[]): NamedPage[] {
     names: [...names, ...(otherNames[slug] ?? [])],
     summary: slug.startsWith('requirements/') ? undefined : descriptionOf(text),
   }));
-  return [...named, ...termsOf(pages.find(({ slug }) => slug === 'glossary')!.text)];
+  return [...named, ...termsOf(pages.find(({ slug }) => slug === 'glossary')!.text), ...knownBugs];
 }
+
+const knownBugs: readonly NamedPage[] = bugEntries.map((bug) => ({
+  url: `faults.html#${anchorOf(faultTitle(bug))}`,
+  title: faultTitle(bug),
+  names: bug.upstream ? [bug.id, bug.upstream] : [bug.id],
+  summary: bug.symptom.replaceAll('`', ''),
+}));
 
 const termsOf = (glossary: string): NamedPage[] =>
   glossaryRows(glossary).map(({ anchor, terms, meaning }) => ({

@@ -1,14 +1,19 @@
-/** Tests that the README counts the faults of Apache Kafka as their page does. */
+/** Tests that the figures of the README are those of the pages that it links. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { currentFaults, olderFaults, unconfirmedIn } from './faults-page.ts';
+import { faultCounts } from './faults-page.ts';
 
-test('the README counts current, unconfirmed and older faults', () => {
-  const readme = readFileSync(new URL('../../README.md', import.meta.url), 'utf8');
-  const [, ...counts] = /(\d+) bugs in current.*?confirmed (\d+).*?(\d+) more/s.exec(readme);
-  expect(counts.map(Number)).toEqual([
-    currentFaults.length,
-    unconfirmedIn(currentFaults),
-    olderFaults.length,
-  ]);
+const read = (path) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
+
+test('the README counts the bugs of Apache Kafka as their page does', () => {
+  const pattern = /(\d+) bugs in Apache.*?(\d+) of which.*?(\d+) weaknesses.*?reported (\d+).*?(\d+) more/s;
+  const { current, losing, afterDamage, knownUpstream, older } = faultCounts;
+  const [, ...counts] = pattern.exec(read('README.md'));
+  expect(counts.map(Number)).toEqual([current, losing, afterDamage, knownUpstream, older]);
+});
+
+test('the README counts the integration tests of Apache Kafka as their page does', () => {
+  const pattern = /integration-tests\n(\d+) pass, (\d+) fail, (\d+) are not run/;
+  const [, passed, failed, notRun] = pattern.exec(read('docs/generated/foreign-tests.md')).map(Number);
+  expect(read('README.md')).toContain(`${passed} of the ${passed + failed + notRun} `);
 });

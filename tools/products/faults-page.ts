@@ -9,53 +9,50 @@ import { appliesTo } from '../../conformance/driver/subject/releases.ts';
 import { isApacheKafka, isReference } from '../../conformance/ledger/matrix.ts';
 import type { Ledger, Product } from '../../conformance/ledger/model.ts';
 import { anchorOf, productName, productPath } from '../../conformance/ledger/product-page.ts';
-import { flowed, requirementLink } from '../../conformance/ledger/render.ts';
+import { setupOf } from '../../conformance/ledger/product-setups.ts';
+import { requirementLink } from '../../conformance/ledger/render.ts';
+import {
+  type BugEntry,
+  bugEntries,
+  entryMarkdown,
+  statusText,
+} from '../../conformance/reports/bug-entries.ts';
 import { faultTitle, violatedBy } from '../../conformance/reports/known-faults.ts';
-import type { KnownFault } from '../../conformance/result.ts';
-import recorded from '../../spec/known-faults.json' with { type: 'json' };
 
-type DescribedFault = KnownFault & Required<Pick<KnownFault, 'symptom' | 'condition'>>;
+/** The headings for current releases by the harm of their bugs, the worst first. */
+const headings: Readonly<Record<string, string>> = {
+  'lost records': 'Lost records',
+  'wrong data': 'Wrong data for consumers',
+  outage: 'Outages of a replica, a partition, a group or a user',
+  'wrong response': 'Wrong responses',
+  'damaged files': 'Weaknesses after damage to files',
+};
 
-const faults: readonly DescribedFault[] = recorded;
-
-const isCurrent = ({ reproducedOn }: KnownFault): boolean =>
+const isCurrent = ({ reproducedOn }: BugEntry): boolean =>
   reproducedOn.some((release) => appliesTo(release, newestRelease, undefined));
 
-export const currentFaults: readonly DescribedFault[] = faults.filter(isCurrent);
-export const olderFaults: readonly DescribedFault[] = faults.filter((fault) => !isCurrent(fault));
+const inCurrentReleases = bugEntries.filter(isCurrent);
+export const currentFaults = inCurrentReleases.filter(({ harm }) => harm !== 'damaged files');
+export const olderFaults = bugEntries.filter((bug) => !isCurrent(bug));
 
-export const unconfirmedIn = (some: readonly KnownFault[]): number =>
-  some.filter(({ upstream }) => upstream === undefined).length;
+/** The figures of the README and of this page. */
+export const faultCounts = {
+  current: currentFaults.length,
+  losing: currentFaults.filter(({ harm }) => harm === 'lost records').length,
+  afterDamage: inCurrentReleases.length - currentFaults.length,
+  knownUpstream: currentFaults.filter(({ status }) => status !== 'not reported').length,
+  older: olderFaults.length,
+};
 
-function summaryItem(fault: DescribedFault): string {
-  const link = `[${fault.id}](#${anchorOf(faultTitle(fault))})`;
-  const facts = `Reproduced on ${fault.reproducedOn.join(', ')}; ${fault.upstream ?? 'not confirmed'}.`;
-  return `- **${link}** ${fault.symptom}<br>Condition: ${fault.condition}. ${facts}`;
+function summaryItem(bug: BugEntry): string {
+  const link = `[${bug.id}](#${anchorOf(faultTitle(bug))})`;
+  const facts = `Reproduced on ${bug.reproducedOn.join(', ')}; ${statusText(bug)}.`;
+  return `- **${link}** ${bug.symptom}<br>Condition: ${bug.condition}. ${facts}`;
 }
 
-const summaryList = (some: readonly DescribedFault[]): string => some.map(summaryItem).join('\n');
-
-/** Only a subject file offers power losses. */
-function subjectFor(fault: KnownFault): string {
-  return fault.case === 'situations/power'
-    ? '--subject tests/products/apache-kafka-cluster/ktck.subject.yaml'
-    : `apache-kafka@${fault.reproducedOn.at(-1)}`;
-}
-
-function faultSection(ledger: Ledger, fault: DescribedFault): string {
-  const { since, until, reproducedOn, upstream } = fault;
-  const violated = violatedBy(fault).map((id) => requirementLink(ledger, id));
-  return `### ${faultTitle(fault)}
-${fault.symptom} This violates ${violated.join(' and ')}.
-
-\`\`\`sh
-ktck run ${subjectFor(fault)} --select ${fault.case}
-\`\`\`
-
-${fault.evidence.map(({ shows, source }) => `- ${flowed(`${shows} (${source})`)}`).join('\n')}
-
-Reproduced on ${reproducedOn.join(', ')}, and assumed for the other releases from ${since} to before ${until}.
-${upstream === undefined ? 'Not confirmed upstream.' : `Known upstream as ${upstream}.`}`;
+function faultSection(ledger: Ledger, bug: BugEntry): string {
+  const violated = violatedBy(bug).map((id) => requirementLink(ledger, id));
+  return `### ${faultTitle(bug)}\n${entryMarkdown(bug)}\n\n**Requirements:** ${violated.join(', ')}.`;
 }
 
 /** No row if the product violates no MUST. */
@@ -67,34 +64,52 @@ function violationRow({ verdicts }: Product, kind: string, page: string): string
 export function faultsPage(ledger: Ledger): string {
   const brokers = ledger.products
     .filter((product) => !isApacheKafka(product) && !isReference(product))
-    .flatMap((product) => violationRow(product, 'broker', productPath(product)));
+    .flatMap((product) => violationRow(product, setupOf(product).kind, productPath(product)));
   const clients = ledger.clients.flatMap((client) =>
     violationRow(client, 'client library', `clients.md#${anchorOf(productName(client.verdicts))}`),
   );
+  const groups = [
+    ...Object.entries(headings).map(([harm, heading]) => ({
+      heading,
+      bugs: inCurrentReleases.filter((bug) => bug.harm === harm),
+    })),
+    { heading: 'Only older releases', bugs: olderFaults },
+  ];
+  const lists = groups.map(({ heading, bugs }) => `### ${heading}\n${bugs.map(summaryItem).join('\n')}`);
+  const entries = groups.flatMap(({ bugs }) => bugs.map((bug) => faultSection(ledger, bug)));
+  const { current, losing, afterDamage, knownUpstream, older } = faultCounts;
+
   return `# Bugs found in released software
 
-The cases show ${currentFaults.length} bugs in current releases of Apache Kafka, ${olderFaults.length} more only in older releases, and violations in [other brokers and client libraries](#other-brokers-and-client-libraries).
-Each bug is a violation of a MUST of this project's specification. **The Apache Kafka project has not confirmed ${unconfirmedIn(currentFaults)} of the current bugs and ${unconfirmedIn(olderFaults)} of the older ones.**
+The cases show **${current} bugs in Apache Kafka ${newestRelease}**, ${losing} of which lose records. They also show ${afterDamage} weaknesses after files were damaged from outside, ${older} bugs that only older releases have, and violations in [other brokers and client libraries](#other-brokers-and-client-libraries).
+
+Others have reported ${knownUpstream} of the ${current} bugs to the Apache Kafka project. This project has reported none, and "not reported" means that we know of no ticket. Harms and causes are model-labelled.
+
+<a id="current-releases"></a>
 
 ## Apache Kafka
 
-### Current releases
-These were reproduced on ${newestRelease} or later.
+${lists.join('\n\n')}
 
-${summaryList(currentFaults)}
+## Reproduce a bug
 
-### Only older releases
+\`\`\`sh
+ktck explain FAULT-9   # prints its entry
+ktck repro FAULT-9     # downloads and starts the release; needs JDK 17 and Maven
+\`\`\`
 
-${summaryList(olderFaults)}
+\`repro\` prints the failure and exits with 1. It leaves the folder \`.ktck/FAULT-9\` with the steps, the report, and the settings, log and data of each node.
+Add \`apache-kafka@3.9.2\` to try another release. In a clone, \`ktck\` is \`npm run ktck --\`. In \`ktck run\`, a [known bug](../verdicts.md#known-bugs-of-apache-kafka) does not count for the exit code.
 
-Each command below downloads and starts the release, which needs JDK 17 and Maven. In a clone, \`ktck\` is \`npm run ktck --\`.
-The run reports the failure as a [known bug](../verdicts.md#known-bugs-of-apache-kafka), and so exits with 0.
+## Entries
+The steps say what the case does, and name the tool of Kafka that does the same; the case sends the requests itself. The rates were measured on two busy cores.
+Promises are restated from Kafka's manual, and from the settings and Javadoc of 4.3.1.
 
-${faults.map((fault) => faultSection(ledger, fault)).join('\n\n')}
+${entries.join('\n\n')}
 
 ## Other brokers and client libraries
-On the site each name leads to the violations, with their bytes and a command that repeats the test. The maintainers have not confirmed them.
-One bug can violate several requirements, and a mock or a fake broker may omit a behaviour on purpose.
+On the site each name leads to the violations, with their bytes and a command that repeats the test. This project has not reported them to the maintainers.
+One bug can violate several requirements, and a test double may omit a behaviour on purpose.
 
 | product | kind | MUST requirements violated |
 |---|---|--:|

@@ -21,10 +21,12 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     const name = await offeredScram(context);
-    const [kept, deleted] = [topicName('kept'), topicName('deleted')];
+    // Both names have the same hash code in Java, so their order in a map is the same in each run.
+    const deleted = topicName('Aa');
+    const kept = topicName('BB');
     const logins = (user: string, wanted: string) =>
       onAllBrokers(context, scramOf(user, name, 'secret'), wanted);
-    await alter(client, [upsertion(kept, name, 'secret'), upsertion(deleted, name, 'secret')]);
+    await alter(client, [upsertion(deleted, name, 'secret'), upsertion(kept, name, 'secret')]);
     await logins(deleted, 'accepted');
     await alter(client, [], [deletion(deleted, name)]);
     await logins(deleted, failed);

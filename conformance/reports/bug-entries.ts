@@ -1,0 +1,65 @@
+/**
+ * The entry of each known bug of Apache Kafka, as `ktck explain`, `ktck repro` and the list of bugs show it.
+ *
+ * Source  spec/known-faults.json; spec/schemas/result.schema.json describes its fields.
+ */
+import recorded from '../../spec/known-faults.json' with { type: 'json' };
+import type { KnownFault } from '../result.ts';
+
+/** A known bug with all that a ticket needs. Stored reports may have only the fields of `KnownFault`. */
+export interface BugEntry extends KnownFault {
+  readonly symptom: string;
+  readonly condition: string;
+  readonly harm: string;
+  readonly status: string;
+  readonly statusNote?: string;
+  readonly promise?: { readonly says: string; readonly source: string };
+  readonly steps: readonly string[];
+  readonly expected: string;
+  readonly passedOn?: readonly string[];
+  readonly reproduction: {
+    readonly release: string;
+    readonly test?: string;
+    readonly runs?: number;
+    readonly failed?: number;
+  };
+}
+
+export const bugEntries: readonly BugEntry[] = recorded;
+
+export const statusText = ({ status, upstream }: BugEntry): string =>
+  upstream ? `${status} (${upstream})` : status;
+
+/** Says how often `ktck repro` has shown the bug. */
+export function rateText({ reproduction: { release, runs, failed } }: BugEntry): string {
+  if (runs === undefined) return `The rate of the command on ${release} is not measured.`;
+  return `The command showed the bug in ${failed} of ${runs} ${runs === 1 ? 'run' : 'runs'} on ${release}.`;
+}
+
+/** Returns the parts of the entry by their titles. Each line is a paragraph or a numbered step. */
+export function entryParts(bug: BugEntry): Readonly<Record<string, readonly string[]>> {
+  const { promise, cause, passedOn, statusNote } = bug;
+  const passes = passedOn ? ` Its case did not show it on ${passedOn.join(', ')}.` : '';
+  return {
+    "Kafka's promise": [
+      promise
+        ? `${promise.says} (${promise.source})`
+        : "We know of none in Kafka's documentation. The expected result is that of this specification.",
+    ],
+    Steps: bug.steps.map((step, at) => `${at + 1}. ${step}`),
+    Expected: [bug.expected],
+    Actual: bug.evidence.map(({ shows, source }) => `${shows} (${source})`),
+    Cause: [cause ? `${cause.says} (${cause.source})` : 'The cause is unknown.'],
+    Releases: [`Reproduced on ${bug.reproducedOn.join(', ')}.${passes}`],
+    Status: [`${statusText(bug)}.${statusNote ? ` ${statusNote}` : ''}`],
+    Command: [`\`ktck repro ${bug.id}\`. ${rateText(bug)}`],
+  };
+}
+
+/** Returns the entry as Markdown, without a heading. */
+export function entryMarkdown(bug: BugEntry): string {
+  const parts = Object.entries(entryParts(bug)).map(([title, lines]) =>
+    title === 'Steps' ? `**${title}:**\n\n${lines.join('\n')}` : `**${title}:** ${lines.join('\n\n')}`,
+  );
+  return [bug.symptom, ...parts].join('\n\n');
+}
