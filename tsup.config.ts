@@ -47,6 +47,7 @@ export default defineConfig([
       ktck: 'cli/ktck.ts',
       'sim-worker': 'cli/sim/sim-worker.ts',
       'mutant-worker': 'adapters/reference/mutant-worker.ts',
+      'file-watcher': 'adapters/launch/faults/file-watcher.ts',
       'mutant-client': 'adapters/client/mutant-client.ts',
     },
     format: ['esm'],

@@ -68,9 +68,12 @@ class Link {
 }
 
 /** One direction of one connection. */
-class Stream {
+export class Stream {
   /** In a stream of responses: the API key of the last request. */
   apiKey: number | undefined;
+  /** When its source has last sent something, by `performance.now()`. */
+  lastUsedMs = 0;
+  #isHeldAlone = false;
   #link: Link;
   readonly #source: Socket;
   readonly #target: Socket;
@@ -95,7 +98,17 @@ class Stream {
 
   get #isHeld(): boolean {
     const { isCut, apiKey = this.apiKey } = this.#link;
-    return isCut && apiKey === this.apiKey;
+    return this.#isHeldAlone || (isCut && apiKey === this.apiKey);
+  }
+
+  get heldBytes(): number {
+    return this.#heldBytes;
+  }
+
+  /** Holds back this stream whatever the state of its link is, or ends that. */
+  hold(isHeld: boolean): void {
+    this.#isHeldAlone = isHeld;
+    this.deliver();
   }
 
   /** Connects the target as soon as the link is not cut. */
@@ -110,7 +123,8 @@ class Stream {
   }
 
   take(content: Piece['content']): void {
-    this.#pieces.push({ content, atMs: performance.now() });
+    this.lastUsedMs = performance.now();
+    this.#pieces.push({ content, atMs: this.lastUsedMs });
     if (Buffer.isBuffer(content)) this.#heldBytes += content.byteLength;
     this.deliver();
   }
@@ -143,8 +157,22 @@ class Stream {
   }
 }
 
+/** An open connection through a proxy. */
+export interface ProxiedConnection {
+  /** The node that has opened it, if that is known. */
+  sender(): number | undefined;
+  readonly receiver: number;
+  readonly requests: Stream;
+  readonly responses: Stream;
+  /** Closes both ends, and drops the held bytes. */
+  close(): void;
+}
+
 /** The links between the nodes of one cluster. */
 export class Links {
+  /** By sender, decides whether a response arrives. Otherwise its connection is closed. */
+  readonly responseFilters = new Map<number | undefined, () => boolean>();
+  readonly #open = new Set<ProxiedConnection>();
   readonly #isKafka: boolean;
   /** The first connection that could not be attributed to a sender. */
   #unattributed: { readonly node: number; readonly clientId: string | undefined } | undefined;
@@ -206,6 +234,11 @@ export class Links {
     { isCut = false, delayMs = 0, apiKey }: { isCut?: boolean; delayMs?: number; apiKey?: number },
   ): void {
     this.#link(from, to).set(isCut, delayMs, apiKey);
+  }
+
+  /** The open connections between this node and others. */
+  connectionsOf(node: number): ProxiedConnection[] {
+    return [...this.#open].filter(({ sender, receiver }) => (sender() === node) !== (receiver === node));
   }
 
   /** Ends all cuts and delays. */
@@ -274,6 +307,15 @@ export class Links {
       requests.moveTo(this.#link(sender, node));
       responses.moveTo(this.#link(node, sender));
     };
+
+    const close = (): void => {
+      socket.destroy();
+      behind.destroy();
+    };
+    // In any protocol, the first bytes after a request begin its response.
+    const isLostResponse = (): boolean =>
+      requests.lastUsedMs > responses.lastUsedMs && this.responseFilters.get(sender)?.() === false;
+
     const pass = (source: Socket, target: Socket): Stream => {
       const frames = new FrameSplitter();
       const isRequest = source === socket;
@@ -288,12 +330,16 @@ export class Links {
           this.#record({ from, to, connection, isRequest }, frame);
         }
       });
-      source.on('data', (bytes: Buffer) => stream.take(bytes));
+      source.on('data', (bytes: Buffer) => (!isRequest && isLostResponse() ? close() : stream.take(bytes)));
       source.on('end', () => stream.take('end'));
       source.on('close', () => stream.take('close'));
       return stream;
     };
     const [responses, requests] = [pass(behind, socket), pass(socket, behind)];
+
+    const proxied = { sender: () => sender, receiver: node, requests, responses, close };
+    this.#open.add(proxied);
+    behind.on('close', () => this.#open.delete(proxied));
     requests.connectTo(port);
     return requests;
   }

@@ -1,7 +1,7 @@
 /**
  * What runs in a cluster beside its brokers: services, ZooKeeper, and the nodes that are only controllers.
  *
- * Shape   cases can disturb ZooKeeper and the controllers, but no service. With ZooKeeper the controllers are those of a migration, and the
+ * Shape   cases address ZooKeeper and the controllers by their ids. With ZooKeeper the controllers are those of a migration, and the
  *         case starts them.
  * Errors  `START_REFUSED` for one that ends before it answers, `SubjectUnavailable` for one that is not ready in time.
  */
@@ -27,6 +27,8 @@ const hasActiveMajority = (members: readonly ClusterMember[]): boolean =>
 export class BackingMembers {
   readonly controllers: readonly ClusterMember[];
   readonly zookeeper: ClusterMember | undefined;
+  /** The services of the subject file, by name. */
+  readonly services = new Map<string, ClusterMember>();
   /** In the order of their starts; ZooKeeper is the last. */
   readonly #services: readonly ClusterMember[];
   readonly #request: Request;
@@ -36,9 +38,10 @@ export class BackingMembers {
     this.#request = request;
     this.controllers = nodes.slice(size).map((plan) => new ClusterMember(plan, options, request));
     this.zookeeper = zookeeper && new ClusterMember(zookeeper, options.zookeeper!, request);
-    const stated = Object.entries(services).map(
-      ([name, plan]) => new ClusterMember(plan, options.services![name]!, request),
-    );
+
+    for (const [name, plan] of Object.entries(services))
+      this.services.set(name, new ClusterMember(plan, options.services![name]!, request));
+    const stated = [...this.services.values()];
     this.#services = this.zookeeper ? [...stated, this.zookeeper] : stated;
   }
 

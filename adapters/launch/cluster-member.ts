@@ -22,6 +22,7 @@ import { filesIn, removeRanges, syncFiles, unsyncedRanges } from './unsynced-dat
 const defaultReadyTimeoutMs = 30_000;
 const defaultStopTimeoutMs = 10_000;
 const emptyDirectory = 'KTCK_DATA_DIR was empty. If a node keeps data elsewhere, move it there';
+const noLocalState = 'KTCK_DATA_DIR was empty, as is right for a node whose services keep all its data';
 
 export interface Surroundings extends Pick<AdapterOptions, 'outputFile'> {
   readonly options: LaunchOptions;
@@ -45,6 +46,8 @@ export class ClusterMember {
   /** `starting`: it has not answered since its start. */
   state: 'stopped' | 'starting' | 'running' | 'paused' = 'stopped';
   isIsolated = false;
+  /** A fault makes its writes fail until it is stopped, so it may exit by itself. */
+  hasFailingWrites = false;
   /** It was started, and has not stopped in good order since. */
   mayHaveSession = false;
 
@@ -62,6 +65,10 @@ export class ClusterMember {
     if (outputFile) this.node.log.file = new WholeOutput(() => outputFile(basename(plan.dataDir)));
     this.#options = options;
     this.address = { id: plan.nodeId, ...plan.listen };
+  }
+
+  get #whyNothingRemoved(): string {
+    return this.#options.services ? noLocalState : emptyDirectory;
   }
 
   get description(): NodeDescription {
@@ -96,10 +103,13 @@ export class ClusterMember {
     if (how === 'clean') await this.resume();
     const wasRunning = this.node.isRunning;
     const stopped = await this.node.stop(how, graceMs);
-    if (wasRunning && !stopped.bySignal) this.mayHaveSession = false;
+    const bySignal = stopped.bySignal || this.hasFailingWrites;
+
+    if (wasRunning && !bySignal) this.mayHaveSession = false;
+    this.hasFailingWrites = false;
     this.state = 'stopped';
     this.node.log.file?.flush();
-    return stopped;
+    return { bySignal };
   }
 
   /** Syncs the files of a new node once, because a start script need not sync what it formats. */
@@ -117,7 +127,7 @@ export class ClusterMember {
     return {
       ...(await this.stop('kill')),
       lost: await removeRanges(this.plan.dataDir, ranges, how),
-      ...(files.length + skipped.length === 0 && { noEffect: emptyDirectory }),
+      ...(files.length + skipped.length === 0 && { noEffect: this.#whyNothingRemoved }),
       ...(skipped.length > 0 && { skipped }),
     };
   }
@@ -164,7 +174,7 @@ export class ClusterMember {
         `node ${address.id} still has data after the wipe command, as commands.hasData says`,
       );
 
-    if (node.hasData === undefined) return hadFiles ? {} : { noEffect: emptyDirectory };
+    if (node.hasData === undefined) return hadFiles ? {} : { noEffect: this.#whyNothingRemoved };
     if (hadData === undefined) return { unchecked: 'add commands.hasData to the subject file' };
     return hadData ? {} : { noEffect: 'commands.hasData failed before the wipe too' };
   }

@@ -10,10 +10,11 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { directoryNames } from '../common/files.ts';
-import type { Links } from '../common/links.ts';
+import { Links } from '../common/links.ts';
 import { freePorts } from '../common/processes.ts';
 import { objectsBelow } from '../common/remote-tier.ts';
 import { hostAndPort, parseTcpAddress, type TcpAddress } from '../tcp/tcp-address.ts';
+import { serviceEnd } from './faults/connection-faults.ts';
 import {
   type Config,
   type LaunchOptions,
@@ -82,6 +83,8 @@ export interface ClusterPlan {
   readonly nodes: readonly NodePlan[];
   readonly zookeeper: NodePlan | undefined;
   readonly services: Readonly<Record<string, NodePlan>>;
+  /** By name, the proxies through which the nodes reach a service. */
+  readonly serviceLinks: ReadonlyMap<string, Links>;
 }
 
 type ClusterWideFields = Pick<NodePlan, 'clusterId' | 'runId' | 'services' | 'remoteDir'>;
@@ -102,6 +105,11 @@ export async function planCluster(request: PlanRequest, links: Links | undefined
     ...(options.control.includes('remoteDir') && { remoteDir: objectsBelow(directory) }),
   };
 
+  const serviceLinks = new Map<string, Links>();
+  for (const [name, { host }] of services)
+    if (options.control.includes('partition') && host === loopback)
+      serviceLinks.set(name, new Links('any protocol'));
+
   const { nodes, names, server } = await placeNodes(request);
   const advertised = await Promise.all(nodes.map(async (node) => await proxyPorts(links, node)));
   const planned = nodes.map(async (node, at): Promise<NodePlan> => {
@@ -112,6 +120,7 @@ export async function planCluster(request: PlanRequest, links: Links | undefined
     return {
       ...planWithoutPeers(node, join(directory, `node-${node.nodeId}`), shared),
       nodeName: names[at],
+      services: await serviceAddresses(services, serviceLinks, node.nodeId),
       advertisedPorts: advertised[at]!,
       listedPorts: options.kraft ? advertised[at]! : node.ports,
       peers: await Promise.all(nodes.filter((other) => other !== node).map(withProxyPorts)),
@@ -125,6 +134,7 @@ export async function planCluster(request: PlanRequest, links: Links | undefined
 
   return {
     nodes: await Promise.all(planned),
+    serviceLinks,
     zookeeper: server && planWithoutPeers(server, join(directory, 'zookeeper'), shared),
     services: Object.fromEntries(
       services.map(([name, place]) => [
@@ -133,6 +143,20 @@ export async function planCluster(request: PlanRequest, links: Links | undefined
       ]),
     ),
   };
+}
+
+/** Returns the address at which the node reaches each service, and opens a proxy for each that has links. */
+async function serviceAddresses(
+  services: readonly [name: string, Peer][],
+  serviceLinks: ClusterPlan['serviceLinks'],
+  nodeId: number,
+): Promise<NodePlan['services']> {
+  const addresses: Record<string, string> = {};
+  for (const [name, { listen, ports }] of services) {
+    const port = await serviceLinks.get(name)?.before(serviceEnd, ports.client!, nodeId);
+    addresses[name] = port === undefined ? listen : `${loopback}:${port}`;
+  }
+  return addresses;
 }
 
 /** Takes the lowest id from 1 on that is not taken yet. */

@@ -79,6 +79,9 @@ export type StatedMembers = Readonly<Partial<Record<'brokers' | 'controllers', r
 /** How a node or a service is started. */
 export type Starter = { readonly launch: LaunchCommand } | { readonly commands: NodeCommands };
 
+/** `control` says whether the runner may `pause` and `kill` the service. */
+export type Service = Starter & { readonly control?: readonly Control[] };
+
 export type LaunchOptions = Starter & {
   readonly control: readonly Control[];
   /** The numbers of nodes that a cluster can have; by default only 1. */
@@ -91,11 +94,13 @@ export type LaunchOptions = Starter & {
   /** ZooKeeper mode. `controllers` are then those of a migration. */
   readonly zookeeper?: Starter;
   /** What starts before the nodes of each cluster, in this order, and stops after them. */
-  readonly services?: Readonly<Record<string, Starter>>;
+  readonly services?: Readonly<Record<string, Service>>;
   /** A healthy cluster serves the next cases too. */
   readonly reuse?: boolean;
   /** No node keeps the metadata of the cluster. */
   readonly externalMetadata?: boolean;
+  /** The Metadata of all nodes names one and the same broker. */
+  readonly oneAddress?: boolean;
   readonly configNames?: ConfigNames;
   /** The nodes are a proxy in front of this cluster: `reference` or `apache-kafka@<release>`. */
   readonly upstream?: string;

@@ -23,6 +23,7 @@ import { allEnded, BackingMembers } from './backing-members.ts';
 import { ClusterMember, type Surroundings } from './cluster-member.ts';
 import { type ClusterPlan, type PlanRequest, planCluster, takeFreeId } from './cluster-plan.ts';
 import { CommandedNode } from './commanded-node.ts';
+import type { ActiveFault } from './faults/active-fault.ts';
 import { type Config, hasKafkaPeers, statedAddresses } from './launch-options.ts';
 import { becomesHealthy, untilReady } from './readiness.ts';
 
@@ -40,6 +41,12 @@ export class LaunchedCluster {
   readonly members: readonly ClusterMember[];
   readonly backing: BackingMembers;
   readonly links: Links | undefined;
+  readonly serviceLinks: ClusterPlan['serviceLinks'];
+  readonly activeFaults = new Map<string, ActiveFault>();
+  /** The kinds of file events at which a node was frozen. */
+  readonly struckFileKinds = new Set<string>();
+  /** With `oneAddress`, the broker that Metadata names. `brokers` then has the nodes behind it. */
+  shownBroker: NodeAddress | undefined;
   #brokers: readonly NodeAddress[] = [];
   /** How long the nodes took until they were ready. */
   #startMs = 0;
@@ -52,6 +59,7 @@ export class LaunchedCluster {
   private constructor(request: ClusterRequest, plan: ClusterPlan, links: Links | undefined) {
     this.request = request;
     this.links = links;
+    this.serviceLinks = plan.serviceLinks;
     this.members = plan.nodes
       .slice(0, request.size)
       .map((own) => new ClusterMember(own, request.options, request));
@@ -160,7 +168,7 @@ export class LaunchedCluster {
    */
   async heal(): Promise<boolean> {
     const { members } = this;
-    if (this.isSpent) return false;
+    if (this.isSpent || this.activeFaults.size > 0) return false;
     for (const { state, node } of [...members, ...this.backing.all])
       if (state !== 'stopped' && (await node.end()) !== undefined) return false;
 
@@ -180,10 +188,12 @@ export class LaunchedCluster {
 
   /** Ends all nodes and removes their data. */
   async discard(how: 'clean' | 'kill'): Promise<void> {
+    for (const fault of this.activeFaults.values()) await fault.abandon?.();
+
     try {
       await this.#endAll(how).finally(async () => await this.backing.stopServices());
     } finally {
-      this.links?.close();
+      for (const links of [this.links, ...this.serviceLinks.values()]) links?.close();
       for (const { node } of [...this.members, ...this.backing.all]) node.log.file?.flush();
       rmSync(this.request.directory, { recursive: true, force: true, maxRetries: 5 });
     }
@@ -249,7 +259,13 @@ export class LaunchedCluster {
    */
   #whyIncomplete(brokers: readonly NodeAddress[]): string | undefined {
     const { length: size } = this.members;
-    if (brokers.length < size) return `names ${brokers.length} of ${size} brokers`;
+    if (this.request.options.oneAddress)
+      return brokers.length === 1 ? undefined : `names ${brokers.length} brokers despite topology.oneAddress`;
+
+    const hint =
+      brokers.length === 1 ? '. If clients see all nodes as one broker, set topology.oneAddress' : '';
+    if (brokers.length < size) return `names ${brokers.length} of ${size} brokers${hint}`;
+
     const missing = this.members.find((member) => size > 1 && brokerOf(member, brokers) === undefined);
     if (missing === undefined) return undefined;
     throw new Refused(
@@ -263,6 +279,12 @@ export class LaunchedCluster {
   async #recordBrokers(brokers: readonly NodeAddress[]): Promise<void> {
     const { members } = this;
     await reachAll(brokers, hostAndPort(members[0]!.plan.listen), this.request.allowRemote);
+    if (this.request.options.oneAddress) {
+      this.shownBroker = brokers[0];
+      this.#brokers = members.map(({ address }) => address);
+      return;
+    }
+
     for (const member of members) member.address = brokerOf(member, brokers) ?? brokers[0]!;
     this.#avoidIdsOf(brokers);
     this.#brokers =
@@ -294,6 +316,7 @@ export class LaunchedCluster {
     const { node, plan, address } = member;
     const isAlone = this.isOneCommand || this.members.length + this.backing.nodes.length === 1;
     const lack = (brokers: readonly NodeAddress[]): string | undefined => {
+      if (this.shownBroker) return this.#whyIncomplete(brokers);
       if (isAlone) return brokers.length < this.#brokers.length ? 'lacks some of its brokers' : undefined;
       if (brokers.some(({ id }) => id === address.id)) return undefined;
       if (!brokerOf(member, brokers)) return `lacks broker ${address.id}`;

@@ -7,6 +7,7 @@
 
 import { mkdtempSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { boundaryFaults, type OfferedFault } from '../../conformance/driver/subject/boundary-faults.ts';
 import {
   type AdapterOptions,
   type NodeAddress,
@@ -29,6 +30,8 @@ import {
   topologyOf,
 } from './cluster-handlers.ts';
 import { configFault } from './config-names.ts';
+import { faultHandlers, offeredFaults } from './faults/fault-table.ts';
+import { whyNoTornAppend } from './faults/torn-append.ts';
 import {
   type Config,
   controllerCounts,
@@ -38,6 +41,7 @@ import {
   usualControllers,
 } from './launch-options.ts';
 import { type ClusterRequest, LaunchedCluster } from './launched-cluster.ts';
+import { behindOneAddress } from './one-address.ts';
 import { whyNoPowerLoss } from './unsynced-data.ts';
 
 export interface Launch {
@@ -48,13 +52,20 @@ export interface Launch {
   readonly addresses: readonly TcpAddress[];
 }
 
+/** A launch without the faults that this machine cannot inject. */
+interface PossibleLaunch extends Launch {
+  readonly faults: readonly OfferedFault[];
+  /** One sentence for each fault that was removed. */
+  readonly lacks: readonly string[];
+}
+
 /**
  * Starts the first cluster, and returns its subject. On free ports several clusters can run at the same time,
  * unless they may share something.
  */
 export async function openLaunched(stated: Launch, adapterOptions: AdapterOptions): Promise<Subject> {
   requireSignals();
-  const launch = { ...stated, options: await withPossibleControl(stated.options, adapterOptions) };
+  const launch = await withPossibleFaults(stated, adapterOptions);
   const clusters = new Clusters(launch, adapterOptions);
   const first = await clusters.startFirst().catch((error: unknown) => {
     throw error instanceof Refused ? new SubjectUnavailable(error.message) : error;
@@ -70,22 +81,39 @@ export function requireSignals(): void {
     );
 }
 
-/** Removes `powerLoss` from the options, with a message, if this machine cannot simulate it. */
-async function withPossibleControl(
-  options: LaunchOptions,
+/** Removes the power loss and the torn append, each with a message, if this machine cannot simulate them. */
+async function withPossibleFaults(
+  launch: Launch,
   { workDirectory, progress }: AdapterOptions,
-): Promise<LaunchOptions> {
-  const fault = options.control.includes('powerLoss') ? await whyNoPowerLoss(workDirectory) : undefined;
-  if (fault === undefined) return options;
-  progress(`"powerLoss" is left out: ${fault}.`);
-  return { ...options, control: options.control.filter((each) => each !== 'powerLoss') };
+): Promise<PossibleLaunch> {
+  const { options } = launch;
+  const [noPowerLoss, noTornAppend] = options.control.includes('powerLoss')
+    ? await Promise.all([whyNoPowerLoss(workDirectory), whyNoTornAppend()])
+    : [];
+
+  const lacks: string[] = [];
+  if (noPowerLoss) lacks.push(`"powerLoss" is left out: ${noPowerLoss}.`);
+  if (noTornAppend) lacks.push(`The torn append is left out: ${noTornAppend}.`);
+  for (const lack of lacks) progress(lack);
+
+  const control = options.control.filter((each) => each !== 'powerLoss' || !noPowerLoss);
+  const faults = offeredFaults(options).filter(({ kind }) => kind !== 'torn-append' || !noTornAppend);
+  return { ...launch, options: { ...options, control }, faults, lacks };
 }
 
-/** Whether a second cluster can run beside the first. Several nodes must get all their ports, and their metadata store, from the runner. */
-function isIndependent({ options, addresses }: Launch, { members }: LaunchedCluster): boolean {
-  if (addresses.length + statedAddresses(options).length > 0 || 'commands' in options) return false;
-  const hasOwnStore = !options.externalMetadata || options.services !== undefined;
-  return members.length === 1 || (hasOwnStore && (options.launch.ports ?? []).length > 0);
+/** Says what a second cluster might share with the first, or returns `undefined` if both can run at once. */
+function whyOneClusterAtATime(
+  { options, addresses }: Launch,
+  { members }: LaunchedCluster,
+): string | undefined {
+  if ('commands' in options) return 'commands start the nodes';
+  if (addresses.length + statedAddresses(options).length > 0) return 'a node or service has a fixed address';
+  if (members.length === 1) return undefined;
+  if (options.externalMetadata && !options.services) return 'the metadata store is not among the services';
+
+  const startsService = Object.values(options.services ?? {}).some((service) => 'launch' in service);
+  const hasOwnPorts = (options.launch.ports ?? []).length > 0;
+  return startsService || hasOwnPorts ? undefined : 'without launch.ports the nodes may use fixed ports';
 }
 
 /**
@@ -95,7 +123,7 @@ function isIndependent({ options, addresses }: Launch, { members }: LaunchedClus
 function subjectOn(
   clusters: Clusters,
   first: LaunchedCluster,
-  launch: Launch,
+  launch: PossibleLaunch,
   adapterOptions: AdapterOptions,
 ): Subject {
   const { name, address, options } = launch;
@@ -114,6 +142,12 @@ function subjectOn(
     await clusters.stop();
   };
 
+  const hasPeers = hasSeveralNodes(options);
+  const faults = launch.faults.filter(({ kind }) => hasPeers || boundaryFaults[kind].boundary !== 'peer');
+  const dependence = whyOneClusterAtATime(launch, first);
+  const sharedTime =
+    dependence && `The faults get less time, because clusters run one at a time: ${dependence}.`;
+
   const subject = subjectOf({
     name,
     version: 'unknown',
@@ -126,7 +160,10 @@ function subjectOn(
     reusesClusters: options.reuse === true,
     ...topologyOf(options, first.isOneCommand),
     configFault: (configuration) => configFault(options, configuration),
+    offeredFaults: first.isOneCommand ? [] : faults,
+    faultLimits: [...launch.lacks, ...(sharedTime && hasPeers ? [sharedTime] : [])],
     handlers: {
+      ...faultHandlers(faults, () => clusters.current),
       ...sockets.handlers,
       ...access.handlers,
       ...nodeHandlers(options, () => clusters.current, adapterOptions.progress),
@@ -145,16 +182,17 @@ function subjectOn(
     describeNodes: () =>
       [...clusters.current.members, ...clusters.current.backing.all].map((each) => each.description),
     stop,
-    ...(isIndependent(launch, first) && {
+    ...(dependence === undefined && {
       openAnother: async () => subjectOn(clusters.another(), first, launch, adapterOptions),
     }),
   });
 
-  return withCheckedFaults(
+  const checked = withCheckedFaults(
     subject,
     adapterOptions.timeoutScale,
     async (node) => await clusters.current.backing.isServingZooKeeper(node),
   );
+  return options.oneAddress ? behindOneAddress(checked, () => clusters.current) : checked;
 }
 
 /** Lists the brokers, the controllers and ZooKeeper as the result of `cluster.start`. */
@@ -243,7 +281,8 @@ class Clusters {
     if (cluster.isOneCommand) this.#sizes = [1];
 
     const { options } = this.#launch;
-    if (options.control.includes('partition') && !hasSeveralNodes({ ...options, sizes: this.#sizes }))
+    const hasLinks = options.services !== undefined || hasSeveralNodes({ ...options, sizes: this.#sizes });
+    if (options.control.includes('partition') && !hasLinks)
       this.#adapterOptions.progress(
         '"partition" has no effect: it needs a process for each of several nodes (topology.nodes).',
       );

@@ -27,7 +27,10 @@ function ignoreMissing(error: NodeJS.ErrnoException): undefined {
   if (error.code !== 'ENOENT') throw error;
 }
 
-async function nonEmptyFilesBelow(directory: string, path = '.'): Promise<{ path: string; stats: Stats }[]> {
+export async function nonEmptyFilesBelow(
+  directory: string,
+  path = '.',
+): Promise<{ path: string; stats: Stats }[]> {
   const stats = await lstat(join(directory, path)).catch(ignoreMissing);
   if (!stats?.isDirectory()) return stats?.isFile() && stats.size > 0 ? [{ path, stats }] : [];
   const names = (await readdir(join(directory, path)).catch(ignoreMissing)) ?? [];

@@ -40,6 +40,7 @@ import { claimsOf } from '../run/run-subject.ts';
 import { reachLines } from '../subjects/additions.ts';
 import { chosenAdapter } from '../subjects/chosen-adapter.ts';
 import { clientCommand, isClientAddress } from '../subjects/client-address.ts';
+import { faultAdvice, seemsToShareStorage } from '../subjects/storage-advice.ts';
 import { addSubject, choiceOf, type SubjectFlags } from '../subjects/subject-flags.ts';
 
 const examples = `
@@ -187,6 +188,7 @@ async function examineBroker(subject: Subject, stated: Stated): Promise<boolean>
   if (probe.loss) row('wrong', `${probe.loss}. The case ${probingCase} repeats this.`);
   if (probe.leftovers.length > 0 && !subject.capabilities.has('lifecycle'))
     row('left', `topics that could not be deleted: ${probe.leftovers.join(', ')}`);
+  for (const advice of faultAdvice(subject)) row('faults', advice);
   await describeCases(subject, session, stated);
   await describeStage(subject, session, stated.claims);
   return true;
@@ -221,7 +223,7 @@ function resultsIn(folder: string): readonly CaseResult[] {
 async function describeCases(opened: Subject, session: Session, { claims, isSingle }: Stated): Promise<void> {
   const capabilities = new Set(opened.capabilities);
   if (isSingle && session.nodes.length < 2) capabilities.delete('nodes');
-  const subject = { ...opened, capabilities };
+  const subject = { ...opened, capabilities, hasSharedStorage: seemsToShareStorage(opened) };
   const isServed = ({ apis = {} }: CaseDefinition): boolean =>
     Object.entries(apis).every(([api, lowest]) => (session.common(api)?.max ?? -1) >= lowest);
   for (const line of reachLines((await loadSuite()).filter(isServed), subject, claims)) tell(line);

@@ -11,7 +11,14 @@ import { asTyped } from '../../conformance/runner/command-line.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { composeStarter } from '../init/compose-starter.ts';
-import { brokerStarter, clusterStarter, exampleProxy, proxyStarter, type Starter } from '../init/starter.ts';
+import {
+  brokerStarter,
+  clusterStarter,
+  exampleProxy,
+  proxyStarter,
+  type Starter,
+  sharedStorageStarter,
+} from '../init/starter.ts';
 import { usualName } from '../subjects/subject-flags.ts';
 
 /** The example, the name that it gets, and how ktck is told to use it. */
@@ -124,6 +131,7 @@ by calls to yours.
 
 Examples:
   ktck init cluster
+  ktck init shared-storage
   ktck init proxy
   ktck init compose docker-compose.yml
   ktck init compose --services kafka-1,kafka-2,kafka-3
@@ -136,12 +144,10 @@ export const initCommand = (): Command =>
   new Command('init')
     .description('write a subject file and a start script, or an adapter for a library or a client')
     .addArgument(
-      new Argument('[kind]', 'one broker, three nodes, the services of a Compose file, or a proxy').choices([
-        'broker',
-        'cluster',
-        'compose',
-        'proxy',
-      ]),
+      new Argument(
+        '[kind]',
+        'one broker, three nodes with disks or on shared storage, the services of a Compose file, or a proxy',
+      ).choices(['broker', 'cluster', 'shared-storage', 'compose', 'proxy']),
     )
     .argument('[file]', 'the Compose file (default: the one in this folder)')
     .addOption(
@@ -166,13 +172,14 @@ export const initCommand = (): Command =>
         throw new CommandError(exitCodes.usage, 'Only "compose" takes --services: leave it out.');
       if (file !== undefined)
         throw new CommandError(exitCodes.usage, `Only "compose" takes a file: leave out ${file}.`);
+      if (kind === 'shared-storage') return writeStarter(sharedStorageStarter);
       if (kind === 'proxy') return writeProxyStarter();
       if (kind !== undefined) return writeStarter(kind === 'broker' ? brokerStarter : clusterStarter);
       if (client !== undefined) return write(clients[client]);
       if (lang !== undefined) return write(templateOf(lang));
       throw new CommandError(
         exitCodes.usage,
-        'Say what you test: broker, cluster, compose or proxy; --lang for a codec, an index or a log; --client for a client library.',
+        'Say what you test: broker, cluster, shared-storage, compose or proxy; --lang for a codec, an index or a log; --client for a client library.',
       );
     });
 

@@ -1,4 +1,4 @@
-/** The files of `ktck init broker`, `cluster` and `proxy`. They start the reference or an example until the user edits them. */
+/** The files of `ktck init broker`, `cluster`, `shared-storage` and `proxy`. They start the reference or an example until the user edits them. */
 
 /** A subject file with its script, and what to tell the user. */
 export interface Starter {
@@ -89,6 +89,41 @@ exec ${reference} \\
   --cluster-id "$KTCK_CLUSTER_ID" "$@"
 `,
   advice,
+};
+
+export const sharedStorageStarter: Starter = {
+  subjectFile: `${headOf('my-cluster')}
+# Each cluster gets its own services, such as an object store and etcd. Replace this one with yours.
+services:
+  store:
+    argv: [sh, -c, 'exec "$KTCK_NODEJS" "$KTCK_CLI" reference --port "$KTCK_PORT_CLIENT" --data "$KTCK_DATA_DIR"']
+    # List kill only if the service keeps its data then.
+    control: [pause, kill]
+launch:
+  argv: [./${scriptName}]
+${build}
+topology:
+  nodes: [3]
+  externalMetadata: true
+  # A partition with one replica survives the loss of its leader.
+  sharedStorage: true
+  # Delete this line if Metadata lists each node as a broker.
+  oneAddress: true
+# With partition, ktck disturbs the connections of each node to the services.
+control: [restart, kill, pause, partition]
+`,
+  scriptName,
+  script: `${variables}
+#   KTCK_SERVICE_STORE  host:port, at which this node reaches the service "store"
+#
+# Replace the rest of this file with your command, for example:
+#   exec ./my-broker --id "$KTCK_NODE_ID" --listen "$KTCK_LISTEN" --store "$KTCK_SERVICE_STORE"
+exec "$KTCK_NODEJS" -e '
+  const [host, port] = process.env.KTCK_SERVICE_STORE.split(":");
+  const forward = (client) => stream.pipeline(client, net.connect({ host, port, noDelay: true }), client, () => {});
+  net.createServer({ noDelay: true }, forward).listen(process.env.KTCK_PORT_CLIENT, host);'
+`,
+  advice: `The nodes pass their requests to a reference broker until you put your command into ${scriptName}, and your services into the subject file.`,
 };
 
 export const exampleProxy = 'example-proxy.mjs';

@@ -4,8 +4,10 @@
  * Shape   pure functions. Each step takes the cheapest addition that gains something after the steps before it; of equally cheap ones that
  *         which gains most. Those that find lost records come first.
  */
+
 import type { CaseDefinition } from '../../conformance/case.ts';
 import { type Claims, isEnforced } from '../../conformance/claims.ts';
+import { boundaryFaults } from '../../conformance/driver/subject/boundary-faults.ts';
 import type { Capability, Subject, Waits } from '../../conformance/driver/subject/operations.ts';
 import { isAboutDurability } from '../../conformance/reports/durability.ts';
 import { refusalOf } from '../../conformance/runner/plan.ts';
@@ -25,6 +27,8 @@ interface Addition {
   >;
   /** It is of no use without this capability. */
   readonly after?: Capability;
+  /** It is about nodes that keep replicas on their own disks, so it does not suit shared storage. */
+  readonly needsDisks?: true;
 }
 
 /** They only state what the broker does anyway. */
@@ -36,16 +40,19 @@ const statements: readonly Addition[] = [
   {
     text: 'control: [wipe]: a node may return with an empty disk',
     capabilities: ['wipe'],
+    needsDisks: true,
     after: 'lifecycle',
   },
   {
     text: 'control: [powerLoss], with launch on ext4: a node may lose its unsynced data',
     capabilities: ['powerLoss'],
+    needsDisks: true,
     after: 'crash',
   },
   {
     text: 'claims: {profiles: [protocol, isr]}: it replicates with in-sync replicas',
     profile: 'isr',
+    needsDisks: true,
     after: 'nodes',
   },
   {
@@ -77,6 +84,7 @@ const setUps: readonly Addition[] = [
   {
     text: 'topology: {nodes: [3, 5]}: a majority remains when two brokers are down',
     facts: { mostBrokers: 5 },
+    needsDisks: true,
     after: 'nodes',
   },
   { text: 'security: {users: […]}: accounts without permissions', capabilities: ['accounts'] },
@@ -113,6 +121,7 @@ const features: readonly Addition[] = [
   {
     text: "control: [dataDir]: its files in KTCK_DATA_DIR have Kafka's layout",
     capabilities: ['disk'],
+    needsDisks: true,
     after: 'lifecycle',
   },
   {
@@ -128,6 +137,9 @@ const ofProxies: readonly Capability[] = ['crash', 'pause', 'wipe', 'sasl', 'tls
 /** The subject file of a proxy cannot change the brokers behind it. */
 const suitsProxy = ({ capabilities = [], facts }: Addition): boolean =>
   facts === undefined && capabilities.every((each) => ofProxies.includes(each));
+
+const hasOneAddress = ({ offeredFaults = [] }: Subject): boolean =>
+  offeredFaults.some(({ kind }) => boundaryFaults[kind].boundary === 'address');
 
 /** One addition, and the requirements that it brings within reach. */
 export interface Step {
@@ -151,6 +163,8 @@ export function stepsFor(suite: readonly CaseDefinition[], subject: Subject, cla
     .flatMap((additions, cost) => additions.map((addition) => ({ addition, cost })))
     .filter(({ addition: { after } }) => after === undefined || subject.capabilities.has(after))
     .filter(({ addition }) => subject.openUpstream === undefined || suitsProxy(addition))
+    .filter(({ addition }) => !(addition.needsDisks && subject.hasSharedStorage))
+    .filter(({ addition }) => !(addition.after === 'nodes' || addition.facts) || !hasOneAddress(subject))
     .map(({ addition, cost }) => {
       const extended = extendedBy(subject, addition);
       const claimed = { ...claims, profiles: claims.profiles.concat(addition.profile ?? []) };

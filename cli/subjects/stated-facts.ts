@@ -25,13 +25,15 @@ export const withStatedFacts = <Opened extends Subject | LibrarySubject>(
 });
 
 export function described(subject: Subject, file: SubjectFile): Subject {
-  const { topology, limits, waits, remoteTier } = file;
+  const { topology, limits, waits, remoteTier, claims } = file;
   const sized = topology ? withSizes(subject, topology.nodes) : subject;
   const { openAnother } = subject;
   const stated = {
     ...(limits ? withLimits(sized, limits) : sized),
     ...(file.source === apacheSource && { knownAs: `apache-kafka@${file.version}` }),
     ...(waits && { waits: { ...subject.waits, ...waits } }),
+    ...(topology?.sharedStorage !== undefined && { hasSharedStorage: topology.sharedStorage }),
+    ...(claims?.survivesWipedVoter && { survivesWipedVoter: true }),
     ...(openAnother && { openAnother: async () => described(await openAnother(), file) }),
   };
   return remoteTier ? withRemoteTier(stated, remoteTier) : stated;

@@ -24,6 +24,7 @@ export interface SubjectFile {
     /** Another name for `release`. */
     readonly revision?: string;
     readonly features?: readonly FeatureId[];
+    readonly survivesWipedVoter?: boolean;
   };
   readonly launch?: InAnyFolder<LaunchCommand>;
   readonly commands?: InAnyFolder<NodeCommands>;
@@ -34,6 +35,8 @@ export interface SubjectFile {
     readonly kraft?: boolean;
     readonly reuse?: boolean;
     readonly externalMetadata?: boolean;
+    readonly sharedStorage?: boolean;
+    readonly oneAddress?: boolean;
   };
   readonly upstream?: string;
   readonly zookeeper?: 'builtin' | ServiceKeys;
@@ -48,7 +51,9 @@ export interface SubjectFile {
 }
 
 /** A program that stays in the foreground, or the commands `start` and `stop`. */
-export type ServiceKeys = InAnyFolder<LaunchCommand> | InAnyFolder<NodeCommands>;
+export type ServiceKeys = (InAnyFolder<LaunchCommand> | InAnyFolder<NodeCommands>) & {
+  readonly control?: readonly ('pause' | 'kill')[];
+};
 
 export interface UserKeys {
   readonly commandConfig: string;

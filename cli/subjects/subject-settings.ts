@@ -94,6 +94,8 @@ function rolesFault({ topology, zookeeper, control = [] }: SubjectFile): Setting
       'controllers',
       'with zookeeper the controllers are those of a migration to KRaft: add topology.kraft: true, and config under control',
     );
+  if (topology?.oneAddress && (hasControllers || zookeeper !== undefined))
+    return at('oneAddress', 'cases see only one broker: start controllers and ZooKeeper as services');
   if (control.includes('remoteDir') && !control.includes('config'))
     return {
       place: ['control'],
@@ -150,6 +152,11 @@ function servicesFault({ services = {}, zookeeper }: SubjectFile): SettingFault 
     if ('argv' in keys === 'start' in keys)
       return { place, reason: `${place.join('.')} needs either argv, or start and stop` };
     if ('argv' in keys && keys.argv[0] === '') return { place, reason: 'the name of the program is empty' };
+    if (keys.control && (keys === zookeeper || 'start' in keys))
+      return {
+        place: [...place, 'control'],
+        reason: 'only an entry of services with argv has control: delete it',
+      };
     const wrong = addressFault([...place, 'addresses'], keys.addresses);
     if (wrong !== undefined) return wrong;
   }
@@ -191,7 +198,14 @@ function commandsFault({ commands, launch, control = [], topology }: SubjectFile
   return at(`the largest cluster has ${largest} nodes: name one address for each`, 'addresses');
 }
 
-function claimsFault({ claims }: SubjectFile): SettingFault | undefined {
+function claimsFault({ claims, commands, control = [] }: SubjectFile): SettingFault | undefined {
+  const offersWipe = control.includes('wipe') || commands?.wipe !== undefined;
+  if (claims?.survivesWipedVoter && !offersWipe)
+    return {
+      place: ['claims', 'survivesWipedVoter'],
+      reason: 'its test wipes a node: add wipe under control',
+    };
+
   const unknown = claims?.release === undefined ? undefined : unknownRelease(claims.release);
   return unknown === undefined ? undefined : { place: ['claims', 'release'], reason: unknown.slice(0, -1) };
 }
@@ -235,7 +249,10 @@ function supportOf(path: string, file: SubjectFile): ExecOptions {
     const cwd = resolve(dirname(path), keys.cwd ?? '.');
     return 'argv' in keys ? { launch: { ...keys, cwd } } : { commands: { ...keys, cwd } };
   };
-  const starters = Object.entries(services ?? {}).map(([name, keys]) => [name, starterOf(keys)]);
+  const starters = Object.entries(services ?? {}).map(([name, keys]) => [
+    name,
+    { ...starterOf(keys), ...(keys.control && { control: keys.control }) },
+  ]);
   return {
     control: control as readonly Control[],
     ...(sizes && { sizes }),

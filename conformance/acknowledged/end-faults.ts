@@ -3,6 +3,7 @@
  *
  * Errors  a repair that fails is not repeated; the read after it shows what is unavailable.
  */
+import type { BoundaryFault } from '../driver/subject/boundary-faults.ts';
 import type { Subject } from '../driver/subject/operations.ts';
 import { perform } from '../driver/subject/perform.ts';
 import type { Session } from '../driver/subject/session.ts';
@@ -27,7 +28,9 @@ export const endFaults = async (
     const stopped = lasting
       .filter(({ operation }) => operation === 'node.stop')
       .map(({ args }) => args.node!);
-    for (const node of mayHaveEnded)
+    // A node may exit when it loses a service.
+    const hasLostService = lasting.some(({ args }) => args.service !== undefined);
+    for (const node of hasLostService ? session.nodes.map(({ id }) => id) : mayHaveEnded)
       if (!stopped.includes(node) && (await hasEnded(session.subject, node))) stopped.push(node);
 
     const brokers = stopped.filter((node) => session.nodes.some(({ id }) => id === node));
@@ -39,11 +42,10 @@ export const endFaults = async (
 export const hasEnded = async (subject: Subject, node: number): Promise<boolean> =>
   (await perform(subject, 'node.alive', { node }).catch(withoutResult))?.alive === false;
 
-/** Undoes a pause, a network fault or an outage of the remote tier. Returns `undefined` for other faults. */
-function repair(
-  subject: Subject,
-  { operation, args: { node = 0, from = 0, to = 0 } }: ControlCall,
-): Promise<unknown> | undefined {
+/** Undoes a lasting fault. Returns `undefined` for a stopped node and for a failed disk. */
+function repair(subject: Subject, { operation, args }: ControlCall): Promise<unknown> | undefined {
+  const { node = 0, from = 0, to = 0 } = args;
+  if (operation === 'fault.begin') return subject.call('fault.end', args as BoundaryFault);
   if (operation === 'node.pause') return subject.call('node.resume', { node });
   if (operation === 'node.isolate') return subject.call(operation, { node, isCut: false });
   if (operation === 'link.set') return subject.call(operation, { from, to });

@@ -126,6 +126,8 @@ function countsText({ found, lost, unread, faults, withoutEffect = [] }: ReadBac
     ...(lost > 0 ? [`${lost.toLocaleString('en')} missing`] : []),
     ...(unread > 0 ? [`${unread.toLocaleString('en')} could not be read`] : []),
   ];
-  const remark = withoutEffect.map((kind) => ` The ${kind} found nothing to remove.`).join('');
+  const outcomeOf = (kind: string): string =>
+    kind === 'wipe' || kind === 'power loss' ? 'found nothing to remove' : 'had no effect';
+  const remark = withoutEffect.map((kind) => ` The ${kind} ${outcomeOf(kind)}.`).join('');
   return `After ${listed(kinds) || 'the faults'}: ${parts.join(', ')}.${remark}`;
 }

@@ -137,7 +137,11 @@ export class Scene {
     }
     this.workload.isAfterKill ||= isKill;
     for (const log of this.workload.logs) log.wasAsked = false;
-    await (how === 'power' ? this.brokers.cutPower('cut', ...nodes) : this.brokers[how](...nodes));
+
+    // A roll truncates a preallocated segment, which stores its size. Real files do not show whether it has.
+    const isPreallocated = this.workload.logs.some(({ state }) => state.configs?.preallocate === 'true');
+    const loss = isPreallocated && this.judge.client.clock === 'real' ? 'zeros' : 'cut';
+    await (how === 'power' ? this.brokers.cutPower(loss, ...nodes) : this.brokers[how](...nodes));
   }
 
   /**

@@ -1,6 +1,7 @@
 /** How many faults of each kind a run or a soak has caused. */
 import type { ControlCall } from '../acknowledged/state/cluster-watch.ts';
 import { faultKinds } from '../acknowledged/state/faults.ts';
+import { boundaryFaults } from '../driver/subject/boundary-faults.ts';
 import type { Subject } from '../driver/subject/operations.ts';
 
 /** By the names of a subject file. A kind that the subject offers and that was not used has 0. */
@@ -18,7 +19,11 @@ const continues = (before: ControlCall | undefined, { operation, args, atMs }: C
 /** Each list has the calls of one cluster. The links that are cut together count as one fault. */
 export function faultsByKind(
   clusters: Iterable<readonly ControlCall[]>,
-  { capabilities, refusesRestart }: Pick<Subject, 'capabilities' | 'refusesRestart'>,
+  {
+    capabilities,
+    refusesRestart,
+    offeredFaults = [],
+  }: Pick<Subject, 'capabilities' | 'refusesRestart' | 'offeredFaults'>,
 ): FaultsByKind {
   const offered = {
     kill: capabilities.has('crash'),
@@ -30,6 +35,8 @@ export function faultsByKind(
   };
   const counts: Record<string, number> = {};
   for (const [kind, isOffered] of Object.entries(offered)) if (isOffered) counts[kind] = 0;
+  for (const { kind } of offeredFaults) counts[boundaryFaults[kind].name] = 0;
+
   const faults = [...clusters].flatMap((calls) =>
     calls.filter((call, at) => !continues(calls[at - 1], call)),
   );

@@ -109,7 +109,8 @@ export const gua = area('GUA', {
   }),
   'GUA-008': must({
     title: 'A broker that returns is listed again',
-    text: 'After a lost broker has been started again, the Metadata of every broker MUST eventually list it with its former id.',
+    text: `After a lost broker has been started again, resumed or reconnected, the Metadata of every broker MUST eventually
+      list it with its former id.`,
     why: 'Clients connect only to listed brokers. A cluster that loses one with each restart soon has none.',
     profile: 'protocol',
     harm: 'client',

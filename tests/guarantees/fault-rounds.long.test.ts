@@ -9,7 +9,7 @@ import { faultRounds, majorities } from '../../conformance/properties/models/fau
 import { roundsCase, savedCase } from '../../conformance/properties/scenarios/model-case.ts';
 import { selectCases } from '../../conformance/runner/plan.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { drawRounds, roundValues } from '../../conformance/situations/rounds/round.ts';
+import { drawRoundGroups, roundValues } from '../../conformance/situations/rounds/round.ts';
 import { faultsText } from '../../conformance/timeline/fault-counts.ts';
 import { isrClaims } from '../support/equal-nodes.ts';
 import { seed, simRun } from '../support/sim-run.ts';
@@ -49,7 +49,9 @@ async function run(definition, limitationOf = () => ({ apis: [] }), more = {}) {
 }
 
 test('the first rounds have every kind of fault', () => {
-  const first = drawRounds(chanceOf(seed, 'rounds')).slice(0, 2 * roundValues.how.length);
+  const first = drawRoundGroups(chanceOf(seed, 'rounds'))
+    .flat()
+    .slice(0, 2 * roundValues.how.length);
   expect(new Set(first.map(({ how }) => how))).toEqual(new Set(roundValues.how));
 });
 

@@ -69,7 +69,7 @@ async function resultsOn(subject, selected) {
 }
 
 test.each(variants)('the variant %o fails no case', limits, async (variant) => {
-  const mustPass = [...passing, ...(variant.refusesReplicas ? [] : withThreeReplicas)];
+  const mustPass = [...passing, ...withThreeReplicas];
   const isFixed = ({ id }) => !/^(situations|properties)/.test(id) && !ofBrokerSettings.includes(id);
   const selected = cases.filter((each) => (isThorough ? isFixed(each) : mustPass.includes(each.id)));
 

@@ -6,6 +6,7 @@
  */
 
 import { Permits } from '../../driver/permits.ts';
+import type { BoundaryKind } from '../../driver/subject/boundary-faults.ts';
 import type {
   LostRange,
   OperationName,
@@ -27,6 +28,8 @@ export interface ControlCall {
     readonly isDown?: boolean;
     readonly delayMs?: number;
     readonly path?: string;
+    readonly kind?: BoundaryKind;
+    readonly service?: string;
     readonly config?: Readonly<Record<string, string>>;
   };
   readonly atMs: number;
@@ -39,6 +42,8 @@ export interface ControlCall {
   skipped?: readonly string[] | undefined;
   /** A clean stop has ended in a kill. */
   wasKilled?: boolean;
+  /** What the fault that `fault.end` has ended did, if it had an effect. */
+  effect?: string | undefined;
   /** The code with which it failed. */
   error?: string;
 }
@@ -59,6 +64,8 @@ const controls: ReadonlySet<OperationName> = new Set([
   'remote.set',
   'remote.write',
   'remote.remove',
+  'fault.begin',
+  'fault.end',
 ] as const);
 const mostCalls = 20_000;
 const tickMs = 0.0001;
@@ -128,6 +135,7 @@ export class ClusterWatch {
     if ('ok' in answer) {
       const { lost, noEffect, skipped, bySignal } = answer.ok as Partial<Operations['node.stop']['ok']>;
       Object.assign(call, { lost, noEffect, skipped, wasKilled: kept.how === 'clean' && bySignal === true });
+      if ('effect' in answer.ok) call.effect = answer.ok.effect;
     }
     if ('error' in answer) call.error = answer.error.code;
 

@@ -3,6 +3,7 @@
  *
  * Shape   pure functions. Calls that set several links of one node in a row are one event.
  */
+import { boundaryFaults } from '../../driver/subject/boundary-faults.ts';
 import type { ControlCall } from './cluster-watch.ts';
 import type { TimelineEvent } from './events.ts';
 
@@ -20,8 +21,8 @@ const shownRanges = 3;
 export function faultEvents(calls: readonly ControlCall[]): FaultEvent[] {
   return groupIntoRows(calls).map((row) => {
     const call = row[0]!;
-    const { operation, args, atMs, error } = call;
-    const node = operation === 'link.set' ? commonNode(row)! : (args.node ?? 'remote tier');
+    const { operation, atMs, error } = call;
+    const node = operation === 'link.set' ? commonNode(row)! : placeOf(call);
     const [text, caption] = operation === 'link.set' ? linkWords(row, node) : wordsOf(call);
 
     if (error !== undefined)
@@ -34,6 +35,12 @@ export function faultEvents(calls: readonly ControlCall[]): FaultEvent[] {
     const next = calls.find((each) => each.atMs > row.at(-1)!.atMs && targetOf(each) === target);
     return { ...event, untilMs: next?.atMs ?? Infinity, endsProcess: operation === 'node.stop' };
   });
+}
+
+/** Returns the node or service in whose lane of the timeline the call stands. */
+function placeOf({ args: { node, kind, service } }: ControlCall): number | string {
+  const hitsService = kind !== undefined && boundaryFaults[kind].boundary === 'service';
+  return hitsService ? `service-${service}` : (node ?? 'remote tier');
 }
 
 /** The faults that still last. A node that was stopped is no longer paused. */
@@ -54,23 +61,30 @@ const faultNames: Partial<Record<ControlCall['operation'], string>> = {
 const isFault = (call: ControlCall): boolean => !isRepair(call) && kindOf(call) !== undefined;
 
 /** Returns the kind of a fault as a subject file names it, such as `kill` or `power loss`. */
-export function kindOf({ operation, args: { how, powerLoss, isCut } }: ControlCall): string | undefined {
+export function kindOf({
+  operation,
+  args: { how, powerLoss, isCut, kind },
+}: ControlCall): string | undefined {
+  if (kind) return boundaryFaults[kind].name;
   if (powerLoss) return 'power loss';
   if (operation === 'link.set' && !isCut) return 'slow link';
   return how === 'clean' ? 'restart' : (how ?? faultNames[operation]);
 }
 
-const hasRemovedNothing = ({ noEffect, lost }: ControlCall): boolean =>
-  noEffect !== undefined || lost?.length === 0;
+/** Whether the call counts as one fault. A fault at a boundary counts at its end, which tells its effect. */
+const isCounted = (call: ControlCall): boolean => (call.args.kind ? isRepair(call) : isFault(call));
+
+const hadNoEffect = ({ operation, effect, noEffect, lost }: ControlCall): boolean =>
+  operation === 'fault.end' ? effect === undefined : noEffect !== undefined || lost?.length === 0;
 
 /** The kinds of faults that have happened, and those that found nothing to remove. Such a power loss is a kill, like a clean stop that took too long. */
 export function faultKinds(calls: readonly ControlCall[]): Record<'faults' | 'withoutEffect', string[]> {
-  const performed = calls.filter((call) => isFault(call) && call.error === undefined);
+  const performed = calls.filter((call) => isCounted(call) && call.error === undefined);
   const happened = performed.flatMap((call) => {
-    if (!hasRemovedNothing(call) && !call.wasKilled) return kindOf(call)!;
+    if (!hadNoEffect(call) && !call.wasKilled) return kindOf(call)!;
     return call.operation === 'node.stop' ? 'kill' : [];
   });
-  const withoutEffect = new Set(performed.filter(hasRemovedNothing).map((call) => kindOf(call)!));
+  const withoutEffect = new Set(performed.filter(hadNoEffect).map((call) => kindOf(call)!));
   return {
     faults: [...new Set(happened)],
     withoutEffect: [...withoutEffect].filter((kind) => !happened.includes(kind)),
@@ -104,7 +118,8 @@ export function incompleteFaults(calls: readonly ControlCall[]): string[] {
 }
 
 /** Returns a key that a lasting fault shares with its repair, or `undefined` for a call that is neither. */
-function targetOf({ operation, args: { node, from, to } }: ControlCall): string | undefined {
+function targetOf({ operation, args: { node, from, to, kind, service } }: ControlCall): string | undefined {
+  if (kind) return `${kind} ${node} ${service}`;
   if (['node.stop', 'node.start', 'node.pause', 'node.resume'].includes(operation)) return `process ${node}`;
   if (operation === 'disk.fail' || operation === 'disk.mend') return `disk ${node}`;
   return isSwitch(operation) ? `${operation} ${node ?? from} ${to}` : undefined;
@@ -117,7 +132,7 @@ const isSwitch = (operation: string): boolean =>
 const isRepair = ({ operation, args: { isCut, isDown, delayMs } }: ControlCall): boolean =>
   isSwitch(operation)
     ? !(isCut || isDown || delayMs)
-    : ['node.start', 'node.resume', 'disk.mend'].includes(operation);
+    : ['node.start', 'node.resume', 'disk.mend', 'fault.end'].includes(operation);
 
 /**
  * Groups consecutive calls that change links of one node in the same way. Each other call is a row of its
@@ -178,8 +193,22 @@ function powerLossText(lost: ControlCall['lost']): string {
   return `loses power, and with it ${ranges.join(', ')}${more}`;
 }
 
+/** Returns the text and caption for the beginning or the end of a fault at a boundary. */
+function boundaryWords({
+  operation,
+  args: { kind, service },
+  effect = 'it had no effect',
+}: ControlCall): Words {
+  const { boundary, name, text } = boundaryFaults[kind!];
+  if (operation === 'fault.end') return [`is past the ${name}: ${effect}`, 'fault ends'];
+  return [boundary === 'service link' ? `${text} the service ${service}` : text, name];
+}
+
 /** Returns the text and caption for a fault or repair other than that of a link. */
-function wordsOf({ operation, args: { how, powerLoss, isCut, isDown, path }, lost }: ControlCall): Words {
+function wordsOf(call: ControlCall): Words {
+  const { operation, args, lost } = call;
+  const { how, powerLoss, isCut, isDown, path, kind } = args;
+  if (kind) return boundaryWords(call);
   if (powerLoss) return [powerLossText(lost), 'power loss'];
   const words: Partial<Record<ControlCall['operation'], Words>> = {
     'node.stop': how === 'kill' ? ['is killed', 'killed'] : ['is stopped cleanly', 'stopped'],

@@ -1,8 +1,8 @@
 /** The first part of a soak: sequences of the rounds of `properties/fault-rounds`, each on new topics of the same cluster. */
 import { chanceOf } from '../../driver/chance.ts';
 import { CaseEnded } from '../../driver/endings.ts';
-import { drawRounds } from '../../situations/rounds/round.ts';
 import { Rounds } from '../../situations/rounds/rounds.ts';
+import { drawSequence } from '../../situations/rounds/sequence.ts';
 import type { Judge } from '../../situations/workload/judge.ts';
 import { Stalled } from './enduring-client.ts';
 import type { LoadOptions } from './soak-types.ts';
@@ -45,8 +45,9 @@ export class QuickFaults {
     };
     try {
       await rounds.begin(hasFailover);
-      for (const round of drawRounds(chanceOf(this.#options.seed, `rounds ${first}`))) {
-        await (hasFailover ? rounds.play(round) : rounds.restartAll(round));
+      for (const round of drawSequence(judge, hasFailover, chanceOf(this.#options.seed, `rounds ${first}`))) {
+        if ('fault' in round) await rounds.playAtBoundary(round);
+        else await (hasFailover ? rounds.play(round) : rounds.restartAll(round));
         tell(`round ${++this.played}: ${happened}`);
         if (rounds.progress.hasWrongData || !this.isDue) break;
       }

@@ -1,3 +1,5 @@
+import type { BoundaryFault } from './boundary-faults.ts';
+import type { Design } from './design.ts';
 import type { KnownBugId } from './known-bugs.ts';
 import type { Limits, PowerLoss, RemoteObject, RemoteTier, Waits } from './operations.ts';
 
@@ -17,6 +19,8 @@ export interface Cluster {
   readonly zookeeper?: number;
   /** The times that the subject states, not yet scaled. One that it does not state is absent. */
   readonly waits: Waits;
+  /** What the subject states about its storage, and the faults that `beginFault` takes. */
+  readonly design: Design;
   /** The writes after which the subject has taken a snapshot and begun a segment, if it states them. */
   readonly burst?: Limits['burst'];
   /** What the subject states about its remote tier; absent if it has Kafka's, or none. */
@@ -52,6 +56,12 @@ export interface Cluster {
   slow(from: number, to: number, delayMs: number): Promise<void>;
   /** Ends a cut or delay; held bytes arrive now. */
   mend(from: number, to: number): Promise<void>;
+  /** Begins a fault at the connections, the services or the disk of a node. */
+  beginFault(fault: BoundaryFault): Promise<void>;
+  /** Whether a fault at the disk has met its moment. Kill the node before you end such a fault. */
+  hasStruck(fault: BoundaryFault): Promise<boolean>;
+  /** Ends a fault, and returns whether it had an effect. */
+  endFault(fault: BoundaryFault): Promise<boolean>;
   /** The files below one entry of `log.dirs`, by default the first. */
   disk(node: number, directory?: number): NodeDisk;
   /** Makes a log directory inaccessible, also under a running node; `mendDirectory` makes it accessible again. */

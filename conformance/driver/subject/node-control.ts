@@ -7,6 +7,7 @@
 
 import { CaseEnded, type Ending, OperationFailed, untestable } from '../endings.ts';
 import type { Cluster, NodeDisk, RemoteObjects } from './cluster.ts';
+import { designOf } from './design.ts';
 import { hasKnownBug } from './known-bugs.ts';
 import { fromBase64, perform, toBase64 } from './perform.ts';
 import { goneEnding, probe, runningNodes, type Session } from './session.ts';
@@ -55,6 +56,7 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
     ...(session.linksCarryMetadata && { linksCarryMetadata: true }),
     ...(zookeeper === undefined ? {} : { zookeeper }),
     waits: subject.waits ?? {},
+    design: session.design ?? designOf(subject),
     burst: session.limits?.burst,
     ...(remoteTier && { remoteTier }),
     remote: remoteObjects(session),
@@ -79,6 +81,12 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
       void (await perform(subject, 'link.set', { from, to, isCut: true, apiKey })),
     slow: async (from, to, delayMs) => void (await perform(subject, 'link.set', { from, to, delayMs })),
     mend: async (from, to) => void (await perform(subject, 'link.set', { from, to })),
+    beginFault: async (fault) => {
+      await perform(subject, 'fault.begin', fault).catch(endIfIneffective);
+      forgetConnections();
+    },
+    hasStruck: async (fault) => (await perform(subject, 'fault.poll', fault)).hasStruck,
+    endFault: async (fault) => (await perform(subject, 'fault.end', fault)).effect !== undefined,
     isAlive: async (node) => (await perform(subject, 'node.alive', { node })).alive,
     disk,
     failDirectory: async (node, directory) => void (await perform(subject, 'disk.fail', { node, directory })),

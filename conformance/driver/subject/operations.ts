@@ -7,6 +7,7 @@
  * Source  OURS; `definite` is taken from Maelstrom, `unsupported` from Bowtie.
  */
 import type { Access, SecuredProtocol } from '../security/access.ts';
+import type { BoundaryFault, OfferedFault } from './boundary-faults.ts';
 
 export const capabilities = [
   'wire',
@@ -239,6 +240,12 @@ export interface Operations {
   'remote.remove': { args: { key: string }; ok: Record<never, never> };
   /** While the remote tier is down, the nodes can neither read nor write it. Afterwards all objects are as before. */
   'remote.set': { args: { isDown: boolean }; ok: Record<never, never> };
+  /** Begins one of the `offeredFaults` of the subject, at the connections, services or disk of a node. */
+  'fault.begin': { args: BoundaryFault; ok: Record<never, never> };
+  /** Says whether a fault at the disk has met its moment. The runner then kills the node, and ends the fault. */
+  'fault.poll': { args: BoundaryFault; ok: { hasStruck: boolean } };
+  /** Ends a fault. `effect` is absent if it had none. */
+  'fault.end': { args: BoundaryFault; ok: { effect?: string } };
 }
 
 /** The name of an operation on a broker, such as `cluster.start`. */
@@ -353,6 +360,14 @@ export interface Subject {
   readonly hasOwnControllers?: boolean;
   /** The brokers of its largest cluster, if that is known. */
   readonly mostBrokers?: number;
+  /** The faults that `fault.begin` takes. */
+  readonly offeredFaults?: readonly OfferedFault[];
+  /** Sentences for the summary about faults that this machine or this setup leaves out. */
+  readonly faultLimits?: readonly string[];
+  /** Whether a partition with one replica survives the loss of its leader, if the subject states that. */
+  readonly hasSharedStorage?: boolean;
+  /** The subject claims that a node which has lost its disk helps no outdated node to win an election. */
+  readonly survivesWipedVoter?: boolean;
   /** With the capability `config`: why the subject cannot be given this broker configuration, or `undefined`. */
   readonly configFault?: (name: string) => string | undefined;
   /** Performs one operation, and returns its result, its error, or that it is unsupported. */

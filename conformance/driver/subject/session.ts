@@ -16,6 +16,7 @@ import { type Ending, OperationFailed } from '../endings.ts';
 import { thresholds } from '../thresholds.ts';
 import type { Learnt, Roles } from '../topics/preconditions.ts';
 import type { Overdue } from '../waits.ts';
+import { type Design, designOf } from './design.ts';
 import { lastOutputOf } from './last-output.ts';
 import {
   type Limits,
@@ -62,6 +63,7 @@ export interface Session {
   /** The brokers behind a proxy. */
   readonly hiddenBrokers?: readonly NodeAddress[];
   readonly linksCarryMetadata?: boolean;
+  readonly design?: Design;
   readonly deadlines: Deadlines;
   readonly release: string;
   /** What the cases on it configured when it was started. */
@@ -105,6 +107,7 @@ export async function openSession(
     learnt: subject.limits?.minSegmentBytes ? { hasLargeSegments: true } : {},
     ...(subject.limits && { limits: subject.limits }),
     ...(subject.linksCarryMetadata && { linksCarryMetadata: true }),
+    design: designOf(subject),
     ...(subject.hiddenBrokers && { hiddenBrokers: subject.hiddenBrokers() }),
     ...(subject.remoteTier && { remoteTier: subject.remoteTier }),
   };

@@ -1,10 +1,12 @@
 /** The rounds of `situations/rounds` as models, so that they are saved, replayed and shrunk like other scenarios. */
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import { thresholds } from '../../driver/thresholds.ts';
-import { type Round, roundValues } from '../../situations/rounds/round.ts';
+import { boundaryNames } from '../../situations/rounds/boundary-table.ts';
+import { type Round, roundValues, simplestRound } from '../../situations/rounds/round.ts';
 import { Rounds } from '../../situations/rounds/rounds.ts';
+import { boundaryChoices, boundaryRoles } from '../../situations/rounds/sequence.ts';
 import { partitionApis } from '../../testkit/cluster/partition-requests.ts';
-import { type Field, oneOf } from '../scenarios/fields.ts';
+import { between, type Field, oneOf } from '../scenarios/fields.ts';
 import { type Model, type StepKinds, stepKind } from '../scenarios/model.ts';
 
 const fields = Object.fromEntries(
@@ -42,27 +44,41 @@ function modelOf(name: string, nodes: number, steps: StepKinds<Rounds>): Model<R
 }
 
 const round = { ...stepKind(1, fields, (rounds: Rounds, step) => rounds.play(step)), showsRequests: true };
+const boundaryFields = {
+  fault: oneOf(...boundaryNames),
+  at: oneOf(...boundaryRoles),
+  choice: between(0, boundaryChoices - 1),
+};
+const boundary = {
+  ...stepKind(1, boundaryFields, (rounds: Rounds, step) => rounds.playAtBoundary(step)),
+  showsRequests: true,
+};
 const { busy, hasBurst } = fields;
 
 export const faultRounds: readonly Model<Rounds>[] = [
-  modelOf('fault-rounds', 3, { round }),
-  modelOf('fault-rounds-on-five-brokers', 5, { round }),
+  modelOf('fault-rounds', 3, { round, boundary }),
+  modelOf('fault-rounds-on-five-brokers', 5, { round, boundary }),
   modelOf('fault-rounds-on-one-broker', 1, {
     kill: stepKind(1, { busy, hasBurst }, (rounds: Rounds, step) => rounds.restartAll(step)),
+    boundary,
   }),
 ];
 
 const how = oneOf('kill', 'pause');
-const simplest = Object.fromEntries(
-  Object.entries(roundValues).map(([name, [first]]) => [name, first]),
-) as Round;
 
 /** @deprecated It only replays the scenarios that `properties/majorities` has saved. */
 export const majorities: Model<Rounds> = modelOf('majorities', 3, {
   'leave-controller': stepKind(1, { how }, (rounds: Rounds, step) =>
-    rounds.play({ ...simplest, ...step, out: 'controller', aloneMs: 4_000, writes: 60, until: 'clients' }),
+    rounds.play({
+      ...simplestRound,
+      ...step,
+      out: 'controller',
+      aloneMs: 4_000,
+      writes: 60,
+      until: 'clients',
+    }),
   ),
   'leave-two': stepKind(1, { how, without: oneOf('controller', 'next', 'last') }, (rounds: Rounds, step) =>
-    rounds.play({ ...simplest, ...step, out: step.without, until: 'clients' }),
+    rounds.play({ ...simplestRound, ...step, out: step.without, until: 'clients' }),
   ),
 });

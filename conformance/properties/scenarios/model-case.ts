@@ -6,7 +6,7 @@
  */
 
 import type { CaseContext, CaseDefinition } from '../../case.ts';
-import { drawRounds } from '../../situations/rounds/round.ts';
+import { drawSequence } from '../../situations/rounds/sequence.ts';
 import { flushesOnRequest } from '../../testkit/records/flushing.ts';
 import { drawSteps } from './draw.ts';
 import { hasFaults, isKill, type Model, type Step, scenarioOf, stepsText, withCleanStop } from './model.ts';
@@ -139,12 +139,17 @@ async function playDrawn(context: CaseContext, model: Model, withFaults: boolean
   });
 }
 
-function roundsOf({ axis, client, random }: CaseContext, { faults, nodes = 1 }: Model): Step[] {
+function roundsOf(context: CaseContext, { faults, nodes = 1 }: Model): Step[] {
+  const { axis, client, random } = context;
   const [name, { fields }] = Object.entries(faults!.steps)[0]!;
-  const steps = drawRounds(random).map((round) => ({
-    do: name,
-    ...Object.fromEntries(Object.entries(round).filter(([field]) => field in fields)),
-  }));
+  const steps = drawSequence(context, nodes > 1, random).map((round) =>
+    'fault' in round
+      ? { do: 'boundary', ...round }
+      : {
+          do: name,
+          ...Object.fromEntries(Object.entries(round).filter(([field]) => field in fields)),
+        },
+  );
   if (axis.form === 'short') return steps.slice(0, roundsInShortForm);
   return client.clock === 'real' || axis.length === 'whole'
     ? steps

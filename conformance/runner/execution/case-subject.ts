@@ -5,6 +5,7 @@
  * Errors  after `close()` every operation throws `CaseEnded`, so that a case that exceeded its time limit cannot disturb the next one.
  */
 import { CaseEnded, type Ending } from '../../driver/endings.ts';
+import { type BoundaryFault, boundaryFaults } from '../../driver/subject/boundary-faults.ts';
 import type { Subject } from '../../driver/subject/operations.ts';
 
 const disturbances: readonly string[] = [
@@ -14,6 +15,7 @@ const disturbances: readonly string[] = [
   'link.set',
   'disk.fail',
   'remote.set',
+  'fault.begin',
 ];
 
 /** The subject of one case. */
@@ -54,6 +56,9 @@ export class CaseSubject {
         this.#undoneStop = { kind: 'inconclusive', cause: 'not-reached', reason: answer.error.message };
       // Also after a failed start: from now on it is the subject's fault that the node is down.
       if (operation === 'node.start' || operation === 'node.resume') this.#down.delete(node!);
+      // A fault at the disk freezes or ends the node at a moment of its own.
+      const begun = operation === 'fault.begin' && 'ok' in answer ? (args as BoundaryFault) : undefined;
+      if (begun && boundaryFaults[begun.kind].boundary === 'disk') this.#down.add(begun.node);
       return answer;
     };
     this.subject = {

@@ -64,6 +64,7 @@ export interface RunOutcome {
   readonly openWaits?: readonly OpenWait[];
   readonly leftOut?: LeftOut;
   readonly faults?: FaultsByKind;
+  readonly faultLimits?: readonly string[] | undefined;
   readonly clients?: readonly ClientCell[] | undefined;
 }
 
@@ -146,7 +147,7 @@ export class Run {
       const faults = faultsByKind(this.#record.controlCalls, subject);
       return {
         results,
-        ...(Object.values(faults).some(Boolean) && { faults }),
+        ...(Object.values(faults).some(Boolean) && { faults, faultLimits: subject.faultLimits }),
         leftovers: subject.discardsStorage || subject.openAnother ? [] : [...leftovers].sort(),
         ...(stoppedEarly === undefined ? {} : { stoppedEarly }),
         ...(notRun === undefined ? {} : { notRun }),

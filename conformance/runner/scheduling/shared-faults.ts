@@ -15,7 +15,13 @@ const repairs: Partial<Record<OperationName, OperationName>> = {
   'node.pause': 'node.resume',
   'disk.fail': 'disk.mend',
 };
-const lasting: readonly OperationName[] = ['node.wipe', 'node.isolate', 'link.set', 'remote.set'];
+const lasting: readonly OperationName[] = [
+  'node.wipe',
+  'node.isolate',
+  'link.set',
+  'remote.set',
+  'fault.begin',
+];
 const barriers: readonly string[] = [...Object.entries(repairs).flat(), ...lasting];
 
 /** An operation for which a case waits at the barrier. */

@@ -184,6 +184,7 @@ export class Progress {
   }
 
   async repair(): Promise<void> {
+    await this.#faults.endAtBoundaries();
     await this.#faults.cutOff([]);
     await this.bringBackExcept([]);
     await this.#session.within(Infinity, () => this.#faults.haveStarted);

@@ -38,18 +38,26 @@ export const roundValues = {
 export type Round = { readonly [Name in keyof typeof roundValues]: (typeof roundValues)[Name][number] };
 
 /** It limits the memory of the checker of acknowledged data. */
-const mostRounds = 100;
+export const mostRounds = 100;
 
-/** Draws each field without replacement, so that even a few rounds have most kinds of faults. */
-export function drawRounds(random: (bound: number) => number): Round[] {
+/** The round with the first value of each field: it kills the leader. */
+export const simplestRound = Object.fromEntries(
+  Object.entries(roundValues).map(([name, [first]]) => [name, first]),
+) as Round;
+
+/**
+ * Draws groups of rounds that must follow each other. It draws each field without replacement, so that even a
+ * few rounds have most kinds of faults.
+ */
+export function drawRoundGroups(random: (bound: number) => number): Round[][] {
   const fields = Object.entries(roundValues).map(([name, all]) => ({ name, all, left: [] as unknown[] }));
   const draw = ({ name, all, left }: (typeof fields)[number]): [string, unknown] => {
     if (left.length === 0) left.push(...all);
     return [name, left.splice(random(left.length), 1)[0]];
   };
-  return Array.from({ length: mostRounds }, () => Object.fromEntries(fields.map(draw)) as Round)
-    .flatMap((round) => withDependentRound(round, random))
-    .slice(0, mostRounds);
+  return Array.from({ length: mostRounds }, () => Object.fromEntries(fields.map(draw)) as Round).map(
+    (round) => withDependentRound(round, random),
+  );
 }
 
 /** A node that has recovered wrongly does no harm until the cluster depends on it, which independent draws seldom arrange. */

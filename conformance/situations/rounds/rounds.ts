@@ -10,10 +10,14 @@ import type { PartitionView } from '../../testkit/cluster/durable-topics.ts';
 import { followerFetchMs } from '../../testkit/cluster/held-followers.ts';
 import { type DelayOf, LastingFaults } from '../../testkit/cluster/lasting-faults.ts';
 import type { Judge } from '../workload/judge.ts';
+import { BoundaryRounds } from './boundary-rounds.ts';
+import { BoundarySteps } from './boundary-steps.ts';
+import type { Cast } from './boundary-table.ts';
 import { Clients } from './clients.ts';
 import { type Aftermath, faultTable, offeredRound, type Roles } from './faults.ts';
 import { Progress } from './progress.ts';
-import type { Round } from './round.ts';
+import { type Round, simplestRound } from './round.ts';
+import type { BoundaryRound } from './sequence.ts';
 import { RoundSession } from './session.ts';
 
 export class Rounds {
@@ -25,6 +29,7 @@ export class Rounds {
   readonly #session: RoundSession;
   readonly #clients: Clients;
   readonly #faults: LastingFaults;
+  readonly #boundaries: BoundaryRounds;
   #replicas: readonly number[] = [];
 
   /** `findings` counts those of the checker of acknowledged data. */
@@ -35,6 +40,9 @@ export class Rounds {
     this.#clients = new Clients(this.#session);
     this.#faults = new LastingFaults(judge, this.#session);
     this.progress = new Progress(this.#session, this.#clients, this.#faults, findings);
+    this.#boundaries = new BoundaryRounds(
+      new BoundarySteps(this.#session, this.#clients, this.#faults, this.progress),
+    );
   }
 
   /** Makes the first state of the clients. With `hasFailover`, single nodes can be left out. */
@@ -89,6 +97,25 @@ export class Rounds {
     await afterwards?.(this.#aftermath(roles, hasProgress));
     if (!hasProgress) await this.progress.repair();
     await this.progress.finishRound(round, roles.others);
+  }
+
+  /** Plays one round at a boundary of a node, or a plain kill if none is possible. */
+  async playAtBoundary({ fault, at, choice }: BoundaryRound): Promise<void> {
+    const plain: Round = { ...simplestRound, out: at, until: 'clients' };
+    const castFor = async (name: string): Promise<Cast> => {
+      const roles = await this.#rolesOf(plain);
+      this.onRound?.(name, roles);
+      return {
+        node: roles.out[0]!,
+        partners: roles.others.filter((_, position) => position % 2 === 0),
+        spares: roles.others.filter((_, position) => position % 2 === 1),
+        choice,
+        afterPowerLoss: (hasProgress) => faultTable.power.afterwards!(this.#aftermath(roles, hasProgress)),
+      };
+    };
+
+    if (await this.#boundaries.play(fault, castFor)) return;
+    await (this.#nodes.length > 1 ? this.play(plain) : this.restartAll(plain));
   }
 
   /** Reports the pending checks and stops the clients. It repairs no fault. */

@@ -24,6 +24,8 @@ export class RoundSession extends ConcurrentClient {
   readonly partition: Partition;
   /** Rises with each fault and each repair. */
   phase = 0;
+  /** The faults that make a disk or a service fail. While there is one, a node may answer with any error. */
+  storageFailures = 0;
   /** The comparisons of this round. They wait, because lost records would explain them. */
   readonly pending: Parameters<Judge['advise']>[] = [];
   /** By node, the error of its last response to Produce. */
@@ -94,7 +96,7 @@ export class RoundSession extends ConcurrentClient {
     const code = listed && firstErrorOf(response);
     if (api === 'Produce') this.#writeErrors.set(node, code);
     if (this.phase === 0) this.#usualErrors.add(`${api} ${code}`);
-    if (!code || this.#usualErrors.has(`${api} ${code}`)) return;
+    if (!code || this.storageFailures > 0 || this.#usualErrors.has(`${api} ${code}`)) return;
     const actual = errorName(Number(code)) ?? code;
     const isListed = [...listed, ...errorsOfLostState].includes(actual);
     const expected = isListed ? actual : 'an error after which clients go on';

@@ -36,6 +36,8 @@ export class Brokers extends FailoverClient {
   readonly durableTopics = new Set<string>();
   /** Metadata has not shown all replicas in sync, and the case has gone on. No failover is promised then, but no record may be lost. */
   hasIncompleteIsr = false;
+  /** Whether one replica is as durable as three, once the subject has stated or shown that. */
+  hasSharedStorage: boolean | undefined;
   readonly #cluster: Cluster;
   readonly #lost = new Set<number>();
   /** The broker that had each role when all brokers ran. */
@@ -51,6 +53,12 @@ export class Brokers extends FailoverClient {
     );
     super(client, { responseTimeoutMs: 6_000, recoveryTimeoutMs, intervalMs: 200 });
     this.#cluster = cluster;
+    this.hasSharedStorage = cluster.design.hasSharedStorage;
+  }
+
+  /** Whether the subject file allows only topics with one replica. */
+  get isLimitedToOneReplica(): boolean {
+    return this.#cluster.design.replicationFactor === 1;
   }
 
   get running(): number[] {

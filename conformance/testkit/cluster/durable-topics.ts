@@ -13,6 +13,7 @@ import { type Awaited, preparation, promised } from '../../driver/waits.ts';
 import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Brokers } from './brokers.ts';
 import { byName, topicNamed } from './metadata.ts';
+import { isServedByAll } from './shared-storage.ts';
 
 export const topicApis = { Metadata: 1, CreateTopics: 1 };
 
@@ -107,10 +108,17 @@ export const viewInSync = (brokers: Brokers, topic: string): Awaited => ({
 /** Waits until every broker says so: only then may the loss of one of them be expected to do no harm. */
 export async function untilInSync(brokers: Brokers, topic: string): Promise<View> {
   const views: View[] = [];
-  const isComplete = (view: View): boolean =>
-    isInSync(view) && brokers.running.every((id) => isListed(view, id));
+  const listsAll = (view: View): boolean => brokers.running.every((id) => isListed(view, id));
+  const isComplete = (view: View): boolean => isInSync(view) && listsAll(view);
+
   for (const node of brokers.running) {
     const read = async (): Promise<View | undefined> => await viewOf(brokers, topic, node);
+    if (brokers.lastReturn === 'resume')
+      await brokers.waitFor(
+        promised('GUA-008', `all brokers in the Metadata of broker ${node}`),
+        read,
+        listsAll,
+      );
     views.push(await brokers.waitForIsr(viewInSync(brokers, topic), read, isComplete, isLed));
   }
   return views[0]!;
@@ -167,8 +175,12 @@ export async function tryCreateTopic(brokers: Brokers, topic: NewTopic): Promise
   }
   if (errorCode === errorCodes.INVALID_REPLICATION_FACTOR && (await hasFencedBroker(brokers)))
     throw new CaseEnded({ kind: 'inconclusive', cause: 'no-topic', reason: notCreated(errorCode) });
-  if (errorCode === errorCodes.INVALID_REPLICATION_FACTOR || errorCode === errorCodes.INVALID_CONFIG)
-    untestable('declined', notCreated(errorCode));
+  if (errorCode === errorCodes.INVALID_REPLICATION_FACTOR)
+    untestable(
+      'declined',
+      `${notCreated(errorCode)}; if one replica survives its node, set topology.sharedStorage`,
+    );
+  if (errorCode === errorCodes.INVALID_CONFIG) untestable('declined', notCreated(errorCode));
   if (topic.replicationFactor >= 3) brokers.durableTopics.add(topic.name);
   return errorCode === errorCodes.TOPIC_ALREADY_EXISTS ? errorCodes.NONE : errorCode;
 }
@@ -179,11 +191,34 @@ export async function createTopic(brokers: Brokers, topic: NewTopic): Promise<vo
     throw new CaseEnded({ kind: 'inconclusive', cause: 'no-topic', reason: notCreated(errorCode) });
 }
 
+/** Sends CreateTopics, and returns its error code. On shared storage, one replica stands in for three refused ones. */
 export async function errorOfCreation(
   brokers: Brokers,
   topic: NewTopic,
   validateOnly: boolean,
 ): Promise<number> {
+  const create = (asked: NewTopic): Promise<number> => sendCreation(brokers, asked, validateOnly);
+  if (topic.replicationFactor !== 3) return await create(topic);
+
+  const refused = errorCodes.INVALID_REPLICATION_FACTOR;
+  const errorCode = brokers.isLimitedToOneReplica ? refused : await create(topic);
+  if (errorCode !== refused || !(await hasSharedStorage(brokers, `${topic.name}-probe`))) return errorCode;
+
+  const { 'min.insync.replicas': _, ...configs } = topic.configs ?? {};
+  return await create({ ...topic, replicationFactor: 1, configs });
+}
+
+/** Whether the subject states shared storage, or each of its brokers serves a new topic with one replica. */
+async function hasSharedStorage(brokers: Brokers, name: string): Promise<boolean> {
+  const canProbe = brokers.isWhole && brokers.running.length >= 3;
+  if (brokers.hasSharedStorage === undefined && canProbe && !(await hasFencedBroker(brokers))) {
+    const errorCode = await sendCreation(brokers, { name, partitions: 1, replicationFactor: 1 }, false);
+    brokers.hasSharedStorage = errorCode === errorCodes.NONE && (await isServedByAll(brokers, name));
+  }
+  return brokers.hasSharedStorage === true;
+}
+
+async function sendCreation(brokers: Brokers, topic: NewTopic, validateOnly: boolean): Promise<number> {
   const { name, partitions: numPartitions, replicationFactor } = topic;
   const configs = Object.entries(topic.configs ?? {}).map(([key, value]) => ({ name: key, value }));
   const topics = [{ name, numPartitions, replicationFactor, assignments: [], configs }];

@@ -5,6 +5,7 @@
  */
 import type { CaseContext } from '../../case.ts';
 import { CaseEnded, hasCause, OperationFailed } from '../../driver/endings.ts';
+import type { BoundaryFault } from '../../driver/subject/boundary-faults.ts';
 import type { Cluster } from '../../driver/subject/cluster.ts';
 import type { PowerLoss } from '../../driver/subject/operations.ts';
 import type { ConcurrentClient } from './concurrent-client.ts';
@@ -17,10 +18,13 @@ export class LastingFaults {
   readonly paused = new Set<number>();
   /** It can set single links. */
   hasLinks = false;
+  /** The faults because of which a node may exit or fail to start, such as the loss of a service. */
+  reasonsToExit = 0;
   readonly #context: Pick<CaseContext, 'offers' | 'leaveOut'>;
   readonly #cluster: Cluster;
   readonly #client: ConcurrentClient;
   readonly #delays = new Map<string, number>();
+  readonly #atBoundaries: BoundaryFault[] = [];
   #isolated: readonly number[] = [];
   #starts: (() => boolean)[] = [];
 
@@ -46,16 +50,17 @@ export class LastingFaults {
       this.hasLinks = await this.#isSupported('cut links', this.#cluster.mend(from!, to!));
   }
 
+  /** Ends the case if a node has ended by itself. One that had a reason to exit is started again. */
   async expectRunning(): Promise<void> {
     const { nodes, controllers, isAlive } = this.#cluster;
+    const ended: number[] = [];
     for (const node of this.haveStarted ? [...nodes, ...controllers] : [])
-      if (!this.stopped.has(node) && !this.paused.has(node) && !(await isAlive(node)))
-        throw new CaseEnded({
-          kind: 'gone',
-          how: 'crash',
-          node,
-          message: `node ${node} has ended by itself`,
-        });
+      if (!this.stopped.has(node) && !this.paused.has(node) && !(await isAlive(node))) ended.push(node);
+
+    const [node] = ended;
+    if (node !== undefined && this.reasonsToExit === 0)
+      throw new CaseEnded({ kind: 'gone', how: 'crash', node, message: `node ${node} has ended by itself` });
+    await Promise.all(ended.map((each) => this.#start(each)));
   }
 
   async stop(nodes: readonly number[], how: 'kill' | 'clean' = 'kill', powerLoss?: PowerLoss): Promise<void> {
@@ -63,6 +68,7 @@ export class LastingFaults {
       if (this.stopped.has(node)) return;
       this.stopped.add(node);
       if (this.paused.delete(node)) await this.#cluster.resume(node);
+      if (this.reasonsToExit > 0 && !(await this.#cluster.isAlive(node))) return;
       if (how === 'kill' || !(await this.#isSupported('clean stops', this.#cluster.stop(node, how))))
         await this.#cluster.stop(node, 'kill', powerLoss);
       await this.#client.disconnect(node);
@@ -92,15 +98,44 @@ export class LastingFaults {
 
   /** Resumes and starts all other nodes. It does not wait for a start, which may need a node that is still away. */
   async bringBackExcept(away: readonly number[]): Promise<void> {
-    const { nodes, controllers, resume, start } = this.#cluster;
+    const { nodes, controllers, resume } = this.#cluster;
     for (const node of this.paused) if (!away.includes(node) && this.paused.delete(node)) await resume(node);
     const groups = [controllers, nodes].map((group) =>
       group.filter((node) => !away.includes(node) && this.stopped.delete(node)),
     );
     const startAll = async (): Promise<void> => {
-      for (const group of groups) await Promise.all(group.map((node) => start(node).catch(asCrash)));
+      for (const group of groups) await Promise.all(group.map((node) => this.#start(node)));
     };
     this.#starts.push(this.#client.spawn(startAll));
+  }
+
+  /** Begins faults at the boundaries of nodes. If the subject refuses all of them, it throws the last refusal. */
+  async beginAtBoundaries(faults: readonly BoundaryFault[]): Promise<void> {
+    let refusal: unknown;
+    for (const fault of faults) {
+      try {
+        await this.#cluster.beginFault(fault);
+        this.#atBoundaries.push(fault);
+      } catch (error) {
+        if (!hasCause(error, 'capability')) throw error;
+        refusal = error;
+      }
+    }
+
+    if (this.#atBoundaries.length === 0) throw refusal;
+  }
+
+  async endAtBoundaries(): Promise<void> {
+    for (const fault of this.#atBoundaries.splice(0)) await this.#cluster.endFault(fault);
+  }
+
+  async #start(node: number): Promise<void> {
+    await this.#cluster.start(node).catch((error: unknown) => {
+      if (!(error instanceof OperationFailed) || error.error.code !== 'START_REFUSED') throw error;
+      if (this.reasonsToExit > 0) return;
+      const message = `a node did not start again: ${error.error.message}`;
+      throw new CaseEnded({ kind: 'gone', how: 'crash', message });
+    });
   }
 
   /** New cuts come first, so that the cluster is not whole in between. */
@@ -133,10 +168,4 @@ export class LastingFaults {
       return false;
     }
   }
-}
-
-function asCrash(error: unknown): never {
-  if (!(error instanceof OperationFailed) || error.error.code !== 'START_REFUSED') throw error;
-  const message = `a node did not start again: ${error.error.message}`;
-  throw new CaseEnded({ kind: 'gone', how: 'crash', message });
 }

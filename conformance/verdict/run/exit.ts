@@ -38,6 +38,8 @@ export function exitOf(run: RunFacts, features: readonly FeatureResult[], demand
   const unproven = header && leftOut?.cases.find((id) => provesClaim(id, header.subject.claims));
   const [wait] = leftOut?.openWaits ?? [];
   const unread = cases.find((each) => hasFailed(each) && each.claimedNotExercised && each.whyUnread);
+  const isSkippedFailover = ({ caseId, verdict }: CaseResult): boolean =>
+    caseId === 'guarantees/killed-leader' && verdict === 'untestable';
   const wantsRealClients = header?.invocation?.argv?.includes('--real-clients');
 
   // The first row with a reason decides.
@@ -66,7 +68,8 @@ export function exitOf(run: RunFacts, features: readonly FeatureResult[], demand
     [
       2,
       leftOut?.requirements.includes('GUA-013') &&
-        `${leftOut.reason} ended before any test of a failover had finished`,
+        (tests('could not test a failover', isSkippedFailover) ??
+          `${leftOut.reason} ended before any test of a failover had finished`),
     ],
     [
       2,

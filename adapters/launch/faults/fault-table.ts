@@ -1,0 +1,169 @@
+/**
+ * The table of the faults at the boundaries of started nodes, and the operations `fault.*` that use it.
+ *
+ * Errors  `Unsupported` for a fault that the subject file does not offer, or whose boundary the node does not use.
+ */
+import {
+  type BoundaryFault,
+  type BoundaryKind,
+  boundaryFaults,
+  type OfferedFault,
+} from '../../../conformance/driver/subject/boundary-faults.ts';
+import type { Links, Stream } from '../../common/links.ts';
+import { type Handlers, Unsupported } from '../../common/subject.ts';
+import type { ClusterMember } from '../cluster-member.ts';
+import type { Control, LaunchOptions } from '../launch-options.ts';
+import type { LaunchedCluster } from '../launched-cluster.ts';
+import { nonEmptyFilesBelow } from '../unsynced-data.ts';
+import type { ActiveFault } from './active-fault.ts';
+import {
+  holdServiceLink,
+  holdStreams,
+  loseResponses,
+  silenceConnections,
+  streamsFrom,
+} from './connection-faults.ts';
+import { freezeAtFileEvent } from './file-events.ts';
+import { tearAppend } from './torn-append.ts';
+
+interface Target extends BoundaryFault {
+  readonly cluster: LaunchedCluster;
+  readonly member: ClusterMember;
+}
+
+interface Mechanism {
+  /** The value under `control` that offers it. For a fault of a service itself, that is the service's list. */
+  readonly offeredBy: Control;
+  begin(target: Target): ActiveFault | Promise<ActiveFault>;
+}
+
+/** A held connection is one of so many that the node has used last. The others may be idle. */
+const busyStreams = 3;
+
+function peerStreams({ cluster: { links }, member }: Target): Stream[] {
+  const streams = links ? streamsFrom(links, member.plan.nodeId) : [];
+  if (streams.length > 0) return streams;
+  throw new Unsupported('fault', 'the node has no connection with another node through the proxies');
+}
+
+const atServiceLink = (begin: (links: Links, node: number, choice: number) => ActiveFault): Mechanism => ({
+  offeredBy: 'partition',
+  begin({ cluster, member, service, choice }) {
+    const links = cluster.serviceLinks.get(service!);
+    if (links && links.whyIneffective() === undefined) return begin(links, member.plan.nodeId, choice);
+    throw new Unsupported('fault', `no node has connected to the service ${service} through the proxies`);
+  },
+});
+
+async function requireFiles({ plan }: ClusterMember): Promise<void> {
+  if ((await nonEmptyFilesBelow(plan.dataDir)).length === 0)
+    throw new Unsupported('fault', 'the node has no files in KTCK_DATA_DIR');
+}
+
+const mechanisms: Readonly<Partial<Record<BoundaryKind, Mechanism>>> = {
+  'held-connection': {
+    offeredBy: 'partition',
+    begin(target) {
+      const streams = peerStreams(target).slice(0, busyStreams);
+      return holdStreams([streams[target.choice % streams.length]!]);
+    },
+  },
+  'held-direction': { offeredBy: 'partition', begin: (target) => holdStreams(peerStreams(target)) },
+
+  'lost-responses': atServiceLink(loseResponses),
+  'silent-connections': atServiceLink(silenceConnections),
+  'held-bytes': atServiceLink(holdServiceLink),
+
+  'service-pause': {
+    offeredBy: 'pause',
+    async begin({ cluster: { backing }, service }) {
+      const paused = backing.services.get(service!)!;
+      await paused.pause();
+      return { end: () => paused.resume().then(() => 'it is resumed') };
+    },
+  },
+  'service-kill': {
+    offeredBy: 'kill',
+    async begin({ cluster: { backing }, service }) {
+      const killed = backing.services.get(service!)!;
+      await killed.stop('kill');
+      return { end: () => backing.start(killed).then(() => 'it is started') };
+    },
+  },
+
+  'file-event': {
+    offeredBy: 'kill',
+    async begin({ cluster, member }) {
+      await requireFiles(member);
+      return await freezeAtFileEvent(member, cluster.struckFileKinds);
+    },
+  },
+  'torn-append': {
+    offeredBy: 'powerLoss',
+    async begin({ cluster, member, node, choice }) {
+      await requireFiles(member);
+      const tear = tearAppend(member, choice);
+      member.hasFailingWrites = true;
+
+      const end = async (): Promise<string | undefined> => {
+        const effect = await tear.end();
+        // A case that ends early has not killed the node.
+        if (member.hasFailingWrites) await member.stop('kill').then(() => cluster.startNode(node));
+        return effect;
+      };
+      return { ...tear, end };
+    },
+  },
+};
+
+/** Lists the faults that a subject file offers. */
+export function offeredFaults(options: LaunchOptions): OfferedFault[] {
+  const { control, services = {} } = options;
+  const names = Object.keys(services);
+
+  return (Object.keys(mechanisms) as BoundaryKind[]).flatMap((kind): OfferedFault[] => {
+    const { offeredBy } = mechanisms[kind]!;
+    const { boundary } = boundaryFaults[kind];
+    const atServices = names.map((service) => ({ kind, service }));
+
+    if (boundary === 'service')
+      return atServices.filter(({ service }) => services[service]!.control?.includes(offeredBy));
+    if (!control.includes(offeredBy)) return [];
+    if (boundary === 'service link') return atServices;
+    return boundary === 'disk' && 'commands' in options ? [] : [{ kind }];
+  });
+}
+
+const keyOf = ({ kind, node, service }: BoundaryFault): string => `${kind} ${node} ${service}`;
+
+export const faultHandlers = (
+  offered: readonly OfferedFault[],
+  current: () => LaunchedCluster,
+): Handlers => ({
+  'fault.begin': async (fault) => {
+    if (!offered.some(({ kind, service }) => kind === fault.kind && service === fault.service))
+      throw new Unsupported('fault', `the subject file does not offer ${fault.kind}`);
+
+    const cluster = current();
+    const active = await mechanisms[fault.kind]!.begin({
+      ...fault,
+      cluster,
+      member: cluster.member(fault.node),
+    });
+    cluster.activeFaults.set(keyOf(fault), active);
+    return {};
+  },
+
+  'fault.poll': async (fault) => ({
+    hasStruck: (await current().activeFaults.get(keyOf(fault))?.hasStruck?.()) ?? true,
+  }),
+
+  'fault.end': async (fault) => {
+    const { activeFaults } = current();
+    const active = activeFaults.get(keyOf(fault));
+    activeFaults.delete(keyOf(fault));
+
+    const effect = await active?.end();
+    return effect === undefined ? {} : { effect };
+  },
+});

@@ -1,0 +1,53 @@
+/**
+ * Freezes a node between two steps of its work on files, so that a kill meets that moment.
+ *
+ * Errors  `Unsupported` if the system cannot watch the directory.
+ */
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
+import { Unsupported } from '../../common/subject.ts';
+import type { ClusterMember } from '../cluster-member.ts';
+import type { ActiveFault } from './active-fault.ts';
+import type { FileEvent, WatchOrder } from './file-watcher.ts';
+
+const watcherFile = import.meta.url.endsWith('.ts') ? './file-watcher.ts' : './file-watcher.js';
+
+/**
+ * Freezes the node at its next file event whose kind is not in `struckKinds`, and adds that kind. If no such
+ * event comes, it empties the set: the signal races with the node, so each kind is worth another attempt.
+ */
+export async function freezeAtFileEvent(
+  { node, plan }: Pick<ClusterMember, 'node' | 'plan'>,
+  struckKinds: Set<string>,
+): Promise<ActiveFault> {
+  const workerData: WatchOrder = {
+    directory: plan.dataDir,
+    processGroup: node.pid!,
+    ignoredKinds: [...struckKinds],
+  };
+  const watcher = new Worker(new URL(watcherFile, import.meta.url), { workerData });
+  let struck: FileEvent | undefined;
+  watcher.on('message', (event: FileEvent | undefined) => {
+    struck = event;
+  });
+
+  await once(watcher, 'message').catch((error: Error) => {
+    throw new Unsupported('fault', `KTCK_DATA_DIR cannot be watched (${error.message})`);
+  });
+  // A later error leaves the fault without effect.
+  watcher.on('error', () => undefined).unref();
+
+  return {
+    hasStruck: async () => struck !== undefined,
+    abandon: () => watcher.terminate(),
+
+    async end() {
+      await watcher.terminate();
+      await node.resume();
+
+      if (struck) struckKinds.add(struck.kind);
+      else struckKinds.clear();
+      return struck && `it was frozen when ${struck.text}`;
+    },
+  };
+}

@@ -1,0 +1,107 @@
+/**
+ * Shows nodes that clients see as one broker to the cases as one broker.
+ *
+ * Shape   like a load balancer, it opens all connections at one node until a fault takes that node away. A fault
+ *         of the broker hits all nodes. No response is changed.
+ */
+import {
+  type BoundaryFault,
+  boundaryFaults,
+  type OfferedFault,
+} from '../../conformance/driver/subject/boundary-faults.ts';
+import type {
+  Answer,
+  Capability,
+  OperationName,
+  Subject,
+} from '../../conformance/driver/subject/operations.ts';
+import type { LaunchedCluster } from './launched-cluster.ts';
+
+type AnyAnswer = Answer<OperationName>;
+
+/** They need brokers that a case can tell apart. */
+const ofSingleNodes: readonly Capability[] = ['links', 'isolate', 'wipe', 'powerLoss', 'disk'];
+
+const isSuccess = (answer: AnyAnswer): boolean =>
+  'ok' in answer && !('alive' in answer.ok && !answer.ok.alive);
+
+class OneAddress {
+  readonly #subject: Subject;
+  readonly #cluster: () => LaunchedCluster;
+  /** The position of the node that gets new connections. */
+  #serving = 0;
+  /** The node that a fault has killed or paused. */
+  #away: number | undefined;
+
+  constructor(subject: Subject, cluster: () => LaunchedCluster) {
+    this.#subject = subject;
+    this.#cluster = cluster;
+  }
+
+  get #nodes(): number[] {
+    return this.#cluster().brokers.map(({ id }) => id);
+  }
+
+  async call(operation: OperationName, args: Partial<BoundaryFault>): Promise<AnyAnswer> {
+    const callAt = (node: number): Promise<AnyAnswer> =>
+      this.#subject.call(operation, { ...args, node } as never);
+
+    if (args.node === undefined) {
+      const answer = await this.#subject.call(operation, args as never);
+      return operation === 'cluster.start' && 'ok' in answer ? this.#showNewCluster() : answer;
+    }
+    if (args.kind && boundaryFaults[args.kind].boundary === 'address') {
+      const isKill = args.kind === 'hidden-kill';
+      if (operation === 'fault.begin') return await this.#takeAway(isKill);
+      if (operation === 'fault.end') return await this.#bringBack(isKill);
+    }
+    if (!operation.startsWith('node.')) return await callAt(this.#nodes[this.#serving]!);
+
+    const answers = await Promise.all(this.#nodes.filter((node) => node !== this.#away).map(callAt));
+    const success = operation === 'node.start' ? { ok: { node: this.#cluster().shownBroker! } } : answers[0]!;
+    return answers.find((answer) => !isSuccess(answer)) ?? success;
+  }
+
+  #showNewCluster(): AnyAnswer {
+    this.#serving = 0;
+    this.#away = undefined;
+    return { ok: { nodes: [this.#cluster().shownBroker!] } };
+  }
+
+  /** Kills or pauses the node that has the connections, and gives new ones to the next node. */
+  async #takeAway(isKill: boolean): Promise<AnyAnswer> {
+    const node = this.#nodes[this.#serving]!;
+    this.#away = node;
+    this.#serving = (this.#serving + 1) % this.#nodes.length;
+
+    const answer = await (isKill
+      ? this.#subject.call('node.stop', { node, how: 'kill' })
+      : this.#subject.call('node.pause', { node }));
+    return 'ok' in answer ? { ok: {} } : answer;
+  }
+
+  async #bringBack(isKill: boolean): Promise<AnyAnswer> {
+    const node = this.#away;
+    if (node === undefined) return { ok: {} };
+
+    const answer = await this.#subject.call(isKill ? 'node.start' : 'node.resume', { node });
+    this.#away = undefined;
+    return 'ok' in answer ? { ok: { effect: `the node with KTCK_NODE_ID ${node} is back` } } : answer;
+  }
+}
+
+export function behindOneAddress(subject: Subject, cluster: () => LaunchedCluster): Subject {
+  const address = new OneAddress(subject, cluster);
+  const { capabilities, offeredFaults = [] } = subject;
+  const faults: OfferedFault[] = offeredFaults.filter(({ service }) => service !== undefined);
+  if (capabilities.has('crash')) faults.push({ kind: 'hidden-kill' });
+  if (capabilities.has('pause')) faults.push({ kind: 'hidden-pause' });
+
+  return {
+    ...subject,
+    capabilities: new Set([...capabilities].filter((each) => !ofSingleNodes.includes(each))),
+    mostBrokers: 1,
+    offeredFaults: faults,
+    call: ((operation, args) => address.call(operation, args as Partial<BoundaryFault>)) as Subject['call'],
+  };
+}

@@ -1,0 +1,55 @@
+/** The faults at the boundaries of a node: its connections, services and disk. They know no protocol or format. */
+
+/** By kind: its boundary, its name in a summary, and what a timeline says about the node or the service. */
+export const boundaryFaults = {
+  'held-connection': {
+    boundary: 'peer',
+    name: 'held connection',
+    text: 'has its bytes held back on one connection with another node',
+  },
+  'held-direction': {
+    boundary: 'peer',
+    name: 'held direction',
+    text: 'has its bytes held back on all open connections with other nodes',
+  },
+  'lost-responses': { boundary: 'service link', name: 'lost response', text: 'loses some responses of' },
+  'silent-connections': {
+    boundary: 'service link',
+    name: 'silent connection',
+    text: 'has only silence on its open connections to',
+  },
+  'held-bytes': { boundary: 'service link', name: 'held service link', text: 'is cut off from' },
+  'service-pause': { boundary: 'service', name: 'service pause', text: 'is paused' },
+  'service-kill': { boundary: 'service', name: 'service kill', text: 'is killed' },
+  'file-event': {
+    boundary: 'disk',
+    name: 'kill at a file',
+    text: 'will be frozen when it creates, renames or deletes a file',
+  },
+  'torn-append': { boundary: 'disk', name: 'torn append', text: 'will have an append torn' },
+  'hidden-kill': {
+    boundary: 'address',
+    name: 'kill behind the address',
+    text: 'has one of its nodes killed',
+  },
+  'hidden-pause': {
+    boundary: 'address',
+    name: 'pause behind the address',
+    text: 'has one of its nodes paused',
+  },
+} as const;
+
+export type BoundaryKind = keyof typeof boundaryFaults;
+
+/** A fault that a subject offers. A fault of services is offered once for each service. */
+export interface OfferedFault {
+  readonly kind: BoundaryKind;
+  readonly service?: string;
+}
+
+/** A fault at one node. A pause or kill of a service affects all nodes. */
+export interface BoundaryFault extends OfferedFault {
+  readonly node: number;
+  /** Any natural number. It selects the connection, the responses, or the length of a torn append. */
+  readonly choice: number;
+}

@@ -1,0 +1,19 @@
+/** What a subject states about its design, as far as that decides which faults it gets and must survive. */
+import type { OfferedFault } from './boundary-faults.ts';
+import type { Subject } from './operations.ts';
+
+export interface Design {
+  readonly offeredFaults: readonly OfferedFault[];
+  /** `undefined` if the subject does not say it, and its nodes may be without state. */
+  readonly hasSharedStorage: boolean | undefined;
+  /** The only replication factor that topics may have, if the subject states one. */
+  readonly replicationFactor: number | undefined;
+  readonly survivesWipedVoter: boolean;
+}
+
+export const designOf = (subject: Subject): Design => ({
+  offeredFaults: subject.offeredFaults ?? [],
+  hasSharedStorage: subject.hasSharedStorage ?? (subject.linksCarryMetadata ? false : undefined),
+  replicationFactor: subject.limits?.replicationFactor,
+  survivesWipedVoter: subject.survivesWipedVoter === true,
+});

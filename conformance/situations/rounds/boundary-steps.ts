@@ -1,0 +1,163 @@
+/**
+ * The steps from which the entries of boundary-table.ts are made.
+ *
+ * Units   milliseconds.
+ */
+import type { BoundaryFault, BoundaryKind } from '../../driver/subject/boundary-faults.ts';
+import type { Cluster } from '../../driver/subject/cluster.ts';
+import type { PowerLoss } from '../../driver/subject/operations.ts';
+import { promised } from '../../driver/waits.ts';
+import type { LastingFaults } from '../../testkit/cluster/lasting-faults.ts';
+import type { Clients } from './clients.ts';
+import type { Progress } from './progress.ts';
+import type { RoundSession } from './session.ts';
+
+/** The repair must come before the start of a node times out. */
+const startMs = 20_000;
+/** How long a fault at the disk waits for its moment, unless the subject states the size of a burst. */
+const [strikeMs, statedStrikeMs] = [6_000, 60_000];
+
+interface Strike {
+  readonly load: 'requests' | 'burst';
+  readonly powerLoss?: PowerLoss;
+}
+
+export class BoundarySteps {
+  readonly cluster: Cluster;
+  readonly session: RoundSession;
+  readonly clients: Clients;
+  readonly faults: LastingFaults;
+  readonly progress: Progress;
+
+  constructor(session: RoundSession, clients: Clients, faults: LastingFaults, progress: Progress) {
+    this.cluster = session.judge.cluster;
+    this.session = session;
+    this.clients = clients;
+    this.faults = faults;
+    this.progress = progress;
+  }
+
+  /** The services for which the subject offers this fault. */
+  servicesFor(wanted: BoundaryKind): string[] {
+    return this.cluster.design.offeredFaults.flatMap(
+      ({ kind, service }) => (kind === wanted && service) || [],
+    );
+  }
+
+  /** Ends all faults of nodes and links, and requires a write and that every node lists all brokers. */
+  async settle(): Promise<void> {
+    await this.progress.repair();
+    const { nodes } = this.cluster;
+    if (nodes.length === 1) return;
+
+    for (const asked of nodes) {
+      let seen: string | undefined;
+      const listsAll = this.session.repeat(async () => {
+        const listed = await this.listedAt(asked);
+        seen = listed && `it lists the brokers ${listed.join(', ')}`;
+        return nodes.every((node) => listed?.includes(node));
+      });
+      const awaited = promised(
+        'GUA-008',
+        `all brokers in the Metadata of node ${asked} after all faults have ended`,
+      );
+      await this.progress.require(awaited, listsAll, { seen: () => seen });
+    }
+  }
+
+  /** The brokers in the Metadata of a node, if it answers. */
+  async listedAt(node: number): Promise<number[] | undefined> {
+    return (await this.clients.topics.describe(node))?.brokers.map(({ nodeId }) => nodeId);
+  }
+
+  /**
+   * Kills `restarted` and `away`, and starts all nodes but those that are away. Returns whether they
+   * acknowledge a write in about the time of a failover, which no design has to.
+   */
+  async serveWithout(away: readonly number[], restarted: readonly number[] = []): Promise<boolean> {
+    const { session, faults, progress, clients } = this;
+    await faults.expectRunning();
+    session.phase++;
+    await faults.stop([...away.filter((node) => !faults.paused.has(node)), ...restarted]);
+    await progress.bringBackExcept(away);
+
+    const hasStarted = await session.within(startMs, () => faults.haveStarted);
+    const serves =
+      hasStarted && (await session.within(progress.patienceMs, () => clients.writer !== undefined));
+    if (serves) progress.leader = clients.writer!;
+    return serves;
+  }
+
+  /**
+   * Restarts the node while `away` are down, so that the cluster depends on it, and compares the state. If the
+   * cluster does not serve in this way, it is repaired first, and the result is false.
+   */
+  async dependOn(node: number, away: readonly number[]): Promise<boolean> {
+    if (this.progress.hasWrongData) return false;
+    const serves = await this.serveWithout(away, [node]);
+    if (!serves) await this.progress.repair();
+    await this.compare();
+    return serves;
+  }
+
+  /** Lets the clients work, and compares the state at each running node. */
+  async compare(): Promise<void> {
+    const running = this.cluster.nodes.filter((node) => !this.faults.stopped.has(node));
+    await this.progress.finishRound({ until: 'clients', hasBurst: false }, running);
+  }
+
+  /** Runs the action while all clients send requests, and each node gets writes. */
+  async underLoad(action: () => Promise<unknown>): Promise<void> {
+    const { session, clients, progress } = this;
+    let isActing = true;
+    for (const node of this.cluster.nodes)
+      session.repeat(async () => !isActing || void (await clients.records.write(node)));
+
+    await clients.during('requests', progress.leader, action).finally(() => {
+      isActing = false;
+    });
+  }
+
+  /** Runs the action during the faults. A repair ends them earlier. */
+  async withFaults(faults: readonly BoundaryFault[], action: () => Promise<unknown>): Promise<void> {
+    await this.faults.beginAtBoundaries(faults);
+    await action();
+    await this.faults.endAtBoundaries();
+  }
+
+  /**
+   * Runs an action that makes storage fail. Meanwhile, and for the time of a failover afterwards, a node may
+   * answer with any error. After the failure of a service it may also exit, and is then started again.
+   */
+  async withFailingStorage(storage: 'disk' | 'service', action: () => Promise<unknown>): Promise<void> {
+    const { session, faults } = this;
+    const count = (change: number): void => {
+      session.storageFailures += change;
+      if (storage === 'service') faults.reasonsToExit += change;
+    };
+
+    count(1);
+    await action().finally(() => {
+      const lingerMs = storage === 'service' ? session.partition.brokers.failoverMs : 0;
+      session.spawn(() => session.within(lingerMs, () => false).then(() => count(-1)));
+    });
+  }
+
+  /** Kills a node at the moment of a fault at its disk, or after a time. Returns whether the moment has come. */
+  async killAt(fault: BoundaryFault, { load, powerLoss }: Strike): Promise<boolean> {
+    const { cluster, session, faults, clients, progress } = this;
+    const timeoutMs = load === 'burst' && cluster.burst ? statedStrikeMs : strikeMs;
+    const limits = { intervalMs: 5 * session.intervalMs, pause: session.sleep };
+    let hasStruck = false;
+
+    await this.withFaults([fault], async () => {
+      if (faults.paused.delete(fault.node)) await cluster.resume(fault.node);
+      hasStruck = await clients.during(load, progress.leader, () =>
+        session.judge.client.within(timeoutMs, () => cluster.hasStruck(fault), Boolean, limits),
+      );
+      session.phase++;
+      await faults.stop([fault.node], 'kill', powerLoss);
+    });
+    return hasStruck;
+  }
+}
