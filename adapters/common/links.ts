@@ -185,7 +185,10 @@ export class Links {
   #recorded: LinkFrame[] | undefined;
   #recordedFromMs = 0;
 
-  /** With `any protocol` the bytes need not be Kafka's frames, and nothing can be recorded. */
+  /**
+   * Creates the links, without a proxy yet. With `any protocol` the bytes need not be Kafka's frames, and
+   * nothing can be recorded.
+   */
   constructor(protocol: 'kafka' | 'any protocol' = 'kafka') {
     this.#isKafka = protocol === 'kafka';
   }
@@ -227,7 +230,10 @@ export class Links {
     return (server.address() as { port: number }).port;
   }
 
-  /** Sets one direction. */
+  /**
+   * Cuts, delays or restores the direction from one node to another. With `apiKey` a cut holds back only the
+   * responses of that API.
+   */
   set(
     from: number,
     to: number,
@@ -246,16 +252,19 @@ export class Links {
     for (const link of this.#links.values()) link.set(false, 0);
   }
 
+  /** Closes all proxies and their connections. */
   close(): void {
     for (const server of this.#servers.splice(0)) server.close();
     for (const socket of this.#sockets) socket.destroy();
   }
 
+  /** Adds a frame to the recording, if one has begun. */
   #record(origin: Omit<LinkFrame, 'atMs' | 'frame'>, frame: Buffer): void {
     const atMs = performance.now() - this.#recordedFromMs;
     this.#recorded?.push({ ...origin, atMs, frame: frame.toString('base64') });
   }
 
+  /** The state of one direction, which is created on first use. */
   #link(from: number, to: number): Link {
     const key = `${from}→${to}`;
     const link = this.#links.get(key) ?? new Link();
@@ -263,6 +272,7 @@ export class Links {
     return link;
   }
 
+  /** Tracks a socket until it closes, so that `close` can destroy it. */
   #keep(socket: Socket): void {
     this.#sockets.add(socket);
     socket.on('close', () => this.#sockets.delete(socket));
@@ -295,7 +305,10 @@ export class Links {
     socket.on('data', take).on('end', ended);
   }
 
-  /** Returns the stream from the sender to the node. */
+  /**
+   * Connects an accepted socket to its node, and forwards both directions over their links. Returns the
+   * stream from the sender to the node.
+   */
   #join(named: number | undefined, node: number, port: number, socket: Socket): Stream {
     const connection = ++this.#connections;
     const behind = new Socket({ allowHalfOpen: true });

@@ -61,10 +61,12 @@ export class Brokers extends FailoverClient {
     return this.#cluster.design.replicationFactor === 1;
   }
 
+  /** The brokers that this object has not stopped, paused or isolated, or has brought back. */
   get running(): number[] {
     return this.#cluster.nodes.filter((node) => !this.#lost.has(node));
   }
 
+  /** Whether no node is stopped, paused or isolated. */
   get isWhole(): boolean {
     return this.#lost.size === 0;
   }
@@ -79,10 +81,12 @@ export class Brokers extends FailoverClient {
     return this.#cluster.waits.failoverMs ?? thresholds.failoverMs;
   }
 
+  /** The running brokers except this one. */
   others(node: number): number[] {
     return this.running.filter((other) => other !== node);
   }
 
+  /** Ends the nodes at once, without a clean shutdown. */
   async kill(...nodes: readonly number[]): Promise<void> {
     await this.#lose(nodes, async (node) => await this.#cluster.stop(node, 'kill'));
   }
@@ -92,6 +96,7 @@ export class Brokers extends FailoverClient {
     await this.#lose(nodes, async (node) => await this.#cluster.stop(node, 'kill', how));
   }
 
+  /** Shuts the nodes down cleanly. */
   async stop(...nodes: readonly number[]): Promise<void> {
     await this.#lose(nodes, async (node) => await this.#cluster.stop(node, 'clean'));
   }
@@ -101,21 +106,27 @@ export class Brokers extends FailoverClient {
     await this.#lose(nodes, async (node) => await this.#cluster.isolate(node));
   }
 
+  /** Freezes the nodes until `resume`. */
   async pause(...nodes: readonly number[]): Promise<void> {
     await this.#lose(nodes, async (node) => await this.#cluster.pause(node));
   }
 
-  /** All at once: where brokers are also controllers, none of them serves before a majority runs. */
+  /**
+   * Starts stopped nodes, all at once: where brokers are also controllers, none of them serves before a
+   * majority runs.
+   */
   async start(...nodes: readonly number[]): Promise<void> {
     await this.#regain(nodes, async (node) => await this.#cluster.start(node));
     this.#lastReturn = 'start';
   }
 
+  /** Lets paused nodes continue. */
   async resume(...nodes: readonly number[]): Promise<void> {
     await this.#regain(nodes, async (node) => await this.#cluster.resume(node));
     this.#lastReturn = 'resume';
   }
 
+  /** Reconnects isolated nodes to the others. */
   async rejoin(...nodes: readonly number[]): Promise<void> {
     await this.#regain(nodes, async (node) => await this.#cluster.rejoin(node));
     this.#lastReturn = 'resume';
@@ -145,7 +156,10 @@ export class Brokers extends FailoverClient {
     return value;
   }
 
-  /** Like `eventually`, for a check of a failover that is promised only with replicas in sync. */
+  /**
+   * Repeats `read` until it has a value, like `eventually`, for a check of a failover. If the replicas were
+   * not in sync, no failover is promised, and the wait is only a preparation.
+   */
   async afterFailover<Value>(read: () => Promise<Value | undefined>): Promise<Value | undefined> {
     return await (this.hasIncompleteIsr
       ? this.waitFor(preparation('a failover'), read)
@@ -157,7 +171,10 @@ export class Brokers extends FailoverClient {
     if (this.#lost.size === 0) this.#holders.set(role, this.hasIncompleteIsr ? undefined : node);
   }
 
-  /** A failover is promised if the holder of the role is the only lost broker, and its replicas were in sync. */
+  /**
+   * Describes the wait for a failover of this role. The requirement promises it if the holder is the only
+   * lost broker, and its replicas were in sync. Otherwise the wait is a preparation.
+   */
   failoverOf(role: string, requirement: RequirementId, what: string): Awaited {
     const holder = this.#holders.get(role);
     const isPromised = holder !== undefined && this.#lost.size === 1 && this.#lost.has(holder);
@@ -166,13 +183,19 @@ export class Brokers extends FailoverClient {
       : preparation(what);
   }
 
-  /** The holder of a role must go on if it is in sync with all brokers, and one other is lost. */
+  /**
+   * Whether the holder of a role must keep serving: it was in sync with all brokers, and exactly one other is
+   * lost.
+   */
   survives(role: string): boolean {
     const holder = this.#holders.get(role);
     return holder !== undefined && this.#lost.size === 1 && !this.#lost.has(holder);
   }
 
-  /** Changes of topics are promised while one of three or more brokers, or controllers, is lost. */
+  /**
+   * Describes the wait for a change of topics. GUA-061 promises it while one of three or more brokers, or
+   * controllers, is lost. Otherwise the wait is a preparation.
+   */
   topicChange(what: string): Awaited {
     const { nodes, controllers } = this.#cluster;
     const peers = this.running.length < nodes.length ? nodes : controllers;
@@ -180,7 +203,10 @@ export class Brokers extends FailoverClient {
     return isPromised ? promised('GUA-061', `${what} while one node is lost`) : preparation(what);
   }
 
-  /** Connections that the broker has accepted, so that it finds their requests at once after a pause. */
+  /**
+   * Opens connections and completes a request on each, so that the broker finds their next requests at once
+   * after a pause.
+   */
   async acceptedConnections(node: number, count: number): Promise<Connection[]> {
     const connections: Connection[] = [];
     while (connections.length < count) {
@@ -191,11 +217,15 @@ export class Brokers extends FailoverClient {
     return connections;
   }
 
+  /** Marks the nodes as lost, and applies the fault to all at once. */
   async #lose(nodes: readonly number[], fault: (node: number) => Promise<unknown>): Promise<void> {
     for (const node of nodes) this.#lost.add(node);
     await Promise.all(nodes.map(fault));
   }
 
+  /**
+   * Repairs the nodes, marks them as running, and forgets their connections and what was known to be in sync.
+   */
   async #regain(nodes: readonly number[], repair: (node: number) => Promise<void>): Promise<void> {
     await Promise.all(nodes.map(repair));
     this.#holders.clear();
