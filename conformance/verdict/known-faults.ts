@@ -37,11 +37,17 @@ export function withKnownFault(result: CaseResult, address: string): CaseResult 
   return knownFault === undefined ? result : { ...result, knownFault, expectation: 'expected' };
 }
 
-/** A mixed cluster also has nodes of the reference, whose failures must count. */
+/**
+ * Returns the release of Apache Kafka at this address, or `undefined` for another subject. A mixed cluster
+ * has none, because the failures of its reference nodes must count.
+ */
 const releaseAt = (address: string): string | undefined =>
   address.includes('mode=mixed') ? undefined : /^apache-kafka@(\d+\.\d+\.\d+)(?:\?|$)/.exec(address)?.[1];
 
-/** A recorded difference leaves out the fields that vary from run to run. */
+/**
+ * Whether the check is one of the recorded failures of the known bug. A recorded difference leaves out the
+ * fields that vary from run to run.
+ */
 export const causes = ({ failures }: KnownFault, check: CheckResult): boolean =>
   failures.some(
     ({ req, key, difference }) =>

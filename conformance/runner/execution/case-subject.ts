@@ -31,7 +31,10 @@ export class CaseSubject {
   #hasCut = false;
   #undoneStop: Ending | undefined;
 
-  /** `loss`: what another case has found out about the cluster. A case that retries would notice it only after its timeouts. */
+  /**
+   * Wraps the subject. If `loss` says that another case has found the cluster gone, the next sleep ends this
+   * case, which would otherwise retry until its timeouts.
+   */
   constructor(subject: Subject, notStarted: readonly number[] = [], loss?: () => Ending | undefined) {
     this.#down = new Set(notStarted);
     const call: Subject['call'] = async (operation, args) => {
@@ -44,11 +47,13 @@ export class CaseSubject {
       if (this.isHalted) throw new CaseEnded({ kind: 'stopped' });
       const lost = operation === 'time.advance' ? loss?.() : undefined;
       if (lost) throw new CaseEnded(lost);
+
       const node = (args as { readonly node?: number }).node;
       const isControl = operation === 'node.stop' || operation === 'node.start';
       if (isControl || operation === 'node.pause') this.#down.add(node!);
       this.#hasDisturbed ||= disturbances.includes(operation);
       this.#hasCut ||= disturbances.includes(operation) && !isControl && operation !== 'node.pause';
+
       const beganMs = performance.now();
       const answer = await subject.call(operation, args);
       if (isControl) this.#restartMs += performance.now() - beganMs;
@@ -61,6 +66,7 @@ export class CaseSubject {
       if (begun && boundaryFaults[begun.kind].boundary === 'disk') this.#down.add(begun.node);
       return answer;
     };
+
     this.subject = {
       name: subject.name,
       version: subject.version,
@@ -92,8 +98,10 @@ export class CaseSubject {
   /** Whether the runner stopped or paused this node, or is starting it, so that its silence is no failure of the subject. */
   readonly isStopped = (node: number): boolean => this.#down.has(node);
 
+  /** Whether the case has at any time caused a fault of the network, a disk or the remote tier. */
   readonly mayBeCutOff = (): boolean => this.#hasCut;
 
+  /** Whether a node is down or paused at this moment because of the runner. */
   hasStoppedNode(): boolean {
     return this.#down.size > 0;
   }
@@ -105,6 +113,7 @@ export class CaseSubject {
     return this.#undoneStop;
   }
 
+  /** Makes every later operation throw `CaseEnded`. The subject keeps running. */
   close(): void {
     this.#isOpen = false;
   }

@@ -12,7 +12,7 @@ import type { Suspected } from '../../verdict/crashes.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';
 import { isCrowded } from './case-attempts.ts';
 import type { RunRecord } from './run-record.ts';
-import { FaultRound, type Participant } from './shared-faults.ts';
+import { FaultBarrier, type Participant } from './shared-faults.ts';
 
 /** How long cases wait at a fault for the others. */
 const barrierMs = 45_000;
@@ -46,7 +46,7 @@ export async function runInCohorts<Case>(planned: readonly Case[], parts: Cohort
   let why: string | undefined;
 
   while (queue.length > 1 && why === undefined && record.mayGoOn()) {
-    const barrier = new FaultRound(host.subject, host.session.deadlines.scaled(barrierMs));
+    const barrier = new FaultBarrier(host.subject, host.session.deadlines.scaled(barrierMs));
     const { dismissed, failed, isSpoiled } = await runCohort(barrier, queue.splice(0, size), parts);
     queue.push(...dismissed);
     doubtful.push(failed);
@@ -86,7 +86,7 @@ async function repeatAlone<Case>(
  * dismissed and failed ones that were not sent to another cluster.
  */
 async function runCohort<Case>(
-  barrier: FaultRound,
+  barrier: FaultBarrier,
   cases: readonly Case[],
   { record, runInCohort, runElsewhere, postpone }: CohortParts<Case>,
 ): Promise<{ dismissed: Case[]; failed: (Case & Suspected)[]; isSpoiled: boolean }> {

@@ -74,7 +74,11 @@ interface PlannedGroup extends Group {
   readonly pass: number;
 }
 
-/** Optional settings only make a case quicker or stricter. Others may refuse the requests of the probe. */
+/**
+ * Whether the version probe can run on the group's cluster, which has no required settings, separate
+ * controllers or security. Optional settings only make a case quicker or stricter. Others may refuse the
+ * requests of the probe.
+ */
 const mayBeProbed = ({ cases, controllers, secured }: Group): boolean =>
   controllers === undefined &&
   !secured &&
@@ -115,7 +119,10 @@ export class Run {
     });
   }
 
-  /** The rounds of faults get most of a budget, and a smaller share where no other case can run beside them. */
+  /**
+   * Returns when the rounds of faults must end under a budget, and `undefined` for other cases. They get most
+   * of it, and a smaller share where no other case can run beside them.
+   */
   #endMsOf({ id }: CaseDefinition): number | undefined {
     const { endMs, cases } = this.#options;
     if (id !== faultRounds || endMs === undefined) return undefined;
@@ -123,6 +130,10 @@ export class Run {
     return performance.now() + share * (endMs - performance.now());
   }
 
+  /**
+   * Runs all cases that the subject admits, records the others as skipped, stops the clusters, and returns
+   * the outcome.
+   */
   async go(): Promise<RunOutcome> {
     const { subject, claims, allowCrash, cases } = this.#options;
     const refused: [CaseDefinition, Refusal][] = [];
@@ -133,15 +144,17 @@ export class Run {
       return refusal === undefined;
     });
     for (const [{ id }] of refused) this.#options.listener.expanded?.(id, 0);
+
     try {
       const passes = this.#options.plan?.(admitted) ?? [{ cases: admitted, isBrief: false }];
       this.#lastBriefPass = passes.findLastIndex(({ isBrief }) => isBrief);
       await this.#runGroups(passes.flatMap((pass, number) => this.#groupsOf(pass, number)));
+
       const openWaits = this.#record.lateWaits.open;
       if (subject.clock === 'real' && this.#record.isCutOff) await this.#underWay.end();
       for (const [definition, refusal] of refused) this.#record.refuse(definition, {}, refusal);
       // An attempt that still awaits a restart or a repetition counts, but its case is not complete.
-      const partly = this.#options.plan ? this.#partly() : [];
+      const partly = this.#options.plan ? this.#partlyRunCases() : [];
       const notRun = this.#record.close();
       const { results, leftovers, stoppedEarly, unfinished } = this.#record;
       const faults = faultsByKind(this.#record.controlCalls, subject);
@@ -160,18 +173,23 @@ export class Run {
     }
   }
 
-  #partly(): string[] {
+  /** Returns the ids of the begun cases that lack a result for some of their selected values. */
+  #partlyRunCases(): string[] {
     const lacking = [...this.#values].filter(([id, values]) =>
       values.some((axis) => !this.#record.has(id, axis)),
     );
     return lacking.map(([id]) => id).sort();
   }
 
-  /** A whole simulated run keeps the order of the suite, so that new records change no events of a seed. */
+  /**
+   * Groups the cases of a pass by cluster, in the order in which they run. A whole simulated run keeps the
+   * order of the suite, so that new records change no events of a seed.
+   */
   #groupsOf({ cases, isBrief }: Pass, pass = 0): PlannedGroup[] {
     const { subject, plan, claims, durations = recordedDurations } = this.#options;
     if (subject.clock === 'virtual' && !plan)
       return groupCases(cases, subject).map((group) => ({ ...group, isBrief, pass }));
+
     const msOf: TimeOf = (each) =>
       isBrief ? briefMsOf(each, durations, claims.release) : durations.of(each.id);
     // On its only cluster, a run without a time limit is quicker if the first cases share their faults too.
@@ -186,16 +204,22 @@ export class Run {
       ...groupCases(apart, subject),
       ...[...parts.values()].flatMap((part) => groupCases(part, subject, this.#jobs > 1)),
     ];
+
     const ranked = groupsInOrder(groups, msOf, this.#jobs);
     const whole = this.#pool.hasSeveralClusters ? withShortEnd(ranked, msOf, this.#jobs) : ranked;
     const all = plan ? withQuickStart(ranked, this.#pool.hasSeveralClusters) : whole;
     return all.map((group) => ({ ...group, isBrief, pass }));
   }
 
+  /** Returns how many cases of the group may run at the same time. */
   #widthOf({ shared, secured }: Group): number {
     return shared && !secured ? this.#jobs : 1;
   }
 
+  /**
+   * Starts the first cluster, probes its versions, and runs all groups in the pool until they are done or the
+   * run is stopped.
+   */
   async #runGroups(groups: readonly PlannedGroup[]): Promise<void> {
     const { first } = this.#pool;
     const { probe, failFast } = this.#options;
@@ -203,6 +227,7 @@ export class Run {
       (a, b) => sizeOf(a) - sizeOf(b) || Number(isOrdinary(b)) - Number(isOrdinary(a)),
     );
     const begin = smallest.slice(0, 1).find((group) => (probe?.isDone ?? true) || mayBeProbed(group));
+
     // The subject is opened even if no case can run, because the report's header describes it.
     const roundTripMs = await first.start(
       begin?.config ?? {},
@@ -212,7 +237,8 @@ export class Run {
     );
     this.#options.listener.opened(first.session, roundTripMs);
     if ((begin?.nodes ?? 1) === 1) this.#leastNodes = first.session.nodes.length;
-    const tasks = this.#withoutDiscard(groups, begin).map((group) => ({
+
+    const tasks = this.#orderForRunningCluster(groups, begin).map((group) => ({
       ...this.#taskOf(group, async (host) => await this.#runGroup(host, group)),
       isUrgent: group.isBrief && group.cases.some(isRestartOrWipe),
       isDone: () => group.cases.every(({ id }) => this.#isTaken(id)),
@@ -224,8 +250,14 @@ export class Run {
     await this.#orInterrupted(this.#pool.runAll(all, () => this.#record.mayGoOn()));
   }
 
-  /** If the first group needs another cluster than the one that runs, it gets a further one, and the running one serves its own group. */
-  #withoutDiscard(groups: readonly PlannedGroup[], begun: PlannedGroup | undefined): readonly PlannedGroup[] {
+  /**
+   * Moves the group of the running cluster to the front if the first group needs another cluster, and both
+   * can run at once. The running one is then not discarded unused.
+   */
+  #orderForRunningCluster(
+    groups: readonly PlannedGroup[],
+    begun: PlannedGroup | undefined,
+  ): readonly PlannedGroup[] {
     const { first, hasSeveralClusters } = this.#pool;
     if (!begun || !hasSeveralClusters) return groups;
     const { config, nodes, controllers, secured } = groups[0]!;
@@ -235,7 +267,10 @@ export class Run {
       : [...new Set([begun, ...groups])];
   }
 
-  /** Reports what the probe has found, also if its case was not selected. */
+  /**
+   * Reports what the probe has found. If its case has failed and was not selected, returns the tasks that run
+   * it for its evidence.
+   */
   #tasksOfProbe(): Task[] {
     const { probe, isShard, cases, listener } = this.#options;
     if (!probe) return [];
@@ -252,6 +287,10 @@ export class Run {
     );
   }
 
+  /**
+   * Makes a task of the pool from work for a group. It discards the cluster afterwards if a case may damage
+   * it.
+   */
   #taskOf(group: PlannedGroup, work: Task['run']): Task {
     const run: Task['run'] = async (host) => {
       const isDone = await work(host);
@@ -261,6 +300,10 @@ export class Run {
     return { nodes: Math.max(this.#leastNodes, sizeOf(group)), pass: group.pass, run };
   }
 
+  /**
+   * Returns the functions by which cases of the group go to another cluster or are postponed, where the run
+   * permits that.
+   */
   #elsewhereOf(group: PlannedGroup): Elsewhere {
     const handOver = (planned: readonly Planned[]): void => {
       if (planned.length > 0)
@@ -272,7 +315,10 @@ export class Run {
     };
   }
 
-  /** A confirmed lack of failover shortens the waits of many cases, so its repetition stays in its own pass. */
+  /**
+   * Returns a function that collects postponed cases of the group in a task after the brief passes. A
+   * confirmed lack of failover shortens the waits of many cases, so its repetition stays in its own pass.
+   */
   #postponeOf(group: PlannedGroup): (planned: Planned) => void {
     const pass = group.cases.some(({ id }) => id === firstFailover) ? group.pass : this.#lastBriefPass;
     const later = { ...group, isBrief: false, pass };
@@ -289,22 +335,30 @@ export class Run {
     };
   }
 
-  /** Cases that run one after the other are spread over further clusters when no other work is left. */
-  #share(group: PlannedGroup, queue: Planned[]): void {
+  /**
+   * Adds a last task that runs half of the queue on a further cluster, for cases that run one after the
+   * other.
+   */
+  #spreadOverClusters(group: PlannedGroup, queue: Planned[]): void {
     if (!this.#pool.hasSeveralClusters || group.shared || queue.length < 2) return;
     const work: Task['run'] = async (host) => {
       const why = await host.prepare(group.config, group.nodes, group.controllers, group.secured);
       if (why !== undefined) return host.hasStarted;
       const half = queue.splice(Math.floor(queue.length / 2));
       if (queue.length > 0) this.#pool.runLast(task);
-      await this.#cases.runAll(host, half, 1, this.#elsewhereOf(group), (own) => this.#share(group, own));
+      await this.#cases.runAll(host, half, 1, this.#elsewhereOf(group), (own) =>
+        this.#spreadOverClusters(group, own),
+      );
       return true;
     };
     const task: Task = { ...this.#taskOf(group, work), isDone: () => queue.length === 0 };
     this.#pool.runLast(task);
   }
 
-  /** Like `#runGroup`, for cases that another cluster has handed over. */
+  /**
+   * Runs cases that were handed over or postponed on a new cluster. Returns `false` if another host has to do
+   * it.
+   */
   async #runPart(host: ClusterHost, group: PlannedGroup, planned: readonly Planned[]): Promise<boolean> {
     await host.discard();
     const why = await host.prepare(group.config, group.nodes, group.controllers, group.secured);
@@ -314,16 +368,21 @@ export class Run {
     return true;
   }
 
-  /** Returns `false` if another host has to run the group. */
+  /**
+   * Prepares the group's cluster and runs its remaining cases, or records why they cannot run. Returns
+   * `false` if another host has to run the group.
+   */
   async #runGroup(host: ClusterHost, group: PlannedGroup): Promise<boolean> {
     const { cases, isBrief, config, nodes, controllers, secured } = group;
     const open = cases.filter(({ id }) => !this.#isTaken(id));
     if (open.length === 0) return true;
+
     const gone = this.#record.goneReason;
     if (gone !== undefined) {
       for (const definition of open) this.#record.refuseAsGone(definition, {}, gone);
       return true;
     }
+
     const why = await host.prepare(config, nodes, controllers, secured);
     if (why !== undefined && !host.hasStarted) {
       // The first cluster has started without settings. If this one cannot, the subject may have a fixed port or folder.
@@ -339,12 +398,13 @@ export class Run {
       for (const definition of open) this.#record.notStarted(definition, why);
       return true;
     }
-    const planned = open.flatMap((definition) => this.#expand(host, definition, isBrief));
+
+    const planned = open.flatMap((definition) => this.#takeOpenValues(host, definition, isBrief));
     const elsewhere = this.#elsewhereOf(group);
     if (group.sharesFaults) await this.#cases.runWithSharedFaults(host, planned, elsewhere);
     else
       await this.#cases.runAll(host, planned, this.#widthOf(group), elsewhere, (queue) =>
-        this.#share(group, queue),
+        this.#spreadOverClusters(group, queue),
       );
     return true;
   }
@@ -356,14 +416,18 @@ export class Run {
     );
   }
 
-  /** The values that are still to run; in a brief pass only the best. */
-  #expand(host: ClusterHost, definition: CaseDefinition, isBrief: boolean): Planned[] {
+  /**
+   * Returns the selected values of a case that are still to run, in a brief pass only the best, and marks
+   * them as taken. A case that has none on this subject is recorded as skipped.
+   */
+  #takeOpenValues(host: ClusterHost, definition: CaseDefinition, isBrief: boolean): Planned[] {
     const values = expandAxes(definition, host.session);
     if (!Array.isArray(values)) {
       this.#options.listener.expanded?.(definition.id, 0);
       if (!this.#record.has(definition.id, {})) this.#record.refuse(definition, {}, values as Refusal);
       return [];
     }
+
     const skip = parsePatterns(this.#options.skip ?? [], 'result');
     const wanted = selectedAxes(parsePatterns(this.#options.select), definition, values).filter(
       (axis) => !wantsAxis(skip, definition.id, axis),

@@ -2,7 +2,7 @@
  * Lets cases that run at the same time on one cluster share their faults: each stop, start, pause or cut is a barrier, and is done once.
  *
  * Shape   a case sees exactly the faults that it has asked for, only later. When all cases have arrived, those that ask for something else
- *         than most are dismissed: they end before the fault, and run again in another round. So are those that keep the others waiting.
+ *         than most are dismissed: they end before the fault, and run again in another cohort. So are those that keep the others waiting.
  * Units   real milliseconds.
  */
 import { CaseEnded } from '../../driver/endings.ts';
@@ -33,10 +33,10 @@ interface PendingFault {
   readonly settle: (answer: Promise<unknown>) => void;
 }
 
-/** One case in a round. */
+/** One of the cases that share a barrier. */
 export interface Participant {
   readonly subject: Subject;
-  /** It was ended by the round. Only checks that had failed before count. */
+  /** It was ended by the barrier. Only checks that had failed before count. */
   isDismissed: boolean;
   /** It needed the first fault of the others at another node. With new names it may get a leader or coordinator on theirs. */
   mayRejoin?: boolean;
@@ -44,7 +44,7 @@ export interface Participant {
   isLate?: boolean;
   hasMetFault: boolean;
   readonly pending: PendingFault[];
-  /** Leaves the round, and waits until all others have left it. */
+  /** Leaves the barrier, and waits until all others have left it. */
   awaitEnd(): Promise<void>;
 }
 
@@ -55,7 +55,8 @@ const dismissal = (): CaseEnded =>
     reason: 'the cases that share its cluster need a different fault',
   });
 
-export class FaultRound {
+/** Holds back each fault until all cases of a cohort have asked for it, and then performs it once. */
+export class FaultBarrier {
   readonly #subject: Subject;
   readonly #patienceMs: number;
   readonly #present = new Set<Participant>();
@@ -77,7 +78,10 @@ export class FaultRound {
     return this.#due.size === 0;
   }
 
-  /** Cases join before the first fault. */
+  /**
+   * Adds a participant, whose subject waits at the barrier for each fault and repair. Cases join before the
+   * first fault.
+   */
   join(): Participant {
     const call: Subject['call'] = async (operation, args) => {
       const isBarrier = barriers.includes(operation);
@@ -85,8 +89,9 @@ export class FaultRound {
       if (operation === 'time.advance' && this.#late.delete(participant)) throw dismissal();
       if (isBarrier && participant.isDismissed) throw dismissal();
       if (!isBarrier) return await this.#subject.call(operation, args);
+
       const perform = async (): Promise<unknown> => {
-        this.#note(operation, args);
+        this.#trackRepairs(operation, args);
         return await this.#subject.call(operation, args);
       };
       return (await new Promise<unknown>((settle) => {
@@ -95,6 +100,7 @@ export class FaultRound {
         this.#advance();
       })) as never;
     };
+
     const subject = { ...this.#subject, call };
     const awaitEnd = async (): Promise<void> =>
       await new Promise((resolve) => {
@@ -112,18 +118,24 @@ export class FaultRound {
     return participant;
   }
 
+  /** Removes a participant, so that the others no longer wait for it. */
   leave(participant: Participant): void {
     this.#present.delete(participant);
     if (this.#present.size === 0) for (const resolve of this.#awaitingEnd.splice(0)) resolve();
     this.#advance();
   }
 
-  #note(operation: OperationName, args: object): void {
+  /** Updates the repairs that are due after this fault or repair. */
+  #trackRepairs(operation: OperationName, args: object): void {
     const { node } = args as { readonly node?: number };
     this.#due.delete(`${operation} ${node}`);
     if (operation in repairs || lasting.includes(operation)) this.#due.add(`${repairs[operation]} ${node}`);
   }
 
+  /**
+   * Performs the next fault if all participants wait for the same one, or dismisses those that differ from
+   * most. While some have not arrived, it starts the timer for late ones.
+   */
   #advance(): void {
     if (this.#isPerforming) return;
     const waiting = [...this.#present].filter(({ pending }) => pending.length > 0);
@@ -132,9 +144,11 @@ export class FaultRound {
       this.#timer ??= setTimeout(() => this.#dismissLate(), this.#patienceMs).unref();
       return;
     }
+
     clearTimeout(this.#timer);
     this.#timer = undefined;
     if (waiting.length === 0) return;
+
     const [most, ...others] = [...grouped(waiting, ({ pending }) => pending[0]!.key).values()].sort(
       (a, b) => b.length - a.length,
     );
@@ -147,6 +161,7 @@ export class FaultRound {
     }
   }
 
+  /** Dismisses the participants that have not reached the barrier in time. */
   #dismissLate(): void {
     for (const participant of this.#present) {
       if (participant.pending.length > 0 || participant.isDismissed) continue;
@@ -156,6 +171,7 @@ export class FaultRound {
     }
   }
 
+  /** Performs the fault that the participants wait for once, and gives each the answer. */
   async #perform(participants: readonly Participant[]): Promise<void> {
     this.#isPerforming = true;
     const answer = participants[0]!.pending[0]!.perform();
