@@ -52,7 +52,7 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
     nodes: session.nodes.map((node) => node.id),
     controllers,
     ...(controllers[0] === undefined ? {} : { controller: controllers[0] }),
-    ...(subject.hasOwnControllers && { hasOwnControllers: true }),
+    ...(session.hasOwnControllers && { hasOwnControllers: true }),
     ...(session.linksCarryMetadata && { linksCarryMetadata: true }),
     ...(zookeeper === undefined ? {} : { zookeeper }),
     waits: subject.waits ?? {},

@@ -63,6 +63,7 @@ export interface Session {
   /** The brokers behind a proxy. */
   readonly hiddenBrokers?: readonly NodeAddress[];
   readonly linksCarryMetadata?: boolean;
+  readonly hasOwnControllers?: boolean;
   readonly design?: Design;
   readonly deadlines: Deadlines;
   readonly release: string;
@@ -107,6 +108,7 @@ export async function openSession(
     learnt: subject.limits?.minSegmentBytes ? { hasLargeSegments: true } : {},
     ...(subject.limits && { limits: subject.limits }),
     ...(subject.linksCarryMetadata && { linksCarryMetadata: true }),
+    ...(subject.hasOwnControllers && { hasOwnControllers: true }),
     design: designOf(subject),
     ...(subject.hiddenBrokers && { hiddenBrokers: subject.hiddenBrokers() }),
     ...(subject.remoteTier && { remoteTier: subject.remoteTier }),

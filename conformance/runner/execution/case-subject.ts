@@ -76,7 +76,6 @@ export class CaseSubject {
       ...(subject.keepsTopics === undefined ? {} : { keepsTopics: subject.keepsTopics }),
       ...(subject.knownAs && { knownAs: subject.knownAs }),
       ...(subject.stopsAllNodes && { stopsAllNodes: true }),
-      ...(subject.hasOwnControllers && { hasOwnControllers: true }),
       ...(subject.waits && { waits: subject.waits }),
       ...(subject.outputs && { outputs: subject.outputs }),
       call,

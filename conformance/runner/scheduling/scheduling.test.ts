@@ -259,6 +259,17 @@ test('an urgent task starts without room once it is preferred', async () => {
   expect(order).toEqual(['failover', 'restart', 'quick']);
 });
 
+test.each(['hasOwnControllers', 'linksCarryMetadata'] as const)(
+  'a case sees %s of its subject',
+  async (fact) => {
+    const seen: unknown[] = [];
+    const cases = [make('looks', async ({ cluster }) => seen.push(cluster[fact]))];
+    await verdictsOf({ ...noting([]), [fact]: true }, cases);
+    await verdictsOf(noting([]), cases);
+    expect(seen).toEqual([true, undefined]);
+  },
+);
+
 test('a later pass leaves out what an earlier one is still running on another cluster', async () => {
   const { cases, gate } = meeting(2, { axes: { value: [1, 2] } });
   const open = (): Subject => ({ ...noting([], gate), openAnother: async () => open() });
