@@ -457,6 +457,8 @@ export interface Summary {
   readonly leftovers: readonly string[];
   /** The number of faults of each kind, and 0 for an offered kind that was not used. Absent if the run caused none, and after a merge. */
   readonly faults?: Readonly<Record<string, number>>;
+  /** Sentences about the faults that the machine or the setup of the subject has left out. */
+  readonly faultLimits?: readonly string[];
   /** Absent if every selected case ran. */
   readonly notRun?: NotRun;
   /** Present if the run had a time limit and could not do everything in it. */

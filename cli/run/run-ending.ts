@@ -93,13 +93,24 @@ const leadOf = (label: string): string => `  ${label.padEnd(10)}`;
 const rowsOf = (rows: Rows, format: (lead: string, text: string) => string): string[] =>
   Object.entries(rows).flatMap(([label, text]) => (text ? format(leadOf(label), harmless(text)) : []));
 
+/** Gives the completed rounds of faults of each case that plays them. */
+function roundsText(cases: Report['cases']): string | undefined {
+  const played = cases.filter(({ isDrawn, vacuity }) => isDrawn && vacuity.got.rounds);
+  if (played.length === 0) return undefined;
+
+  const counts = played.map(({ caseId, vacuity }) => `${vacuity.got.rounds} in ${caseId}`).join(', ');
+  const isTooFew = played.some(({ verdict, vacuity }) => verdict === 'pass' && vacuity.got.rounds === 1);
+  return `${counts}.${isTooFew ? ' One round is too few, because most bugs need several faults in a row.' : ''}`;
+}
+
 function remarksOn(report: Report): Rows {
   const { cases, summary, header } = report;
   const bugs = faultsIn(cases).map(({ id }) => id);
   const flaky = cases.filter((each) => outcomeOf(each) === 'flaky');
   return {
     Data: durabilityOf(report)?.text,
-    Faults: summary.faults && faultsText(summary.faults),
+    Faults: summary.faults && [faultsText(summary.faults), ...(summary.faultLimits ?? [])].join(' '),
+    Rounds: roundsText(cases),
     Clients: clientTotals(summary.clients),
     Flaky: someOf(flaky.map(({ caseId, axes }) => caseName(caseId, axes))),
     Expected: bugs.length > 0 && `Known bugs of this release do not fail the run: ${someOf(bugs, 5)}.`,

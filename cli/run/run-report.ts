@@ -67,6 +67,7 @@ function closed(folder: ReportFolder, outcome: RunOutcome, strict: boolean, head
     ...summarise(results, leftovers, strict, run),
     ...(clients && { clients }),
     ...(outcome.faults && { faults: outcome.faults }),
+    ...(outcome.faultLimits?.length ? { faultLimits: outcome.faultLimits } : {}),
   };
   const report = folder.finish(summary, stoppedEarly);
   const { path, frames, scenarios } = folder;

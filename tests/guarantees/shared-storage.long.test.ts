@@ -1,6 +1,7 @@
 /** Tests that the profile `protocol` assumes no replication, placement, stable leaders or quick flushes. */
 
 import { expect, test } from 'vitest';
+import { withLimits } from '../../adapters/common/limits.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { isViolation } from '../../conformance/checks/checks.ts';
 import { withChangedMessages } from '../../conformance/mutants/messages/changed-messages.ts';
@@ -80,6 +81,18 @@ test.each(variants)('the variant %o fails no case', limits, async (variant) => {
       : !['pass', 'warn', 'untestable', 'inapplicable'].includes(verdict),
   );
   expect(wrong.map(lineOf), repeating('tests/guarantees/shared-storage.long.test.ts')).toEqual([]);
+});
+
+test.each([
+  ['shared storage', 'pass', async () => onSharedStorage(await openSimulated(claims), { leaders: 'hash' })],
+  ['local disks', 'untestable', () => openSimulated(claims, '?brokers=3')],
+])('with one replica on %s, the verdict on a failover is %s', limits, async (_, verdict, open) => {
+  const subject = withLimits(await open(), { replicationFactor: 1 });
+  const [result] = await resultsOn(
+    subject,
+    cases.filter(({ id }) => id === 'guarantees/killed-leader'),
+  );
+  expect(result.verdict, lineOf(result)).toBe(verdict);
 });
 
 test.each(['produce/acks-zero-many', 'produce/known-clients'])(

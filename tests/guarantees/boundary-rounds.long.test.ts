@@ -1,0 +1,84 @@
+/** Tests the rounds at the boundaries of a node: how they are drawn and judged, and that they run on processes. */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { ownCommand } from '../../adapters/common/own-command.ts';
+import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { chanceOf } from '../../conformance/driver/chance.ts';
+import { boundaryFaults } from '../../conformance/driver/subject/boundary-faults.ts';
+import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
+import { faultRounds } from '../../conformance/properties/models/fault-rounds.ts';
+import { scenarioOf } from '../../conformance/properties/scenarios/model.ts';
+import { savedCase } from '../../conformance/properties/scenarios/model-case.ts';
+import { boundaryNames } from '../../conformance/situations/rounds/boundary-table.ts';
+import { drawSequence } from '../../conformance/situations/rounds/sequence.ts';
+import { isrClaims } from '../support/equal-nodes.ts';
+import { seed, simRun } from '../support/sim-run.ts';
+
+const stepsOf = (...faults) => faults.map((fault) => ({ do: 'boundary', fault, at: 'next', choice: 0 }));
+
+/** Plays one round on simulated brokers, on which a fault does only what `onFault` does. */
+async function play(fault, offered, onFault, limitations = []) {
+  const inner = await openSimulated(isrClaims, '?brokers=3', seed);
+  const call = async (name, args) => {
+    if (name === 'fault.begin') await onFault(inner, args.node);
+    return name.startsWith('fault.') ? { ok: {} } : await inner.call(name, args);
+  };
+  const subject = {
+    ...withLimitations({ ...inner, call }, limitations, 3),
+    offeredFaults: [{ kind: fault, ...offered }],
+  };
+  const definition = savedCase('own/boundary', faultRounds[0], stepsOf(fault));
+  return (await simRun(subject, [definition], {}, { claims: isrClaims })).results[0];
+}
+
+const exit = (inner, node) => inner.call('node.stop', { node, how: 'kill' });
+
+test('each entry is drawn once before any is repeated', () => {
+  const offeredFaults = Object.keys(boundaryFaults).map((kind) => ({ kind, service: 'store' }));
+  const cluster = {
+    nodes: [1, 2, 3],
+    design: { offeredFaults, survivesWipedVoter: true },
+    hasKnownBug: () => false,
+  };
+  const drawn = drawSequence({ cluster, offers: () => true }, true, chanceOf(seed, 'rounds')).flatMap(
+    ({ fault }) => fault ?? [],
+  );
+  expect(drawn.slice(0, boundaryNames.length).sort()).toEqual(boundaryNames.toSorted());
+});
+
+test('a node may exit when it loses a service, and a fault without effect is named', async () =>
+  expect(await play('held-bytes', { service: 'store' }, exit)).toMatchObject({
+    verdict: 'pass',
+    readBack: { withoutEffect: ['held service link'] },
+  }));
+
+test('a node that exits because of a held connection has crashed', async () =>
+  expect((await play('held-connection', {}, exit)).verdict).toBe('crash'));
+
+test('a node that is not listed again after the loss of a service fails GUA-008', async () => {
+  let dropped: number | undefined;
+  const drop = (_, node) => {
+    dropped = node;
+  };
+  const response = (body) => ({ ...body, brokers: body.brokers.filter(({ nodeId }) => nodeId !== dropped) });
+  const { checks } = await play('held-bytes', { service: 'store' }, drop, [{ apis: ['Metadata'], response }]);
+  expect(checks).toContainEqual(expect.objectContaining({ req: 'GUA-008', verdict: 'fail' }));
+});
+
+test('the nodes of ktck init shared-storage get faults behind their address', { timeout: 300_000 }, () => {
+  const cwd = mkdtempSync(join(tmpdir(), 'ktck-shared-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
+  const ktck = (words) =>
+    spawnSync(process.execPath, [ownCommand, ...words.split(' ')], { cwd, encoding: 'utf8' });
+  const scenario = scenarioOf(faultRounds.at(-1), stepsOf('hidden-kill', 'lost-responses'));
+  writeFileSync(join(cwd, 'faults.json'), JSON.stringify(scenario));
+
+  ktck('init shared-storage');
+  const { status, stdout, stderr } = ktck('run --cases faults.json --select own/faults');
+  const output = (stdout + stderr).replace(/\s+/g, ' ');
+  expect(status, output).toBe(0);
+  expect(output).toContain('After kill, kill behind the address and lost response');
+});
