@@ -25,6 +25,8 @@ export const thresholds = {
   recoveryMs: 60_000,
   /** The default of `waits.failoverMs`. Apache Kafka fences a broker after 9 s. */
   failoverMs: 15_000,
+  /** A stall is certain after so many of the longest failover that was seen. Split votes need a few. */
+  failoversPerStall: 10,
   /** Until every broker knows a new topic. The case goes on afterwards, because it may have cut one off. */
   metadataMs: 10_000,
   /** The least wait for the state of a requirement that a full wait has failed. It can fail no other requirement. */

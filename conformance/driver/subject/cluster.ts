@@ -17,6 +17,8 @@ export interface Cluster {
   readonly linksCarryMetadata?: boolean;
   /** ZooKeeper, in ZooKeeper mode. It can be stopped, started, paused and cut off like the others. */
   readonly zookeeper?: number;
+  /** @internal Applies `--timeout-scale` to a time. */
+  scaled(ms: number): number;
   /** The times that the subject states, not yet scaled. One that it does not state is absent. */
   readonly waits: Waits;
   /** What the subject states about its storage, and the faults that `beginFault` takes. */

@@ -55,6 +55,7 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
     ...(session.hasOwnControllers && { hasOwnControllers: true }),
     ...(session.linksCarryMetadata && { linksCarryMetadata: true }),
     ...(zookeeper === undefined ? {} : { zookeeper }),
+    scaled: (ms) => session.deadlines.scaled(ms),
     waits: subject.waits ?? {},
     design: session.design ?? designOf(subject),
     burst: session.limits?.burst,

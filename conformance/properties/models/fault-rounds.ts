@@ -3,6 +3,7 @@ import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { boundaryNames } from '../../situations/rounds/boundary-table.ts';
 import { type Round, roundValues, simplestRound } from '../../situations/rounds/round.ts';
+import { afterFailover, afterRestart } from '../../situations/rounds/requirements.ts';
 import { Rounds } from '../../situations/rounds/rounds.ts';
 import { boundaryChoices, boundaryRoles } from '../../situations/rounds/sequence.ts';
 import { partitionApis } from '../../testkit/cluster/partition-requests.ts';
@@ -13,10 +14,11 @@ const fields = Object.fromEntries(
   Object.entries(roundValues).map(([name, values]) => [name, oneOf<unknown>(...values)]),
 ) as { readonly [Name in keyof Round]: Field<Round[Name]> };
 
-const ofFailover = ['GUA-011', 'GUA-015', 'GUA-022', 'GUA-030', 'GUA-094', 'GUA-010', 'TOP-006'] as const;
-
 function modelOf(name: string, nodes: number, steps: StepKinds<Rounds>): Model<Rounds> {
-  const checks = [...ofAcknowledgedData, 'GUA-097', ...(nodes > 1 ? ofFailover : [])] as const;
+  const checks = [
+    ...ofAcknowledgedData,
+    ...(nodes > 1 ? afterFailover : new Set(Object.values(afterRestart))),
+  ];
   return {
     name,
     why: 'Most bugs of replication and recovery need several faults in a row, writes under way, or state that is older than a snapshot.',

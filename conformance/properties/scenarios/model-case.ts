@@ -27,6 +27,8 @@ const roundLimits: Readonly<Record<number, { readonly ms: number; readonly simul
 const roundsInShortForm = 4;
 /** Enough for a final read to see an error twice, however quick the rounds are. */
 const finalReadMs = 2_000;
+/** The most time that slow rounds leave for their end, which needs no failover. */
+const lastRepairMs = 15_000;
 
 function factsOf(model: Model, withFaults: boolean): Omit<CaseDefinition, 'id' | 'run'> {
   const { why, checks, apis, since, nodes, needs, waitsFor, faults } = model;
@@ -156,6 +158,12 @@ function roundsOf(context: CaseContext, { faults, nodes = 1 }: Model): Step[] {
     : steps.slice(0, roundLimits[nodes]!.simulated);
 }
 
+/** Returns the usual time between two of these moments, which a single long interval does not change. */
+function medianInterval(timesMs: readonly number[]): number {
+  const intervals = timesMs.slice(1).map((ms, at) => ms - timesMs[at]!);
+  return intervals.sort((a, b) => a - b)[Math.floor((intervals.length - 1) / 2)]!;
+}
+
 /** It ends at the first wrong data after a fault, so that the timeline and the scenario end with their cause. */
 async function playRounds(context: CaseContext, model: Model): Promise<void> {
   const { client, axis, evidence, openEnded } = context;
@@ -171,7 +179,8 @@ async function playRounds(context: CaseContext, model: Model): Promise<void> {
     if (played === 0 || client.clock === 'virtual' || axis.length === 'whole') return false;
     const spentMs = timesMs.at(-1)! - timesMs[0]!;
     // The next round, the last repair and the final read must fit into a budget.
-    const neededMs = (3 * spentMs) / played;
+    const roundMs = medianInterval(timesMs);
+    const neededMs = roundMs + Math.min(2 * roundMs, lastRepairMs);
     if (openEnded?.leftMs) return openEnded.leftMs() < neededMs;
     if (openEnded && openEnded.runLeftMs() < neededMs + finalReadMs) {
       context.leaveOut(`the rounds after round ${played}, for lack of time`, 'time');

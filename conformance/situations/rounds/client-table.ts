@@ -1,8 +1,17 @@
-/** The table of the clients of the rounds. A new kind of state is one entry here. */
+/**
+ * The tables of the clients of the rounds. A new kind of state is one entry in `cycleTable`. The clients of
+ * `clientTable` send the requests that are in flight during faults and recoveries.
+ */
 import { thresholds } from '../../driver/thresholds.ts';
 import { type PartitionView, partitionView } from '../../testkit/cluster/durable-topics.ts';
 import { topicNamed } from '../../testkit/cluster/metadata.ts';
 import { Group } from './commits.ts';
+import type { CycleKind } from './cycles/cycle.ts';
+import { members, offsets } from './cycles/groups.ts';
+import { batches, logStarts, sizeLimits } from './cycles/logs.ts';
+import { sequences } from './cycles/sequences.ts';
+import { topicChanges } from './cycles/topic-changes.ts';
+import { transactionSteps } from './cycles/transaction-steps.ts';
 import type { Records } from './records.ts';
 import type { RoundSession } from './session.ts';
 import type { Topics } from './topics.ts';
@@ -14,6 +23,7 @@ export interface ClientState {
   readonly topics: Topics;
   groups: { readonly busy: Group; readonly idle: Group } | undefined;
   hasProducers: boolean;
+  hasTransactions: boolean;
   /** The node that has acknowledged a write. */
   writer: number | undefined;
   /** The partition as each node has described it. */
@@ -150,6 +160,7 @@ const transactions: ClientKind = (session, state) => {
       const hasBegun = state.hasProducers && hasApis && (await works(session, () => tried.advance(leader)));
       if (hasBegun && (await tried.advance(leader))) working = tried;
       else session.judge.leaveOut('transactions, which the subject did not complete before the first fault');
+      state.hasTransactions = working !== undefined;
     },
 
     keepBusy: (leader) => void session.spawn(async () => working?.advanceIntoFault(leader)),
@@ -157,7 +168,7 @@ const transactions: ClientKind = (session, state) => {
   };
 };
 
-const topicChanges: ClientKind = (session, { topics }) => ({
+const racedTopics: ClientKind = (session, { topics }) => ({
   keepBusy: (leader) => void session.spawn(() => topics.create([leader])),
 
   send(node, writes, isController) {
@@ -177,5 +188,17 @@ export const clientTable: readonly ClientKind[] = [
   commits,
   idempotentProducers,
   transactions,
+  racedTopics,
+];
+
+/** The kinds of state that change by one step in each round, and are compared after it. */
+export const cycleTable: readonly CycleKind[] = [
+  batches,
+  sizeLimits,
+  logStarts,
+  sequences,
+  transactionSteps,
+  offsets,
+  members,
   topicChanges,
 ];

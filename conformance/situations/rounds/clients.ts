@@ -1,10 +1,12 @@
 /** Lets all clients of client-table.ts act at each moment of a round. */
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { preparation } from '../../driver/waits.ts';
-import { createTopic, durability } from '../../testkit/cluster/durable-topics.ts';
-import { type ClientState, clientTable, type RoundClient, works } from './client-table.ts';
+import { createTopic, durability, tryCreateTopic } from '../../testkit/cluster/durable-topics.ts';
+import { type ClientState, clientTable, cycleTable, type RoundClient, works } from './client-table.ts';
+import { StaggeredClients } from './cycles/staggered-clients.ts';
 import { Records } from './records.ts';
-import type { RoundSession } from './session.ts';
+import { type RoundSession, secondTopicLimitBytes } from './session.ts';
 import { oldSetting, Topics } from './topics.ts';
 
 export class Clients implements ClientState {
@@ -12,6 +14,8 @@ export class Clients implements ClientState {
   readonly topics: Topics;
   groups: ClientState['groups'];
   hasProducers = false;
+  hasTransactions = false;
+  staggered: readonly StaggeredClients[] = [];
   writer: number | undefined;
   views: ClientState['views'] = new Map();
   highestEpoch = -1;
@@ -43,9 +47,41 @@ export class Clients implements ClientState {
       partition.atLeader(async (node) => ((await this.records.write(node)) ? node : undefined)),
     );
 
+    this.#session.durableTopics.push(name);
     for (const client of this.#all) await client.begin?.(leader);
+    await this.#beginCycles(replicationFactor);
     await this.work(leader, nodes);
     for (const node of nodes) await works(this.#session, async () => !(await this.topics.differenceAt(node)));
+  }
+
+  /** Creates the second topic, and starts the stepping clients of each kind that the subject offers. */
+  async #beginCycles(replicationFactor: number): Promise<void> {
+    const session = this.#session;
+    const { judge, partition, secondTopic: name } = session;
+    const working = {
+      commits: this.groups,
+      producers: this.hasProducers,
+      transactions: this.hasTransactions,
+    };
+    this.staggered = cycleTable
+      .filter(({ needs, apis = {} }) => (!needs || working[needs]) && session.offers(apis))
+      .filter(({ knownBug }) => !knownBug || !judge.cluster.hasKnownBug(knownBug))
+      .map((kind) => new StaggeredClients(session, kind));
+
+    // Groups commit offsets for two partitions.
+    const partitions = Math.max(2, session.secondTopicPartitions);
+    const optionalConfigs = {
+      ...(replicationFactor === 3 && durability),
+      'max.message.bytes': `${secondTopicLimitBytes}`,
+    };
+    if (
+      (await tryCreateTopic(partition.brokers, { name, partitions, replicationFactor, optionalConfigs })) !==
+      NONE
+    )
+      return judge.leaveOut('the clients that take one step in each round, whose topic was not created');
+
+    session.durableTopics.push(name);
+    await Promise.all(this.staggered.map((kind) => kind.begin()));
   }
 
   /** Begins a phase: asks each of the nodes all the time, and writes to those that should serve until one does. */
@@ -116,7 +152,9 @@ export class Clients implements ClientState {
 
   /** Stops comparing the groups unless they were served in this phase. Their only copy may have been lost. */
   releaseUnservedGroups(): void {
-    if (!this.areGroupsServed) this.groups = undefined;
+    if (this.areGroupsServed) return;
+    this.groups = undefined;
+    this.#session.keepsCoordinatedState = false;
   }
 
   /** Asks for the old state, and makes new state. The nodes reach each other. */

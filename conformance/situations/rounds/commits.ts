@@ -65,7 +65,7 @@ export class Group {
     return offset === this.#offset;
   }
 
-  /** For a group without a commit since the first fault, of which no former coordinator has an older state. */
+  /** Checks the offset of a group without a commit since the first fault. Returns whether the node has one. */
   async expectUnchanged(node: number): Promise<boolean> {
     const actual = await this.fetch(node);
     if (actual === undefined) return false;

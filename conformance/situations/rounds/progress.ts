@@ -5,36 +5,33 @@
  *         all faults have ended.
  * Units   milliseconds.
  */
-import { CaseEnded } from '../../driver/endings.ts';
 import { thresholds } from '../../driver/thresholds.ts';
-import { type Awaited, promised } from '../../driver/waits.ts';
+import { promised } from '../../driver/waits.ts';
 import { type PartitionView, partitionView, survivesOneLoss } from '../../testkit/cluster/durable-topics.ts';
 import type { LastingFaults } from '../../testkit/cluster/lasting-faults.ts';
 import type { Judge } from '../workload/judge.ts';
 import type { Clients } from './clients.ts';
+import { StateComparison } from './compare-state.ts';
 import { faultTable, type Roles } from './faults.ts';
+import { afterRestart } from './requirements.ts';
 import type { Round } from './round.ts';
 import type { RoundSession } from './session.ts';
-
-interface Requiring {
-  /** Describes what the cluster does instead. */
-  readonly seen?: () => string | undefined;
-  /** After this time the wait ends without a failure. */
-  readonly giveUpMs?: number;
-}
+import { Stalls } from './stalls.ts';
 
 /** The repair must come before the start of a node times out. */
-const [leastPatienceMs, mostPatienceMs] = [4_000, 20_000];
+const mostPatienceMs = 20_000;
+const leastPatienceMs = 4_000;
 /** A node may lose its leadership right after a write, but not in more rounds in a row than this. */
 const mostUnreadRounds = 2;
 
 export class Progress {
   /** Gets a stall past which the rounds go on. It returns the function to call if the stall ends. */
   onStall: ((requirement: string, text: string) => (() => void) | undefined) | undefined;
-  /** No time is left to wait out a stall and to confirm it. Further faults may still turn it into wrong data. */
+  /** Whether the time is better spent on further faults than on waiting for a replica. */
   isShortOfTime = (): boolean => false;
   /** The node that has last taken writes. */
   leader = -1;
+  readonly stalls: Stalls;
   readonly #judge: Judge;
   readonly #nodes: readonly number[];
   readonly #session: RoundSession;
@@ -53,8 +50,8 @@ export class Progress {
   /** The rounds in a row after which the node that took writes has refused Fetch. */
   #unreadRounds = 0;
   #endReadStall: (() => void) | undefined;
-  /** Why the result is undecided, unless it has wrong data. */
-  #stall: string | undefined;
+  /** The last wait for all replicas has given up. */
+  #isCatchUpOverdue = false;
 
   constructor(session: RoundSession, clients: Clients, faults: LastingFaults, findings: () => number) {
     this.#judge = session.judge;
@@ -63,6 +60,7 @@ export class Progress {
     this.#clients = clients;
     this.#faults = faults;
     this.#findings = findings;
+    this.stalls = new Stalls(session, faults, () => this.hasWrongData);
   }
 
   /** Whether acknowledged data has gone wrong since the first fault. The rounds end then. */
@@ -85,23 +83,27 @@ export class Progress {
     if (this.hasWrongData) return;
     await this.recover();
     await this.finishRound({ until: 'clients', hasBurst: false }, this.#nodes);
-    const awaited = { promisedBy: 'GUA-010' as const, what: '' };
+
+    let seen: string | undefined;
     const isCurrent = this.#atEach(this.#nodes, async (node) => {
       const difference = await this.#clients.topics.differenceAt(node);
-      if (difference) awaited.what = `the acknowledged topics at node ${node}, which ${difference},`;
+      if (difference) seen = `node ${node} ${difference}`;
       return !difference;
     });
-    await this.require(awaited, isCurrent);
-    if (this.#stall !== undefined)
-      throw new CaseEnded({ kind: 'inconclusive', cause: 'stalled', reason: this.#stall });
+    await this.require(promised('GUA-010', 'the acknowledged state of the topics at each node'), isCurrent, {
+      seen: () => seen,
+    });
   }
 
-  /** Reports the pending checks. All but GUA-097 are about a cluster that can fail over. */
+  /** Reports the pending checks, unless wrong acknowledged data may explain them. */
   report(): void {
-    for (const check of this.#session.pending.splice(0))
-      if (!this.hasWrongData && (this.#hasFailover || check[0] === 'GUA-097')) this.#judge.advise(...check);
+    for (const [ofCluster, ...check] of this.#session.pending.splice(0)) {
+      const requirement = this.#hasFailover ? ofCluster : afterRestart[ofCluster];
+      if (requirement && !this.hasWrongData) this.#judge.advise(requirement, ...check);
+    }
   }
 
+  /** Resumes and starts all other nodes, and begins a phase in which the clients ask them. */
   async bringBackExcept(away: readonly number[]): Promise<void> {
     const { stopped, paused } = this.#faults;
     for (const node of stopped) this.#clients.records.rewind(node);
@@ -113,6 +115,7 @@ export class Progress {
     );
   }
 
+  /** The time that a round waits for progress that is not required. */
   get patienceMs(): number {
     const { failoverMs } = this.#session.partition.brokers;
     return Math.max(leastPatienceMs, 1.5 * Math.min(this.#failoverMs, failoverMs) || failoverMs);
@@ -124,21 +127,24 @@ export class Progress {
     const clients = this.#clients;
     const faults = this.#faults;
     const session = this.#session;
-    const nowMs = async (): Promise<number> => (await this.#judge.client.now()).monotonicMs;
     const claims = (node: number): boolean =>
       clients.views.get(node)?.leader === node &&
       clients.views.get(node)!.leaderEpoch === clients.highestEpoch;
     const elected = (): number | undefined => (until === 'election' ? others.find(claims) : undefined);
 
     if (!(await session.within(mostPatienceMs, () => faults.haveStarted))) return false;
-    const beganMs = await nowMs();
+    const beganMs = await session.nowMs();
     const patienceMs = laterCut ? leastPatienceMs / 2 : this.patienceMs;
     const hasProgress = await session.within(patienceMs, () => (clients.writer ?? elected()) !== undefined);
 
+    const tookMs = (await session.nowMs()) - beganMs;
+    const isFailover = out.includes(this.leader) && measuresFailover;
+    if (hasProgress && isFailover) this.stalls.noteFailover(tookMs);
+    else if (hasProgress) this.stalls.noteRecovery(tookMs);
+
     // A plain failover that has not come gets more time in the next round.
     const isMeasured = hasProgress || (restart === 'none' && !this.isDegraded);
-    if (isMeasured && out.includes(this.leader) && measuresFailover)
-      this.#failoverMs = Math.max(this.#failoverMs, (await nowMs()) - beganMs);
+    if (isMeasured && isFailover) this.#failoverMs = Math.max(this.#failoverMs, tookMs);
     if (!hasProgress) return false;
 
     this.leader = clients.writer ?? elected()!;
@@ -146,16 +152,16 @@ export class Progress {
     return true;
   }
 
-  /** A partition may wait for its last replica, but topics must change while one node is lost. */
+  /** Requires a new topic while only one node is lost. A partition may wait for its last replica instead. */
   async expectController({ out, others }: Roles): Promise<void> {
-    if (out.length > 1 || this.isDegraded || !this.#faults.haveStarted || this.isShortOfTime()) return;
+    if (out.length > 1 || this.isDegraded || !this.#faults.haveStarted) return;
     await this.#faults.expectRunning();
     const isCreated = this.#session.repeat(() => this.#clients.topics.create(others));
     if (!(await this.#session.within(leastPatienceMs, isCreated))) await this.#faults.pause(out);
     await this.require(promised('GUA-061', `a new topic while only node ${out[0]} is lost`), isCreated);
   }
 
-  /** Lets the clients work, and notes the leader. Where every node takes writes, Metadata tells it. */
+  /** Compares the state at the serving nodes, and lets the clients change it. A wrong answer ends all faults. */
   async finishRound(
     { until, hasBurst }: Pick<Round, 'until' | 'hasBurst'>,
     nodes: readonly number[],
@@ -163,11 +169,16 @@ export class Progress {
     const clients = this.#clients;
     this.#isBurstDue ||= hasBurst;
     if (until !== 'clients') return;
+
     await clients.work(this.leader, nodes);
     this.#noteReads();
+    if (!this.hasWrongData)
+      await new StateComparison(this.#session, clients.staggered, this).compareAndAdvance(nodes);
     this.report();
+
     if (this.#isBurstDue) await clients.records.burst(this.leader);
     this.#isBurstDue = false;
+    // Where every node takes writes, Metadata tells the leader.
     this.leader = nodes.find((node) => node === clients.views.get(this.leader)?.leader) ?? this.leader;
   }
 
@@ -183,51 +194,41 @@ export class Progress {
     this.#endReadStall = this.onStall?.('ACK-002', text);
   }
 
+  /** Ends all faults, and requires an acknowledged record. */
   async repair(): Promise<void> {
     await this.#faults.endAtBoundaries();
     await this.#faults.cutOff([]);
     await this.bringBackExcept([]);
     await this.#session.within(Infinity, () => this.#faults.haveStarted);
-    if (this.isShortOfTime() && this.#stall === undefined) await this.#restartIfStalled();
-    await this.#requireWrite();
-    this.leader = this.#clients.writer ?? this.leader;
-  }
 
-  async #requireWrite(giveUpMs = Infinity): Promise<void> {
+    const clients = this.#clients;
+    const beganMs = await this.#session.nowMs();
     const awaited = promised('GUA-003', 'an acknowledged record after all faults have ended');
-    const seen = (): string | undefined => this.#session.refusedWrites;
-    await this.require(awaited, () => this.#clients.writer !== undefined, { seen, giveUpMs });
+    await this.require(awaited, () => clients.writer !== undefined, {
+      seen: () => clients.records.refusedWrites,
+    });
+    this.stalls.noteRecovery((await this.#session.nowMs()) - beganMs);
+    this.leader = clients.writer ?? this.leader;
   }
 
-  /** Nodes whose logs contradict each other may only stall. After a restart they serve one of the logs, and a loss shows. */
-  async #restartIfStalled(): Promise<void> {
-    const waitMs = Math.min(4 * this.patienceMs, 2 * this.#session.partition.brokers.failoverMs);
-    await this.#requireWrite(waitMs);
-    if (this.#clients.writer !== undefined || this.hasWrongData) return;
-
-    const seen = this.#session.refusedWrites ?? 'no node answered Produce';
-    const text = `has waited ${Math.round(waitMs / 1000)} s for an acknowledged record after all faults had ended (${seen}), and has then restarted all nodes`;
-    this.#stall = `the case ${text}; run it without --budget to decide GUA-003`;
-    this.onStall?.('GUA-003', text);
-    await this.#faults.stop(this.#nodes);
-    await this.repair();
-  }
-
-  /** Returns whether all replicas are in sync, which is required unless it may give up. */
+  /** Ends all faults, and returns whether all replicas get in sync. It never gives up twice in a row. */
   async recover(mayGiveUp = false): Promise<boolean> {
     await this.repair();
     if (!this.showsReplicas) return true;
+
     const isInSync = this.allShow(this.#nodes, survivesOneLoss);
-    if (mayGiveUp) await this.#session.within(this.patienceMs, isInSync);
-    else
-      await this.require(promised('GUA-064', 'all replicas in sync after all faults have ended'), isInSync);
+    const awaited = promised('GUA-064', 'a complete ISR after all faults have ended');
+    if (mayGiveUp && !this.#isCatchUpOverdue) await this.#session.within(this.patienceMs, isInSync);
+    else await this.require(awaited, isInSync, { leastMs: thresholds.recoveryMs });
+
+    this.#isCatchUpOverdue = !isInSync();
     this.isDegraded &&= !isInSync();
     return isInSync();
   }
 
-  /** Whether each node has described the partition and those of the coordinators in this way. */
+  /** Whether each node has described all partitions with records or the state of coordinators in this way. */
   allShow(nodes: readonly number[], holds: (partition: PartitionView) => boolean): () => boolean {
-    const names = [this.#session.partition.topic, '__consumer_offsets', '__transaction_state'];
+    const names = [...this.#session.durableTopics, '__consumer_offsets', '__transaction_state'];
     return this.#atEach(nodes, async (node) => {
       const { topics = [] } = (await this.#clients.topics.describe(node, 'all')) ?? {};
       const rows = topics.flatMap(({ name, partitions }) => (names.includes(name!) ? partitions : []));
@@ -240,24 +241,6 @@ export class Progress {
     return () => tasks.every((isDone) => isDone());
   }
 
-  /** Waits for a promised state. A crash or wrong data ends the wait. */
-  async require(
-    awaited: Awaited,
-    holds: () => boolean,
-    { seen, giveUpMs = Infinity }: Requiring = {},
-  ): Promise<void> {
-    const timeoutMs = Math.max(thresholds.recoveryMs, 2 * this.#session.partition.brokers.failoverMs);
-    let spentMs = 0;
-    const read = async (): Promise<true | string | undefined> => {
-      spentMs += 1_000;
-      if ((await this.#session.within(1_000, holds)) || this.hasWrongData) return true;
-      await this.#faults.expectRunning();
-      return spentMs >= giveUpMs || seen?.();
-    };
-    await this.#judge.client.waitFor(awaited, read, (value) => value === true, {
-      timeoutMs,
-      intervalMs: 1,
-      spentMs: () => spentMs,
-    });
-  }
+  /** Waits for a promised state, and ends the rounds if it does not come. */
+  readonly require: Stalls['require'] = (...wait) => this.stalls.require(...wait);
 }

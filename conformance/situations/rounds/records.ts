@@ -7,7 +7,6 @@
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { batchesOf, producedRow, succeeded } from '../../testkit/cluster/partition-requests.ts';
-import { producerIdRequest } from '../../testkit/producers/producer-ids.ts';
 import { batch, contents } from '../../testkit/records/batches.ts';
 import { RisingOffset } from './rising-offset.ts';
 import type { RoundSession } from './session.ts';
@@ -29,7 +28,8 @@ export class Records {
   /** Consumers skip these offsets; only the final read has them. */
   readonly #bursts: { readonly start: number; readonly end: number }[] = [];
   readonly #batches: Uint8Array[] = [];
-  readonly #producerIds = new Set<bigint>();
+  /** By node, the error of its last response to Produce. */
+  readonly #writeErrors = new Map<number, unknown>();
   #written = 0;
   #end = 0;
 
@@ -39,17 +39,24 @@ export class Records {
     this.#latest = new RisingOffset(session, rule);
   }
 
+  /** Says how the nodes have answered their last writes, if any has refused one. */
+  get refusedWrites(): string | undefined {
+    const errors = [...this.#writeErrors]
+      .filter(([, code]) => code)
+      .map(([node, code]) => `${errorName(Number(code)) ?? code} at node ${node}`);
+    return errors.length > 0
+      ? `Produce to ${this.#session.partition.topic}-0: ${errors.join(', ')}`
+      : undefined;
+  }
+
   /** Returns whether the node acknowledges a new record. */
   async write(node: number, { sizeBytes = 0, timeoutMs = 5_000 } = {}): Promise<boolean> {
-    const value = `record ${++this.#written}`;
-    const record = {
-      ...(await this.#session.partition.recordOf(value)),
-      value: value.padEnd(sizeBytes, '.'),
-    };
+    this.#written++;
+    const record = await this.#session.newRecord(sizeBytes);
     return await this.#send(node, batch([record]), timeoutMs);
   }
 
-  /** Enough for a snapshot and a new segment. A size that the subject states gets more time. */
+  /** Writes enough for a snapshot and a new segment. A size that the subject states gets more time. */
   async burst(node: number, isWanted = (): boolean => true): Promise<void> {
     if (this.#bursts.length === mostBursts || this.#written > mostRecords) return;
     const { client, cluster, leaveOut } = this.#session.judge;
@@ -71,19 +78,13 @@ export class Records {
     this.#bursts.push({ start, end: this.#end });
   }
 
-  /** Its batch is first sent during the next fault. */
+  /** Adds an idempotent producer, whose batch is first sent during the next fault. */
   async addProducer(node: number): Promise<boolean> {
-    const session = this.#session;
-    const api = 'InitProducerId';
-    const response = await session.succeed(node, producerIdRequest(session.judge.client));
-    if (!response) return false;
-    const { producerId, producerEpoch } = response;
-    const actual = this.#producerIds.has(producerId);
-    const what = `whether the producer id ${producerId} was returned before`;
-    session.compare('GUA-011', { node, api, what, actual, expected: false });
-    this.#producerIds.add(producerId);
-    const record = await session.partition.recordOf(`producer ${producerId}`);
-    if (!actual) this.#batches.push(batch([record], { producerId, producerEpoch, baseSequence: 0 }));
+    const producer = await this.#session.newProducer(node);
+    if (!producer) return false;
+
+    const record = await this.#session.partition.recordOf(`producer ${producer.producerId}`);
+    this.#batches.push(batch([record], { ...producer, baseSequence: 0 }));
     return true;
   }
 
@@ -93,7 +94,7 @@ export class Records {
     await Promise.all([...batches].map((records) => this.#send(node, records, 5_000)));
   }
 
-  /** The next read at the node begins with the oldest records. */
+  /** Lets the next read at the node begin with the oldest records. */
   rewind(node: number): void {
     this.#positions.delete(node);
   }
@@ -116,25 +117,22 @@ export class Records {
 
       const row = succeeded(response?.responses[0]?.partitions[0]);
       if (row && isolationLevel === 1) this.lastStableOffset = Number(row.lastStableOffset);
-      for (const { offset, value } of contents(batchesOf(row))) {
-        const actual = value?.slice(0, 20);
-        const expected = this.#served.get(offset) ?? actual;
-        const what = `the record that consumers have read at offset ${offset}`;
-        this.#session.compare('GUA-015', {
+      const records = contents(batchesOf(row));
+      if (isolationLevel === 0)
+        this.#expectNoGap(
           node,
-          api: 'Fetch',
-          what,
-          actual,
-          expected,
-          consequence: 'records',
-        });
-        this.#served.set(offset, expected);
+          from,
+          records.map(({ offset }) => Number(offset)),
+        );
+      for (const { offset, value } of records) {
+        this.#expectAsServed(node, offset, value?.slice(0, 20));
         const burst = this.#bursts.find(({ start, end }) => start <= offset && offset < end);
         positions[isolationLevel] = burst?.end ?? Number(offset) + 1;
       }
     }
   }
 
+  /** Asks the node for the latest offset, which must not fall after a failover. */
   async listLatest(node: number): Promise<void> {
     const request = this.#session.partition.listRequest(-1n);
     await this.#latest.read(node, async () => {
@@ -145,10 +143,37 @@ export class Records {
     });
   }
 
+  #expectAsServed(node: number, offset: bigint, actual: string | undefined): void {
+    const expected = this.#served.get(offset) ?? actual;
+    const what = `the record that consumers have read at offset ${offset}`;
+    this.#session.compare('GUA-015', { node, api: 'Fetch', what, actual, expected, consequence: 'records' });
+    this.#served.set(offset, expected);
+  }
+
+  /** Checks that a response has not passed over an acknowledged batch, which a consumer would never get. */
+  #expectNoGap(node: number, from: number, offsets: readonly number[]): void {
+    const served = new Set(offsets);
+    const last = offsets.at(-1) ?? from;
+    const actual = this.#session.batchOffsets.filter(
+      (each) => from <= each && each < last && !served.has(each),
+    );
+    const what = `the acknowledged offsets that a Fetch from offset ${from} has skipped`;
+    this.#session.compare('GUA-014', {
+      node,
+      api: 'Fetch',
+      what,
+      actual,
+      expected: [],
+      consequence: 'records',
+    });
+  }
+
   async #send(node: number, records: Uint8Array, timeoutMs: number): Promise<boolean> {
     const request = this.#session.partition.produceRequest(records, { timeoutMs });
-    const row = succeeded(producedRow(await this.#session.ask(node, request, timeoutMs + 1_000)));
-    if (!row) return false;
+    const row = producedRow(await this.#session.ask(node, request, timeoutMs + 1_000));
+    if (row) this.#writeErrors.set(node, row.errorCode);
+    if (row?.errorCode !== NONE) return false;
+
     this.#end = Math.max(this.#end, Number(row.baseOffset) + 1);
     this.#latest.confirm(node);
     return true;

@@ -21,12 +21,13 @@ export class RisingOffset {
     this.#rule = rule;
   }
 
+  /** Notes an offset below which the node must not answer again. */
   raise(node: number, offset: number): void {
     this.#highest = Math.max(this.#highest, offset);
     this.#least.set(node, Math.max(this.#least.get(node) ?? -1, offset));
   }
 
-  /** `ask` gives `undefined` without a response, or for one that cannot be compared. */
+  /** Keeps the node's first answer of this phase for `confirm`. `ask` gives `undefined` if it has none. */
   async read(node: number, ask: () => Promise<number | 'refused' | undefined>): Promise<void> {
     const { phase } = this.#session;
     const [highest, least] = [this.#highest, this.#least.get(node) ?? -1];
@@ -42,7 +43,7 @@ export class RisingOffset {
     }
   }
 
-  /** The node has acknowledged a write. */
+  /** Compares the kept answer of a node that has now acknowledged a write. */
   confirm(node: number): void {
     const { phase, answer } = this.#unconfirmed.get(node) ?? {};
     if (phase === this.#session.phase) this.#session.compare(this.#rule.requirement, answer!);

@@ -1,4 +1,5 @@
 /** What the clients of the rounds have in common: their partition, their connections, and where they report. */
+import { isDeepStrictEqual } from 'node:util';
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { errorsOfLostState, faultErrors } from '../../../spec/protocol/fault-errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
@@ -6,30 +7,51 @@ import type { Meaning } from '../../driver/checks/meaning.ts';
 import { firstErrorOf } from '../../driver/responses/wrong-response.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { ConcurrentClient } from '../../testkit/cluster/concurrent-client.ts';
+import { byName } from '../../testkit/cluster/metadata.ts';
 import { Partition } from '../../testkit/cluster/partition-requests.ts';
+import type { ProducerId } from '../../testkit/producers/idempotent-producer.ts';
+import { producerIdRequest } from '../../testkit/producers/producer-ids.ts';
+import type { RecordSpec } from '../../wire/batch.ts';
 import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { Judge } from '../workload/judge.ts';
 
 export interface Comparison extends Meaning {
-  readonly node: number;
+  /** Absent if no node has answered. */
+  readonly node: number | undefined;
   readonly api: Api;
   readonly what: string;
   readonly actual: unknown;
   readonly expected: unknown;
 }
 
+/** `max.message.bytes` of the second topic. */
+export const secondTopicLimitBytes = 4_096;
+
 export class RoundSession extends ConcurrentClient {
   readonly judge: Judge;
+  /** The partition at whose leader the faults aim. */
   readonly partition: Partition;
+  /** The offsets at which it has acknowledged the batches of mixed sizes. */
+  readonly batchOffsets: number[] = [];
+  /** The topic with a partition for each client that needs its own. */
+  readonly secondTopic: string;
+  secondTopicPartitions = 0;
+  /** The topics with records that no fault may lose. */
+  readonly durableTopics: string[] = [];
+  /** False once a fault may have removed the only copy of the state of a coordinator. */
+  keepsCoordinatedState = true;
+  /** How often a node was stopped. */
+  stops = 0;
   /** Rises with each fault and each repair. */
   phase = 0;
   /** The faults that make a disk or a service fail. While there is one, a node may answer with any error. */
   storageFailures = 0;
   /** The comparisons of this round. They wait, because lost records would explain them. */
   readonly pending: Parameters<Judge['advise']>[] = [];
-  /** By node, the error of its last response to Produce. */
-  readonly #writeErrors = new Map<number, unknown>();
+  readonly #producerIds = new Set<bigint>();
+  #names = 0;
+  #records = 0;
   readonly #reported = new Set<string>();
   /** The errors of each API before the first fault. Other cases report them. */
   readonly #usualErrors = new Set<string>();
@@ -38,6 +60,7 @@ export class RoundSession extends ConcurrentClient {
     super(judge.client);
     this.judge = judge;
     this.partition = new Partition(new Brokers(judge), judge.topicName('rounds'));
+    this.secondTopic = judge.topicName('rounds-2');
     this.onResponse = (node, api, response) => this.#checkError(node, api, response);
   }
 
@@ -47,12 +70,57 @@ export class RoundSession extends ConcurrentClient {
     return Object.entries(apis).every(([api, most]) => (client.versions(api)?.min ?? Infinity) <= most);
   }
 
-  /** The response, if it has no error. */
+  override async disconnect(node: number): Promise<void> {
+    this.stops++;
+    await super.disconnect(node);
+  }
+
+  async nowMs(): Promise<number> {
+    return (await this.judge.client.now()).monotonicMs;
+  }
+
+  /** Returns an unused name for a topic, a group or a transactional id. */
+  newName(): string {
+    return this.judge.topicName(`cycle-${++this.#names}`);
+  }
+
+  /** Reserves a partition of the second topic, before that is created. */
+  newPartition(): Partition {
+    return new Partition(this.partition.brokers, this.secondTopic, this.secondTopicPartitions++);
+  }
+
+  /** Returns a record whose value no other one has. */
+  async newRecord(sizeBytes = 0): Promise<RecordSpec> {
+    const label = `record ${++this.#records}`;
+    return { ...(await this.partition.recordOf(label)), value: label.padEnd(sizeBytes, `.${this.#records}`) };
+  }
+
+  /** Asks the node for a producer id, and returns it unless it was returned before. */
+  async newProducer(node: number): Promise<ProducerId | undefined> {
+    const response = await this.succeed(node, producerIdRequest(this.judge.client));
+    if (!response) return undefined;
+
+    const { producerId, producerEpoch } = response;
+    const actual = this.#producerIds.has(producerId);
+    const what = `whether the producer id ${producerId} was returned before`;
+    this.compare('GUA-011', { node, api: 'InitProducerId', what, actual, expected: false });
+    this.#producerIds.add(producerId);
+    return actual ? undefined : { producerId, producerEpoch };
+  }
+
+  /** Builds a Metadata request for these topics, or for all. Before version 4 a name may create its topic. */
+  metadataRequest(names?: readonly string[]): Request<'Metadata'> {
+    const version = this.judge.client.version('Metadata', 12);
+    return ['Metadata', version, names && version >= 4 ? byName(version, names) : { topics: null }];
+  }
+
+  /** Sends the request, and returns the response if it has no error. */
   async succeed<Name extends Api>(
     node: number,
     request: Request<Name>,
+    timeoutMs?: number,
   ): Promise<ResponseOf<Name> | undefined> {
-    const response = await this.ask(node, request);
+    const response = await this.ask(node, request, timeoutMs);
     return response && !firstErrorOf(response as Tree) ? response : undefined;
   }
 
@@ -68,15 +136,7 @@ export class RoundSession extends ConcurrentClient {
     });
   }
 
-  /** Says how the nodes have answered their last writes, if any has refused one. */
-  get refusedWrites(): string | undefined {
-    const errors = [...this.#writeErrors]
-      .filter(([, code]) => code)
-      .map(([node, code]) => `${errorName(Number(code)) ?? code} at node ${node}`);
-    return errors.length > 0 ? `Produce to ${this.partition.topic}-0: ${errors.join(', ')}` : undefined;
-  }
-
-  /** The last exchange of this kind. Other tasks may have had later ones. */
+  /** Returns the last exchange of this API with the node. Other tasks may have had later ones. */
   exchangeOf(node: number, api: Api): NonNullable<Meaning['after']> {
     const recent = this.judge.recentExchanges();
     return recent.filter(([sent]) => sent?.node === node && sent.api === api).slice(0, 1);
@@ -84,19 +144,23 @@ export class RoundSession extends ConcurrentClient {
 
   /** After the first fault, keeps the first comparison that holds and the first that does not. */
   compare(requirement: RequirementId, { node, what, actual, expected, ...meaning }: Comparison): void {
-    const outcome = `${requirement} ${actual === expected}`;
+    const outcome = `${requirement} ${isDeepStrictEqual(actual, expected)}`;
     if (this.phase === 0 || this.#reported.has(outcome)) return;
     this.#reported.add(outcome);
-    const after = this.exchangeOf(node, meaning.api);
-    this.pending.push([requirement, `${what} at node ${node}`, actual, expected, { after, ...meaning }]);
+
+    const after = node === undefined ? [] : this.exchangeOf(node, meaning.api);
+    const label = node === undefined ? what : `${what} at node ${node}`;
+    this.pending.push([requirement, label, actual, expected, { after, ...meaning }]);
   }
 
+  /** Checks that clients go on after the error of a response, unless it also occurred before the first fault. */
   #checkError(node: number, api: Api, response: Tree): void {
     const listed: readonly unknown[] | undefined = faultErrors[api as keyof typeof faultErrors];
     const code = listed && firstErrorOf(response);
-    if (api === 'Produce') this.#writeErrors.set(node, code);
     if (this.phase === 0) this.#usualErrors.add(`${api} ${code}`);
     if (!code || this.storageFailures > 0 || this.#usualErrors.has(`${api} ${code}`)) return;
+    if (api === 'SyncGroup' && this.judge.cluster.hasKnownBug('FAULT-23')) return;
+
     const actual = errorName(Number(code)) ?? code;
     const isListed = [...listed, ...errorsOfLostState].includes(actual);
     const expected = isListed ? actual : 'an error after which clients go on';

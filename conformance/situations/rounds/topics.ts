@@ -6,14 +6,14 @@
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
-import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { topicNamed } from '../../testkit/cluster/metadata.ts';
 import type { ResponseOf } from '../../wire/messages.ts';
 import type { RoundSession } from './session.ts';
 
 const { NONE, TOPIC_ALREADY_EXISTS, UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICATION_FACTOR } = errorCodes;
 const timeoutMs = 3_000;
 
-/** Of the topic with the records. It is not the default, and lets each burst begin a segment. */
+/** A setting of the first topic. It is not the default, and lets each burst begin a segment. */
 export const oldSetting = { 'segment.bytes': '1048576' };
 
 export class Topics {
@@ -32,7 +32,7 @@ export class Topics {
     this.#existing.set(session.partition.topic, { nodes: new Set() });
   }
 
-  /** Returns whether the controller has decided. */
+  /** Creates one topic at all these nodes at once. Returns whether the controller has decided. */
   async create(nodes: readonly number[], numPartitions = 1): Promise<boolean> {
     const { client, topicName } = this.#session.judge;
     const api = 'CreateTopics';
@@ -52,7 +52,7 @@ export class Topics {
     return true;
   }
 
-  /** The first topic and the last two stay. */
+  /** Deletes one topic. The first topic and the last two stay. */
   async deleteOne(node: number): Promise<void> {
     if (this.#deletable.length < 4 || !this.#session.offers({ DeleteTopics: 5 })) return;
     const topicNames = this.#deletable.splice(1, 1);
@@ -62,15 +62,18 @@ export class Topics {
     if (isDeleted) this.#deleted.push({ name: topicNames[0]!, node });
   }
 
-  /** Before version 4, asking for a topic by name may create it. Clients ignore a response without brokers. */
+  /** Returns the node's Metadata, and checks that it still knows the topics that it has described before. */
   async describe(node: number, which: 'own' | 'all' = 'own'): Promise<ResponseOf<'Metadata'> | undefined> {
     const api = 'Metadata';
-    const version = this.#session.judge.client.version(api, 12);
     const names = [...this.#existing.keys()];
     const described = names.filter((name) => this.#existing.get(name)!.nodes.has(node));
-    const body = version >= 4 && which === 'own' ? byName(version, names) : { topics: null };
-    const response = await this.#session.ask(node, [api, version, body]);
+    const response = await this.#session.ask(
+      node,
+      this.#session.metadataRequest(which === 'own' ? names : undefined),
+    );
+    // Clients ignore a response without brokers.
     if (!response?.brokers.length) return undefined;
+
     for (const { name, errorCode, topicId } of response.topics) {
       const known = this.#existing.get(name!);
       if (known && described.includes(name!)) {
@@ -89,7 +92,7 @@ export class Topics {
     return response;
   }
 
-  /** How the node differs from the acknowledged creations and deletions, or from the old setting. */
+  /** Says how the node differs from the acknowledged creations and deletions, or from the old setting. */
   async differenceAt(node: number): Promise<string | undefined> {
     const setting = await this.#settingAt(node);
     if (this.#session.phase === 0) this.#settings.set(node, setting);

@@ -1,0 +1,128 @@
+/**
+ * The clients of one kind, each at another step of the cycle, so that every state meets every fault.
+ *
+ * Shape   one client first goes through a whole cycle without a fault. Steps and answers that are wrong even then
+ *         are left out, because other cases report them.
+ */
+import { endingOf } from '../../../driver/endings.ts';
+import { thresholds } from '../../../driver/thresholds.ts';
+import type { RoundSession } from '../session.ts';
+import type { CycleKind } from './cycle.ts';
+import { Routes } from './routes.ts';
+import { type Answer, isRight, SteppingClient } from './stepping-client.ts';
+
+/** A simulation spends its time on requests, and not on failovers. */
+const simulatedClients = 2;
+
+export class StaggeredClients {
+  readonly kind: CycleKind;
+  /** Whether the clients take part in the rounds. */
+  isActive = false;
+  readonly #session: RoundSession;
+  readonly #stepping: SteppingClient[];
+  readonly #all: SteppingClient[];
+  /** The questions that were answered wrongly before the first fault. */
+  readonly #skipped = new Set<string>();
+
+  constructor(session: RoundSession, kind: CycleKind) {
+    this.kind = kind;
+    this.#session = session;
+
+    const first = this.#newClient(0);
+    const { steps } = first;
+    const count = kind.clients ?? (session.judge.client.clock === 'real' ? steps.length : simulatedClients);
+    const others = Array.from({ length: count - 1 }, (_, at) =>
+      this.#newClient(Math.ceil(((at + 1) * steps.length) / count)),
+    );
+    const resting = steps.flatMap(({ growsOld }, at) => (growsOld ? this.#newClient(at + 1) : []));
+    this.#stepping = [first, ...others];
+    this.#all = [...this.#stepping, ...resting];
+  }
+
+  /** Whether a coordinator keeps their state. */
+  get isCoordinated(): boolean {
+    return this.kind.needs === 'commits' || this.kind.needs === 'transactions';
+  }
+
+  /** Tries a whole cycle, and brings the other clients to their steps. */
+  async begin(): Promise<void> {
+    const [first, ...others] = this.#all;
+    const tasks = [this.#tryCycle(first!), ...others.map((client) => this.#reachDueStep(client))];
+    const [works] = await Promise.all(tasks.map((task) => task.catch(asUnserved)));
+
+    const { leaveOut } = this.#session.judge;
+    this.isActive = works!;
+    if (!works) leaveOut(`${this.kind.name}, which the subject did not serve before the first fault`);
+    for (const what of this.#skipped) leaveOut(`${what}, which was not right before the first fault`);
+  }
+
+  /** Asks the questions of its clients, or of those among the given ones. */
+  async ask(routes: Routes, among: readonly SteppingClient[] = this.#all): Promise<Answer[]> {
+    const clients = this.#all.filter((client) => among.includes(client));
+    return (await Promise.all(clients.map((client) => client.ask(routes, this.#skipped)))).flat();
+  }
+
+  /** Lets each client take its next step. One whose cycle has failed returns to its place in a new one. */
+  async advance(routes: Routes, answers: readonly Answer[]): Promise<void> {
+    for (const client of this.#all) {
+      const isUnserved = answers.some((each) => each.client === client && each.node === undefined);
+      client.unservedRounds = isUnserved ? client.unservedRounds + 1 : 0;
+    }
+
+    for (const client of this.#stepping) client.scheduleStep();
+    await Promise.all(this.#all.map((client) => client.catchUp(routes)));
+  }
+
+  has(client: SteppingClient): boolean {
+    return this.#all.includes(client);
+  }
+
+  #newClient(due: number): SteppingClient {
+    const session = this.#session;
+    const client = new SteppingClient(session, (named) => {
+      const newName = (): string => {
+        named.name = session.newName();
+        return named.name;
+      };
+      return this.kind.newClient({ session, newName });
+    });
+    client.due = due;
+    return client;
+  }
+
+  async #tryCycle(client: SteppingClient): Promise<boolean> {
+    while (client.taken < client.steps.length) {
+      client.scheduleStep();
+      if (!(await this.#reachDueStep(client))) return false;
+
+      let wrong: Answer[] = [];
+      await this.#retry(async (routes) => {
+        wrong = (await client.ask(routes, this.#skipped)).filter((answer) => !isRight(answer));
+        return wrong.every(({ isFinal }) => isFinal);
+      });
+      for (const { question } of wrong) this.#skipped.add(question.what);
+    }
+    return true;
+  }
+
+  #reachDueStep(client: SteppingClient): Promise<boolean> {
+    return this.#retry((routes) => client.catchUp(routes));
+  }
+
+  /** Repeats the attempt at growing intervals, and returns whether it succeeds within a few seconds. */
+  async #retry(attempt: (routes: Routes) => Promise<boolean>): Promise<boolean> {
+    const session = this.#session;
+    const endMs = (await session.nowMs()) + thresholds.settleMs;
+    for (let pauseMs = 2 * session.intervalMs; ; pauseMs *= 2) {
+      if (await attempt(new Routes(session, session.judge.cluster.nodes))) return true;
+      if ((await session.nowMs()) + pauseMs > endMs) return false;
+      await session.sleep(pauseMs);
+    }
+  }
+}
+
+/** Takes an unreadable response for a feature that does not work. */
+function asUnserved(error: unknown): false {
+  if (endingOf(error)?.kind !== 'unexpected') throw error;
+  return false;
+}

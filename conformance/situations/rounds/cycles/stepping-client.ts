@@ -1,0 +1,118 @@
+/** One client that goes through its cycles. Its steps and its questions never overlap. */
+import { isDeepStrictEqual } from 'node:util';
+import { protocolRetriableErrors } from '../../../driver/client/retriable-errors.ts';
+import type { RecentExchanges } from '../../../driver/client/transcript.ts';
+import { firstErrorOf } from '../../../driver/responses/wrong-response.ts';
+import { thresholds } from '../../../driver/thresholds.ts';
+import type { Tree } from '../../../wire/tree.ts';
+import type { RoundSession } from '../session.ts';
+import type { Cycle, Question, Step } from './cycle.ts';
+import type { Routes } from './routes.ts';
+
+export interface Answer {
+  readonly client: SteppingClient;
+  readonly question: Question;
+  /** Absent if no node has served the question. */
+  readonly node?: number;
+  readonly actual?: unknown;
+  /** No lag explains a wrong answer: every node names this one for the role. */
+  readonly isFinal?: boolean;
+  readonly after?: RecentExchanges;
+}
+
+export const isRight = ({ actual, question }: Answer): boolean =>
+  isDeepStrictEqual(actual, question.expected);
+
+export class SteppingClient {
+  /** The number of steps of its cycle that it has taken, and the number that it should have. */
+  taken = 0;
+  due = 0;
+  /** The rounds in a row after which no node has served one of its questions. */
+  unservedRounds = 0;
+  /** The name of its group, topic or transactional id. */
+  name = '';
+  readonly #session: RoundSession;
+  readonly #nextCycle: () => Cycle;
+  #cycle: Cycle;
+  #isBusy = false;
+  #heardMs = 0;
+
+  constructor(session: RoundSession, newClient: (client: SteppingClient) => () => Cycle) {
+    this.#session = session;
+    this.#nextCycle = newClient(this);
+    this.#cycle = this.#nextCycle();
+  }
+
+  get steps(): Step[] {
+    return this.#cycle.steps.filter(({ apis = {} }) => this.#session.offers(apis));
+  }
+
+  /** Makes one more step due, unless the client is behind or its state could not be compared. */
+  scheduleStep(): void {
+    if (this.#isBusy || this.taken < this.due || this.unservedRounds > 0) return;
+    if (this.taken === this.steps.length) this.#beginCycle();
+    this.due = this.taken + 1;
+  }
+
+  /** Takes the steps that are due, and returns whether all have succeeded. */
+  async catchUp(routes: Routes): Promise<boolean> {
+    await this.#exclusively(async () => {
+      while (this.taken < this.due) {
+        const step = this.steps[this.taken]!;
+        const { nodes } = await routes.holdersOf(step.at);
+        if (nodes.length === 0) return;
+
+        this.#heardMs = await this.#session.nowMs();
+        if (!(await step.send(nodes[this.taken % nodes.length]!))) return this.#beginCycle();
+        this.taken++;
+      }
+    });
+    return this.taken === this.due;
+  }
+
+  /** Asks its questions at each node that has their role. It has no answers while a step is under way. */
+  async ask(routes: Routes, skipped: ReadonlySet<string>): Promise<Answer[]> {
+    const answers: Answer[] = [];
+    await this.#exclusively(async () => {
+      const nowMs = await this.#session.nowMs();
+      const mayHaveExpired = nowMs - this.#heardMs > (this.#cycle.expiresAfterMs ?? Infinity);
+      if (this.taken > 0 && mayHaveExpired) this.#beginCycle();
+
+      const questions = this.#cycle.questions().filter(({ what }) => !skipped.has(what));
+      for (const question of questions) answers.push(...(await this.#answersTo(question, routes)));
+      if (answers.length > 0 && answers.every(isRight)) this.#heardMs = nowMs;
+    });
+    return answers;
+  }
+
+  async #answersTo(question: Question, routes: Routes): Promise<Answer[]> {
+    const { at, request, mayLag } = question;
+    const { nodes, isAgreed } = await routes.holdersOf(at);
+    const askNode = async (node: number): Promise<Answer[]> => {
+      const response = await this.#session.ask(node, request, thresholds.stallMs);
+      const error = response && firstErrorOf(response as Tree);
+      if (!response || (at !== 'broker' && protocolRetriableErrors.has(error))) return [];
+
+      // The rule for retries would take an error in the exchange for a passing one, although it has lasted.
+      const after = error ? [] : this.#session.exchangeOf(node, request[0]);
+      const actual = question.read(response);
+      const isFinal = isAgreed && !mayLag;
+      return actual === undefined ? [] : [{ client: this, question, node, actual, isFinal, after }];
+    };
+
+    const answers = (await Promise.all(nodes.map(askNode))).flat();
+    return answers.length > 0 ? answers : [{ client: this, question }];
+  }
+
+  #beginCycle(): void {
+    this.#cycle = this.#nextCycle();
+    this.taken = 0;
+  }
+
+  async #exclusively(work: () => Promise<void>): Promise<void> {
+    if (this.#isBusy) return;
+    this.#isBusy = true;
+    await work();
+    this.#isBusy = false;
+  }
+}

@@ -1,0 +1,48 @@
+/** The requirements that the rounds check, besides those of acknowledged data. */
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+
+/** These hold whatever faults came before. */
+const general = [
+  'DRC-001',
+  'GOF-004',
+  'GRP-022',
+  'GUA-091',
+  'GUA-097',
+  'IDM-001',
+  'IDM-002',
+  'IDM-003',
+  'LOF-003',
+  'TXN-006',
+] as const;
+
+export const afterFailover: readonly RequirementId[] = [
+  ...general,
+  'GUA-003',
+  'GUA-010',
+  'GUA-011',
+  'GUA-014',
+  'GUA-015',
+  'GUA-022',
+  'GUA-030',
+  'GUA-032',
+  'GUA-035',
+  'GUA-036',
+  'GUA-037',
+  'GUA-061',
+  'GUA-064',
+  'GUA-094',
+  'GUA-096',
+  'TOP-006',
+];
+
+/** The requirement that takes the place of each where all nodes are killed together. Others do not apply then. */
+export const afterRestart: Readonly<Record<string, RequirementId>> = {
+  ...Object.fromEntries(general.map((id) => [id, id])),
+  'GUA-010': 'GUA-091',
+  'GUA-011': 'TOP-024',
+  'GUA-030': 'GOF-001',
+  'GUA-032': 'GRP-017',
+  'GUA-035': 'TXN-011',
+  'GUA-036': 'TXN-027',
+  'GUA-037': 'TXN-027',
+};

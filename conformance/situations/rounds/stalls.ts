@@ -1,0 +1,102 @@
+/**
+ * Waits for progress that a requirement promises, and decides when its absence is a failure.
+ *
+ * Shape   a stall is certain once it has outlasted `waits.failoverMs` and ten times the longest failover so far,
+ *         while all running nodes answered promptly. Any other one times out as the waits of other cases do, and
+ *         counts only if a retry repeats it.
+ * Units   milliseconds. Only pauses count, so a busy machine gets more time.
+ */
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import { thresholds } from '../../driver/thresholds.ts';
+import { type Awaited, endAfterTimeout } from '../../driver/waits.ts';
+import type { LastingFaults } from '../../testkit/cluster/lasting-faults.ts';
+import type { RoundSession } from './session.ts';
+
+interface Requiring {
+  /** Describes what the cluster does instead. */
+  readonly seen?: () => string | undefined;
+  /** The least time for work that takes longer than an election, such as copying a log. */
+  readonly leastMs?: number;
+}
+
+const probeIntervalMs = 1_000;
+
+export class Stalls {
+  readonly #session: RoundSession;
+  readonly #faults: LastingFaults;
+  readonly #hasWrongData: () => boolean;
+  #longestFailoverMs = 0;
+  #hasSeenFailover = false;
+
+  constructor(session: RoundSession, faults: LastingFaults, hasWrongData: () => boolean) {
+    this.#session = session;
+    this.#faults = faults;
+    this.#hasWrongData = hasWrongData;
+  }
+
+  /** Notes how long the cluster has taken to serve again after a fault. */
+  noteRecovery(ms: number): void {
+    this.#longestFailoverMs = Math.max(this.#longestFailoverMs, ms);
+  }
+
+  /** Notes a recovery from the loss of the leader. Before the first one, no stall is certain. */
+  noteFailover(ms: number): void {
+    this.#hasSeenFailover = true;
+    this.noteRecovery(ms);
+  }
+
+  /** Waits for a promised state, and ends the rounds if it does not come. It repairs nothing. */
+  async require(awaited: Awaited, holds: () => boolean, options: Requiring = {}): Promise<void> {
+    const stall = await this.wait(awaited, holds, options);
+    if (stall === undefined) return;
+
+    const seen = options.seen?.();
+    const actual = `absent ${stall}${seen ? ` (${seen})` : ''}`;
+    const meaning = { consequence: 'stall', after: [], message: `${awaited.what} was ${actual}` } as const;
+    this.#session.judge.check(awaited.promisedBy as RequirementId, awaited.what, actual, 'present', meaning);
+    // The check of a soak only notes the failure.
+    endAfterTimeout(awaited, stall);
+  }
+
+  /** Waits for a promised state, and describes the stall once it is certain. Wrong data ends the wait. */
+  async wait(
+    awaited: Awaited,
+    holds: () => boolean,
+    { seen, leastMs = 0 }: Requiring = {},
+  ): Promise<string | undefined> {
+    const session = this.#session;
+    const { client, cluster } = session.judge;
+    const { failoverMs } = session.partition.brokers;
+    const statedMs = Math.max(leastMs, failoverMs);
+    const measuredMs = this.#hasSeenFailover
+      ? thresholds.failoversPerStall * this.#longestFailoverMs
+      : Infinity;
+    const certainMs = Math.max(statedMs, cluster.scaled(statedMs), measuredMs);
+    const usualMs = Math.max(thresholds.recoveryMs, 2 * failoverMs);
+    const timeoutMs = certainMs > 2 * usualMs ? usualMs : Math.max(usualMs, certainMs + probeIntervalMs);
+
+    let spentMs = 0;
+    let promptMs = 0;
+    const read = async (): Promise<true | string | undefined> => {
+      if ((await session.within(probeIntervalMs, holds)) || this.#hasWrongData()) return true;
+      await this.#faults.expectRunning();
+      spentMs += probeIntervalMs;
+      promptMs = (await this.#areNodesPrompt()) ? promptMs + probeIntervalMs : 0;
+      return promptMs > certainMs || seen?.();
+    };
+    const limits = { timeoutMs, intervalMs: 1, spentMs: () => spentMs };
+    await client.waitFor(awaited, read, (value) => value === true, limits);
+
+    if (promptMs <= certainMs || holds()) return undefined;
+    const longest = (this.#longestFailoverMs / 1000).toFixed(1);
+    return `for ${spentMs / 1000} s, although the nodes answered promptly, the longest failover took ${longest} s, and waits.failoverMs is ${failoverMs}`;
+  }
+
+  async #areNodesPrompt(): Promise<boolean> {
+    const session = this.#session;
+    const { stopped, paused } = this.#faults;
+    const running = session.judge.cluster.nodes.filter((node) => !stopped.has(node) && !paused.has(node));
+    const responses = running.map((node) => session.ask(node, ['ApiVersions', 0, {}], thresholds.stallMs));
+    return (await Promise.all(responses)).every(Boolean);
+  }
+}
