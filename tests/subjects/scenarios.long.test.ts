@@ -66,11 +66,10 @@ test('the mixed models declare every requirement that a rare step may check', ()
 });
 
 test('the rounds of faults declare every requirement that they compare', () => {
-  const files = globSync(join(import.meta.dirname, '../../conformance/situations/rounds/*.ts'));
-  const source = files.map((file) => readFileSync(file, 'utf8')).join();
-  const compared = [...source.matchAll(/(?<!(?:promised|onStall\?\.)\(\s*)'([A-Z]+-\d{3})'/g)].map(
-    ([, id]) => id,
-  );
+  const cwd = join(import.meta.dirname, '../../conformance/situations/rounds');
+  const files = globSync('**/*.ts', { cwd, exclude: ['requirements.ts'] });
+  const source = files.map((file) => readFileSync(join(cwd, file), 'utf8')).join();
+  const compared = [...source.matchAll(/'((?!ACK)[A-Z]+-\d{3})'/g)].map(([, id]) => id);
   expect(new Set(compared)).toEqual(
     new Set(faultRounds[0].faults.checks.filter((id) => !id.startsWith('ACK'))),
   );
