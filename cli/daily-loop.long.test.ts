@@ -115,7 +115,7 @@ test.runIf(isThorough)('a soak goes on past a minor fault, which a baseline can 
   expect(printed).toMatch(/problems?:\n.*LOF-003.*no acknowledged record is lost/s);
   const failures = ['LOF-003', 'LOF-004', 'LOF-008', 'LOF-017', 'IDX-008'].map((requirement) => ({
     requirement,
-    diagnosis: 'differs',
+    diagnosis: 'wrong value',
     reason: 'lookups by time are unfinished',
     cases: ['offsets/by-time'],
   }));

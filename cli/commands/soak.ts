@@ -10,7 +10,6 @@ import type { SoakResult } from '../../conformance/campaigns/soak/soak-types.ts'
 import { canRestart } from '../../conformance/campaigns/soak/start-cluster.ts';
 import type { Adapter, Subject } from '../../conformance/driver/subject/operations.ts';
 import type { Operation } from '../../conformance/history/operations.ts';
-import { requirementsOf } from '../../conformance/reports/baseline/baseline.ts';
 import { renderTimelinePage } from '../../conformance/reports/html/timeline-page.ts';
 import { isOwnPage, saveFile } from '../../conformance/reports/own-files.ts';
 import { isSpecialFile } from '../../conformance/reports/replace-file.ts';
@@ -116,7 +115,7 @@ export function soakCommand(): Command {
       'folder for the output of the nodes, and for timeline.html if the soak does not pass',
       '.ktck/soak',
     )
-    .option('--baseline <file>', 'violations of its requirements do not count, unless records are lost')
+    .option('--baseline <file>', 'its recorded failures do not count, unless records are lost')
     .addHelpText('after', helpText(examples))
     .action(soakAction);
 }
@@ -142,7 +141,7 @@ async function soakAction(named: string | undefined, flags: SoakFlags): Promise<
   const choice = choiceOf(named, flags);
   const { address, adapter } = await chosenAdapter(choice);
   const { profiles, release } = claimsOf({ address, ...choice.described?.file.claims, ...claimsIn(flags) });
-  const knownRequirements = flags.baseline === undefined ? [] : requirementsOf(readBaseline(flags.baseline));
+  const baseline = flags.baseline === undefined ? undefined : readBaseline(flags.baseline);
   const record = flags.history === undefined ? () => undefined : historyWriter(flags.history);
   const common = {
     seed,
@@ -172,7 +171,7 @@ async function soakAction(named: string | undefined, flags: SoakFlags): Promise<
       budgetMs: budget,
       records,
       profiles,
-      knownRequirements,
+      baseline,
       claimsDisk,
       record,
       excuseFor,

@@ -251,7 +251,8 @@ export const specUrlOf = (id: string): string => `#/requirements/${id}`;
 export const isViolation = ({ verdict }: CheckResult): boolean => verdict === 'fail' || verdict === 'warn';
 
 /** Whether the case ended for want of a usable response, whichever requirement it was about to check. Then `diag` is the cause. */
-export const isCutShort = ({ checkId }: CheckResult): boolean => checkId.endsWith('#unexpected');
+export const isCutShort = ({ checkId }: Pick<CheckResult, 'checkId'>): boolean =>
+  checkId.endsWith('#unexpected');
 
 export const harmOf = ({ req }: CheckResult): Harm => requirements[req as RequirementId]?.harm ?? 'other';
 

@@ -87,7 +87,7 @@ test('records that their leader keeps refusing fail with its error', async () =>
     (row) => (row.partitionIndex === 1 ? { ...row, errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER } : row),
     'end',
   );
-  expect(result.durability, command).toBe('lost');
+  expect(result.durability, command).toBe('unknown');
   expect(result.problems[0], command).toMatch(/unreadable.*NOT_LEADER_OR_FOLLOWER/);
   expect(result.finalRead.read, command).toBeGreaterThan(result.acknowledgedIn[0]);
   expect(result.finalRead.unread, command).toBeGreaterThanOrEqual(result.acknowledgedIn[1]);
@@ -111,7 +111,8 @@ test('records with other keys after a kill fail ACK-002', async () => {
 });
 
 test('a row of the baseline does not cover lost commits', async () => {
-  const options = { hasOnlyRecords: false, knownRequirements: ['GUA-030', 'ACK-004'] };
+  const wholeRows = [{ requirement: 'GUA-030' }, { requirement: 'ACK-004' }];
+  const options = { hasOnlyRecords: false, baseline: { failures: [], wholeRows } };
   const result = await soakWith(
     'OffsetFetch',
     'topics.partitions',

@@ -1,10 +1,11 @@
 /**
- * What follows the faults of a soak, one round of topics at a time: everything is read again, the checker of acknowledged data
+ * What follows the faults of a soak, one set of topics at a time: everything is read again, the checker of acknowledged data
  * decides what was kept, and the files of the replicas are compared.
  */
 import { CaseData } from '../../acknowledged/case-data.ts';
 import { endFaults } from '../../acknowledged/end-faults.ts';
 import type { Journal } from '../../acknowledged/state/journal.ts';
+import { unreadableKey } from '../../acknowledged/unreadable.ts';
 import { dataVerdict } from '../../acknowledged/verdict.ts';
 import type { Cluster } from '../../driver/subject/cluster.ts';
 import { probe, type Session } from '../../driver/subject/session.ts';
@@ -29,22 +30,23 @@ export class FinalChecks {
 
   constructor(parts: Parts, stem: string, isOfLoad: (topic: string) => boolean) {
     const { session, journal } = parts;
-    // A round ends before its records take too much memory.
+    // The soak takes new topics before their records take too much memory.
     journal.scopes().topics.mostOffsets = Number.POSITIVE_INFINITY;
     const demands = { isJudged: isOfLoad, survivesAll: true };
     this.#data = new CaseData(session, journal, demands, (number) => `${stem}-control-${number}`);
     this.#parts = parts;
   }
 
-  /** Of the current round. */
+  /** The violations of the acknowledged data of the current topics. */
   get findings(): Finding[] {
     const failed = dataVerdict(this.#data).observations.filter(({ passed }) => !passed);
-    return failed.map(({ requirement, consequence, at, actual, after: exchanges = [], partition }) => ({
+    return failed.map(({ requirement, consequence, at, actual, after: exchanges = [], partition, key }) => ({
       requirement,
       consequence,
       message: `${at} is ${actual}`,
       exchanges,
       partition,
+      isUnreadable: key === unreadableKey,
     }));
   }
 

@@ -8,6 +8,8 @@ import type { Suspicion } from '../../timeline/focus.ts';
 /** What a correct cluster never does. */
 export interface Finding extends Suspicion {
   readonly message: string;
+  /** The records cannot be read. That ends the soak as a loss does, but they may still exist. */
+  readonly isUnreadable?: boolean;
 }
 
 /** Numbers of acknowledged records. */
@@ -79,9 +81,15 @@ export class History {
     return this.hasReusedOffset || this.findings.some(isLoss);
   }
 
-  /** Each requirement once, and once more for a loss. */
+  /** Keeps the first finding of each requirement, consequence and error, so that a known one hides no other. */
   note(finding: Finding): void {
-    const keyOf = (one: Finding): string => `${one.requirement ?? one.message} ${isLoss(one)}`;
+    const keyOf = ({ requirement, message, consequence, difference, isUnreadable }: Finding): string =>
+      [
+        requirement ?? message,
+        consequence,
+        difference?.kind === 'error' && difference.actual,
+        isUnreadable,
+      ].join();
     if (!this.findings.some((each) => keyOf(each) === keyOf(finding))) this.findings.push(finding);
   }
 

@@ -15,6 +15,7 @@ import { wallClock } from '../../testkit/records/appends.ts';
 import { buildBatch } from '../../wire/batch.ts';
 import { labelledRecord } from '../../wire/labels.ts';
 import { Stalled } from './enduring-client.ts';
+import type { Finding } from './history.ts';
 import { PartitionReader, type Target } from './partition-reader.ts';
 
 const mostInBatch = 100;
@@ -25,6 +26,11 @@ const pauseMs = 10;
 /** After these errors the same request succeeds later. A sound batch never gets CORRUPT_MESSAGE. */
 const passes = (errorCode: number): boolean =>
   errorCode !== errorCodes.CORRUPT_MESSAGE && protocolRetriableErrors.has(errorCode);
+
+const refusedWith = (error: string): Omit<Finding, 'message'> => ({
+  consequence: 'error',
+  difference: { kind: 'error', actual: error, expected: 'NONE' },
+});
 
 /** How many records are next, and whether they may be written at once; `undefined` ends the producer. */
 export type NextBatch = { readonly records: number; readonly isLast: boolean } | undefined;
@@ -47,10 +53,10 @@ export async function produce(target: Target, isIdempotent: boolean, next: () =>
       values,
       idempotent: producer !== undefined,
     } as const;
-    if (typeof outcome === 'string') {
+    if (typeof outcome !== 'number') {
       history.record({ ...sent, result: 'unknown' });
-      const message = `partition ${partition}: ${outcome}`;
-      history.note({ requirement: producer ? 'GUA-021' : 'GUA-003', consequence: 'error', message });
+      const message = `partition ${partition}: the batch that begins with record ${first} got ${outcome.error}`;
+      history.note({ requirement: producer ? 'GUA-021' : 'GUA-003', ...refusedWith(outcome.error), message });
       if (++refusals === mostRefusals) throw new Stalled(message);
       producer = undefined;
       await client.pause();
@@ -77,12 +83,12 @@ async function newProducer({ client, topic }: Target): Promise<IdempotentProduce
   });
 }
 
-/** Repeats the batch until it is acknowledged; returns its offset, or what was wrong. */
+/** Repeats the batch until it is acknowledged; returns its offset, or the error that has ended the retries. */
 async function appendBatch(
   target: Target,
   values: readonly string[],
   producer?: IdempotentProducer,
-): Promise<number | string> {
+): Promise<number | { readonly error: string }> {
   const { client, history, topic, partition } = target;
   const timestamp = await wallClock(client.client);
   const records = values.map((value) => ({ value, timestamp }));
@@ -96,9 +102,7 @@ async function appendBatch(
     const name = errorName(errorCode) ?? String(errorCode);
     if (passes(errorCode)) return undefined;
     if (name === 'DUPLICATE_SEQUENCE_NUMBER') return history.endOffsets[partition]!;
-    return errorCode === 0
-      ? Number(baseOffset)
-      : `the batch that begins with record ${values[0]} got ${name}`;
+    return errorCode === 0 ? Number(baseOffset) : { error: name };
   });
 }
 
@@ -111,7 +115,7 @@ export async function consume(target: Target, isOver: () => boolean): Promise<vo
     if (errorCode !== 0 && !passes(errorCode)) {
       const name = errorName(errorCode) ?? errorCode;
       const message = `partition ${partition}: the Fetch after the last record that was read got ${name}`;
-      history.note({ requirement: 'GUA-015', consequence: 'error', message });
+      history.note({ requirement: 'GUA-015', ...refusedWith(String(name)), message });
     }
     if (records.length === 0) await client.pause();
     history.read += records.length;

@@ -215,11 +215,14 @@ export class SoakSituations {
   #newJudge(): Judge {
     const { session, history, client, topic, claims, tell } = this.#parts;
     const enforces: Judge['enforces'] = (id) => isEnforced(requirements[id], claims);
-    const check = comparing(({ requirement, message: what, actual, expected, consequence, meaning }) => {
-      const message = `${what} is ${show(actual)}, expected ${show(expected)}`;
-      const { after: exchanges = client.recentExchanges, partition } = meaning;
-      if (enforces(requirement)) history.note({ requirement, consequence, message, exchanges, partition });
-    });
+    const check = comparing(
+      ({ requirement, message: what, actual, expected, consequence, difference, meaning }) => {
+        const message = `${what} is ${show(actual)}, expected ${show(expected)}`;
+        const { after: exchanges = client.recentExchanges, partition } = meaning;
+        if (enforces(requirement))
+          history.note({ requirement, consequence, difference, message, exchanges, partition });
+      },
+    );
     const leftOut = new Set<string>();
     return {
       client: client.client,

@@ -3,6 +3,7 @@
 import type { Profile } from '../../../spec/requirements/define.ts';
 import type { Cluster } from '../../driver/subject/cluster.ts';
 import type { Operation } from '../../history/operations.ts';
+import type { Baseline } from '../../reports/baseline/baseline.ts';
 import type { FaultsByKind } from '../../timeline/fault-counts.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import type { FaultCounts } from './fault-plan.ts';
@@ -15,8 +16,8 @@ export interface LoadOptions {
   readonly isDebugged?: boolean;
   /** By default `protocol`. */
   readonly profiles?: readonly Profile[];
-  /** Those of a baseline. Violations do not count, unless records are lost. */
-  readonly knownRequirements?: readonly string[];
+  /** The failures that it has recorded do not count, unless they harm acknowledged data. */
+  readonly baseline?: Baseline | undefined;
   /** The most rounds of quick faults before the load; by default none. */
   readonly rounds?: number;
   readonly kills: number;

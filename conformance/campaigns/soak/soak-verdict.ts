@@ -4,6 +4,7 @@ import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import { CaseEnded, OperationFailed } from '../../driver/endings.ts';
 import { SubjectUnavailable } from '../../driver/subject/operations.ts';
 import { probeAll, type Session } from '../../driver/subject/session.ts';
+import { hasRecorded } from '../../reports/baseline/baseline.ts';
 import { untilEnded } from '../../timeline/node-output.ts';
 import { Stalled } from './enduring-client.ts';
 import { type Finding, findingText, type History, isLoss } from './history.ts';
@@ -32,9 +33,19 @@ export class SoakVerdict {
 
   /** Whether the baseline lacks it. The row of a case says nothing about the data of the soak. */
   readonly counts = (finding: Finding): boolean => {
-    const { requirement = '' } = finding;
+    const { baseline } = this.#options;
+    const { requirement, consequence = 'state', difference, exchanges } = finding;
     const isOfData = isLoss(finding) || ofAcknowledgedData.some((id) => id === requirement);
-    return isOfData || !this.#options.knownRequirements?.includes(requirement);
+    if (isOfData || !baseline || !requirement) return true;
+
+    const check = {
+      checkId: 'soak',
+      req: requirement,
+      diag: 'equals',
+      consequence,
+      ...(difference && { difference }),
+    };
+    return !hasRecorded(baseline, check, exchanges?.[0]?.[0]?.api);
   };
 
   decide(): Pick<SoakResult, 'problems' | 'known' | 'durability' | 'undecided'> {
@@ -43,12 +54,13 @@ export class SoakVerdict {
     );
     this.findings = all.filter(this.counts);
     const { finalRead } = this.#history;
-    const isReadBack = finalRead.read > 0 && finalRead.unread === 0;
+    const isReadBack = finalRead.read > 0 && finalRead.unread === 0 && !all.some(isLoss);
+    const hasLoss = all.some((each) => isLoss(each) && !each.isUnreadable);
     const undecided = this.undecided ?? (isReadBack ? undefined : 'not all records could be read again');
     return {
       problems: this.findings.map(findingText),
       known: all.filter((each) => !this.counts(each)).map(findingText),
-      durability: all.some(isLoss) ? 'lost' : isReadBack ? 'kept' : 'unknown',
+      durability: hasLoss ? 'lost' : isReadBack ? 'kept' : 'unknown',
       ...(undecided !== undefined && this.findings.length === 0 && { undecided }),
     };
   }

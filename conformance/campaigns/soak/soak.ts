@@ -104,7 +104,7 @@ class Soak {
     this.verdict = new SoakVerdict(session, this.#history, options);
     this.#quick = new QuickFaults(options);
     const isOfLoad = (name: string): boolean =>
-      this.#names.ofRound.includes(name) ||
+      this.#names.inUse.includes(name) ||
       name.startsWith(this.#names.ofEmpty) ||
       this.#quick.topics.has(name);
     const parts = { session, journal, history: this.#history, verdict: this.verdict, tell: this.#tell };
@@ -137,14 +137,14 @@ class Soak {
       if (this.verdict.isHealthy) beforeNewTopics(this.#history.findings.filter(this.verdict.counts));
     }
     const lasting = this.#clients.length;
-    if (this.verdict.isHealthy) await this.#runRound();
+    if (this.verdict.isHealthy) await this.#runLoad();
     while (this.#isHistoryFull && this.verdict.undecided === undefined) {
       this.#history.renew();
       if (this.#history.mayHaveLoss) break;
       beforeNewTopics(this.#history.findings.filter(this.verdict.counts));
       for (const client of this.#clients.splice(lasting)) await client.close();
       this.#names.renew(this.#faults.done);
-      await this.#runRound();
+      await this.#runLoad();
     }
     if (this.verdict.undecided === undefined) await this.#finish().catch(this.verdict.noteUndecided);
     if (this.verdict.undecided !== undefined && this.#names.outliveSoak)
@@ -169,7 +169,7 @@ class Soak {
   }
 
   /** The faults until the history is full, and the final read of their topics. */
-  async #runRound(): Promise<void> {
+  async #runLoad(): Promise<void> {
     this.#areFaultsOver = false;
     this.#isOver = false;
     this.#isHistoryFull = false;
@@ -338,8 +338,8 @@ class Soak {
   }
 
   async #deleteTopics(): Promise<void> {
-    const { former, ofRound } = this.#names;
-    const topics = [...former, ...ofRound, ...this.#driver.topics, ...this.#checks.controlTopics];
+    const { former, inUse } = this.#names;
+    const topics = [...former, ...inUse, ...this.#driver.topics, ...this.#checks.controlTopics];
     if (await deleteTopics(this.#newClient(), topics)) return;
     this.#tell(`the cluster did not delete the topics that begin with ${this.#names.stem}`);
   }

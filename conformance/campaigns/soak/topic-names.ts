@@ -1,4 +1,4 @@
-/** The names of the topics of a soak. Each round of faults has its own. */
+/** The names of the topics of a soak. A long soak takes new ones from time to time. */
 import { prefixOf } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
 
@@ -23,13 +23,13 @@ export class TopicNames {
     this.ofEmpty = `${this.stem}-created-`;
   }
 
-  get ofRound(): string[] {
+  get inUse(): string[] {
     return [this.current, this.transactional ?? []].flat();
   }
 
-  /** Begins a new round. */
+  /** Takes new names. */
   renew(faultsDone: number): void {
-    this.former.push(...this.ofRound);
+    this.former.push(...this.inUse);
     this.transactional = undefined;
     this.current = `${this.stem}-after-${faultsDone}`;
   }

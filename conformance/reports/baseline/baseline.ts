@@ -33,8 +33,10 @@ import { isSkipped } from '../../verdict/first-tests.ts';
 import { ownCheckFor } from '../same-cause.ts';
 import {
   causeOfVerdict,
+  type DiagnosedCheck,
   type Failure,
   type FoundFailure,
+  failureOf,
   failuresOf,
   hasDiagnosis,
   inWords,
@@ -169,6 +171,17 @@ export function coveringRow(
     baseline.failures.find((row) => coversAsSibling(row) || coversOthers(row)) ??
     (!isNew && isPartOfFix(recorded, failure.checks, progressSince(baseline, result)) ? ofRule : undefined)
   );
+}
+
+/**
+ * Whether a row of any case has recorded this failure, which no case has found: the same requirement and
+ * diagnosis, and no milder consequence. `api` is that of the wrong response.
+ */
+export function hasRecorded(baseline: Baseline, check: DiagnosedCheck, api: string | undefined): boolean {
+  const checks = check.consequence ? { [check.req]: check.consequence } : {};
+  const failure = { ...failureOf(check), checks, apis: [api] };
+  const isRecorded = (row: BaselineRow): boolean => covers(row, failure) && !isMilder(baseline, row, failure);
+  return coveringWholeRow(baseline.wholeRows, failure) !== undefined || baseline.failures.some(isRecorded);
 }
 
 /**

@@ -86,7 +86,13 @@ export const causeText = (code: string | undefined, exchange: Exchange | undefin
 export const causeOfVerdict = ({ verdict, ending, exchange, reason = verdict }: CaseResult): string =>
   causeText(ending?.cause, exchange, reason);
 
-function failureOf(check: CheckResult): Omit<FoundFailure, 'checks' | 'apis'> {
+/** The fields of a check that decide its diagnosis. */
+export type DiagnosedCheck = Pick<
+  CheckResult,
+  'checkId' | 'req' | 'diag' | 'actual' | 'consequence' | 'difference' | 'key' | 'exchange'
+>;
+
+export function failureOf(check: DiagnosedCheck): Omit<FoundFailure, 'checks' | 'apis'> {
   const { req: requirement, diag, actual, consequence, difference } = check;
   const hasCode =
     (diag === 'is-error' || diag === 'is-one-of-errors') &&
@@ -99,7 +105,7 @@ function failureOf(check: CheckResult): Omit<FoundFailure, 'checks' | 'apis'> {
 /** From the worst. A row with one of these also covers the milder ones. */
 const grades: readonly string[] = ['lost', 'records', 'value'];
 
-function whatDiffered(check: CheckResult): string {
+function whatDiffered(check: DiagnosedCheck): string {
   const { diag, consequence, difference, exchange } = check;
   if (check.key === unreadableKey) return unreadableKey;
   if (difference?.kind === 'error' && isErrorName(difference.actual))
