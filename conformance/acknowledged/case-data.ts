@@ -15,7 +15,7 @@ import type { Sign } from './state/disturbances.ts';
 import { failedFault, faultKinds, kindOf } from './state/faults.ts';
 import type { Journal } from './state/journal.ts';
 import { PartitionScope } from './state/partition-scope.ts';
-import { type FailedFetch, mayBeElection } from './unreadable.ts';
+import { mayBeElection, type Unreadable } from './unreadable.ts';
 
 /** The acknowledged records of a case, as the final read after its faults has found them. */
 export interface ReadBack {
@@ -39,8 +39,8 @@ export class CaseData {
   readBack: ReadBack | undefined;
   /** Why the last read has left data undecided. */
   whyUnread: string | undefined;
-  /** The Fetch that a leader has kept refusing in that read, although all nodes ran. */
-  unreadable: FailedFetch | undefined;
+  /** The partition that has stayed unreadable in that read, although all nodes ran. */
+  unreadable: Unreadable | undefined;
   /** Is told about a read that is late, so that the end of the run does not hide it. */
   watcher: WaitWatcher | undefined;
   /** Whether the last read got an answer for all data. */

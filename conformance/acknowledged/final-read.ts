@@ -9,13 +9,20 @@
  */
 import { thresholds } from '../driver/thresholds.ts';
 import type { AcknowledgedData } from './acknowledged-data.ts';
+import { Leaderless } from './leaderless.ts';
 import type { Reader } from './reader.ts';
 import type { CommittedOffset } from './state/committed-offset.ts';
 import type { Journal } from './state/journal.ts';
 import type { RequiredRecord } from './state/partition-log.ts';
 import type { PartitionScope } from './state/partition-scope.ts';
 import type { PartitionCount, TopicState } from './state/topic-state.ts';
-import { failedFetchText, isRefusal, mayBeElection, type RepeatedFetch } from './unreadable.ts';
+import {
+  failedFetchText,
+  isRefusal,
+  mayBeElection,
+  type RepeatedFetch,
+  type Unreadable,
+} from './unreadable.ts';
 
 /** A record that the leader has acknowledged during the read. */
 interface Control {
@@ -45,6 +52,7 @@ export class FinalRead {
   readonly #suspectSinceMs = new Map<object, number>();
   readonly #leaders = new Map<string, number>();
   readonly #failedFetches = new Map<PartitionScope, RepeatedFetch>();
+  readonly #leaderless: Leaderless;
   #passes = 0;
   #passBeganMs = 0;
 
@@ -55,6 +63,7 @@ export class FinalRead {
     this.#reader = reader;
     this.#journal = journal;
     this.#data = data;
+    this.#leaderless = new Leaderless(journal);
     this.#controlName = controlName;
     this.beganMs = journal.nowMs();
     const offers = (api: string): boolean => reader.client.versions(api) !== undefined;
@@ -121,10 +130,11 @@ export class FinalRead {
   }
 
   /**
-   * After the deadline, returns a refusal that has lasted, from a cluster on which Fetch works otherwise. An
-   * election may have begun only just before this read, so its errors get the time of another recovery.
+   * After the deadline, returns a partition that has stayed without a leader, or whose leader has kept
+   * refusing Fetch although that works otherwise. An election may have begun only just before this read, so
+   * its errors get the time of another recovery.
    */
-  async findUnreadable(recoveryMs: number): Promise<RepeatedFetch | undefined> {
+  async findUnreadable(recoveryMs: number): Promise<Unreadable | undefined> {
     const elections = this.refusals.filter(mayBeElection);
     if (elections.length > 0)
       await this.until(Math.min(...elections.map(({ firstMs }) => firstMs)) + recoveryMs);
@@ -132,7 +142,10 @@ export class FinalRead {
     const lasting = this.refusals.find(
       (each) => each.lastMs - each.firstMs >= (mayBeElection(each) ? recoveryMs : this.#settleMs),
     );
-    return lasting && (await this.#servesFetch(lasting.node)) ? lasting : undefined;
+    if (lasting && (await this.#servesFetch(lasting.node)))
+      return { ...lasting, why: failedFetchText(lasting) };
+    // A recovery has the time of at least two stated failovers.
+    return this.#leaderless.findStalled(this.open.partitions, recoveryMs / 2);
   }
 
   /**
@@ -251,10 +264,16 @@ export class FinalRead {
     const names = this.#data.topics.map(({ name }) => name);
     const turn = this.#passes++ % running.length;
     this.wallMs = (await client.now()).wallMs;
+
+    const beganMs = this.#journal.nowMs();
+    const responses = [];
     for (const node of [...running.slice(turn), ...running.slice(0, turn)])
-      for (const { name, partitions } of (await this.#reader.describe(node, names))?.topics ?? [])
-        for (const { partitionIndex, leaderId } of partitions.filter((row) => running.includes(row.leaderId)))
-          this.#leaders.set(`${name} ${partitionIndex}`, leaderId);
+      responses.push(await this.#reader.describe(node, names));
+    this.#leaderless.note(this.open.partitions, responses, this.#journal.nowMs() - beganMs);
+
+    for (const { name, partitions } of responses.flatMap((response) => response?.topics ?? []))
+      for (const { partitionIndex, leaderId } of partitions.filter((row) => running.includes(row.leaderId)))
+        this.#leaders.set(`${name} ${partitionIndex}`, leaderId);
     this.#journal.scopes();
   }
 

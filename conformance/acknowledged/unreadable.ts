@@ -12,6 +12,14 @@ import type { PartitionScope } from './state/partition-scope.ts';
 /** The key of the failed check. */
 export const unreadableKey = 'unreadable';
 
+/** A partition whose acknowledged records stay unreadable, although all faults have ended. */
+export interface Unreadable {
+  readonly scope: PartitionScope;
+  /** What the nodes answer, as a clause. */
+  readonly why: string;
+  readonly after: RecentExchanges;
+}
+
 /** A Fetch that the leader of a partition has not served. */
 export interface FailedFetch {
   readonly scope: PartitionScope;

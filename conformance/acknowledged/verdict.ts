@@ -9,7 +9,7 @@ import type { CaseData } from './case-data.ts';
 import { entryOf } from './state/entries.ts';
 import type { Violation } from './state/events.ts';
 import { PartitionScope } from './state/partition-scope.ts';
-import { type FailedFetch, failedFetchText, unreadableKey } from './unreadable.ts';
+import { type Unreadable, unreadableKey } from './unreadable.ts';
 
 export interface DataVerdict {
   readonly outcome: 'kept' | 'violated' | 'unread';
@@ -107,15 +107,14 @@ function rulesThatApplyTo({ topics, partitions, groups }: AcknowledgedData): (ty
  * Turns a Fetch that keeps failing into a failed check of ACK-002. It counts as a loss, because an
  * application cannot read the records.
  */
-function observationOfUnreadable(fetch: FailedFetch, isAfterFault: boolean): Observation {
-  const { scope, after } = fetch;
+function observationOfUnreadable({ scope, why, after }: Unreadable, isAfterFault: boolean): Observation {
   const rule = dataRules.missing;
   return {
     ...rule,
     passed: false,
     diagnosis: 'equals',
     key: unreadableKey,
-    actual: `unreadable (${scope.name}: ${failedFetchText(fetch)})`,
+    actual: `unreadable (${scope.name}: ${why})`,
     difference: { kind: 'log', actual: 'unreadable', expected: rule.expected },
     consequence: 'lost',
     trigger: isAfterFault ? 'node-loss' : 'ordinary',

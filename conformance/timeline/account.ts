@@ -40,6 +40,8 @@ const mostEvents = 13;
 /** Of the events that are neither marked, nor faults, nor changes of a role or state. */
 const mostRoutine = 4;
 const routineRank = 5;
+/** So many writes in a row may have caused a snapshot or a new segment. */
+const leastInBurst = 500;
 
 /** All events of the focus and all faults, condensed, with their marks. */
 export function markedEvents(focus: Focus, faults: readonly FaultEvent[]): MarkedEvent[] {
@@ -90,9 +92,13 @@ export function chosenEvents(events: readonly MarkedEvent[]): MarkedEvent[] {
     events.findLast(({ kind, atMs }) => kind === 'role' && atMs <= ms),
   );
   const lastFault = events.findLast(({ kind, atMs }) => kind === 'fault' && atMs <= toMs);
+  const lastBurst = events.findLast(
+    ({ offsets = [], atMs }) => atMs <= toMs && offsets.some(([first, last]) => last - first >= leastInBurst),
+  );
   const rankOf = (event: MarkedEvent): number => {
     if (event.mark || event.isConfirmation) return -1;
     if (roles.includes(event) || event === lastFault || event.atMs === lastFault?.untilMs) return 0;
+    if (event === lastBurst) return 1;
     // Errors explain a stall, but rarely a contradiction.
     if (event.kind === 'refusal' && contradictedMs === undefined) return routineRank;
     return ranks[event.kind] + ((event.untilMs ?? event.atMs) < fromMs ? routineRank : 0);

@@ -23,6 +23,7 @@ import { secondsText } from './account.ts';
 const [exitMs, exitPollMs] = [5_000, 100];
 const longestQuote = 160;
 const timeWidth = 10;
+const wordsOfRecovery = /\b(snapshot|recover|replay|truncat)/i;
 const quoteLead = 'prints: ';
 
 /** Waits for the end of a node that no longer listens, if the subject keeps its output. */
@@ -62,6 +63,18 @@ export function exitEvents(
     const quote = `${quoteLead}${withoutSecrets(why.text).trim().slice(0, longestQuote)}`;
     return [{ atMs: why.atMs, node, kind: 'exit', text: quote, caption: 'output' }, exit];
   });
+}
+
+/** Quotes the first line about its recovery that a node has printed between its last stop and the event. */
+export function recoveryQuote(
+  outputs: readonly NodeOutput[],
+  { node, atMs }: TimelineEvent,
+): string | undefined {
+  const lines =
+    outputs.find((output) => output.node === node)?.lines.filter((line) => line.atMs < atMs) ?? [];
+  const stop = lines.findLastIndex(({ isExit }) => isExit);
+  const line = stop < 0 ? undefined : lines.slice(stop + 1).find(({ text }) => wordsOfRecovery.test(text));
+  return line && asText(withoutSecrets(line.text)).trim().slice(0, longestQuote);
 }
 
 /** The panic or fatal error that an account quotes. Reports show it, and group crashes by it. */

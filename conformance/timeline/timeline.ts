@@ -14,7 +14,7 @@ import type { NodeOutput } from '../driver/subject/operations.ts';
 import type { Session } from '../driver/subject/session.ts';
 import { type Account, chosenEvents, eventText, type MarkedEvent, markedEvents } from './account.ts';
 import { type Focus, focusOf, type Suspicion } from './focus.ts';
-import { exitEvents, outputsOf, outputText } from './node-output.ts';
+import { exitEvents, outputsOf, outputText, recoveryQuote } from './node-output.ts';
 import { type Drawn, type Picture, pictureOf } from './picture.ts';
 
 export interface Timeline {
@@ -116,7 +116,10 @@ function accountOf(
     .filter(({ node, startedAs = node }) => startedAs !== node)
     .map(({ node, startedAs }) => `${startedAs} is ${nameOf(node)}`);
   const settings = relevantSettings(focus, reqs);
+  const wrong = focus.contradiction?.event;
+  const quote = wrong && recoveryQuote(outputs, wrong);
   const notes = [
+    ...(quote ? [`After its last start, ${nameOf(wrong.node)} printed "${quote}".`] : []),
     ...(settings.length > 0 ? [`The topic was created with ${settings.join(', ')}.`] : []),
     ...(omitted > 0 ? [`${omitted} other ${omitted === 1 ? 'fault is' : 'faults are'} not listed.`] : []),
     ...(ids.length > 0 ? [`KTCK_NODE_ID ${ids.join(', ')}.`] : []),

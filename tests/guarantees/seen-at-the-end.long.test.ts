@@ -48,6 +48,7 @@ const restarting = (rest) => ({
 async function run({
   error,
   errorS = Infinity,
+  leaderlessS = 0,
   budgetS = Infinity,
   topics = /^(?!.*control)/,
   rest,
@@ -63,7 +64,14 @@ async function run({
   const isRefused = ({ responses }) =>
     error && elapsedS() >= 0 && elapsedS() < errorS && topics.test(responses[0].topic);
   const response = (body) => (isRefused(body) ? withRows(body, 'responses.partitions', refuse) : body);
-  const limited = withLimitations(inner, [{ apis: ['Fetch'], response }]);
+  const withoutLeader = (body) =>
+    elapsedS() >= 0 && elapsedS() < leaderlessS
+      ? withRows(body, 'topics.partitions', (row) => ({ ...row, leaderId: -1, errorCode: 5 }))
+      : body;
+  const limited = withLimitations(inner, [
+    { apis: ['Fetch'], response },
+    { apis: ['Metadata'], response: withoutLeader },
+  ]);
   const call = async (operation, args) => {
     if (operation === 'node.stop') stoppedMs = Math.min(stoppedMs, inner.virtualMs());
     if (operation === 'time.advance' && elapsedS() >= budgetS && !budget.signal.aborted)
@@ -129,6 +137,16 @@ test.each([
   ],
 ])('no records are called unreadable if %s', async (_, how, exitCode) => {
   expect((await run(how)).exitCode).toBe(exitCode);
+});
+
+test.each([
+  ['for good fails', { leaderlessS: Infinity }, 1],
+  ['until the time ends is undecided', { leaderlessS: Infinity, budgetS: 25 }, 2],
+  ['for a while passes', { leaderlessS: 50 }, 0],
+])('a partition with records that has no leader %s', async (_, how, expected) => {
+  const { exitCode, first } = await run(how);
+  expect(exitCode).toBe(expected);
+  if (expected === 1) expect(first.found).toMatch(/unreadable .* named no leader for \d+ s/);
 });
 
 test('a final read does not wait for a node that has ended', async () => {

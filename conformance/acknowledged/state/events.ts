@@ -61,6 +61,8 @@ export interface Contradiction {
   readonly value?: string | undefined;
   /** A record is only absent, as on a replica that lags. It is withdrawn when the record is served. */
   readonly isAbsence?: boolean;
+  /** The record in its place is a second copy of an earlier one. */
+  readonly isCopy?: boolean;
   /** A read of the whole log has found the record at no offset. */
   isLoss?: boolean;
   /** Without it the contradiction only explains a check that a case has failed. */

@@ -122,13 +122,14 @@ export class PartitionLog {
     const slot = this.#addSighting(offset, { value, event });
     const { required } = slot;
     slot.settled ??= { value, event };
-    if (slot.served === undefined) this.#countCopy(slot, record, event);
+    const isCopy = slot.served?.record.value !== value && this.#countCopy(slot, record, event);
     slot.served = { record, event };
 
     const change = changeOf(record, required ?? slot.settled);
     if (change !== undefined) {
       const wasRequiredBeforeFetch = required !== undefined && required.event.atMs < sentMs;
-      this.#reportReplaced(slot, { event, offset, text: change }, wasRequiredBeforeFetch);
+      const text = isCopy ? `${change}: it is stored twice, and shifts or replaces the rest` : change;
+      this.#reportReplaced(slot, { event, offset, text, isCopy }, wasRequiredBeforeFetch);
     } else if (required) {
       required.readAtMs = sentMs;
       this.wasReadBack = true;
@@ -327,18 +328,25 @@ export class PartitionLog {
   }
 
   /** Counts a served copy of a value, and reports a duplicate if the log has more copies than were sent. */
-  #countCopy(slot: Slot, record: ServedRecord, event: TimelineEvent): void {
+  #countCopy(slot: Slot, record: ServedRecord, event: TimelineEvent): boolean {
     const { offset, value } = record;
     this.#noteKey(record);
     const copies = this.#copies.get(value) ?? [];
     this.#copies.set(value, copies);
     const most = this.sent.mostCopiesOf(value, !this.mayHaveGaps);
-    if (copies.push(slot) <= most) return;
+    if (slot.served === undefined || !copies.includes(slot)) copies.push(slot);
+    if (copies.length <= most) return false;
+
     // A record that has only moved to another offset is no copy.
     const others = copies.flatMap(({ served }) => (served?.record.value === value ? served : []));
-    if (others.length < most) return;
-    const text = `serves ${value} of offset ${others[0]!.record.offset} again, at offset ${offset}`;
+    // Where the log has changed, only the same response shows that the earlier copy is still there.
+    const hasChanged = slot.served !== undefined || slot.settled!.value !== value;
+    const present = hasChanged ? others.filter((other) => other.event === event) : others;
+    if (present.length < most) return false;
+
+    const text = `serves ${value} of offset ${present[0]!.record.offset} again, at offset ${offset}`;
     this.#contradict(copies[0]!.settled!, { event, offset, text, violates: 'repeated' });
+    return true;
   }
 
   /**
@@ -398,7 +406,7 @@ export class PartitionLog {
   }
 }
 
-type Mismatch = Pick<Contradiction, 'event' | 'text' | 'isAbsence' | 'violates'> & {
+type Mismatch = Pick<Contradiction, 'event' | 'text' | 'isAbsence' | 'isCopy' | 'violates'> & {
   readonly offset: number;
 };
 

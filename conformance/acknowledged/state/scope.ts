@@ -108,6 +108,7 @@ export abstract class Scope {
     const { about, isAbsence, event, violates, isLoss } = contradiction;
     const coversIt = (each: Contradiction): boolean => each.violates === violates && (each.isLoss || !isLoss);
     if (violates && !this.violations.some(coversIt)) this.violations.push(contradiction);
+    else if (violates && contradiction.isCopy) this.#preferCause(contradiction);
     // It was reported before the log was read.
     if (isLoss) return;
 
@@ -119,6 +120,14 @@ export abstract class Scope {
     if (about === 'data' && !this.contradictions.some((each) => each.about === about))
       this.#beforeContradiction = this.#events.slice(-eventsBefore);
     this.contradictions.push(contradiction);
+  }
+
+  /** Puts a second copy of a record in the place of a violation at a later offset, which the copy explains. */
+  #preferCause(copy: Contradiction): void {
+    const at = this.violations.findIndex(
+      ({ violates, isLoss, offset = -1 }) => violates === copy.violates && !isLoss && offset > copy.offset!,
+    );
+    if (at >= 0) this.violations[at] = copy;
   }
 
   /** Condenses the older half of the events, and drops the oldest of them, to bound the memory. */
