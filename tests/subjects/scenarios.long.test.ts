@@ -71,7 +71,9 @@ test('the rounds of faults declare every requirement that they compare', () => {
   const source = files.map((file) => readFileSync(join(cwd, file), 'utf8')).join();
   const compared = [...source.matchAll(/'((?!ACK)[A-Z]+-\d{3})'/g)].map(([, id]) => id);
   expect(new Set(compared)).toEqual(
-    new Set(faultRounds[0].faults.checks.filter((id) => !id.startsWith('ACK'))),
+    new Set(
+      [...faultRounds[0].faults.checks, ...faultRounds[0].mayViolate].filter((id) => !id.startsWith('ACK')),
+    ),
   );
 });
 

@@ -61,6 +61,8 @@ export interface Model<State = unknown>
   readonly limits?: { readonly attempts: number; readonly newStarts: number; readonly lastStepMs: number };
   /** For a model whose failures outlast its topics: `ktck fuzz` shrinks them after the round, with a new cluster for each attempt. */
   readonly attemptsOnNewClusters?: number;
+  /** @internal Further requirements that it checks. They get no verdict unless they fail, and do not select it. */
+  readonly mayViolate?: CaseDefinition['checks'];
   begin(stage: Stage): Promise<State>;
   /** The checks after the last step. */
   end(state: State): Promise<void>;

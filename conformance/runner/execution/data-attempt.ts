@@ -6,7 +6,7 @@ import { CaseData } from '../../acknowledged/case-data.ts';
 import { faultWithoutEffect, incompleteFaults, kindOf } from '../../acknowledged/state/faults.ts';
 import { Journal } from '../../acknowledged/state/journal.ts';
 import { type DataVerdict, dataVerdict } from '../../acknowledged/verdict.ts';
-import { hasFailed } from '../../attempts.ts';
+import { failedChecks, hasFailed } from '../../attempts.ts';
 import { heldNames, isViolation, showsWrongData } from '../../checks/checks.ts';
 import { isEnforced } from '../../claims.ts';
 import { consequenceOfObservation, isAboutData } from '../../driver/checks/consequences.ts';
@@ -136,9 +136,9 @@ export class DataAttempt {
     // Only the end of the attempt shows what has stopped the case, and which checks it has left out.
     const { ending: _ending, fault: _fault, ...seen } = trace;
     const judgement = judge(definition, { ...seen, unchecked: definition.checks }, options.claims);
-    const isCertain = judgement.checks.some(
-      (check) => showsWrongData(check) && classifyResponse(check) === 'wrong',
-    );
+    // The rounds of faults would go on for minutes, so they announce any certain failure.
+    const urgent = definition.isOpenEnded ? failedChecks(judgement) : judgement.checks.filter(showsWrongData);
+    const isCertain = urgent.some((check) => classifyResponse(check) === 'wrong');
     if (!isCertain && !this.hasFindings) return;
 
     const executed = { trace: seen, frames: [] };

@@ -5,8 +5,9 @@ import type { RequirementId } from '../../../spec/requirements/index.ts';
 const general = [
   'DRC-001',
   'GOF-004',
+  'GOF-012',
+  'GRP-021',
   'GRP-022',
-  'GUA-091',
   'GUA-097',
   'IDM-001',
   'IDM-002',

@@ -15,6 +15,8 @@ const shortSteps = 4;
 const shortAttempts = 6;
 /** So many of the last short transactions are fetched one by one. */
 const singleReads = 4;
+/** Above the usual interval of a sparse index, which limits the search for aborted transactions. */
+const recordBytes = 4_200;
 
 export class Transactions {
   readonly #session: RoundSession;
@@ -122,7 +124,8 @@ class Transactor {
     if (this.mayLoseMarker && !(await this.#hasMarker(leader))) return false;
 
     if (!(await session.succeed(coordinator, producer.addRequest([[topic, 0]])))) return false;
-    const record = await session.partition.recordOf(`${this.#name} txn ${++this.#count}`);
+    const label = `${this.#name} txn ${++this.#count}`;
+    const record = { ...(await session.partition.recordOf(label)), value: label.padEnd(recordBytes, '.') };
     const row = producedRow(await session.succeed(leader, producer.produceRequest(topic, [record])));
     if (row) this.offsets.push(Number(row.baseOffset));
     this.isOpen = row !== undefined;

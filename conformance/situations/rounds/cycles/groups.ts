@@ -143,6 +143,7 @@ class Offsets implements Cycle {
   /** By partition; −1 after a deletion. */
   readonly #offsets = new Map<number, number>();
   #commits = 0;
+  #deletedBy: Question['requirement'] = 'GOF-012';
 
   constructor(session: RoundSession, key: string) {
     const at = { keyType: 'group', key } as const;
@@ -155,11 +156,12 @@ class Offsets implements Cycle {
       session.succeed(node, ['OffsetDelete', 0, { groupId: key, topics }]);
     const deleteGroup = (node: number): Promise<unknown> =>
       session.succeed(node, ['DeleteGroups', client.version('DeleteGroups', 2), { groupsNames: [key] }]);
-    const deletion = (send: Step['send']): Step => ({
+    const deletion = (requirement: Question['requirement'], send: Step['send']): Step => ({
       at,
       growsOld: true,
       send: async (node) => {
         this.#offsets.set(0, -1);
+        this.#deletedBy = requirement;
         return (await send(node)) && this.#commit(node, 1);
       },
     });
@@ -167,9 +169,9 @@ class Offsets implements Cycle {
     const commit: Step = { at, send: (node) => this.#commit(node, 0) };
     this.steps = [
       { ...commit, growsOld: true },
-      { ...deletion(deleteOffset), apis: { OffsetDelete: 0 } },
+      { ...deletion('GOF-012', deleteOffset), apis: { OffsetDelete: 0 } },
       commit,
-      { ...deletion(deleteGroup), apis: { DeleteGroups: 2 } },
+      { ...deletion('GRP-021', deleteGroup), apis: { DeleteGroups: 2 } },
     ];
   }
 
@@ -182,7 +184,7 @@ class Offsets implements Cycle {
       };
       const ofOffset = question({
         ...asked,
-        requirement: offset < 0 ? 'GUA-091' : 'GUA-030',
+        requirement: offset < 0 ? this.#deletedBy : 'GUA-030',
         what: offset < 0 ? 'a deleted offset' : 'the last committed offset',
         read: ({ topics }) => Number(topics?.[0]?.partitions[0]?.committedOffset ?? -1),
         expected: offset,

@@ -54,7 +54,8 @@ class TransactionSteps {
     const at = this.#coordinator;
     const { topic, index } = this.#partition;
     const key = `${producer.transactionalId}-${++this.#count}`;
-    const isCommit = (index + this.#count) % 3 > 0;
+    // Each outcome follows each outcome.
+    const isCommit = (index + this.#count) % 4 < 2;
     let hasEnded = false;
 
     const end = async (node: number): Promise<boolean> => {
