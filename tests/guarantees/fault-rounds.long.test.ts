@@ -26,12 +26,12 @@ const playing = (...rounds) =>
 /** `limitationOf` gets a function that says whether a node has been stopped. */
 async function run(definition, limitationOf = () => ({ apis: [] }), more = {}) {
   const inner = await openSimulated(isrClaims, '?brokers=3&combined', seed);
-  let hasStopped = false;
+  let stops = 0;
   const call = (name, args) => {
-    hasStopped ||= name === 'node.stop';
+    if (name === 'node.stop') stops++;
     return inner.call(name, args);
   };
-  const subject = withLimitations({ ...inner, call }, [limitationOf(() => hasStopped)], 3);
+  const subject = withLimitations({ ...inner, call }, [limitationOf((least = 1) => stops >= least)], 3);
   const scenarios = [];
   const lateWaits = [];
   const keepEvidence = ({ executed }) => {
@@ -111,6 +111,50 @@ test('leaders that take writes and refuse Fetch are a late wait before the final
   }));
   expect(lateWaits[0].text).toMatch(/3 rounds .* Fetch at offset \d+ with KAFKA_STORAGE_ERROR/);
   expect(failed).toContain('ACK-002');
+});
+
+/** Changes the rows of a response from the first stop on, for as long as `lasts` says. */
+const changing =
+  (api, path, change, lasts = () => true) =>
+  (hasStopped) => ({
+    apis: [api],
+    response: (body) =>
+      hasStopped() && lasts() ? withRows(body, path, (row) => ({ ...row, ...change })) : body,
+  });
+
+test.each([
+  ['GRP-022', 'DescribeGroups', 'groups', { members: [] }],
+  ['GOF-004', 'OffsetFetch', 'topics.partitions', { metadata: '' }],
+  ['GUA-035', 'Fetch', 'responses.partitions', { lastStableOffset: 0n }],
+])('%s fails if %s stays wrong after a round', async (requirement, ...change) => {
+  const { checks } = await run(playing({}), changing(...change));
+  const check = checks.find(({ req, verdict }) => req === requirement && verdict === 'fail');
+  expect(check.isTransient).toBeUndefined();
+});
+
+test('an old state that a node soon corrects passes, and no kind of client is left out', async () => {
+  let left = 8;
+  const stale = changing('DescribeGroups', 'groups', { members: [] }, () => left-- > 0);
+  const { verdict, leftOut } = await run(playing({}), stale);
+  expect([verdict, leftOut, left < 0]).toEqual(['pass', undefined, true]);
+});
+
+test('an answer that is wrong without a fault is left out', async () => {
+  const wrong = changing('DescribeGroups', 'groups', { members: [] });
+  expect(await run(playing({}), () => wrong(() => true))).toMatchObject({
+    verdict: 'pass',
+    leftOut: [expect.stringContaining('the description of a stable group')],
+  });
+});
+
+test.each([
+  ['after a failover needs no retry', 2, undefined],
+  ['before any failover needs one', 1, true],
+])('a stall %s, and no node is restarted for it', async (_, stops, isTransient) => {
+  const refusal = changing('Produce', 'responses.partitionResponses', { errorCode: 6 });
+  const { checks, faults } = await run(playing({}, {}), (hasStopped) => refusal(() => hasStopped(stops)));
+  const check = checks.find(({ verdict }) => verdict === 'fail');
+  expect([check.req, check.isTransient, faults.kill]).toEqual(['GUA-003', isTransient, stops]);
 });
 
 test('a saved scenario of majorities is played as rounds', async () => {

@@ -327,7 +327,7 @@ export class PartitionLog {
     this.#lastOffsetOfKey.set(key, Math.max(offset, this.#lastOffsetOfKey.get(key) ?? 0));
   }
 
-  /** Counts a served copy of a value, and reports a duplicate if the log has more copies than were sent. */
+  /** Counts a served copy of a value. Reports, and returns, whether the log has more copies than were sent. */
   #countCopy(slot: Slot, record: ServedRecord, event: TimelineEvent): boolean {
     const { offset, value } = record;
     this.#noteKey(record);

@@ -1,9 +1,10 @@
 /** The rounds of `situations/rounds` as models, so that they are saved, replayed and shrunk like other scenarios. */
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { boundaryNames } from '../../situations/rounds/boundary-table.ts';
-import { type Round, roundValues, simplestRound } from '../../situations/rounds/round.ts';
 import { afterFailover, afterRestart } from '../../situations/rounds/requirements.ts';
+import { type Round, roundValues, simplestRound } from '../../situations/rounds/round.ts';
 import { Rounds } from '../../situations/rounds/rounds.ts';
 import { boundaryChoices, boundaryRoles } from '../../situations/rounds/sequence.ts';
 import { partitionApis } from '../../testkit/cluster/partition-requests.ts';
@@ -14,11 +15,11 @@ const fields = Object.fromEntries(
   Object.entries(roundValues).map(([name, values]) => [name, oneOf<unknown>(...values)]),
 ) as { readonly [Name in keyof Round]: Field<Round[Name]> };
 
+const ofFailover = ['GUA-011', 'GUA-015', 'GUA-022', 'GUA-030', 'GUA-094', 'GUA-010', 'TOP-006'] as const;
+
 function modelOf(name: string, nodes: number, steps: StepKinds<Rounds>): Model<Rounds> {
-  const checks = [
-    ...ofAcknowledgedData,
-    ...(nodes > 1 ? afterFailover : new Set(Object.values(afterRestart))),
-  ];
+  const checks: RequirementId[] = [...ofAcknowledgedData, 'GUA-097', ...(nodes > 1 ? ofFailover : [])];
+  const compared = [...afterFailover, ...(nodes > 1 ? [] : Object.values(afterRestart))];
   return {
     name,
     why: 'Most bugs of replication and recovery need several faults in a row, writes under way, or state that is older than a snapshot.',
@@ -27,6 +28,7 @@ function modelOf(name: string, nodes: number, steps: StepKinds<Rounds>): Model<R
     ...(nodes > 1 && { nodes, since: '2.7' }),
     attemptsOnNewClusters: 16,
     isOpenEnded: true,
+    mayViolate: compared.filter((id) => !checks.includes(id)),
     steps: {},
     faults: { checks, steps },
     async begin(stage) {

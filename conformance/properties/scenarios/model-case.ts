@@ -6,6 +6,7 @@
  */
 
 import type { CaseContext, CaseDefinition } from '../../case.ts';
+import type { Expect } from '../../driver/checks/expect.ts';
 import { drawSequence } from '../../situations/rounds/sequence.ts';
 import { flushesOnRequest } from '../../testkit/records/flushing.ts';
 import { drawSteps } from './draw.ts';
@@ -95,8 +96,13 @@ function venueOf(context: CaseContext, model: Model, isWhole = true): Venue {
     context.leaveOut('kills, which became clean stops because the subject does not apply flush.messages');
     return steps.map(withCleanStop);
   };
+  const expect: Expect = (id, ...check) =>
+    model.mayViolate?.some((each) => each === id)
+      ? context.expect.undeclared(id, ...check)
+      : context.expect(id, ...check);
+
   return {
-    context,
+    context: { ...context, expect },
     model,
     hasRealClock: context.client.clock === 'real',
     reportsAtOnce: model.isOpenEnded === true,

@@ -12,7 +12,8 @@ import { RisingOffset } from './rising-offset.ts';
 import type { RoundSession } from './session.ts';
 
 /** No burst begins beyond these, because the checker of acknowledged data keeps every record in memory. */
-const [mostBursts, mostRecords] = [8, 100_000];
+const mostRecords = 100_000;
+const mostBursts = 16;
 const burstConnections = 16;
 const partitionMaxBytes = 32_768;
 
@@ -31,6 +32,8 @@ export class Records {
   /** By node, the error of its last response to Produce. */
   readonly #writeErrors = new Map<number, unknown>();
   #written = 0;
+  /** A burst that has ended early counts in part. */
+  #writtenBursts = 0;
   #end = 0;
 
   constructor(session: RoundSession) {
@@ -58,11 +61,12 @@ export class Records {
 
   /** Writes enough for a snapshot and a new segment. A size that the subject states gets more time. */
   async burst(node: number, isWanted = (): boolean => true): Promise<void> {
-    if (this.#bursts.length === mostBursts || this.#written > mostRecords) return;
+    if (this.#writtenBursts >= mostBursts || this.#written > mostRecords) return;
     const { client, cluster, leaveOut } = this.#session.judge;
     const { writes = client.clock === 'real' ? 1_280 : 64, bytes = 1_200_000 } = cluster.burst ?? {};
     const start = this.#end;
-    let left = Math.max(writes, Math.ceil(bytes / partitionMaxBytes));
+    const count = Math.max(writes, Math.ceil(bytes / partitionMaxBytes));
+    let left = count;
     const sizeBytes = Math.ceil(bytes / left);
     const writers = Array.from({ length: burstConnections }, () =>
       this.#session.spawn(async () => {
@@ -74,6 +78,8 @@ export class Records {
     );
     if (left > 0 && isWanted())
       leaveOut('a part of a burst of writes, which the leader did not acknowledge in time');
+
+    this.#writtenBursts += 1 - left / count;
     left = 0;
     this.#bursts.push({ start, end: this.#end });
   }

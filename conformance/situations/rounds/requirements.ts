@@ -19,6 +19,7 @@ const general = [
 export const afterFailover: readonly RequirementId[] = [
   ...general,
   'GUA-003',
+  'GUA-008',
   'GUA-010',
   'GUA-011',
   'GUA-014',

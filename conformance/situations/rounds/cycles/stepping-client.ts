@@ -1,5 +1,6 @@
 /** One client that goes through its cycles. Its steps and its questions never overlap. */
 import { isDeepStrictEqual } from 'node:util';
+import { UNKNOWN_SERVER_ERROR } from '../../../../spec/protocol/generated/error-codes.ts';
 import { protocolRetriableErrors } from '../../../driver/client/retriable-errors.ts';
 import type { RecentExchanges } from '../../../driver/client/transcript.ts';
 import { firstErrorOf } from '../../../driver/responses/wrong-response.ts';
@@ -78,7 +79,9 @@ export class SteppingClient {
       const mayHaveExpired = nowMs - this.#heardMs > (this.#cycle.expiresAfterMs ?? Infinity);
       if (this.taken > 0 && mayHaveExpired) this.#beginCycle();
 
-      const questions = this.#cycle.questions().filter(({ what }) => !skipped.has(what));
+      const questions = this.#cycle
+        .questions()
+        .filter(({ what, requirement }) => !skipped.has(what) && this.#session.judge.enforces(requirement));
       for (const question of questions) answers.push(...(await this.#answersTo(question, routes)));
       if (answers.length > 0 && answers.every(isRight)) this.#heardMs = nowMs;
     });
@@ -91,12 +94,13 @@ export class SteppingClient {
     const askNode = async (node: number): Promise<Answer[]> => {
       const response = await this.#session.ask(node, request, thresholds.stallMs);
       const error = response && firstErrorOf(response as Tree);
-      if (!response || (at !== 'broker' && protocolRetriableErrors.has(error))) return [];
+      const mayPass = protocolRetriableErrors.has(error) || (error && this.#session.storageFailures > 0);
+      if (!response || (at !== 'broker' && mayPass)) return [];
 
       // The rule for retries would take an error in the exchange for a passing one, although it has lasted.
       const after = error ? [] : this.#session.exchangeOf(node, request[0]);
       const actual = question.read(response);
-      const isFinal = isAgreed && !mayLag;
+      const isFinal = isAgreed && !mayLag && error !== UNKNOWN_SERVER_ERROR;
       return actual === undefined ? [] : [{ client: this, question, node, actual, isFinal, after }];
     };
 
