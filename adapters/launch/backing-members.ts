@@ -93,7 +93,7 @@ export class BackingMembers {
     member.state = 'running';
   }
 
-  /** Waits until a broker that has not stopped in good order can register again. */
+  /** Waits until ZooKeeper has ended the session of a broker that did not stop in good order. It also returns, without an error, after the time limit or if no ZooKeeper runs. */
   async untilForgotten({ mayHaveSession, address, readyMs }: ClusterMember): Promise<void> {
     const { zookeeper } = this;
     if (mayHaveSession && zookeeper?.state === 'running')

@@ -95,6 +95,7 @@ export class CommandedNode implements OwnNode {
     return { bySignal };
   }
 
+  /** Runs the pause command, and registers the resume command for the runner's exit. */
   async pause(): Promise<void> {
     this.#undoAtExit('resume');
     await this.#run('pause');

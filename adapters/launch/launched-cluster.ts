@@ -66,7 +66,7 @@ export class LaunchedCluster {
     this.backing = new BackingMembers(plan, request);
   }
 
-  /** Starts all nodes at once, and waits until each names all brokers. */
+  /** Starts all nodes at once, and waits until each names all brokers. After a failure it discards the cluster and throws. */
   static async start(request: ClusterRequest): Promise<LaunchedCluster> {
     const { options, size, controllers, addresses } = request;
     const stated = statedAddresses(options).flatMap((each) =>
@@ -120,10 +120,7 @@ export class LaunchedCluster {
     return await this.member(id).cutPower(how);
   }
 
-  /**
-   * Starts a node again and waits until it is ready. Without a majority of the nodes it may not get ready: then it is given the time of two
-   * starts, and is awaited together with the next node.
-   */
+  /** Starts a node again and waits until it is ready. Without a majority of the nodes it may not get ready: then it is given the time of two starts, and is awaited together with the next node. Any `config` keeps the cluster from being reused. */
   async startNode(id: number, config: Config = {}): Promise<NodeAddress> {
     const member = this.member(id);
     // Brokers that one command runs share its start. A second start would kill the first.
@@ -162,10 +159,7 @@ export class LaunchedCluster {
     }
   }
 
-  /**
-   * Ends what a case has left behind: cuts, pauses and stopped nodes. Returns whether all partitions are then in sync, before a new cluster
-   * would have started twice.
-   */
+  /** Ends what a case has left behind: cuts, pauses and stopped nodes. Returns whether all partitions are then in sync, before a new cluster would have started twice. It returns false without healing if the cluster is spent, a boundary fault is active, or a node has ended by itself. */
   async heal(): Promise<boolean> {
     const { members } = this;
     if (this.isSpent || this.activeFaults.size > 0) return false;
@@ -208,7 +202,7 @@ export class LaunchedCluster {
       : [];
   }
 
-  /** Starts the services and then all nodes, waits until they are ready, and records the brokers. */
+  /** Runs the reset command if there is one, starts the services and then all nodes, waits until they are ready, and records the brokers. */
   async #startAll(): Promise<void> {
     const beganMs = performance.now();
     await this.#resettable[0]?.reset();
@@ -253,10 +247,7 @@ export class LaunchedCluster {
     await broker.start(config);
   }
 
-  /**
-   * Says how many brokers the Metadata of a new cluster names, if they are too few. Throws if they are
-   * enough, but the address of a member is not among them.
-   */
+  /** Says how many brokers the Metadata of a new cluster names, if they are too few. Throws if they are enough, but the address of a member is not among them. With `oneAddress` it only requires exactly one broker. */
   #whyIncomplete(brokers: readonly NodeAddress[]): string | undefined {
     const { length: size } = this.members;
     if (this.request.options.oneAddress)
@@ -291,7 +282,7 @@ export class LaunchedCluster {
       members.length === 1 ? brokers : members.map(({ address }) => address).sort((a, b) => a.id - b.id);
   }
 
-  /** Gives another id to a controller or to ZooKeeper if a broker has the same, unless requests or proxies need it. */
+  /** Gives another id to a controller or to ZooKeeper if a broker has the same. Throws if requests or proxies need the original id. */
   #avoidIdsOf(brokers: readonly NodeAddress[]): void {
     const { nodes, zookeeper } = this.backing;
     const taken = new Set([...brokers, ...nodes.map(({ address }) => address)].map(({ id }) => id));
@@ -308,10 +299,7 @@ export class LaunchedCluster {
     }
   }
 
-  /**
-   * Waits until the Metadata of a restarted node lists it, and marks it as running. After a timeout it
-   * returns the reason.
-   */
+  /** Waits until the Metadata of a restarted node lists it, and marks it as running. After a timeout it returns the reason. Throws if the node ends, or comes back with another broker id. */
   async #untilBack(member: ClusterMember, timeoutMs: number): Promise<string | undefined> {
     const { node, plan, address } = member;
     const isAlone = this.isOneCommand || this.members.length + this.backing.nodes.length === 1;

@@ -291,10 +291,7 @@ class Clusters {
     return cluster;
   }
 
-  /**
-   * Returns a cluster with this configuration and, if there is such a size, at least so many nodes. It keeps
-   * the current cluster if that fits and is unused or can be reused; otherwise it starts a new one.
-   */
+  /** Returns a cluster with this configuration and, if there is such a size, at least so many nodes. It keeps the current cluster if that fits and is unused or can be reused; otherwise it starts a new one. `wanted` is the number of controllers; one that the subject file does not list throws `Unsupported`. */
   async provide(config: Config, nodes: number, wanted?: number): Promise<LaunchedCluster> {
     const { options } = this.#launch;
     if (wanted !== undefined && !controllerCounts(options).includes(wanted))
@@ -351,10 +348,7 @@ class Clusters {
     return outputs.join('');
   }
 
-  /**
-   * Runs the command only once, and returns the cluster if the command has started several brokers itself.
-   * Such a command cannot run once for each.
-   */
+  /** Runs the command only once, and returns the cluster if the command has started several brokers itself. Otherwise, also after a failed start, it stops the cluster and returns `undefined`. */
   async #startAsOneCommand(): Promise<LaunchedCluster | undefined> {
     const cluster = await this.#start({}, 1).catch(() => undefined);
     if (cluster?.isOneCommand) return cluster;

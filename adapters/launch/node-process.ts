@@ -42,6 +42,7 @@ export class NodeProcess implements OwnNode {
     return this.#group?.running ?? false;
   }
 
+  /** Kills the previous process if it still runs, starts the command, and returns before it answers. */
   async start({ line, variables }: NodeContract): Promise<void> {
     const { argv, cwd, env } = this.#launch;
     if (!existsSync(cwd))
@@ -77,6 +78,7 @@ export class NodeProcess implements OwnNode {
     return this.#group ? await this.#group.end() : 'was not started';
   }
 
+  /** Ends the process group, and returns whether SIGKILL was needed. Throws if it survives that too. */
   async stop(how: 'clean' | 'kill', graceMs: number): Promise<{ bySignal: boolean }> {
     const stopped = await this.#group?.stop(how, graceMs);
     if (this.isRunning) throw new Refused('STILL_ANSWERS', `${this.name} still runs after SIGKILL.`);

@@ -22,6 +22,7 @@ type AnyAnswer = Answer<OperationName>;
 /** They need brokers that a case can tell apart. */
 const ofSingleNodes: readonly Capability[] = ['links', 'isolate', 'wipe', 'powerLoss', 'disk'];
 
+/** Whether the operation has succeeded and does not report a dead node. */
 const isSuccess = (answer: AnyAnswer): boolean =>
   'ok' in answer && !('alive' in answer.ok && !answer.ok.alive);
 
@@ -42,6 +43,7 @@ class OneAddress {
     return this.#cluster().brokers.map(({ id }) => id);
   }
 
+  /** Performs an operation for the one visible broker. `node.*` goes to all nodes that no fault has taken away, and returns the first failure. Other operations that name a node go to the serving one. */
   async call(operation: OperationName, args: Partial<BoundaryFault>): Promise<AnyAnswer> {
     const callAt = (node: number): Promise<AnyAnswer> =>
       this.#subject.call(operation, { ...args, node } as never);
@@ -62,6 +64,7 @@ class OneAddress {
     return answers.find((answer) => !isSuccess(answer)) ?? success;
   }
 
+  /** Resets the choice of nodes, and returns a result of `cluster.start` with only the visible broker. */
   #showNewCluster(): AnyAnswer {
     this.#serving = 0;
     this.#away = undefined;
@@ -90,6 +93,7 @@ class OneAddress {
   }
 }
 
+/** Wraps the subject so that cases see one broker. A kill and a pause of a hidden node replace the faults that need distinguishable brokers. */
 export function behindOneAddress(subject: Subject, cluster: () => LaunchedCluster): Subject {
   const address = new OneAddress(subject, cluster);
   const { capabilities, offeredFaults = [] } = subject;

@@ -136,6 +136,7 @@ export class ProxiedCluster {
     );
   }
 
+  /** Returns the id of the broker at the position of an advertised node, or all ids if the proxy advertises another number of nodes. Throws for an unknown node. */
   #brokerIdsBehind(node: number): number[] {
     const position = this.proxy.brokers.findIndex(({ id }) => id === node);
     if (position < 0) throw new Refused('NO_SUCH_NODE', `there is no node ${node}`);

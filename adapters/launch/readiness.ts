@@ -29,10 +29,7 @@ export interface AwaitedNode {
   readonly signal?: AbortSignal | undefined;
 }
 
-/**
- * Polls the node's Metadata until it lacks nothing, and returns its brokers. After a timeout it returns a
- * sentence that says why the node was not ready.
- */
+/** Polls the node's Metadata until it lacks nothing, and returns its brokers. After a timeout it returns a sentence that says why the node was not ready. Throws if the node ends, or does not offer Metadata. */
 export async function untilReady(awaited: AwaitedNode): Promise<NodeAddress[] | string> {
   const { node, listen, login, timeoutMs, lack, signal } = awaited;
   const deadline = performance.now() + timeoutMs;
@@ -79,7 +76,7 @@ async function requireRunning(node: OwnNode, where: string): Promise<void> {
   throw new Refused('START_REFUSED', withOutput(why, node));
 }
 
-/** Waits for a node or service that is no broker; returns why it was not ready in time. */
+/** Polls until `serves` accepts the node's address. After a timeout it returns the reason. Throws if the node ends. */
 export async function untilServing(
   { node, listen, timeoutMs, signal }: Omit<AwaitedNode, 'login' | 'lack'>,
   serves: (address: TcpAddress) => Promise<boolean>,

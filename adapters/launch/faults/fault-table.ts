@@ -40,12 +40,14 @@ interface Mechanism {
 /** A held connection is one of so many that the node has used last. The others may be idle. */
 const busyStreams = 3;
 
+/** Returns the streams on which the node sends to other nodes. Throws `Unsupported` if there is none. */
 function peerStreams({ cluster: { links }, member }: Target): Stream[] {
   const streams = links ? streamsFrom(links, member.plan.nodeId) : [];
   if (streams.length > 0) return streams;
   throw new Unsupported('fault', 'the node has no connection with another node through the proxies');
 }
 
+/** Creates the mechanism of a fault between a node and a service. Its `begin` throws `Unsupported` if no node has used the proxies of that service. */
 const atServiceLink = (begin: (links: Links, node: number, choice: number) => ActiveFault): Mechanism => ({
   offeredBy: 'partition',
   begin({ cluster, member, service, choice }) {

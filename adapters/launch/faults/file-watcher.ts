@@ -31,6 +31,7 @@ function unlessGone(work: () => void): void {
   }
 }
 
+/** Freezes the process group and reports the event, unless its kind is ignored. A new directory whose event is ignored is watched too. */
 function onRename(folder: string, name: string): void {
   const path = join(folder, name);
   const stats = lstatSync(path, { throwIfNoEntry: false });
