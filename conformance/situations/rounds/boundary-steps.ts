@@ -15,7 +15,10 @@ import type { RoundSession } from './session.ts';
 /** The repair must come before the start of a node times out. */
 const startMs = 20_000;
 /** How long a fault at the disk waits for its moment, unless the subject states the size of a burst. */
-const [strikeMs, statedStrikeMs] = [6_000, 60_000];
+const strikeMs = 6_000;
+const statedStrikeMs = 60_000;
+/** The client of a service may back off after an outage, so that counts as a failover of this length. */
+const serviceRecoveryMs = 3_000;
 
 interface Strike {
   readonly load: 'requests' | 'burst';
@@ -81,11 +84,13 @@ export class BoundarySteps {
     await faults.stop([...away.filter((node) => !faults.paused.has(node)), ...restarted]);
     await progress.bringBackExcept(away);
 
-    const hasStarted = await session.within(startMs, () => faults.haveStarted);
-    const serves =
-      hasStarted && (await session.within(progress.patienceMs, () => clients.writer !== undefined));
-    if (serves) progress.leader = clients.writer!;
-    return serves;
+    if (!(await session.within(startMs, () => faults.haveStarted))) return false;
+    const beganMs = await session.nowMs();
+    if (!(await session.within(progress.patienceMs, () => clients.writer !== undefined))) return false;
+
+    if (away.includes(progress.leader)) progress.stalls.noteFailover((await session.nowMs()) - beganMs);
+    progress.leader = clients.writer!;
+    return true;
   }
 
   /**
@@ -97,7 +102,7 @@ export class BoundarySteps {
     const serves = await this.serveWithout(away, [node]);
     if (!serves) await this.progress.repair();
     await this.compare();
-    return serves;
+    return serves && !this.progress.hasWrongData;
   }
 
   /** Lets the clients work, and compares the state at each running node. */
@@ -136,6 +141,7 @@ export class BoundarySteps {
       if (storage === 'service') faults.reasonsToExit += change;
     };
 
+    if (storage === 'service') this.progress.stalls.noteRecovery(serviceRecoveryMs);
     count(1);
     await action().finally(() => {
       const lingerMs = storage === 'service' ? session.partition.brokers.failoverMs : 0;

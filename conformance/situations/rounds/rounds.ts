@@ -20,7 +20,12 @@ import { type Round, simplestRound } from './round.ts';
 import type { BoundaryRound } from './sequence.ts';
 import { RoundSession } from './session.ts';
 
+/** A round at a boundary waits for progress up to so many times. */
+const waitsAtBoundary = 4;
+
 export class Rounds {
+  /** The time that is left for rounds. */
+  leftMs = (): number => Infinity;
   /** Gets each round as it is played on this subject. */
   onRound: ((how: string, roles: Roles) => void) | undefined;
   readonly progress: Progress;
@@ -99,7 +104,7 @@ export class Rounds {
     await this.progress.finishRound(round, roles.others);
   }
 
-  /** Plays one round at a boundary of a node, or a plain kill if none is possible. */
+  /** Plays one round at a boundary of a node, or a plain kill if none is possible in the time that is left. */
   async playAtBoundary({ fault, at, choice }: BoundaryRound): Promise<void> {
     const plain: Round = { ...simplestRound, out: at, until: 'clients' };
     const castFor = async (name: string): Promise<Cast> => {
@@ -114,7 +119,8 @@ export class Rounds {
       };
     };
 
-    if (await this.#boundaries.play(fault, castFor)) return;
+    const hasTime = this.leftMs() > waitsAtBoundary * this.progress.patienceMs;
+    if (hasTime && (await this.#boundaries.play(fault, castFor))) return;
     await (this.#nodes.length > 1 ? this.play(plain) : this.restartAll(plain));
   }
 
