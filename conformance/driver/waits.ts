@@ -74,7 +74,7 @@ export interface Waiter {
     isDone?: (value: Value) => boolean,
     limits?: WaitLimits,
   ): Promise<Value>;
-  /** Like `waitFor`, but a timeout only fails the requirement, once in a case. Returns the last value, with which the case goes on. */
+  /** Like `waitFor`, but a timeout only fails the requirement, once in a case. Returns the last value, with which the case goes on. A missing value, or one that `isEnough` rejects, still ends the case. */
   waitOrReport<Value>(
     awaited: Awaited,
     read: Read<Value | undefined>,
@@ -283,7 +283,7 @@ export class CaseWaits implements Waiter {
     return limits.length > 0 ? Math.max(...limits) : Number.POSITIVE_INFINITY;
   }
 
-  /** Like `isDone`, and tells the watcher when the wait becomes late. */
+  /** Wraps `isDone` so that each call updates `describeOpen`, and tells the watcher when the wait becomes late. */
   #watched<Value>(
     isDone: (value: Value) => boolean,
     elapsedMs: () => number,
@@ -303,10 +303,7 @@ export class CaseWaits implements Waiter {
     };
   }
 
-  /**
-   * Polls within the scaled or shortened limit, and records how the wait ended. Returns the last value, and
-   * after a timeout a text that describes it.
-   */
+  /** Polls within the scaled or shortened limit, and records how the wait ended. Returns the last value, and after a timeout a text that describes it. On a real clock it ends a case early that has already failed and had a timeout of `eventually`. */
   async #poll<Value>(
     read: Read<Value>,
     isDone: (value: Value) => boolean,

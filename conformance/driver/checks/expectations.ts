@@ -65,7 +65,7 @@ export function makeExpect(
   return Object.assign(expect, { undeclared });
 }
 
-/** Creates an `expect` that takes any requirement, and passes each comparison to `record`. */
+/** Creates an `expect` that takes any requirement, and passes each comparison to `record`. Only a failed comparison gets the clause, the meaning and the difference. */
 function expectAny(
   record: (observation: Observation) => void,
   { mayEqualUndefined = false, recentExchanges }: ExpectOptions,

@@ -159,7 +159,7 @@ export interface Client extends Waiter {
   readonly writesText: boolean;
   /** 1, or the only one that the subject allows. A CreateTopics that asks for 1 is sent with this one. */
   readonly replicationFactor: number;
-  /** Deletes the topic. It ends the case as inapplicable on a subject without DeleteTopics. */
+  /** Deletes the topic. The case ends as `unexpected` if the subject does not confirm that, and as inapplicable without DeleteTopics. */
   deleteTopic(name: string): Promise<void>;
   /** Returns the topic's id, or the zero id if the subject has no topic ids. */
   topicId(name: string): Promise<string>;

@@ -143,9 +143,7 @@ export class WireConnection implements Connection {
     });
   }
 
-  /**
-   * Encodes and sends a request after any throttle time, and returns its correlation id without a response.
-   */
+  /** Encodes and sends a request after any throttle time, and returns its correlation id without a response. The restrictions of the cluster may change the request, and they or a hook may end the case instead. */
   async send(api: string, version: number, wanted: Tree, options: RequestOptions = {}): Promise<number> {
     this.beforeSend?.(api, wanted);
     this.beforeEachSend?.({ api, version, body: wanted });
@@ -191,6 +189,7 @@ export class WireConnection implements Connection {
     return this.#waiting[0]?.api;
   }
 
+  /** Sends raw bytes. The checks of responses then no longer treat the cluster as steady. */
   async sendBytes(bytes: Uint8Array): Promise<void> {
     if (this.#isAbandoned) await this.#reopen();
     this.#note('sent', 'bytes', bytes);
@@ -198,6 +197,7 @@ export class WireConnection implements Connection {
     await this.#write(bytes);
   }
 
+  /** Sends the payload with its length prefix. Unless it is ApiVersions, the checks of responses then no longer treat the cluster as steady. */
   async sendFrame(payload: Uint8Array): Promise<void> {
     if (this.#isAbandoned) await this.#reopen();
     this.#note('sent', 'frame', payload);
@@ -239,7 +239,7 @@ export class WireConnection implements Connection {
     return reply;
   }
 
-  /** Replaces an abandoned connection with a new one, and forgets its unanswered requests. */
+  /** Replaces an abandoned connection with a new one, and forgets its unanswered requests. It ends the case instead if the case has chosen the listener. */
   async #reopen(): Promise<void> {
     // A new connection would lack the login that the case has made itself.
     if (this.#opening.listener) throw new CaseEnded({ kind: 'stopped' });
@@ -375,7 +375,7 @@ export class WireConnection implements Connection {
     return (await probe(this.#session, this.#node)).alive;
   }
 
-  /** Receives the response to a request that must be answered. The case ends if the broker does not answer on a new connection either. */
+  /** Receives the reply to a request. After a timeout the case ends if the broker fails a probe; otherwise it waits once more if `timeoutMs` is given or a broker is away. The result can still be a timeout. */
   async #receivePatiently(api: string, version: number, timeoutMs: number | undefined): Promise<Reply> {
     const reply = await this.receive(timeoutMs);
     if (reply.kind !== 'timeout') return reply;
@@ -389,10 +389,7 @@ export class WireConnection implements Connection {
     return timeoutMs === undefined && !isOneAway ? reply : await this.receive(timeoutMs);
   }
 
-  /**
-   * Ends the case as inapplicable if the broker does not advertise this version. A broker need not answer a
-   * version that a case has chosen without looking at ApiVersions.
-   */
+  /** Ends the case as inapplicable if the broker does not advertise this version. A broker need not answer a version that a case has chosen without looking at ApiVersions. It does nothing for a controller, or with another login than that of the run. */
   #requireAdvertised(api: string, version: number): void {
     const { advertised, nodes } = this.#session;
     const { min = 0, max = -1 } = advertised.get(api) ?? {};
@@ -415,10 +412,7 @@ export class WireConnection implements Connection {
     return unexpected('closed', `the connection was closed instead of answering ${api} v${version}`);
   }
 
-  /**
-   * Decodes a response, and passes it to the checks that apply in all cases. A wrong correlation id or an
-   * unreadable frame ends the case.
-   */
+  /** Decodes a response, notes its throttle time and secrets, and passes it to the checks that apply in all cases. A wrong correlation id, an unreadable frame, a refusal by a permission or policy, or an address behind the proxy ends the case. */
   #decodeAndCheck(waiting: Waiting, received: TranscriptFrame): Reply {
     const frame = received.bytes;
     const { api, version, correlationId } = waiting;

@@ -152,7 +152,7 @@ export class Coordinators {
     return [...parts];
   }
 
-  /** Whether the request has to be sent again after this response. Waits before it says so. */
+  /** Whether the response has a coordinator error and attempts remain. Such an error drops the cached coordinator, and the method pauses before it returns true. */
   async #shouldRepeat(keyType: KeyType, key: string, answer: Tree): Promise<boolean> {
     const name = `${keyType} ${key}`;
     if (!hasError(answer, coordinatorErrors)) return false;

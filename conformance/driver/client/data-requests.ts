@@ -87,7 +87,7 @@ export function fetchBody(version: number, asked: FetchAsked): RequestOf<'Fetch'
   };
 }
 
-/** Extracts the result of the only partition from a Fetch response, and parses its batches. */
+/** Extracts the result of the only partition from a Fetch response, and parses its batches. A missing partition or unreadable records end the case, unless the response has a top-level error. */
 export function readFetch(body: Tree): FetchResult {
   const topLevel = (body.errorCode ?? 0) as number;
   if (topLevel !== 0) return emptyFetch(topLevel, body);

@@ -211,10 +211,7 @@ export class KafkaClient implements Client {
     return await (describesOwnTopics ? this.#readUntilSettled(send, electionErrors) : send());
   }
 
-  /**
-   * Like `request`, but returns a closed connection or a timeout as a value. It then replaces the shared
-   * connection, because a late response would be taken for the next one.
-   */
+  /** Sends a request to the broker that serves it, and returns the response, the closed connection or the timeout. Without a response it drops the shared connection, because a late response would be taken for the next one. */
   async tryRequest(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Reply> {
     return await this.#router.route(api, body, async (node, part) => {
       const reply = await (await this.#connections.shared(node)).tryRequest(api, version, part, options);
@@ -249,6 +246,7 @@ export class KafkaClient implements Client {
     return known;
   }
 
+  /** Produces to one partition, and returns its result. With acks=0 it only sends, and returns no error and the offset −1. */
   async produce(
     topic: string,
     partition: number,
@@ -283,6 +281,7 @@ export class KafkaClient implements Client {
     );
   }
 
+  /** Fetches from one partition. It may repeat the request during an election, or with a short wait if a Fetch with `maxWaitMs: 0` returns no topic. */
   async fetch(
     topic: string,
     partition: number,
@@ -378,7 +377,7 @@ export class KafkaClient implements Client {
     return await perform(this.#session.subject, 'time.now', {});
   }
 
-  /** Drops all connections after a node was stopped; the next request opens new ones. */
+  /** Forgets the shared connections without closing them, and the known leaders and coordinators. The next request opens a new connection. */
   forgetConnections(): void {
     this.#connections.forget();
     this.#router.forget();
@@ -397,7 +396,7 @@ export class KafkaClient implements Client {
     await this.#connections.closeAll();
   }
 
-  /** Repeats a read while it gets one of these errors, unless the case may have caused them on purpose. */
+  /** Repeats a read while it gets one of these errors, unless the case may have caused them on purpose. All reads of the client share one limit of repetitions, after which the error is returned. */
   async #readUntilSettled<Response extends Tree>(
     read: () => Promise<Response>,
     errors: RetriableErrors,

@@ -90,7 +90,7 @@ export class CaseListener implements Listener {
     this.#connections.clear();
   }
 
-  /** Reads and decodes the requests that have already arrived on the connection. */
+  /** Reads and decodes the requests that have already arrived on the connection. It rejects an ApiVersions of an unknown version itself, and forgets a closed connection. */
   async #arrivedOn(connection: number): Promise<NodeRequest[]> {
     const requests: NodeRequest[] = [];
     for (;;) {

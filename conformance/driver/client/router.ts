@@ -97,7 +97,7 @@ export class Router {
     return nodes.find(({ id }) => id === controllerId)?.id;
   }
 
-  /** The running broker that leads those of the partitions that have a leader; `undefined` on one broker. */
+  /** The running broker that leads those of the partitions that have a leader; `undefined` on one broker. With several leaders the case is untestable, unless it has placed one of the topics itself: it then gets the first leader. */
   async leaderOf(partitions: readonly NamedPartition[]): Promise<number | undefined> {
     if (this.#session.nodes.length === 1 || partitions.length === 0) return undefined;
     const named = this.#withTopicNames(partitions);
@@ -117,7 +117,7 @@ export class Router {
     this.#nodeOfSessions = undefined;
   }
 
-  /** Remembers where the subject has put a topic whose replicas the case did not choose. */
+  /** Remembers where the subject has put a topic whose replicas the case did not choose. The case is untestable if a leader is not the first broker despite `mustBeOnFirst`, or not the broker of the topic's fetch session. */
   async noteCreated(topic: string, partitions: number, mustBeOnFirst: boolean): Promise<void> {
     const named = Array.from({ length: partitions }, (_, partition) => ({ topic, partition, isId: false }));
     // Where several nodes can lead it, a further topic joins the first one.
@@ -194,9 +194,7 @@ export class Router {
     return isOther ? await exchange(next, body) : reply;
   }
 
-  /**
-   * Sends the request to the leader, and a second time if the leader of its only partition has just changed.
-   */
+  /** Sends the request to the leader, and a second time if the leader of its only partition has just changed. It repeats nothing for a topic that the case has placed itself. */
   async #toLeader(partitions: readonly NamedPartition[], body: Tree, exchange: Exchange): Promise<Reply> {
     const leader = await this.leaderOf(partitions);
     const reply = await exchange(leader, body);

@@ -105,7 +105,7 @@ export class ZooKeeper {
     return { ...stat, data: new TextDecoder().decode((fields.data ?? undefined) as Uint8Array | undefined) };
   }
 
-  /** The names of its children, sorted; none if the znode does not exist. */
+  /** Returns the sorted names of the znode's children; none after any error, as for a missing znode. */
   async children(path: string): Promise<string[]> {
     const { error, fields } = await this.#ask({ op: 'getChildren', fields: { path, watch: false } });
     return error === 'OK' ? [...(fields.children as readonly string[])].sort() : [];

@@ -78,7 +78,7 @@ export class ClusterView {
       this.#report({ ...wrong, expected: `an epoch that ${api} does not refuse with ${error}` });
   }
 
-  /** Remembers the name for a topic's id, or reports the zero id. */
+  /** Remembers the name for a topic's id, or reports the zero id. A zero id in Metadata sets `lacksTopicIds`. */
   #noteId(exchange: Exchange, topic: Tree): void {
     const { name, topicId } = topic;
     if (topicId !== zeroTopicId) return void (topicId && this.#names.set(topicId, String(name)));

@@ -44,10 +44,7 @@ export class CoordinatedState {
     this.#view = view;
   }
 
-  /**
-   * Remembers the new members, assignments and offset commits of a request, for the checks of later
-   * responses.
-   */
+  /** Remembers the new members, assignments and offset commits of a request, for the checks of later responses. LeaveGroup and DeleteGroups clear all remembered joins, and ConsumerGroupHeartbeat all assignments. */
   sent({ api, body, sent }: SentRequest): void {
     if (api === 'JoinGroup' && !body.memberId) this.#newcomers.set(body.groupId, sent.ordinal);
     if (api === 'LeaveGroup' || api === 'DeleteGroups') this.#joined.clear();

@@ -46,10 +46,7 @@ export class LogEnd implements Bounds {
   readonly #within = new Map<string, Bounds>();
   readonly #sides = { low: new Set<string>(), high: new Set<string>() };
 
-  /**
-   * Raises the upper bound for batches that are being sent, and returns the number of offsets that they may
-   * take.
-   */
+  /** Raises the upper bound for batches that are being sent, and returns the number of offsets that they may take. Unless `isWhole` is set, both become infinite. */
   sending(headers: readonly BatchHeader[], isWhole: boolean): number {
     const spans = headers.map(({ span, recordCount }) => Math.max(span, recordCount, 0));
     const count = isWhole ? spans.reduce((sum, each) => sum + each, 0) : Number.POSITIVE_INFINITY;

@@ -120,7 +120,7 @@ export class PartitionOffsets {
     }
   }
 
-  /** Checks the base offset and log start offset of an acknowledged batch, and remembers the batch. */
+  /** Checks the base offset and log start offset of an acknowledged batch, and remembers the batch. It raises the lower bound of the end, and does nothing unless the request had exactly one complete batch for the partition. */
   #checkProduced(exchange: Exchange, asked: Asked, row: Tree, isSteady: boolean): void {
     const { end, count, partition } = asked;
     const { headers } = batchHeaders(asked.row.records);

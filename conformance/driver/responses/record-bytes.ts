@@ -58,10 +58,7 @@ export class RecordBytes {
     return [{ ...wrongLog, ...change, rule: 'BAT-001.2', field: 'records', isText: true, partition }];
   }
 
-  /**
-   * Compares a fetched batch with the one acknowledged at its offset, and adds the differences to
-   * `contradictions`. Returns the conversions to text.
-   */
+  /** Compares a fetched batch with the one acknowledged at its offset, and adds the differences to `contradictions`. Returns the conversions to text. A batch that differs is compared only once. */
   #compare(partition: string, batch: Buffer, isSteady: boolean): Change[] {
     const place = `${partition} ${batch.readBigInt64BE(0)}`;
     const sent = this.#batches.get(place);

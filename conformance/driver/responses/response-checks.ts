@@ -147,7 +147,7 @@ export class ResponseChecks {
     return !this.#hasOtherRequests && !this.#hasFault();
   }
 
-  /** Tracks the errors that an API returns until its first success. */
+  /** Remembers the last run of equal errors before the first success of an API. Later errors are ignored. */
   #noteRefusal({ api, response, sent, received }: Exchange): void {
     const known = this.#refusals.get(api);
     if (this.#refusals.has(api) && (!known || known.until !== undefined)) return;
@@ -175,7 +175,7 @@ export class ResponseChecks {
     });
   }
 
-  /** Stores a finding, unless one with the same API, field and value is stored already. */
+  /** Stores a finding, unless an equal one is stored or the limit is reached. A finding about a partition in a cross-checked response gets the reach `value`, unless the log itself is wrong. */
   #add(wrong: WrongResponse): void {
     const { api, sent, received } = wrong.exchange;
     const isUnused = wrong.partition !== undefined && this.#crossChecked.has(received);

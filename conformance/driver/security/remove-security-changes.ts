@@ -20,7 +20,7 @@ interface RemovalCheck extends Removal {
   isListed(response: Tree): boolean;
 }
 
-/** Removes the case's ACLs, quotas and SCRAM credentials, and waits until no broker describes them. */
+/** Removes the case's ACLs, quotas and SCRAM credentials, and waits until no broker describes them. It gives up silently after a limited number of attempts. */
 export async function removeSecurityChanges(session: Session, client: KafkaClient): Promise<void> {
   const removals = client.restrictions.changes.removals.filter(({ api }) => client.versions(api));
   if (removals.length === 0) return;

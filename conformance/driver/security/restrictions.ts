@@ -75,10 +75,7 @@ export class Restrictions {
     this.#users.push({ account, isScramSettable });
   }
 
-  /**
-   * Ends the case if the request would change something foreign, and otherwise notes its effects. Returns the
-   * request to send, in which the subject's only replication factor replaces a factor of 1.
-   */
+  /** Notes the effects of a request, and returns the request to send, in which the subject's only replication factor replaces a factor of 1. On a cluster that ktck has not started, a change to something foreign ends the case. */
   beforeSend(api: string, body: Tree): Tree {
     const { subject, limits: { replicationFactor } = {} } = this.#session;
     const foreign = subject.capabilities.has('lifecycle')
@@ -105,10 +102,7 @@ export class Restrictions {
     };
   }
 
-  /**
-   * Ends the case if a permission or a policy has refused the request, and returns how many milliseconds of
-   * throttling the connection must wait out.
-   */
+  /** Ends the case if a permission or a policy has refused the request, and returns how many milliseconds of throttling the connection must wait out. Throttling for more than two minutes ends the case too. A simulated subject always gets 0. */
   afterResponse(sent: Sent, response: Tree): number {
     const { api } = sent;
     if (!this.#hasOperator) return 0;

@@ -91,7 +91,7 @@ function keepEscaped(secret: string): void {
   else keepForms(JSON.stringify(secret).slice(1, -1), encodeURIComponent(Buffer.from(secret).toString()));
 }
 
-/** Registers a secret in all its encodings, so that `withoutSecrets` hides it. */
+/** Registers a secret in all its encodings, so that `withoutSecrets` hides it. A secret below 4 characters is ignored. */
 export function keepSecret(secret: string | Uint8Array): void {
   if (secret.length < shortest) return;
   const bytes = Buffer.from(secret);
@@ -106,7 +106,7 @@ export function keepSecret(secret: string | Uint8Array): void {
 
 const isLetterOrDigit = (character = ''): boolean => /[A-Za-z0-9]/.test(character);
 
-/** Replaces each character of the registered secrets with `*`. */
+/** Replaces each character of the registered secrets with `*`. A secret below 8 characters stays visible inside a longer word. */
 export function withoutSecrets(text: string): string {
   const stars = (found: string, at: number): string => {
     const isInWord = isLetterOrDigit(text[at - 1]) || isLetterOrDigit(text[at + found.length]);

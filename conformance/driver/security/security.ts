@@ -80,7 +80,7 @@ export class CaseSecurity implements Security {
     return scram({ name, user, password: password!, nonce: `ktckClientNonce${++this.#nonces}` });
   }
 
-  /** Gets an account from the subject. If it lacks the wanted SCRAM mechanism, it is given a credential. */
+  /** Gets an account from the subject. If it lacks the wanted SCRAM mechanism, it is given a credential. The case is untestable if the account cannot get the mechanism. */
   async #takeAccount(role: 'user' | 'administrator', mechanism: MechanismName | undefined): Promise<Account> {
     const { account, isScramSettable } = await perform(this.#session.subject, 'account.take', {
       role,
@@ -99,6 +99,7 @@ export class CaseSecurity implements Security {
     return extended;
   }
 
+  /** Sets a SCRAM credential for the account's password. A refusal makes the case inconclusive. */
   async #setCredential({ name, password }: Account, mechanism: ScramName): Promise<void> {
     const salt = new Uint8Array(createHash('sha256').update(name).digest());
     const upsertion = {

@@ -31,7 +31,7 @@ export interface Cluster {
   readonly remote: RemoteObjects;
   /** Whether the subject is a release of Apache Kafka with this known bug. Only then may a case avoid it. */
   hasKnownBug(id: KnownBugId): boolean;
-  /** Stops a node. `bySignal` says whether a signal ended the process. A kill with `powerLoss` also takes unsynced data. */
+  /** Stops a node. A kill with `powerLoss` also takes unsynced data. `bySignal` is true after a kill: the case ends if a clean stop needed a kill, or if the node ended by itself before its kill. */
   stop(node: number, how: 'clean' | 'kill', powerLoss?: PowerLoss): Promise<{ bySignal: boolean }>;
   /**
    * Starts a stopped node, with `config` added to its configuration. It waits until a broker answers, unless

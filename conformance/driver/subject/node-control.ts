@@ -95,10 +95,7 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
   };
 }
 
-/**
- * Decides how a case ends after a clean stop has hung. It starts the node, and stops another one or this one
- * again. Only if that stop ends in time is the result a timeout: on a slow machine none does.
- */
+/** Decides how a case ends after a clean stop has hung. It starts the node, and stops another one or this one again. Only if that stop ends in time is the result a timeout: on a slow machine none does. If another node is away or a link may be cut, the ending is inconclusive without that test. */
 async function afterHungStop(session: Session, node: number): Promise<Ending> {
   const { subject, nodes, controllers = [], zookeeper = node, isStopped } = session;
   const message = `node ${node} took too long to stop cleanly and was killed`;
@@ -145,6 +142,7 @@ async function isolate(session: Session, node: number, isCut: boolean): Promise<
   }
 }
 
+/** Probes a restarted node up to five times, and ends the case as `gone` if it never answers. */
 async function waitUntilAnswering(session: Session, node: number): Promise<void> {
   for (let attempt = 0; attempt < 5; attempt++) {
     const liveness = await probe(session, node);

@@ -254,7 +254,7 @@ export async function answersMetadata(session: Session, node: number): Promise<b
   return answer === undefined ? undefined : typeof answer !== 'string';
 }
 
-/** A message if a node no longer answers Metadata. Ask only while no node is stopped or cut off: a correct broker may wait for those. */
+/** A message if a node no longer answers Metadata. Ask only while no node is stopped or cut off: a correct broker may wait for those. It asks nothing of a cluster that has never served. */
 export async function outage(session: Session): Promise<string | undefined> {
   if (!session.hasServed) return undefined;
   for (const { id } of runningNodes(session)) {
@@ -308,7 +308,7 @@ async function processExitOf(subject: Subject, node: number): Promise<Gone | und
   return { alive: false, how: 'crash', message, node, exit };
 }
 
-/** Checks once that the node's process runs and answers ApiVersions on a new connection. */
+/** Checks once that the node's process runs and answers ApiVersions on a new connection. A refused login counts as alive. */
 async function probeOnce(session: Session, node: number): Promise<Liveness | 'closed'> {
   const { subject, deadlines } = session;
   const ended = await processExitOf(subject, node);

@@ -43,7 +43,7 @@ export const answeredKinds = (frames: readonly TranscriptFrame[]): string[] =>
     )
     .map(kindOf);
 
-/** The ending of the case with these frames, if its cluster has stalled. */
+/** Probes the brokers if these frames show a timeout or a closed connection, and returns a `gone` ending if the cluster has stalled. A probe may create a topic with a name from `newName`. */
 export async function stallOf(
   session: Session,
   frames: readonly TranscriptFrame[],

@@ -94,6 +94,7 @@ export class CaseTopics {
     return { topicId: await this.#client.topicId(name), settings };
   }
 
+  /** Deletes the topic. The case ends if the subject lacks DeleteTopics, or does not confirm the deletion. */
   async delete(name: string): Promise<void> {
     this.#client.version('DeleteTopics');
     const isDeleted = await deleteTopic(this.#session, this.#client, name);
@@ -107,7 +108,7 @@ export class CaseTopics {
     return this.#created.has(name);
   }
 
-  /** Waits for a limited time until the topic is in this state in the Metadata of each running broker. A single one can lag too (GUA-002). */
+  /** Waits for a limited time until the topic is in this state in the Metadata of each running broker, and returns whether it is. A single broker can lag too (GUA-002). */
   async #untilEverywhere(topic: string, state: 'known' | 'unknown'): Promise<boolean> {
     // Asked for by name, some brokers would create a deleted topic again.
     const names = state === 'known' ? [topic] : null;
@@ -125,7 +126,7 @@ export class CaseTopics {
     return isEverywhere;
   }
 
-  /** Waits until a new topic of a cluster is served. Returns whether it is on the brokers that the case needs. */
+  /** Waits until a new topic of a cluster is served. Returns whether it is on the brokers that the case needs. It may instead end the case or start it again. */
   async #untilPlaced(topic: NewTopic): Promise<boolean> {
     const { name, partitions = 1, replicas } = topic;
     await this.#untilServed(name, 0, 1);
@@ -141,7 +142,7 @@ export class CaseTopics {
     return true;
   }
 
-  /** Waits until these partitions of a new topic are served by their leaders. */
+  /** Waits until ListOffsets succeeds for the partitions from `first` to before `end`, and otherwise ends the case as inconclusive. Without ListOffsets it returns at once. */
   async #untilServed(topic: string, first: number, end: number): Promise<void> {
     if (!this.#client.versions('ListOffsets')) return;
     for (let partition = first; partition < end; partition++)
@@ -155,7 +156,7 @@ export class CaseTopics {
   }
 }
 
-/** Sends the request again after retriable errors; another error ends the case as inconclusive, with this reason. */
+/** Sends the request again after retriable errors, and returns the successful answer. Another error, or a timeout, ends the case as inconclusive with this reason. */
 export async function whenLed<Answer extends { readonly errorCode: number }>(
   client: Client,
   cause: 'refused' | 'no-topic',

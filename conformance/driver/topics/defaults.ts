@@ -114,9 +114,7 @@ async function findChangedDefaults(session: Session, connection: Requester): Pro
   return accepted;
 }
 
-/**
- * Sends a CreateTopics with `validateOnly` for the probe topic with these settings, and returns its result.
- */
+/** Sends a CreateTopics with `validateOnly` for the probe topic with these settings, and returns its result. After a success it deletes that topic, because the subject may have created it. */
 async function validate(
   session: Session,
   connection: Requester,

@@ -26,7 +26,7 @@ export const assignedTo = (brokerIds: readonly number[], partitions: number): Tr
   })),
 });
 
-/** The leader of each partition. While Metadata names a node that the runner has stopped, it asks again: the cluster has not noticed yet. */
+/** The leader of each partition. While Metadata names a node that the runner has stopped, it asks again: the cluster has not noticed yet. A timeout ends the case. */
 export async function runningLeadersOf(
   session: Session,
   connection: Requester,

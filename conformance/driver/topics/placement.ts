@@ -21,11 +21,7 @@ export interface NewTopic extends TopicOptions, Creation {
   readonly isFirst: boolean;
 }
 
-/**
- * Compares a new topic's partitions and replicas with those that the case asked for, and starts the case
- * again or ends it where needed. Returns the number of replicas, or `undefined` if they are on the wrong
- * brokers.
- */
+/** Compares a new topic's partitions and replicas with those that the case asked for, and starts the case again or ends it where needed. Returns the number of replicas, or `undefined` if they are on the wrong brokers. It returns 0 if Metadata lists no partition. */
 export async function requirePlacement(
   session: Session,
   client: Client,

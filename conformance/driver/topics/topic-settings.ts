@@ -82,7 +82,7 @@ async function ignoredSettings(
   }
 }
 
-/** Notes which of the settings that the case needs are not in effect. Returns the names of all that are. */
+/** Adds the needed settings that are not in effect to `preconditions.unmetSettings`, and returns the names of all accepted ones that are. It starts the case again when it first finds that a small segment size is not in effect. */
 export async function settingsInEffect(
   client: Client,
   topic: string,

@@ -42,7 +42,7 @@ export interface Creation {
   readonly isAssigned?: boolean;
 }
 
-/** Creates the topic. A failure makes the case inconclusive. */
+/** Creates the topic, or only looks up the id of the user's existing one. A failure ends the case: as untestable or inapplicable if the subject does not offer such a topic, and otherwise as inconclusive. */
 export async function createTopic(
   session: Session,
   connection: Requester,
@@ -269,7 +269,7 @@ async function createByMetadata(
   );
 }
 
-/** Repeats ListOffsets until every partition answers without an error. */
+/** Repeats ListOffsets until every partition answers without an error. A timeout makes the case inconclusive. Without ListOffsets it returns at once. */
 async function waitUntilLed(
   session: Session,
   connection: Requester,
