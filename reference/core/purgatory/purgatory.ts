@@ -15,7 +15,7 @@ import { type TimerEntry, TimingWheel } from './timing-wheel.ts';
 /** A request that cannot be completed yet. */
 export interface DelayedOperation {
   readonly deadline: MonotonicMs;
-  /** Whether the operation's condition holds. It may be called any number of times, so it must have no side effects. */
+  /** Whether the operation's condition holds. It may be called any number of times, so it must change nothing outside the operation. */
   canComplete(now: Now): boolean;
   /** Called exactly once. */
   complete(now: Now, reason: 'event' | 'expired'): void;
@@ -118,6 +118,7 @@ export class Purgatory implements Actor {
     for (const [key, list] of this.#watchers) this.#sweep(key, list);
   }
 
+  /** Completes the operation if it still waits and its condition holds, and returns whether this call did. */
   #tryComplete(watched: Watched, now: Now): boolean {
     if (watched.done || !watched.operation.canComplete(now)) return false;
     this.#finish(watched, now, 'event');

@@ -69,7 +69,7 @@ export class TimingWheel<Task> {
   }
 
   /**
-   * Moves the clock and returns the tasks that became due, earliest deadline first.
+   * Moves the clock and removes and returns the tasks that became due, earliest deadline first.
    * @requirement PURG-003
    */
   advance(now: MonotonicMs): Task[] {
