@@ -136,14 +136,14 @@ export class Channel implements PeerListener {
     this.#parts.touch(this);
   }
 
-  /** Closes the connection and drops all pending requests. */
+  /** Closes the connection and drops all pending requests, without calling their callbacks. */
   close(): void {
     this.#queue.length = 0;
     this.#disconnect();
     this.#deadline = undefined;
   }
 
-  /** Closes the connection. Pending requests are sent on a new one, after the initial backoff. */
+  /** Closes the connection. Pending requests, including one in flight, are sent on a new one, after the initial backoff. */
   reconnect(now: Now): void {
     this.#disconnect();
     this.#deadline = later(now.monotonicMs, this.#options.backoffMs.first);
@@ -229,7 +229,7 @@ export class Channel implements PeerListener {
     this.#connection = network.connect(address, this, tlsOf);
   }
 
-  /** Takes the next step of a login. */
+  /** Takes the next step of a login. A failure is reported and marks the connection as refused; a success sets the time of the next login, if the session expires. */
   #logIn(steps: LoginSteps, of: PeerLogin, reply: unknown, now: Now): void {
     const { done, value } = steps.next(reply);
     this.#login = done ? undefined : { steps, request: value, of };
@@ -250,7 +250,7 @@ export class Channel implements PeerListener {
     this.#parts.network.send(this.#connection!, [encodeRequest(name, version, header, body as never)]);
   }
 
-  /** Decodes the received frame, and passes it to the login or to the sender of the request. */
+  /** Decodes the received frame, and passes it to the login or to the sender of the request. A malformed frame marks the connection as lost instead. */
   #deliverResponse(now: Now): void {
     const frame = this.#frame!;
     const login = this.#login;
@@ -283,7 +283,7 @@ export class Channel implements PeerListener {
     }
   }
 
-  /** Closes the connection, fails the first request with the reason, and starts the reconnect backoff. */
+  /** Closes the connection. If requests are queued, it fails the first with the reason, and starts the reconnect backoff. */
   #fail(reason: DisconnectReason, now: Now): void {
     this.#disconnect();
     if (this.#queue.length === 0) return; // The other node closes connections that are idle.

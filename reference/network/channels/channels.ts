@@ -38,7 +38,7 @@ export class Channels implements Actor {
     return channel;
   }
 
-  /** Closes the channel permanently. */
+  /** Closes the channel permanently. Its pending requests get no reply. */
   close(channel: Channel): void {
     channel.close();
     this.#channels = this.#channels.filter((one) => one !== channel);

@@ -37,7 +37,7 @@ export class LocalChannel implements Actor, Sender {
     this.#apis = apis;
   }
 
-  /** Queues a request for a handler of this node. `replied` gets the response in a later turn. */
+  /** Queues a request for a handler of this node. `replied` gets the response in a later turn. The node must serve the API, and its handler must call `answer`; both are asserted. */
   send<Name extends PeerApi>(
     name: Name,
     apiVersion: number,

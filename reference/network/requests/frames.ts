@@ -23,6 +23,7 @@ export class FramePool {
   #free: Uint8Array[] = [];
   #freeBytes = 0;
 
+  /** Returns a buffer of at least this size. A reused one still has its old bytes. */
   acquire(sizeBytes: number): Uint8Array {
     const fits = this.#free.findIndex((buffer) => buffer.length >= sizeBytes);
     if (fits >= 0) {
@@ -33,6 +34,7 @@ export class FramePool {
     return new Uint8Array(Math.ceil(sizeBytes / POOL_STEP_BYTES) * POOL_STEP_BYTES);
   }
 
+  /** Keeps the buffer for reuse, or discards it if the pool is full. */
   release(buffer: Uint8Array): void {
     if (this.#free.length >= POOL_KEEPS_BUFFERS || this.#freeBytes + buffer.length > POOL_KEEPS_BYTES) return;
     this.#free.push(buffer);
@@ -75,9 +77,7 @@ export class FrameReader {
   }
 
   /**
-   * The next frame of `chunk` from `from`. After `'incomplete'` the whole chunk has been taken over; after a
-   * frame the rest begins at `position`. The bytes of a frame are a view into `chunk` when the frame lies
-   * whole in it.
+   * The next frame of `chunk` from `from`. After `'incomplete'` the whole chunk has been taken over; after a frame the rest begins at `position`. The bytes of a frame are a view into `chunk` when the frame lies whole in it. Returns `'refused'` for a size that is negative or above the limit.
    * @requirement WIRE-001
    */
   take(chunk: Uint8Array, from: number): Taken {
@@ -159,10 +159,7 @@ export class FrameReader {
     return pooled ? this.#pool.acquire(Math.min(this.#size, POOL_STEP_BYTES)) : new Uint8Array(this.#size);
   }
 
-  /**
-   * Returns the buffer, or a copy of twice the size. Memory follows the bytes received and not the announced size: otherwise a
-   * thousand connections that announce 100 MB each would exhaust it.
-   */
+  /** Returns the buffer if it holds `sizeBytes`. Otherwise it returns a larger copy, usually of twice the size, and releases the old buffer. Memory follows the bytes received and not the announced size: otherwise a thousand connections that announce 100 MB each would exhaust it. */
   #roomFor(buffer: Uint8Array, sizeBytes: number): Uint8Array {
     if (sizeBytes <= buffer.length) return buffer;
     const grown = this.#pool.acquire(Math.min(this.#size, Math.max(sizeBytes, 2 * buffer.length)));

@@ -48,10 +48,7 @@ export function parseRequest(frame: Uint8Array, apis: ApiRegistry): Parsed | Unr
   }
 }
 
-/**
- * Decodes the body and chooses the handler: that of the API, one that refuses a request above the limits, or
- * the one for unsupported versions.
- */
+/** Decodes the body and chooses the handler: that of the API, one that refuses a request above the limits, or the one for unsupported versions. It throws `MalformedMessage` for a body that cannot be decoded. */
 function parseBody(frame: Uint8Array, header: RequestHeader, api: RegisteredApi): Parsed | Unreadable {
   const { apiKey, apiVersion, correlationId } = header;
   const name = api.responseName;

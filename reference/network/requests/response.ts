@@ -33,10 +33,7 @@ export interface Answers {
   readonly request: unknown;
 }
 
-/**
- * Encodes a response with its length and header. If that fails, it encodes UNKNOWN_SERVER_ERROR instead; `undefined` if that fails
- * too, because it repeats a string of the request.
- */
+/** Encodes a response with its length and header, and truncates error messages that are too long. If that fails, it releases the body's file regions and encodes UNKNOWN_SERVER_ERROR instead. Returns `undefined` if that fails too, because it repeats a string of the request. */
 export function encodedAnswer(answers: Answers, body: unknown): OutgoingPart[] | undefined {
   const whole = tryEncode(answers, body);
   const parts = whole instanceof TextTooLong ? tryEncode(answers, withShortMessages(body)) : whole;
@@ -73,7 +70,7 @@ export class Response implements Respond {
     this.#answers = answers;
   }
 
-  /** Encodes and sends the response, or closes the connection if not even an error can be encoded. */
+  /** Encodes and sends the response, or closes the connection if not even an error can be encoded. Afterwards the connection is muted for the `throttleTimeMs` of the body. */
   answer(body: unknown): void {
     this.#markAnswered();
     const parts = encodedAnswer(this.#answers, body);

@@ -109,7 +109,7 @@ export class SocketServer implements NetworkListener, Actor {
     this.#options.channel.offer(request);
   }
 
-  /** Sends the response. The connection is unmuted when the last byte was handed to the transport. */
+  /** Sends the response, or releases its parts if the connection is closed. The connection is unmuted `throttleMs` after the last byte was handed to the transport. */
   reply(connection: Connection, parts: readonly OutgoingPart[], throttleMs = 0): void {
     if (connection.state === 'closed') {
       for (const part of parts) if (!(part instanceof Uint8Array)) part.release(); // PIPE-006: dropped.
@@ -287,7 +287,7 @@ export class SocketServer implements NetworkListener, Actor {
     } else if (now.monotonicMs >= this.#nextIdleCheck) this.#closeIdle(now.monotonicMs);
   }
 
-  /** After `max.connections` was lowered: closes the connections that have been idle longest. */
+  /** Closes the connections above a lowered `max.connections`, those that have been idle longest first. */
   #closeExcess(): void {
     const oldestFirst = [...this.#connections.values()].sort((a, b) => a.lastActiveAt - b.lastActiveAt);
     for (const connection of oldestFirst.slice(0, this.#quotas.excess)) {

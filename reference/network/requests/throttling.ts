@@ -23,10 +23,7 @@ const NOT_COUNTED_HERE: ReadonlySet<string> = new Set([
   'WriteTxnMarkers',
 ]);
 
-/**
- * Returns a function that wraps the handler of an API, so that its requests count against the client's quotas
- * and its responses carry the throttle time.
- */
+/** Returns a function that wraps the handler of an API, so that its requests count against the client's quotas and its responses carry the throttle time. Fetch and the APIs that only nodes use keep their handlers. */
 export const throttling =
   (quotas: ClientQuotas) =>
   ({ name, handler }: Api): Handler => {
@@ -55,10 +52,7 @@ interface Answer {
   readonly throttleTimeMs?: number;
 }
 
-/**
- * Wraps `respond` so that it applies the throttle time. The controller may have named a throttle time
- * already: the longer one applies.
- */
+/** Wraps `respond` so that it applies the throttle time, except in `answerParts`. The controller may have named a throttle time already: the longer one applies. */
 const throttled = (respond: Respond<Answer>, throttleMs: number): Respond<Answer> => ({
   answer: (body) =>
     respond.answer({ ...body, throttleTimeMs: Math.max(body.throttleTimeMs ?? 0, throttleMs) }),

@@ -57,10 +57,7 @@ export class Authenticator implements Actor {
     this.#options = options;
   }
 
-  /**
-   * Returns the function that authenticates a connection and says whether each frame may go to a handler, or
-   * `undefined` for a connection of a PLAINTEXT listener.
-   */
+  /** Returns the function that authenticates a connection and says whether each frame may go to a handler, or `undefined` for a connection of a PLAINTEXT listener. On a SASL listener it also limits the connection to the frame size of a login. */
   loginOf(connection: Connection): Login | undefined {
     const { listeners, apis, credentials } = this.#options;
     const { listenerName } = connection;
@@ -101,10 +98,7 @@ export class Authenticator implements Actor {
     return isUser;
   }
 
-  /**
-   * Passes a frame to the SASL session, and returns true if a handler is to serve it. Otherwise it sends the
-   * reply of the login, or closes the connection, which is delayed after a failed login.
-   */
+  /** Passes a frame to the SASL session, and returns true if a handler is to serve it. Otherwise it sends the reply of the login, or closes the connection, which is delayed after a failed login. With a reply it updates the principal and the frame limit of the connection. */
   #receive(connection: Connection, session: SaslSession, frame: Uint8Array, now: Now): boolean {
     const { server, maxRequestBytes, failureDelayMs } = this.#options;
     const outcome = session.receive(frame, now);
