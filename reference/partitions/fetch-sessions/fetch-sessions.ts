@@ -133,10 +133,7 @@ const withoutSession = (asked: readonly AskedPartition[]): SessionFetch => ({
   throttled: withoutResults,
 });
 
-/**
- * Returns a function that answers with the partitions that have changed, or with INVALID_FETCH_SESSION_EPOCH
- * if another request has continued the session meanwhile.
- */
+/** Returns a function that answers with the partitions that have changed, or with INVALID_FETCH_SESSION_EPOCH if another request has continued the session meanwhile. The function remembers the offsets as sent, or releases the records with that error. */
 function incremental(session: FetchSession): SessionFetch['answer'] {
   const { id } = session.origin;
   const { epoch } = session;

@@ -26,7 +26,7 @@ export class SessionCache {
   /** The sum of the sizes of all sessions. */
   #partitions = 0;
 
-  /** Creates an empty cache. `drawId` must give random numbers above 0. */
+  /** Creates an empty cache, with `slots` rounded down to a multiple of 8. `drawId` must give random numbers above 0. */
   constructor(slots: number, drawId: () => number, maxPartitions: number = MAX_PARTITIONS) {
     this.#slots = slots - (slots % CACHES_IN_APACHE_KAFKA); // FSN-015
     this.#drawId = drawId;
@@ -79,7 +79,7 @@ export class SessionCache {
     }
   }
 
-  /** Closes the session that a new one with `size` partitions may replace, if there is one. */
+  /** Closes the session that a new one with `size` partitions may replace, and returns whether there was one. */
   #evictFor({ privileged, createdMs: now }: Omit<SessionOrigin, 'id'>, size: number): boolean {
     const [oldest] = this.#sessions.values();
     const unused = oldest !== undefined && now - oldest.lastUsedMs > EVICTION_MS; // FSN-016

@@ -53,13 +53,13 @@ export class DelayedFetch implements DelayedOperation {
     this.#found = found;
   }
 
-  /** Waits in the purgatory for a change of one of its partitions. */
+  /** Responds at once if the request can complete. Otherwise it waits in the purgatory for a change of one of its partitions, or for the deadline. */
   watch(now: Now): void {
     const keys = this.#targets.map(({ watchKey }) => watchKey);
     this.#replicas.fetches.tryCompleteElseWatch(this, keys, now);
   }
 
-  /** Whether `minBytes` are available, or a partition has an error or a change that ends the wait. */
+  /** Whether `minBytes` are available, or a partition has an error or a change that ends the wait. From the second call on it discards the result of the first read. */
   canComplete(): boolean {
     this.#looks += 1;
     if (this.#looks > 1)
@@ -84,10 +84,7 @@ export class DelayedFetch implements DelayedOperation {
     this.#answer(this.#found ?? readAll(this.#replicas, this.#params, this.#targets), now);
   }
 
-  /**
-   * The bytes that a read would return, or just 1 if any record is enough. Returns `'changed'` if the request
-   * must complete because the log was truncated or rolled.
-   */
+  /** The bytes that a read would return, or just 1 if any record is enough. Returns `'changed'` if the request must complete because the log was truncated or rolled, or cannot be read. A partition that is throttled, or that a consumer would read from the remote tier, counts as 0. */
   #available(partition: Partition, target: FetchTarget, index: number): number | 'changed' {
     if (target.isHeldBack === true) return 0;
     const bound = boundOf(partition, this.#params);

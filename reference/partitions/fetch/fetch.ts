@@ -51,10 +51,7 @@ export function splitTargets(
   return { known, unknown };
 }
 
-/**
- * Reads all targets within the limits. `note` is called with each result at once. `remote` has the data that was read from the
- * remote tier for this request.
- */
+/** Reads all targets within the limits. `note` is called with each result at once. `remote` has the data that was read from the remote tier for this request. The caller must send or release the records. */
 export function readAll(
   replicas: ReplicaManager,
   params: FetchParams,

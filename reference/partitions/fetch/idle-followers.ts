@@ -39,10 +39,7 @@ export class IdleFollowers {
     this.#image = image;
   }
 
-  /**
-   * Records a follower's Fetch before anything is read, and returns the record, with `idle` set if the read
-   * can be skipped. Returns `undefined` for a broker that is not registered.
-   */
+  /** Records a follower's Fetch before anything is read, and returns the record, with `idle` set if the read can be skipped. Returns `undefined` for a broker that is not registered. An idle follower counts as caught up now in all partitions of its session. */
   begin(request: FetchRequest, params: FetchParams, now: Now): FollowerFetch | undefined {
     const last = this.#lastFetches.get(params.replicaId);
     this.#lastFetches.delete(params.replicaId);
@@ -60,10 +57,7 @@ export class IdleFollowers {
     return fetch;
   }
 
-  /**
-   * Marks the follower as idle in its partitions, and returns the fetch time that they share. Returns
-   * `undefined` unless the follower is in the ISR of every partition, and at its log end offset.
-   */
+  /** Marks the follower as idle in its partitions, and returns the fetch time that they share. Returns `undefined` unless the follower is in the ISR of every partition, and unchanged at its fully committed log end. Some partitions may be marked even then. */
   #markIdle(targets: readonly FetchTarget[], params: FetchParams, now: Now): IdleFetches | undefined {
     const fetches = { lastFetchMs: now.monotonicMs };
     const isIdle = targets.every(({ topic, partition: number, fetchOffset, logStartOffset }) => {

@@ -94,8 +94,7 @@ const isOfAnotherTopic = ({ log }: Partition, { topicId }: FetchTarget): boolean
   topicId !== ZERO_UUID && log.topicId !== undefined && log.topicId !== topicId;
 
 /**
- * Checks and reads one partition. The result has its offsets and records, or else an error, a diverging epoch
- * or a preferred replica. `remote` is used for an offset that is only in the remote tier.
+ * Checks and reads one partition. The result has its offsets and records, or else an error, a diverging epoch or a preferred replica. `remote` is used for an offset that is only in the remote tier. The caller must send or release the records.
  * @requirement FET-016
  */
 export function readPartition(

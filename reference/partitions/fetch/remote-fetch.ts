@@ -40,10 +40,7 @@ export class RemoteFetch implements DelayedOperation {
     this.deadline = later(now.monotonicMs, reader.fetchWaitMs); // TIR-024, TIR-037
   }
 
-  /**
-   * Begins the remote reads that the first read has found necessary, and delays the request until they end.
-   * Returns false if none can begin now.
-   */
+  /** Begins the remote reads that the first read has found necessary, and delays the request until they end. It responds at once if earlier reads have left all records. Returns false if none can begin now. */
   static begin(fetch: FetchInProgress, first: FetchOutcome, reader: RemoteReader, now: Now): boolean {
     const operation = new RemoteFetch(fetch, reader, now);
     operation.#beginReads(first, now);
@@ -90,7 +87,7 @@ export class RemoteFetch implements DelayedOperation {
     }
   }
 
-  /** Begins or joins the remote read of one partition, and stores its outcome, at once or when it arrives. */
+  /** Begins or joins the remote read of one partition, and stores its outcome, at once or when it arrives. It does nothing if the reader is at its quota or has too many reads. */
   #beginRead(partition: Partition, target: FetchTarget, maxBytes: number, now: Now): void {
     const { replicas, params } = this.#fetch;
     const { log, leaderEpoch } = partition;

@@ -72,7 +72,7 @@ export class Fetchers implements Actor {
     this.follow(changed, now);
   }
 
-  /** Updates the fetchers after the leaders of these partitions may have changed, or their directory has failed. */
+  /** Updates the fetchers after the leaders of these partitions may have changed, or their directory has failed. It may truncate a log without leader epochs, and closes the fetchers that have no partitions left. */
   follow(changed: Iterable<PartitionName>, now: Now): void {
     const truncated: PartitionLog[] = [];
     for (const { topic, partition } of changed) this.#update(topic, partition, truncated, now);
@@ -84,7 +84,7 @@ export class Fetchers implements Actor {
     if (truncated.length > 0) this.#options.replicas.logs.truncated(truncated, now);
   }
 
-  /** Stops fetching the partition until it gets a new leader epoch. */
+  /** Stops fetching the partition until `follow` or `publish` names it again. */
   stop(topic: string, partition: number): void {
     this.#forget(`${topic}-${partition}`);
   }

@@ -104,10 +104,7 @@ export class FollowedPartition {
     );
   }
 
-  /**
-   * Applies the response to a Fetch that was sent when the log ended at `askedFrom`. It truncates a diverging
-   * log, or else appends the records and adopts the leader's high watermark and log start offset.
-   */
+  /** Applies the response to a Fetch that was sent when the log ended at `askedFrom`. It truncates a diverging log, or else appends the records and adopts the leader's high watermark and log start offset. It ignores the response if the log end has moved since, and leaves errors to `failed`. If the logs may diverge below the leader's log start, it discards the whole log. */
   fetched(data: PartitionData, askedFrom: number, now: Now): Effect {
     this.assertFollows();
     if (this.#log.logEndOffset !== askedFrom) return 'retry'; // Something else has changed the log meanwhile.

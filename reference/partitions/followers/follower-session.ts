@@ -92,8 +92,7 @@ export class FollowerSession {
   }
 
   /**
-   * Advances the session after a successful response, and returns true. After an error it begins a new
-   * session, and also without a response: it is then unknown whether the leader has continued the old one.
+   * Advances the session after a successful response, and returns true. After an error it returns false, and the next request begins a new session. The same holds without a response: it is then unknown whether the leader has continued the old one.
    * @requirement REP-017
    */
   answered(response: Pick<Messages['FetchResponse'], 'errorCode' | 'sessionId'> | undefined): boolean {
@@ -104,10 +103,7 @@ export class FollowerSession {
     return isAccepted;
   }
 
-  /**
-   * The partitions whose position differs from the leader's copy. `undefined` if a new session is needed, because the leader must
-   * forget a partition first, or because topics now have ids.
-   */
+  /** The partitions whose position differs from the leader's copy. `undefined` if a new session is needed, because a partition is doubtful or was replaced, or because the request changes between topic names and ids. */
   #changed(wanted: readonly FollowedPartition[]): FollowedPartition[] | undefined {
     const changed: FollowedPartition[] = [];
     let usesTopicIds = true;

@@ -35,10 +35,7 @@ export class RemoteStarts {
     return this.#attempts.get(followed)?.step;
   }
 
-  /**
-   * Begins an attempt if the Fetch response is OFFSET_MOVED_TO_TIERED_STORAGE. A follower that does not know yet that the topic is tiered
-   * backs off, as after other errors.
-   */
+  /** Begins an attempt if the Fetch response is OFFSET_MOVED_TO_TIERED_STORAGE, and returns whether it did. The partition then counts as not in sync. A follower that does not know yet that the topic is tiered backs off, as after other errors. */
   begin(followed: FollowedPartition, { errorCode, logStartOffset }: PartitionData): boolean {
     if (errorCode !== errorCodes.OFFSET_MOVED_TO_TIERED_STORAGE) return false;
     const { partition } = followed;
@@ -68,12 +65,15 @@ export class RemoteStarts {
     return this.#continue(followed, errorCode, (start) => isOffset(found) && start.foundOffset(found));
   }
 
-  /** Handles an OffsetForLeaderEpoch response. */
+  /** Advances the attempt with an OffsetForLeaderEpoch response, or ends it if it cannot go on. */
   foundEpochEnd(followed: FollowedPartition, found: EpochEndOffset): Effect {
     return this.#continue(followed, found.errorCode, (start) => start.foundEpochEnd(found));
   }
 
-  /** Restarts the log after the remote segment whose state was downloaded. @requirement TIR-042 TIR-043 */
+  /**
+   * Ends the attempt, discards the local records, and restarts the log after the remote segment whose state was downloaded. After a failed download the log stays, and the effect is `retry`.
+   * @requirement TIR-042 TIR-043
+   */
   foundState(followed: FollowedPartition, state: StateAfterSegment | LogError, now: Now): Effect {
     followed.assertFollows();
     const { logStartOffset } = this.#attempts.get(followed)!;

@@ -186,10 +186,7 @@ export class ReplicaFetcher {
     );
   }
 
-  /**
-   * Applies a Fetch response to the session and its partitions. The partitions back off if there is no
-   * response, or if a full one omits them.
-   */
+  /** Applies a Fetch response to the session and its partitions, and sends the next request. The partitions back off if there is no response, or if a full one omits them. */
   #handleFetchResponse(isFull: boolean, answer: Messages['FetchResponse'] | undefined, now: Now): void {
     this.#isAsking = false;
     const isEmpty = answer?.errorCode === errorCodes.NONE && answer.responses.length === 0;
@@ -211,7 +208,7 @@ export class ReplicaFetcher {
     this.#applyEffects(effects, now);
   }
 
-  /** Applies the response for one partition. Duplicates and partitions that were not requested are ignored. */
+  /** Applies the response for one partition, adds its effect to `effects`, and counts its bytes against the throttle. Duplicates and partitions that were not requested are ignored. A response from an earlier leader epoch is discarded, and forces a full fetch. */
   #applyPartitionData(
     key: string,
     data: PartitionData,
@@ -319,8 +316,7 @@ export class ReplicaFetcher {
   }
 
   /**
-   * Carries out the effects of a response, and sends the next request. A partition backs off, is dropped, has
-   * its truncation reported, or moves to the end of the order and wakes its consumers.
+   * Carries out the effects of a response, and sends the next request. A partition backs off, is dropped, has its truncation reported, or moves to the end of the order and wakes its consumers. It also begins the downloads that are due, and checkpoints the log start offsets.
    * @requirement REP-003
    */
   #applyEffects(effects: ReadonlyMap<FollowedPartition, Effect>, now: Now): void {

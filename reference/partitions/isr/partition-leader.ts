@@ -81,7 +81,7 @@ export class PartitionLeader {
     return this.#maximalIsr;
   }
 
-  /** Applies a newer state of the same leader epoch from the metadata. */
+  /** Applies a state of the same leader epoch from the metadata, and forgets the pending proposal. It ignores a state whose partition epoch is not newer. */
   update(image: PartitionImage, now: Now): void {
     if (image.partitionEpoch <= this.#image.partitionEpoch) return; // The AlterPartition response has arrived first.
     this.#commit(image);
@@ -102,7 +102,7 @@ export class PartitionLeader {
     return errorCodes[fenced('Fetch.replicaEpoch', brokerEpoch, registered)]; // FEN-001
   }
 
-  /** Records a follower's Fetch, and proposes to add the follower to the ISR if it has caught up. */
+  /** Records a follower's Fetch, and proposes to add the follower to the ISR if it has caught up, is eligible, and no proposal is pending. */
   fetched(replicaId: number, position: FollowerPosition, log: PartitionLog, now: Now): void {
     const follower = this.#followers.get(replicaId);
     if (follower === undefined) return;
@@ -114,17 +114,14 @@ export class PartitionLeader {
     if (mayJoin) this.#propose([...this.isr, replicaId], log, now); // GUA-009, GUA-064
   }
 
-  /** Handles the Fetch of an in-sync follower whose position is unchanged: true if only its time had to be recorded. */
+  /** Records only the time of a Fetch and returns true if the follower is in the ISR, its position is unchanged and all records are committed. Otherwise it does nothing, and the caller must use `fetched`. */
   fetchedAgain(replicaId: number, position: FollowerPosition, log: PartitionLog, now: Now): boolean {
     const follower = this.#unchangedFollower(replicaId, position, log);
     follower?.fetched(position, log.logEndOffset, now.monotonicMs);
     return follower !== undefined;
   }
 
-  /**
-   * Marks an in-sync follower as idle if its position is unchanged and at the log end offset, and returns
-   * whether it did. Until its next normal Fetch the follower is caught up at the time in `fetches`.
-   */
+  /** Marks an in-sync follower as idle if its position is unchanged and at the fully committed log end, and returns whether it did. Until its next normal Fetch the follower is caught up at the time in `fetches`. */
   markIdle(replicaId: number, position: FollowerPosition, log: PartitionLog, fetches: IdleFetches): boolean {
     const follower = this.#unchangedFollower(replicaId, position, log);
     if (follower === undefined || position.fetchOffset !== log.logEndOffset) return false;
@@ -159,7 +156,10 @@ export class PartitionLeader {
     return closestReplica(clientRack, this.#context.broker(this.#context.nodeId)?.rack, readable);
   }
 
-  /** Proposes an ISR without the followers that have lagged for too long. @requirement ISR-001 */
+  /**
+   * Proposes an ISR without the followers that have lagged for too long or are no longer replicas, unless a proposal is pending.
+   * @requirement ISR-001
+   */
   removeLagging(log: PartitionLog, now: Now): void {
     const kept = this.isr.filter((id) => {
       const follower = this.#followers.get(id);
@@ -169,10 +169,7 @@ export class PartitionLeader {
     if (kept.length < this.isr.length) this.#propose(kept, log, now);
   }
 
-  /**
-   * Handles the controller's answer to the pending proposal. It adopts an accepted ISR and withdraws a
-   * refused proposal. After other errors it waits for newer metadata, or sends the proposal again.
-   */
+  /** Handles the controller's answer to the pending proposal. It adopts an accepted ISR and withdraws a refused proposal. After other errors it waits for newer metadata, or sends the proposal again. It ignores the answer to any other proposal. */
   answered(proposal: IsrProposal, answer: IsrAnswer, now: Now): void {
     if (proposal !== this.#pending) return; // The metadata has arrived first, or the proposal is from an earlier leader epoch.
 
@@ -193,7 +190,7 @@ export class PartitionLeader {
     else if (!WAIT_FOR_METADATA.has(errorCode)) this.#context.isr?.propose(proposal, now);
   }
 
-  /** Moves the high watermark as far as the replicas allow; returns whether it moved. */
+  /** Moves the high watermark as far as the replicas allow; returns whether it moved. It stays while the ISR is below its minimum or has a removed replica, and while a partition epoch is awaited. */
   advanceHighWatermark(log: PartitionLog, now: Now): boolean {
     assert(log.logEndOffset >= this.startOffset, 'the log of a leader is never truncated');
     assert(log.highWatermark >= this.#highWatermark, 'the high watermark of a leader never goes back');
@@ -258,10 +255,7 @@ export class PartitionLeader {
     return brokerEpoch === -1 || broker.epoch === UNKNOWN_EPOCH || brokerEpoch === broker.epoch;
   }
 
-  /**
-   * Sends a new ISR to the controller, and widens the maximal ISR. It does nothing while a proposal is
-   * pending.
-   */
+  /** Sends a new ISR to the controller, and widens the maximal ISR. It does nothing while a proposal is pending, or without an `IsrPort`. */
   #propose(isr: readonly number[], { topic, topicId = ZERO_UUID }: PartitionLog, now: Now): void {
     const { isr: port, nodeId, broker } = this.#context;
     // With two open proposals the leader would not know which replicas the controller may count as in sync.
@@ -305,7 +299,7 @@ export class PartitionLeader {
     this.#maximalIsr = image.isr;
   }
 
-  /** Starts tracking new replicas, and keeps the progress of the others. */
+  /** Starts tracking new replicas, forgets removed ones, and keeps the progress of the others. */
   #followReplicas(nowMs: number): void {
     const { replicas, isr } = this.#image;
     if (replicas.length === 1) {

@@ -41,10 +41,7 @@ export class ControlFence {
     return this.#controllerEpoch;
   }
 
-  /**
-   * Checks the broker epoch and the controller epoch, and adopts the latter if both are valid. Returns NONE,
-   * or the error with which the whole request is rejected.
-   */
+  /** Checks the broker epoch and the controller epoch, and adopts the latter if both are valid. Returns NONE, or the error with which the whole request is rejected. An accepted request with other epochs than the last one clears `obeyed`. */
   check({ isKRaftController, controllerEpoch, brokerEpoch }: ControlRequest): number {
     const ownEpoch = this.#ownEpochFor(isKRaftController);
     if (ownEpoch === undefined) return errorCodes.INVALID_REQUEST;

@@ -40,7 +40,7 @@ const FULL = 2;
 /** From this version on the response names topics by their ids. */
 const FIRST_VERSION_BY_ID = 5;
 
-/** Creates the handler that queues each request, checks its epochs, and applies its partitions in slices. */
+/** Creates the handler that queues each request, checks its epochs, and applies its partitions in slices. After a full request of a KRaft controller, the replicas that it omits are strays. */
 export function leaderAndIsrHandler(context: ControlContext): ApiHandler<'LeaderAndIsr'> {
   return ({ apiVersion, body }, respond, received) =>
     context.queue.run(function* (now) {
@@ -87,10 +87,7 @@ function becomeLeaderOrFollower(
   changed(delta, now);
 }
 
-/**
- * Returns `undefined` if the state is to be applied, and otherwise the code to answer with. Only a higher
- * leader epoch changes a partition.
- */
+/** Returns `undefined` if the state is to be applied, and otherwise the code to answer with. A state needs a higher leader epoch; that of a KRaft controller may repeat it. Another state with the current epoch may still give the topic its id. */
 function validatePartitionState(
   context: ControlContext,
   assigned: Assigned,
@@ -117,7 +114,7 @@ function validatePartitionState(
   return sameEpochResult(context, assigned, hadId);
 }
 
-/** Applies the state. A follower needs a live leader for that, but its log is created in any case. */
+/** Opens or creates the replica, applies the state, wakes the waiting requests, and returns the error code. It skips the state, and still returns NONE, if the leader is not alive or the partition epoch is older. */
 function applyPartitionState(
   { replicas, cache, nodeId, fence }: ControlContext,
   assigned: Assigned,
@@ -238,7 +235,7 @@ function isFullStateOfMigration({ isKRaftController, type }: LeaderAndIsr): bool
 }
 
 /**
- * Marks replicas that the request omits as strays: their topics were deleted while the cluster had no controller.
+ * Stops hosting the replicas that the request omits or names with another topic id, and renames their logs as strays: their topics were deleted while the cluster had no controller.
  * @requirement MIG-016
  */
 function setAsideStrays(

@@ -41,7 +41,10 @@ export class MetadataCache {
     return this.#isKRaftController;
   }
 
-  /** Replaces the brokers and the controller, and changes the partitions that are named. @requirement CTL-030 */
+  /**
+   * Replaces the brokers and the controller, and changes the partitions that are named. A full request of a KRaft controller also removes the topics that it omits.
+   * @requirement CTL-030
+   */
   update(request: UpdateMetadata): MetadataDelta {
     const delta = new MetadataDelta();
     this.#controllerId = Math.max(-1, request.controllerId);

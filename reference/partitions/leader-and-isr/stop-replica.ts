@@ -89,7 +89,7 @@ function checkStop(replicas: ReplicaManager, { topic, partition, leaderEpoch }: 
   return errorCodes[fenced('StopReplica.leaderEpoch', given, found.leaderEpoch)]; // CTL-020
 }
 
-/** Stops fetching the partition, deletes its log if the request says so, and wakes the waiting requests. */
+/** Stops fetching the partition, deletes its log if the request says so, and wakes the waiting requests. If the whole topic is being deleted, it also announces that, so that its remote segments are deleted. */
 function stop({ replicas, fetchers }: ControlContext, stopped: Stopped, now: Now): void {
   const { topic, partition, isDeleted } = stopped;
   fetchers.stop(topic, partition);

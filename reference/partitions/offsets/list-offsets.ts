@@ -115,7 +115,7 @@ export function listOffset(replicas: ReplicaManager, query: OffsetQuery): Offset
   }
 }
 
-/** The answer when the remote tier has been searched: its record, or else a local one. */
+/** The answer when the remote tier has been searched: its record, or else a local one. It is an error if the search has failed, or this replica no longer leads. */
 export function afterRemoteLookup(
   replicas: ReplicaManager,
   { partition, query }: RemoteLookup,
@@ -136,7 +136,7 @@ const offsetAnswer = ({ log }: Partition, offset: number): OffsetAnswer => ({
   leaderEpoch: log.epochAt(offset) ?? NO_LEADER_EPOCH, // TIR-033
 });
 
-/** The last offset that was copied (−5), or the first one that is still to be copied (−6). */
+/** The last offset that was copied (−5), or the first one that is still to be copied (−6). The latter is −1 if it is not known yet, or the client may not read it. */
 function copiedBoundary(partition: Partition, query: OffsetQuery): OffsetAnswer {
   const { highestCopiedOffset, logStartOffset, localLogStartOffset } = partition.log;
   if (query.timestamp === LATEST_TIERED_TIMESTAMP) return offsetAnswer(partition, highestCopiedOffset); // TIR-029

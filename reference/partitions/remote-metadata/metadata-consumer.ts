@@ -168,10 +168,7 @@ export class MetadataConsumer {
     });
   }
 
-  /**
-   * Applies the Fetch response of one partition: pauses after an error, goes back if the log has diverged, or
-   * else advances the position and passes the records on.
-   */
+  /** Applies the Fetch response of one partition: pauses after an error, goes back if the log has diverged, or else advances the position and passes the records on. OFFSET_OUT_OF_RANGE also marks the position as invalid. */
   #applyPartitionData(position: ReadPosition, data: PartitionData, now: Now): void {
     const { errorCode, divergingEpoch, records } = data;
     this.#options.answered(errorCode);

@@ -110,6 +110,7 @@ export class MetadataProducer {
     for (const { done } of overdue) done(undefined, now);
   }
 
+  /** Asks this broker for a producer id. The response stores it in the queue and schedules the next request. */
   #initProducerId(queue: PartitionQueue): void {
     const { nodeId, link } = this.#options;
     const request = { transactionalId: null, transactionTimeoutMs: 0, producerId: -1, producerEpoch: -1 };
@@ -133,6 +134,7 @@ export class MetadataProducer {
     );
   }
 
+  /** Builds a batch of about `MOST_BATCH_BYTES` at most from the first waiting records, which stay in the queue. */
   #nextBatch({ waiting, producer }: PartitionQueue, now: Now): Batch {
     const records = [];
     let sizeBytes = 0;

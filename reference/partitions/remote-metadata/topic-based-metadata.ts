@@ -64,7 +64,7 @@ export class TopicBasedMetadata implements RemoteMetadata, Actor {
     this.#creation = new TopicCreation(options);
   }
 
-  /** The remote segments of a partition, or `undefined` until its stored records have been read. */
+  /** The remote segments of a partition, or `undefined` until its stored records have been read. The first call also lets the metadata topic be created without waiting for more brokers. */
   segmentsOf(partition: RemotePartition): RemoteSegments | undefined {
     const known = this.#clients?.known[this.#metadataPartitionOf(partition)];
     if (this.#creation.need()) this.#hasNews = true;
@@ -77,7 +77,7 @@ export class TopicBasedMetadata implements RemoteMetadata, Actor {
       if (known.isComplete) for (const segments of known.all()) if (segments.count > 0) yield segments;
   }
 
-  /** Produces the event. `done` succeeds when this broker has read it back, and fails at the deadline. */
+  /** Produces the event. `done` succeeds when this broker has read it back, and fails at the deadline or if the topic is not usable yet. A failed event may still have been stored. */
   write(event: SegmentEvent, done: Done, now: Now): void {
     const clients = this.#clientsFor(done);
     if (clients === undefined) return;
@@ -138,7 +138,7 @@ export class TopicBasedMetadata implements RemoteMetadata, Actor {
     this.#clients?.consumer.turn(now);
   }
 
-  /** Returns the producer and the consumer. If they do not exist yet, `done` fails in the next turn. */
+  /** Returns the producer and the consumer, marks the topic as needed, and asks for a turn. If the clients do not exist yet, `done` fails in the next turn. */
   #clientsFor(done: Done): Clients | undefined {
     this.#creation.need();
     if (this.#clients === undefined) this.#refused.push(done);
@@ -204,7 +204,7 @@ export class TopicBasedMetadata implements RemoteMetadata, Actor {
     this.#notifyListeners(known, [...known.all()], now);
   }
 
-  /** Applies fetched events to the known segments, warns of unusable records, and notifies the listeners. */
+  /** Applies fetched events to the known segments, warns of unusable records, and notifies the listeners once the first read is complete. */
   #applyRecords(number: number, { records, isDamaged, nextOffset }: FetchedValues, now: Now): void {
     const known = this.#clients!.known[number]!;
     const changed = new Set<RemoteSegments>();

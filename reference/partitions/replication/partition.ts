@@ -104,7 +104,7 @@ export class Partition {
     return this.#leadership === undefined || this.highWatermark >= this.#leadership.startOffset;
   }
 
-  /** Applies a new state from the controller. A new leader epoch is recorded in the log before anything is appended in it. */
+  /** Applies a new state from the controller. A new leader epoch is recorded in the log before anything is appended in it. Only a leader records it, and returns the error if that fails. A leader also advances its high watermark. An older leader epoch is a broken invariant. */
   update(image: PartitionImage, now: Now): LogError | undefined {
     assert(image.leaderEpoch >= this.#leaderEpoch, 'the leader epoch of a replica never goes back');
     const sameEpoch = image.leaderEpoch === this.#leaderEpoch;
@@ -152,7 +152,7 @@ export class Partition {
     );
   }
 
-  /** Whether the broker is in the ISR, as the leader knows it. */
+  /** Whether the broker is in the ISR, as the leader knows it. It is always false on a follower. */
   isInSync(brokerId: number): boolean {
     return this.#leadership?.isr.includes(brokerId) === true;
   }
@@ -162,7 +162,7 @@ export class Partition {
     return this.#leadership?.closestReplica(clientRack, fetchOffset);
   }
 
-  /** Records a follower's Fetch. True if a watermark has moved, so that delayed requests must be checked. */
+  /** Records a follower's Fetch on a leader, which may propose a larger ISR and advance the high watermark. True if a watermark has moved, so that delayed requests must be checked. */
   fetched(replicaId: number, position: FollowerPosition, now: Now): boolean {
     const leadership = this.#leadership;
     if (leadership === undefined || leadership.fetchedAgain(replicaId, position, this.log, now)) return false;
@@ -196,23 +196,21 @@ export class Partition {
     return this.#leadership?.lowWatermark(this.log) ?? -1;
   }
 
-  /**
-   * Appends one batch and moves the high watermark as far as the replicas allow.
-   */
+  /** Appends one batch and moves the high watermark as far as the replicas allow. It refuses if this replica does not lead, or if the ISR is too small for acks=−1. */
   append(records: Uint8Array, acks: number, now: Now): AppendInfo | LogError {
     return this.#append(acks, now, () =>
       this.log.appendAsLeader(records, { leaderEpoch: this.#leaderEpoch, now, origin: 'client' }),
     );
   }
 
-  /** Appends records of a coordinator on this node, as with acks=−1. */
+  /** Appends records of a coordinator on this node, as with acks=−1. It does not wait for replication. */
   appendRecords(records: Uint8Array, now: Now): AppendInfo | LogError {
     return this.#append(-1, now, () =>
       this.log.appendAsLeader(records, { leaderEpoch: this.#leaderEpoch, now, origin: 'coordinator' }),
     );
   }
 
-  /** Appends a transaction marker, as with acks=−1. */
+  /** Appends a transaction marker, as with acks=−1, and calls `markerAppended` if that succeeds. It does not wait for replication. */
   appendMarker(marker: MarkerRequest, now: Now): AppendInfo | LogError {
     const info = this.#append(-1, now, () =>
       this.log.appendMarker(marker, { leaderEpoch: this.#leaderEpoch, now }),

@@ -124,7 +124,7 @@ export class ReplicaManager {
     return found === 'offline' ? errorCodes.KAFKA_STORAGE_ERROR : found;
   }
 
-  /** All partitions of this node whose log directory works. */
+  /** All partitions that this node has opened, including those whose log has gone offline since. */
   *partitions(): Iterable<Partition> {
     for (const { partitions } of this.#byName.values()) {
       for (const partition of partitions.values()) if (partition instanceof Partition) yield partition;
@@ -144,7 +144,7 @@ export class ReplicaManager {
     return this.#byId.get(topicId)?.name ?? this.#image?.topicsById.get(topicId)?.name;
   }
 
-  /** The id of a topic name; `undefined` when there is no such topic. */
+  /** The id of a topic that this node hosts; `undefined` for any other, even if the metadata has it. */
   topicId(topic: string): string | undefined {
     return this.#byName.get(topic)?.id;
   }
@@ -159,7 +159,7 @@ export class ReplicaManager {
     for (const topic of this.#byName.keys()) this.#reconfigure(topic);
   }
 
-  /** Checks the waiting requests of a partition again after it has changed. */
+  /** Completes the waiting requests of a changed partition whose condition now holds. It also raises `changes`, which ends the idle state of all followers. */
   wake(key: string, now: Now): void {
     this.#wakeCount += 1;
     this.produces.checkAndComplete(key, now);
@@ -192,7 +192,7 @@ export class ReplicaManager {
     this.wake(partition.key, now);
   }
 
-  /** Opens the partition; `undefined` if its directory is offline. `isNew`: its log cannot exist in any directory yet. */
+  /** Returns the partition, opens or creates its log if necessary, and notifies the watchers. Returns `undefined` if the log cannot be opened. `isNew` says that the log cannot exist in any directory yet. */
   open(topic: TopicIdentity, number: number, now: Now, isNew: boolean): Partition | undefined {
     const { partitions } = this.#findOrAddTopic(topic);
     const known = partitions.get(number);
@@ -214,7 +214,7 @@ export class ReplicaManager {
     for (const watcher of this.#watchers) watcher.topicDeleted(log, wasLeader);
   }
 
-  /** Stops hosting the partition. Its log is deleted, or renamed as a stray. */
+  /** Stops hosting the partition, and wakes its waiting requests. Its log is deleted, or renamed as a stray. */
   drop(topic: string, number: number, now: Now, isStray = false): void {
     const hosted = this.#byName.get(topic);
     const known = hosted?.partitions.get(number);
@@ -323,7 +323,7 @@ export class ReplicaManager {
     if (state !== undefined) partition.awaitEpoch(state.partitionEpoch);
   }
 
-  /** Applies the current configuration of a topic to its logs, and notifies the watchers. */
+  /** Applies the current configuration of a topic to its logs, and notifies the watchers. A leader's high watermark then waits for the newest state of its partition. */
   #reconfigure(topic: string): void {
     const hosted = this.#byName.get(topic);
     if (hosted === undefined) return;

@@ -85,10 +85,7 @@ export class DeletedTopics {
     this.#options.pool.add(() => this.#deleteOne(deletion));
   }
 
-  /**
-   * Deletes one segment and queues the next, or ends the deletion if none is left. Each segment has its own
-   * job, so that a large topic does not hold up the retention of others.
-   */
+  /** Deletes one segment and queues the next, or ends the deletion if none is left. Each segment has its own job, so that a large topic does not hold up the retention of others. After a failure, or while all remaining segments are being copied, it leaves the rest to a later pass. */
   *#deleteOne(deletion: Deletion): Steps {
     const { metadata, writer } = this.#options;
     const segments = metadata.segmentsOf(deletion.partition);

@@ -33,6 +33,7 @@ export class JobPool {
     this.#size = size;
   }
 
+  /** Queues the job, which begins in `turn` when the pool has room. */
   add(job: (now: Now) => Steps): void {
     this.#queued.add(job);
     this.#hasMail = true;

@@ -99,6 +99,7 @@ export class RemoteReader implements Actor {
     this.#reads.expire(now);
   }
 
+  /** Cancels all reads, without calling their callbacks. */
   close(): void {
     this.#tasks.close();
   }

@@ -67,11 +67,7 @@ export class SegmentWriter {
     return this.#copying.has(id);
   }
 
-  /**
-   * Copies a segment to the remote tier, and records that in the metadata. A failed or unwanted upload is
-   * deleted again. `isWanted` is false when the log may have changed under the copy, or must not be copied
-   * any more.
-   */
+  /** Copies a segment to the remote tier, and records that in the metadata. A failed or unwanted upload is deleted again. `isWanted` is false when the log may have changed under the copy, or must not be copied any more. An unwanted copy is no failure. It always releases `copy.records`. */
   *copy(partition: RemotePartition, copy: SegmentCopy, isWanted: () => boolean): Steps<Failure> {
     const { nodeId, ports } = this.#options;
     const id = readUuid(ports.random.bytes('remote-segment', 16), 0); // TIR-009: a new one for each attempt.
@@ -89,10 +85,7 @@ export class SegmentWriter {
     }
   }
 
-  /**
-   * Deletes a remote segment, and records that in the metadata. It also completes a deletion that another
-   * broker has begun.
-   */
+  /** Deletes a remote segment, and records that in the metadata. It also completes a deletion that another broker has begun. It asserts that the evidence gives a reason for the deletion. */
   *delete(segment: RemoteSegment, evidence: DeletionEvidence): Steps<Failure> {
     assert(deletionReason(segment, evidence) !== undefined, 'a remote segment is deleted only for a reason');
     const before = this.#stateOf(segment);
@@ -138,9 +131,7 @@ export class SegmentWriter {
     return callAll(calls, CALL_TIMEOUT_MS + Math.ceil(segment.sizeBytes / SLOWEST_BYTES_PER_MS));
   }
 
-  /**
-   * Records the copy as finished, with its checksums. It deletes the copy if a later leader has given it up.
-   */
+  /** Records the copy as finished, with its checksums if they fit into the custom metadata. It deletes the copy if a later leader has given it up. */
   *#finish(segment: RemoteSegment, { objects }: SegmentCopy): Steps<Failure> {
     const { config, metadata, ports } = this.#options;
     const checksums = encodeChecksums(objects, ports.digest);
@@ -178,7 +169,7 @@ function updateOf(segment: RemoteSegment, state: SegmentUpdate['state']): Segmen
   return { topic, topicId, partition, id, state, customMetadata };
 }
 
-/** Makes all calls at once, waits for all of them or for the timeout, and returns the first failure. */
+/** Makes all calls at once, waits for all of them or for the timeout, and returns the first failure. Calls that are still running then are cancelled. */
 function* callAll(calls: readonly StoreCall[], timeoutMs: number): Steps<Failure> {
   const results: RemoteWriteResult[] = [];
   let running: RemoteCall[] = [];

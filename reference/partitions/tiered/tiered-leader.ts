@@ -35,7 +35,7 @@ export class TieredLeader {
     this.#openedStartOffset = openedStartOffset;
   }
 
-  /** Brings the highest copied offset and the log start up to date. */
+  /** Updates the highest copied offset, and raises the log start offset past deleted segments and by total retention. It does neither while a doomed segment still looks like a copy of the log, or with tiering turned off; in the latter case it marks the existing segments as given up. */
   update(segments: RemoteSegments, now: Now): void {
     const { log } = this.#partition;
     if (log.config.tiered) this.#givenUpIds = undefined;

@@ -76,10 +76,7 @@ export class TieredReplica {
     if (this.#restoring === 'paused') this.#restoring = 'idle';
   }
 
-  /**
-   * Brings the log's view of the remote tier up to date, and restores lost epochs and producers. A leader
-   * first catches up with the metadata; then it applies retention, and queues the next copy and deletion.
-   */
+  /** Brings the log's view of the remote tier up to date, and restores lost epochs and producers. A leader first catches up with the metadata; then it applies retention, and queues the next copy and deletion. It does nothing until the remote segments are known, or if the replica is gone or offline. */
   visit(now: Now): void {
     const { log, isLeader, leaderEpoch, key } = this.#partition;
     const segments = this.#segments();
@@ -131,10 +128,7 @@ export class TieredReplica {
     });
   }
 
-  /**
-   * Waits until this broker has read all metadata that earlier leaders wrote, and then revisits the
-   * partition.
-   */
+  /** Begins to wait, unless it waits already, until this broker has read all metadata that earlier leaders wrote. If that succeeds, it marks the leader epoch as caught up and revisits the partition. */
   #catchUp(now: Now): void {
     if (this.#isCatchingUp) return;
     this.#isCatchingUp = true;
@@ -170,7 +164,7 @@ export class TieredReplica {
     this.#tools.revisit(this.#partition);
   }
 
-  /** Waits for the copy quota, and then copies the next closed segment, if there is one. */
+  /** Waits for the copy quota, and then copies the next closed segment, if there is one. It may extend the log's first leader epoch, and fails for old records without one. */
   *#copy(leader: TieredLeader, began: Now): Steps<Failure> {
     const { copyQuota, writer } = this.#tools;
     let now = began;
