@@ -76,8 +76,7 @@ export class BatchFilter {
   }
 
   /**
-   * Cleans one batch, and returns the bytes to write to the new segment, or `undefined` if the batch is
-   * removed.
+   * Cleans one batch, and returns the bytes to write to the new segment, or `undefined` if the batch is removed. It tracks transactions, so batches must come in the order of the log. It throws `CannotClean` for a corrupt batch.
    * @requirement CMP-016
    */
   filter(batch: BatchAt): Uint8Array | undefined {
@@ -110,7 +109,7 @@ export class BatchFilter {
     return header.hasDeleteHorizon(bytes, at) && header.baseTimestamp(bytes, at) <= this.#rules.nowMs;
   }
 
-  /** Iterates over the records and notes those that are retained. */
+  /** Returns the indexes of the retained records, valid until the next batch. It throws `CannotClean` for a corrupt record. */
   #chooseRecords({ bytes, at, sizeBytes }: BatchAt, isMarker: boolean): KeptRecords {
     openRecords(cursor, bytes, at, sizeBytes, this.#ports.compression);
     // Limits the allocation: a corrupt count is detected only during the iteration.
@@ -183,7 +182,7 @@ interface OldRecord {
 
 const NOTHING: KeptRecords = { count: 0, indexes: new Int32Array(0), hasTombstone: false, cursor };
 
-/** The type of the marker in a control batch. */
+/** The type of the marker in a control batch. It throws `CannotClean` if the record is corrupt. */
 export function markerKind({ bytes, at, sizeBytes }: BatchAt, { compression }: BatchPorts): MarkerKind {
   openRecords(cursor, bytes, at, sizeBytes, compression);
   if (!cursor.next()) {

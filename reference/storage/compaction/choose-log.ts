@@ -93,7 +93,7 @@ function firstUncleanableSegment(log: LogView, firstDirty: Offset, nowMs: number
   return Math.max(from, Math.min(active, unstable, young < 0 ? active : from + young)); // CMP-003
 }
 
-/** True if a closed dirty segment has a record older than max.compaction.lag.ms. */
+/** True if the first batch of a closed dirty segment is older than max.compaction.lag.ms. */
 function isPastMaxLag({ segments, maxCompactionLagMs }: LogView, firstDirty: Offset, nowMs: number): boolean {
   return segments
     .slice(containing(segments, firstDirty), -1)

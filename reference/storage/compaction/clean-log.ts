@@ -27,8 +27,7 @@ import { segmentBatches } from './segment-batches.ts';
 export type Cleaning = Generator<number, Offset | undefined, Now>;
 
 /**
- * Compacts one log in slices: builds the offset map, and then replaces each group of segments with a cleaned
- * one. Returns the offset up to which the log is clean, or `undefined` if a group could not be replaced.
+ * Compacts one log in slices: builds the offset map, and then replaces each group of segments with a cleaned one. Returns the offset up to which the log is clean, or `undefined` if a group could not be replaced. It throws `CannotClean` for corrupt or oversized data; groups that were replaced before stay so.
  * @requirement CMP-002 CMP-003
  */
 export function* cleanLog(tools: CleaningTools, began: Now): Cleaning {
@@ -96,7 +95,7 @@ class SegmentCopier {
     this.#legacyHorizonMs = legacyHorizonMs(tools);
   }
 
-  /** Cleans adjacent segments into one; false if the log has changed meanwhile. */
+  /** Cleans adjacent segments into one, which replaces them in the log. Returns false if the log has changed meanwhile or the replacement fails. An unfinished segment is deleted. */
   *cleanGroup(group: readonly LogSegment[]): Generator<number, boolean, Now> {
     const { log } = this.#tools;
     const made = { config: log.config, nowMs: this.#now.wallMs, rollJitterMs: 0 };
@@ -119,10 +118,7 @@ class SegmentCopier {
     }
   }
 
-  /**
-   * Appends the retained batches of `segment` to `cleaned`. It yields the cost of each slice, and returns the
-   * time of the last turn.
-   */
+  /** Appends the retained batches of `segment` to `cleaned`. It yields the cost of each slice, and returns the time of the last turn. It throws `CannotClean` for corrupt data, or if `cleaned` would grow too large. */
   *#cleanSegment(segment: LogSegment, cleaned: LogSegment, began: Now): Generator<number, Now, Now> {
     const { log, buffer } = this.#tools;
     const next = log.segments[log.segments.indexOf(segment) + 1];

@@ -45,10 +45,7 @@ export class CleanedTransactions {
     return true; // CMP-006: aborted data is removed.
   }
 
-  /**
-   * Ends the producer's transaction, and returns whether the marker can be removed because no batch of that
-   * transaction was found.
-   */
+  /** Ends the producer's transaction, and returns whether the marker can be removed because no batch of that transaction was found. An aborted transaction that still had data is added to `retained`. */
   onMarker(producerId: Int64, lastOffset: number, kind: MarkerKind): boolean {
     this.#beginAbortedUpTo(lastOffset);
     if (kind === 'emptied') return true;

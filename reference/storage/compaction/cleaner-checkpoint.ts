@@ -22,7 +22,7 @@ export class CleanerCheckpoint {
     this.#logDir = logDir;
   }
 
-  /** Reads the entries of these logs, and drops all others. */
+  /** Reads the entries of these logs, and rewrites the file without all others. */
   load(logs: readonly PartitionLog[]): void {
     const rows = readOffsets(this.#logDir.disk, this.#logDir.at(CLEANER_OFFSETS));
     for (const log of logs) {
@@ -43,7 +43,7 @@ export class CleanerCheckpoint {
     this.#write();
   }
 
-  /** Removes the entry of a log that has left the directory. */
+  /** Removes the entry of a log that has left the directory, and writes the file if there was one. */
   forget(log: PartitionLog): void {
     if (this.#ends.delete(log)) this.#write(); // CMP-027, CMP-028
   }

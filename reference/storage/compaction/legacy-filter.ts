@@ -18,7 +18,7 @@ import { messageSet } from '../legacy/write-messages.ts';
 import type { BatchAt } from './batch-at.ts';
 import { CannotClean } from './cannot-clean.ts';
 
-/** Parses and validates an old message or wrapper. */
+/** Parses an old message or wrapper, and throws `CannotClean` if it is corrupt. */
 export function legacyBatch({ bytes, at, sizeBytes }: BatchAt, { compression }: BatchPorts): LegacyBatch {
   if (!isIntactLegacy(bytes, at, sizeBytes)) throw new CannotClean('an old message has a wrong checksum');
   const batch = readLegacy(bytes, at, sizeBytes, compression);
@@ -35,10 +35,7 @@ export interface LegacyRules {
   readonly keeps: (record: StoredRecord) => boolean;
 }
 
-/**
- * Cleans a message of format 0 or 1, and returns the bytes to write to the new segment, or `undefined` if the
- * message is removed.
- */
+/** Cleans a message of format 0 or 1, and returns the bytes to write to the new segment, or `undefined` if the message is removed. It converts to format 2 if the rules say so, and throws `CannotClean` for a corrupt message. */
 export function filterLegacy(batch: BatchAt, ports: BatchPorts, rules: LegacyRules): Uint8Array | undefined {
   const { bytes, at, sizeBytes } = batch;
   const { records, codec = 'none', timestampType, maxTimestamp } = legacyBatch(batch, ports);

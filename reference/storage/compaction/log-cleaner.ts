@@ -92,7 +92,7 @@ export class LogCleaner implements Actor, LogWatcher {
     this.#giveUp();
   }
 
-  /** Carries the checkpoint over to the new log directory. */
+  /** Carries the checkpoint over to the new log directory. An uncleanable log stays uncleanable. */
   moved(from: PartitionLog, to: PartitionLog): void {
     if (!this.#hasCheckpoints) this.#loadCheckpoints();
     if (this.#uncleanable.has(from)) this.#uncleanable.add(to);
@@ -147,7 +147,7 @@ export class LogCleaner implements Actor, LogWatcher {
     };
   }
 
-  /** Loads the checkpoints of the logs that exist now. */
+  /** Loads the checkpoints of the logs that exist now, and removes all other entries from the files. */
   #loadCheckpoints(): void {
     this.#hasCheckpoints = true;
     for (const { directory: logDir, logs } of this.#options.logs.directories()) {

@@ -65,7 +65,7 @@ export class OffsetMap {
     return this.#size >= this.#mostKeys; // CMP-013
   }
 
-  /** Stores the offset of a key, and replaces an earlier one. */
+  /** Stores the offset of a key, and notes an earlier one in `replaced`. It asserts that the map is not full, even for a known key. */
   put(bytes: Uint8Array, start: number, length: number, offset: number): void {
     assert(!this.isFull, 'nothing is put into a full map');
     if (this.#tableSlots < this.slots && this.#size * 2 >= this.#tableSlots) this.#grow();

@@ -1,8 +1,7 @@
 /**
  * Rewrites a batch without some of its records, and preserves its offsets and producer fields.
  *
- * Shape   `rewrittenBatch` copies the retained records unchanged if their deltas are still valid, and encodes them again if the
- *         base timestamp changes; `emptiedBatch` returns only the header.
+ * Shape   `rewrittenBatch` encodes the retained records again; `emptiedBatch` returns only the header.
  * Units   times are wall milliseconds; sizes are bytes.
  * Errors  none: the batch was walked before.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/MemoryRecords.java#buildRetainedRecordsInto,
