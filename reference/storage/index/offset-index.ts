@@ -49,6 +49,7 @@ export class OffsetIndex {
     return this.#count;
   }
 
+  /** Whether the index has no room for another entry. It is false until the index is loaded. */
   get isFull(): boolean {
     return this.#loaded && this.#count >= this.#maxEntries;
   }
@@ -59,7 +60,7 @@ export class OffsetIndex {
     return { offset: offset(this.baseOffset + this.#offsets[at]!), position: this.#positions[at]! };
   }
 
-  /** Adds an entry in memory for the batch that ends with the offset `last` and begins at `position`. */
+  /** Adds an entry in memory for the batch that ends with the offset `last` and begins at `position`. It asserts that the offset increases, and that both values fit an entry. */
   append(last: Offset, position: number): void {
     this.#load();
     const relative = last - this.baseOffset;
@@ -126,7 +127,7 @@ export class OffsetIndex {
     if (this.#loaded) this.file.write(this.#count, (from) => this.#encode(from));
   }
 
-  /** Reads the entries from the file, unless they are loaded already. */
+  /** Reads the entries from the file, unless they are loaded already. It drops the zeros at the end of a preallocated file. */
   #load(): void {
     if (this.#loaded) return;
     this.#loaded = true;

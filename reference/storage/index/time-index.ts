@@ -45,10 +45,7 @@ export class TimeIndex {
     return this.#count;
   }
 
-  /**
-   * Whether the index has room for at most one more entry. One entry stays free for the roll, which adds the
-   * segment's largest timestamp.
-   */
+  /** Whether the index has room for at most one more entry. One entry stays free for the roll, which adds the segment's largest timestamp. It is false until the index is loaded. */
   get isFull(): boolean {
     return this.#loaded && this.#count >= this.#maxEntries - 1;
   }
@@ -64,7 +61,7 @@ export class TimeIndex {
     return { timestampMs: this.#timestamps[at]!, offset: offset(this.baseOffset + this.#offsets[at]!) };
   }
 
-  /** Adds an entry if the timestamp is larger than that of the last one. */
+  /** Adds an entry if the timestamp is larger than that of the last one. It asserts that the offset of a new entry does not go back. */
   maybeAppend(timestampMs: number, upTo: Offset): void {
     const { timestampMs: lastMs, offset: lastOffset } = this.last;
     if (timestampMs <= lastMs) return;
@@ -104,7 +101,7 @@ export class TimeIndex {
     this.file.truncated(0);
   }
 
-  /** True if neither column decreases and all offsets are below `end`. OURS: see OffsetIndex.isSane. */
+  /** True if neither column decreases and all offsets lie from the base offset up to `end`, exclusive. The base offset itself always passes, even in an empty segment. OURS: see OffsetIndex.isSane. */
   isSane(end: Offset): boolean {
     this.#load();
     for (let at = 0; at < this.#count; at++) {
@@ -121,7 +118,7 @@ export class TimeIndex {
     if (this.#loaded) this.file.write(this.#count, (from) => this.#encode(from));
   }
 
-  /** Reads the entries from the file, unless they are loaded already. */
+  /** Reads the entries from the file, unless they are loaded already. It drops the zeros at the end of a preallocated file. */
   #load(): void {
     if (this.#loaded) return;
     this.#loaded = true;
