@@ -11,11 +11,7 @@ import { withoutResult } from './reader.ts';
 import type { ClusterWatch, ControlCall } from './state/cluster-watch.ts';
 import { lastingFaults } from './state/faults.ts';
 
-/**
- * Repairs the lasting faults and starts the stopped nodes, also those in `mayHaveEnded` whose process has
- * ended. Returns why a node has not started, if one has not. Cases that have shared their faults may call it
- * at the same time.
- */
+/** Repairs the lasting faults, except a failed disk, and starts the stopped nodes, also those in `mayHaveEnded` whose process has ended. Returns why a node has not started, if one has not. Cases that have shared their faults may call it at the same time. */
 export const endFaults = async (
   watch: ClusterWatch,
   session: Session,
@@ -42,7 +38,7 @@ export const endFaults = async (
 export const hasEnded = async (subject: Subject, node: number): Promise<boolean> =>
   (await perform(subject, 'node.alive', { node }).catch(withoutResult))?.alive === false;
 
-/** Undoes a lasting fault. Returns `undefined` for a stopped node and for a failed disk. */
+/** Undoes a lasting fault. For a stopped node or a failed disk it does nothing, and returns `undefined`. */
 function repair(subject: Subject, { operation, args }: ControlCall): Promise<unknown> | undefined {
   const { node = 0, from = 0, to = 0 } = args;
   if (operation === 'fault.begin') return subject.call('fault.end', args as BoundaryFault);

@@ -19,7 +19,7 @@ export class Leaderless {
     this.#journal = journal;
   }
 
-  /** Notes the Metadata of all brokers in one pass, which has taken so long. */
+  /** Tracks since when every broker names no leader for each partition, from the Metadata of one pass. Any other response, or a slow pass, resets that time. */
   note(
     scopes: Iterable<PartitionScope>,
     responses: readonly (ResponseOf<'Metadata'> | undefined)[],
@@ -36,7 +36,7 @@ export class Leaderless {
     }
   }
 
-  /** Returns one of these partitions that has stalled, if it has had no leader for at least so long. */
+  /** Returns one of these partitions that has had no leader for longer than both `leastMs` and `failoversPerStall` times its longest failover. */
   findStalled(scopes: ReadonlySet<PartitionScope>, leastMs: number): Unreadable | undefined {
     for (const [scope, sinceMs] of this.#sinceMs) {
       const lastedMs = this.#lastMs - sinceMs;
@@ -47,7 +47,7 @@ export class Leaderless {
     return undefined;
   }
 
-  /** Returns the longest time from a fault or repair to a write that came before the next one. */
+  /** Returns the longest time from a fault or repair to the first write after it, or 0. Only writes before the next fault or repair count. */
   #longestFailoverMs({ events }: PartitionScope): number {
     const { calls } = this.#journal;
     const writesMs = events

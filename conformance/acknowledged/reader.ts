@@ -103,7 +103,7 @@ export class Reader extends FailoverClient {
     }));
   }
 
-  /** Fetches from this offset to the end. Returns whether the node has answered as the leader. */
+  /** Fetches from this offset to the end. Returns whether the node has answered as the leader, and otherwise sets `failedFetch`. Only the journal gets the records. */
   async scan(node: number, scope: PartitionScope, from: number, isolationLevel = 0): Promise<boolean> {
     this.failedFetch = undefined;
     for (let offset = from; ; ) {
@@ -197,6 +197,7 @@ export class Reader extends FailoverClient {
     return { topic: name, id: this.#topicIds.get(name) ?? zeroTopicId, partition: index };
   }
 
+  /** Asks the next broker for the coordinator of a group. Returns `undefined` if that fails. */
   async #coordinatorOf(groupId: string): Promise<number | undefined> {
     this.nextBroker();
     return await this.findCoordinator('group', groupId).catch(withoutResult);

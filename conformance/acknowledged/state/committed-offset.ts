@@ -65,7 +65,7 @@ export class CommittedOffset {
     }));
   }
 
-  /** Records a commit that is being sent. Beyond `mostCommits` it drops the oldest acknowledged one. */
+  /** Records a commit that is being sent. Beyond `mostCommits` it drops the oldest acknowledged one; if there is none, the offset is no longer required. */
   sending({ sentMs }: Request, offset: number, transaction: Transaction | undefined): void {
     if (this.#commits.push({ offset, sentMs, transaction }) <= mostCommits) return;
     const old = this.#commits.findIndex(({ acknowledged }) => acknowledged);

@@ -61,7 +61,7 @@ export class Journal implements ExchangeObserver {
     return this.watch.nowMs() - this.beganMs;
   }
 
-  /** Queues a request for decoding, and notes whether it is a write, raw bytes or a change in ZooKeeper. */
+  /** Queues a request of a known API for decoding, and notes whether it is a write. Any other frame can only set `hasSentRawBytes` or `hasChangedZooKeeper`. */
   sent(request: TranscriptFrame): void {
     this.hasWritten ||= ['Produce', 'OffsetCommit', 'TxnOffsetCommit'].includes(request.api ?? '');
     if (request.api !== undefined) this.#add([request]);
@@ -89,7 +89,7 @@ export class Journal implements ExchangeObserver {
     return this.#readings.get(frames[1]) ?? scopes.readAgain(frames);
   }
 
-  /** Frees the frames of the exchanges so far. */
+  /** Decodes the exchanges so far, and frees their frames, except those that show a contradiction. */
   dropFrames(): void {
     this.scopes();
     for (const reading of this.#readings.values()) dropFramesOf(reading);

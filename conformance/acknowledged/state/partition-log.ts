@@ -187,7 +187,7 @@ export class PartitionLog {
     )?.served?.record;
   }
 
-  /** Whether consumers with read_committed still wait for a transaction that was committed. */
+  /** Whether the last stable offset is still at a record of this record's transaction, so that consumers with read_committed wait for it. */
   isHeldBack({ transaction }: RequiredRecord): boolean {
     return (
       transaction !== undefined &&
@@ -236,10 +236,7 @@ export class PartitionLog {
     }
   }
 
-  /**
-   * Counts each displaced record as moved if it was served at another offset since `sinceMs`, and otherwise
-   * reports it as lost, unless compaction may have removed it. The whole log must have been read since then.
-   */
+  /** Empties `displaced`. It counts each record as moved if it was served at another offset since `sinceMs`, and otherwise reports it as lost, unless compaction may have removed it. The whole log must have been read since then. */
   findDisplaced(sinceMs: number): void {
     const unclaimed = new Map<string, number>();
     for (const { served, required } of this.#slots.values())
@@ -273,10 +270,7 @@ export class PartitionLog {
     return this.wasReadBack && this.displaced.some(isOverwritten);
   }
 
-  /**
-   * Requires from now on the records that the partition has served, and counts the other required ones as
-   * `unserved`. Records served since `sinceMs` need no acknowledgement.
-   */
+  /** Requires from now on the records that the partition has served, and counts the other required ones as `unserved`. Records served since `sinceMs` need no acknowledgement. It empties `displaced`, and resets `lost` and `moved`. */
   requireServed(sinceMs: number, wallMs: number): void {
     const before = this.requiredAt(wallMs);
     for (const slot of this.#slots.values()) {
@@ -381,10 +375,7 @@ export class PartitionLog {
     return contradiction;
   }
 
-  /**
-   * Adds a sighting to the slot of an offset unless it is known, and returns that slot, creating it if
-   * needed.
-   */
+  /** Adds a sighting to the slot of an offset unless it is known, and returns that slot, creating it if needed. A full log first forgets its oldest offsets. */
   #addSighting(offset: number, sighting: Sighting): Slot {
     if (this.#slots.size > this.#mostOffsets) this.#dropOldOffsets();
     const slot = this.#slots.get(offset) ?? { sightings: [] };
@@ -396,7 +387,7 @@ export class PartitionLog {
     return slot;
   }
 
-  /** Forgets the oldest quarter of the offsets, except those near a contradiction, to bound the memory. */
+  /** Forgets the oldest quarter of the offsets, except those near a contradiction, to bound the memory. It also forgets all copies and keys, and clears `isWhole`. */
   #dropOldOffsets(): void {
     this.isWhole = false;
     this.#copies.clear();

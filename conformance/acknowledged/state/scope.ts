@@ -101,9 +101,7 @@ export abstract class Scope {
     return this.#byEvent.get(event);
   }
 
-  /**
-   * Records a contradiction, up to a limit of similar ones. The first violation of each kind is always kept.
-   */
+  /** Records a contradiction, up to a limit of similar ones. The first violation of each kind is always kept. A loss goes only into `violations`. */
   contradict(contradiction: Contradiction): void {
     const { about, isAbsence, event, violates, isLoss } = contradiction;
     const coversIt = (each: Contradiction): boolean => each.violates === violates && (each.isLoss || !isLoss);

@@ -27,7 +27,7 @@ export class SentRecords {
     this.#mostEntries = mostEntries;
   }
 
-  /** Records the size, keys and values of a sent batch. */
+  /** Records the size, keys and values of a sent batch. Beyond `mostEntries` it records only the size. */
   add(batch: ParsedBatch, sentMs: number): void {
     this.bytes += batch.bytes.length;
     this.#isFull ||=

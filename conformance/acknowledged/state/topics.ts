@@ -46,7 +46,7 @@ export class Topics {
     return [...(this.#partitions.get(topic)?.values() ?? [])];
   }
 
-  /** Records the deletions, settings and unclean elections that a request asks for, when it is sent. */
+  /** Records the deletions, settings and unclean elections that a request asks for, when it is sent. A deletion discards the records that are known of the topic. */
   sending({ api, request }: Request): void {
     if (api === 'ElectLeaders' && request.electionType === uncleanElection)
       this.defaults.byUncleanElection = true;
