@@ -49,7 +49,7 @@ export function configOf(definition: CaseOutline, subject: Offers): Config {
   return { ...Object.fromEntries(optional), ...(asksForTier && { [remoteTierSetting]: 'true' }), ...config };
 }
 
-/** The keys that the subject file lacks for this case. */
+/** Returns the keys under `waits` that the subject file must state for this case, and lacks. */
 export const missingWaits = (definition: CaseOutline, subject: Offers): string[] =>
   workWithoutStatedWait(definition, subject)
     .filter(

@@ -109,7 +109,7 @@ const originals = new WeakMap<CaseFacts, CaseFacts>();
 /** The case as its file defines it. */
 export const originalOf = (form: CaseFacts): CaseFacts => originals.get(form) ?? form;
 
-/** The case as it runs on the subject: its fallback if the subject lacks something. */
+/** Returns the case as it runs on the subject: its fallback if it has one and the subject lacks something, and otherwise the case itself. */
 export function formFor(definition: CaseDefinition, subject: Subject): CaseDefinition {
   const { id, why, since, until, checks, fallback } = definition;
   const lack = fallback && lackOf(definition, subject);

@@ -32,7 +32,7 @@ export interface RunFacts {
   readonly subject: { readonly address: string; readonly knownAs?: string };
 }
 
-/** The result of a case that ran. */
+/** Builds the result of one attempt from its judgement, without secrets. A failure that a known bug explains is marked as expected. */
 export function caseResult({
   definition,
   axis,

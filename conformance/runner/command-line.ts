@@ -70,7 +70,7 @@ const longestName = 100;
 export const defaultFolder = (address: string): string =>
   `.ktck/${address.replace(/[^A-Za-z0-9.-]+/g, '-').slice(0, longestName)}`;
 
-/** The command that checks one entry of a report again, or all, without the words that it assumes anyway. */
+/** The command that checks one entry of a report again, or all, without the words that it assumes anyway. Returns `undefined` if the run names no report folder, or its command is not in `carrying`. */
 export function verifyCommandOf(
   entry: string | undefined,
   address = '',

@@ -50,7 +50,7 @@ export interface Pattern {
   readonly feature?: Feature | undefined;
 }
 
-/** Parses a pattern such as `produce/*[version=9,codec=gzip]`. */
+/** Parses a pattern such as `produce/*[version=9,codec=gzip]`. It throws `BadSelection` for a malformed one. */
 export function parsePattern(text: string): Pattern {
   const match = /^([^[\]]+)(?:\[([^\]]*)\])?$/.exec(text.trim());
   if (!match)
@@ -109,7 +109,7 @@ export function wantsFeature(
   return patterns.some(({ feature }) => feature !== undefined && isAbout(feature));
 }
 
-/** The values that the patterns select, each with the optional axes that its pattern names. */
+/** The values that the patterns select, each with the optional axes that its pattern names. Without patterns, or with one for the case's feature, all values are selected. */
 export function selectedAxes(
   patterns: readonly Pattern[],
   definition: CaseDefinition,
@@ -296,11 +296,7 @@ export function clusterKeyOf(definition: CaseDefinition, subject = takesAnyConfi
   return `${JSON.stringify(Object.entries(config).sort())}${size}${isSecured(definition) ? 'secured' : ''}`;
 }
 
-/**
- * Divides the cases into groups that each run on one cluster. Cases with the default configuration come
- * first, then those with other configurations, then destructive ones, each on its own cluster unless they
- * share faults. Cases with several nodes come after all others, except for those that may damage the cluster.
- */
+/** Divides the cases into groups that each run on one cluster. Cases with the default configuration come first, then those with other configurations, then destructive ones, each on its own cluster unless they share faults. This order holds among clusters of one size, and smaller clusters come first. Groups whose only risk is `mayDamage` come last. */
 export function groupCases(
   cases: readonly CaseDefinition[],
   subject = takesAnyConfig,

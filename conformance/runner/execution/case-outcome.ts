@@ -31,10 +31,7 @@ function stopwatch(clock: 'virtual' | 'real'): () => number {
   };
 }
 
-/**
- * Waits for the case, and returns how it has ended early: by an exception, at its time limit or with the run.
- * A complete case gives no fields. `conclude` is called at the time limit, and if the run ends first.
- */
+/** Waits for the case, and returns how it has ended early: by an exception, at its time limit or with the run. A complete case gives no fields. `conclude` is called at the time limit, and if the run ends first. It sets `run.renewTimeLimit`, and does not stop a case that is still running. */
 export async function outcomeOf(
   running: Promise<void>,
   run: CaseRun,
@@ -102,7 +99,7 @@ async function endingAtTimeLimit(run: CaseRun, limitMs: number): Promise<Ending>
   );
 }
 
-/** The ending `gone` if a node does not answer that the runner did not stop. */
+/** Probes the nodes that the runner has not stopped, and returns the ending `gone` if one does not answer. Its message begins with `before`. */
 async function silenceEnding({ watched }: CaseRun, before?: string): Promise<Ending | undefined> {
   const liveness = await probeAll(watched).catch(() => undefined);
   if (!liveness || liveness.alive) return undefined;
@@ -110,7 +107,7 @@ async function silenceEnding({ watched }: CaseRun, before?: string): Promise<End
   return goneEnding(liveness, message);
 }
 
-/** The ending `crash` if a process has ended, or no longer listens, that the runner did not stop. */
+/** Returns the ending `gone` if a node that the runner has not stopped has ended or no longer listens. After a check that saw a closed connection, a silent node counts too. */
 export async function crashEnding(run: CaseRun): Promise<Ending | undefined> {
   // A process that is ending closes its connections, and may still accept new ones.
   const wasClosed = run.trace.observations.some(

@@ -231,10 +231,7 @@ export class CaseRun {
     return { ...cluster, restart };
   }
 
-  /**
-   * Adds a check to the trace, and reports a violated MUST. If a failed valid request has caused the failure,
-   * it ends the case with that request instead, or notes it in a drawn case.
-   */
+  /** Adds a check to the trace, and tells the waits about it. A violated MUST is reported, and halts the subject if debugging asks for that. The check is dropped if the subject is halted, or `canCheck` has excluded its requirement. If a failed valid request has caused the failure, it throws `CaseEnded` with that request instead, or only notes the request in a drawn case. */
   #record(observation: Observation): void {
     const { passed, requirement } = observation;
     const { caseSubject, client, execution } = this;

@@ -105,7 +105,7 @@ export class CaseSubject {
     return this.#down.size > 0;
   }
 
-  /** The ending of a case whose checks say nothing, because something else has started a node that it had stopped. */
+  /** Returns an inconclusive ending if something else has started a node that the case had stopped. On a real clock it first asks the adapter about each stopped node. */
   async undoneStop(): Promise<Ending | undefined> {
     if (this.subject.clock === 'real')
       for (const node of this.#down) await this.subject.call('node.alive', { node }).catch(() => undefined);

@@ -34,7 +34,7 @@ function focusOf({ blamedFor, clients }: TestBed, check: CheckResult | undefined
 const clientOf = (testBed: TestBed, check: CheckResult | undefined): RunningClient =>
   focusOf(testBed, check)?.client ?? testBed.blamedFor.get(check?.key) ?? testBed.shownClient;
 
-/** The check with its symptom and a request of the client, in place of all that was concluded from the runner's requests. */
+/** The check with its symptom and a request of the client, in place of all that was concluded from the runner's requests. A check that is no violation stays as it is. */
 export function aboutTheClient(check: CheckResult, testBed: TestBed): CheckResult {
   if (!isViolation(check)) return check;
   const { exchange: _, afterErrors, followsFrom, followUpOf, isAfterFault, ...own } = check;

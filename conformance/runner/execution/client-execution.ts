@@ -89,10 +89,7 @@ export const disturbed = (trace: Trace, reason: string): Trace => ({
   ending: { kind: 'inconclusive', cause: 'not-reached', reason },
 });
 
-/**
- * Removes the observations that do not count for the client. Nothing counts before the client has received
- * the situations of the case, and no pass counts in a case that has ended early.
- */
+/** Removes the observations that do not count for the client. Nothing counts before the client has received the situations of the case, and no pass counts in a case that has ended early. A failed broker makes the trace inconclusive, and only checks that found wrong data stay. */
 function withCountedObservations(trace: Trace, { unreached }: RunningClient): Trace {
   const { ending, fault, observations } = trace;
   if (ending?.kind === 'gone' || ending?.kind === 'unexpected')

@@ -63,6 +63,7 @@ export class ClusterHost {
     this.#options = options;
   }
 
+  /** The session of the running cluster. It throws `SubjectUnavailable` if none runs. */
   get session(): Session {
     if (!this.#session) throw new SubjectUnavailable(`${this.subject.name} runs no cluster.`);
     return this.#session;
@@ -88,7 +89,7 @@ export class ClusterHost {
     return this.#hasStarted;
   }
 
-  /** Starts a fresh cluster and returns its round trip in milliseconds. */
+  /** Stops the present cluster, starts a fresh one with `wanted` controllers, and returns its round trip in milliseconds. It throws `SubjectUnavailable` if that fails, or the host is closed. */
   async start(config: Config, brokers = 1, wanted?: number, secured = false): Promise<number> {
     const { timeoutScale, claims } = this.#options;
     const { clock } = this.subject;
@@ -142,7 +143,7 @@ export class ClusterHost {
     }
   }
 
-  /** Lets the probe find the versions that work. A simulated cluster is replaced, so that a seed always gives a case the same events. */
+  /** Runs the version probe, unless there is none or it is done. Afterwards it replaces a cluster that the probe has ended, if it can, and a simulated one, so that a seed always gives a case the same events. */
   async probeVersions(): Promise<void> {
     const { probe } = this.#options;
     if (!probe || probe.isDone) return;
@@ -164,7 +165,7 @@ export class ClusterHost {
     return this.#isUnused && isSame;
   }
 
-  /** Makes sure that an unused cluster of this configuration runs; returns the reason where it does not start. */
+  /** Takes the running cluster if it is unused and has this configuration, or else starts a new one, and marks it as used. Returns the reason if it does not start. */
   async prepare(
     config: Config,
     brokers = 1,

@@ -24,7 +24,7 @@ export interface FrameStore {
   store(bytes: Uint8Array): { path: string; sha256: string };
 }
 
-/** The evidence of one run of a case; none for a pass, unless `everything` is set. */
+/** Stores the frames that show why a case has not passed, and returns them as evidence. With `everything` it takes up to 1,000 frames, whatever the verdict. */
 export function evidenceOf(
   executed: Pick<Executed, 'trace' | 'frames'>,
   judgement: Judgement,

@@ -56,10 +56,7 @@ export class Examples {
     this.#case = surroundings;
   }
 
-  /**
-   * Runs `work` for each example, and goes on after one has ended early. With `areRequired` the case stops
-   * after the last example unless all have run to their end.
-   */
+  /** Runs `work` for each example, and goes on after one has ended early. It throws `CaseEnded` after the last example if one has stopped the case or, with `areRequired`, has ended early. After too many timeouts it throws without running the rest. */
   async run<Example>(
     examples: Iterable<Example>,
     work: (example: Example) => Promise<unknown>,
@@ -108,7 +105,7 @@ export class Examples {
     if (client.waits.unchecked === cutShort) client.waits.unchecked = undefined;
   }
 
-  /** Runs one example. If it fails, this records its ending and prepares for the next one. */
+  /** Runs one example. If it fails, this records its ending and prepares for the next one. It throws if the failure ends the whole case. */
   async #runOne(work: () => Promise<unknown>): Promise<void> {
     const { client, missing, observations } = this.#case;
     const checksBefore = observations.length;
@@ -134,7 +131,7 @@ export class Examples {
     return ending;
   }
 
-  /** Prepares the connections and the deadlines for the steps after a failed example. */
+  /** Abandons the connections that lack a response after a failed example, and shortens later deadlines if it has timed out. It throws `CaseEnded` if a state that all examples need has not come. */
   #recover(ending?: Ending): void {
     const { client, missing, observations } = this.#case;
     const unanswered = [...missing.connections.values()].flatMap((timeout) => timeout ?? []);

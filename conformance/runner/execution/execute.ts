@@ -35,7 +35,7 @@ export interface Executed {
   readonly scenarios?: readonly { readonly model: string }[];
 }
 
-/** Runs the case, and again if it has found another way to set up its topics (driver/topics/preconditions.ts). Never throws. */
+/** Runs the case, and again if it has found another way to set up its topics (driver/topics/preconditions.ts). An exception of the case becomes part of the trace. */
 export async function execute(execution: Execution): Promise<Executed> {
   const { session } = execution;
   const leftovers: string[] = [];
@@ -59,7 +59,7 @@ export async function execute(execution: Execution): Promise<Executed> {
   }
 }
 
-/** Runs the case once, excuses the checks of unmet preconditions, has its data checked, and cleans up. */
+/** Runs the case once, excuses the checks of unmet preconditions, and cleans up. It clears `preconditions.again` if the case may not start again. The hooks that check the data or hold the cluster run only if no new start follows. */
 async function executeOnce(execution: Execution, preconditions: Preconditions): Promise<Executed> {
   const run = new CaseRun(execution, preconditions);
   const { caseSubject, client, transcript, session } = run;
@@ -125,10 +125,7 @@ async function runAndTrace(run: CaseRun): Promise<Trace> {
   return crash ? { ...seen, ending: crash } : seen;
 }
 
-/**
- * Marks the failed checks that follow a request with a retriable error, which the case has taken to be still
- * waiting.
- */
+/** Marks the failed checks that follow a request with a retriable error, which the case has taken to be still waiting. To find that error it may first read the pending responses of a rebalance. */
 async function withUnreadError(
   { client, transcript, execution, positions }: CaseRun,
   seen: Trace,
@@ -148,10 +145,7 @@ async function withUnreadError(
   return { ...seen, observations, unsettledError };
 }
 
-/**
- * Calls the hooks `isHeldAfter` and `afterCase` while the case is halted: one that has exceeded its time
- * limit is still running, and must not disturb the cluster. On a held cluster it stays halted.
- */
+/** Calls the hooks `isHeldAfter` and `afterCase` while the case is halted: one that has exceeded its time limit is still running, and must not disturb the cluster. On a held cluster it stays halted, and `afterCase` is not called. */
 async function callHooksAfterCase(
   { execution, caseSubject, names, client }: CaseRun,
   trace: Trace,

@@ -56,11 +56,7 @@ function stopsOf({ capabilities, refusesRestart }: Session['subject']): ('clean'
   ];
 }
 
-/**
- * Restarts all nodes cleanly and then after a kill, as far as the subject supports that, and reads the kept
- * data before and after each restart. Returns why a node has not started again. `onRead` gets the data after
- * each read.
- */
+/** Restarts all nodes cleanly and then after a kill, as far as the subject supports that, and reads the kept data before and after each restart. Returns why a node has not started again. `onRead` gets the data after each read. It also writes new records before each restart. */
 export async function restartWith(
   host: ClusterHost,
   kept: readonly CaseData[],

@@ -30,10 +30,7 @@ const retentionSettings: readonly string[] = [
   'retention.ms',
 ];
 
-/**
- * Returns the preconditions that the case has lacked: the first one found in its cluster or its waits, and
- * each topic setting that was not in effect.
- */
+/** Returns the preconditions that the case has lacked: the first one found in its cluster or its waits, and each topic setting that was not in effect. To find them it may probe the cluster and create topics. */
 export async function unmetPreconditionsOf(run: CaseRun, seen: Trace): Promise<UnmetPrecondition[]> {
   const first =
     (await undoneStop(run)) ??
@@ -118,10 +115,7 @@ function restriction({ client, execution, context }: CaseRun, seen: Trace): Unme
   return { label: isAheadOfReplicas ? 'early-read' : 'restriction', ending, changesLog: isAheadOfReplicas };
 }
 
-/**
- * Returns an unmet precondition if a control topic shows that the awaited retention or compaction does not
- * happen, or only with larger segments.
- */
+/** Returns an unmet precondition if a control topic shows that the awaited retention or compaction does not happen, or only with larger segments. It tests that on the cluster, and only if missing work could explain the trace. */
 async function missingWork(run: CaseRun, seen: Trace): Promise<UnmetPrecondition | undefined> {
   const { id, waitsFor = [] } = run.execution.definition;
   if (run.caseSubject.hasStoppedNode() || !mayLackWork(seen)) return undefined;

@@ -28,10 +28,7 @@ interface Judged {
   readonly seed: number;
 }
 
-/**
- * Judges one run of a case. A `kit-fault` that does not recur on the reference is put down to unusable
- * answers of the subject. Without a reference it stays.
- */
+/** Judges one run of a case. After a `kit-fault` it runs the case on the reference, and a fault that does not recur there is put down to unusable answers of the subject. Without a reference it stays. */
 export async function judgeExecution(
   judged: Judged,
   { trace }: Executed,

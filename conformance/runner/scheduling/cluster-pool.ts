@@ -136,10 +136,7 @@ export class ClusterPool {
     this.#running.add(running);
   }
 
-  /**
-   * Runs a task on an idle or a new host, and returns whether it was done. If not, the host is dropped, and
-   * no further one is opened.
-   */
+  /** Runs a task on an idle or a new host, and returns whether it was done. If not, the host is dropped, and no further one is opened. Otherwise the host stops its cluster, if that was used, and becomes idle. */
   async #run(task: Task): Promise<boolean> {
     // The first host is never dropped, so it has priority. Otherwise the index is -1: the one that was used last.
     const [idle] = this.#idle.splice(this.#idle.indexOf(this.first), 1);
@@ -156,7 +153,7 @@ export class ClusterPool {
     return false;
   }
 
-  /** Opens another subject, and returns its host, which has no cluster yet. */
+  /** Opens another subject, and returns its host, which has no cluster yet. If the pool has closed meanwhile, that subject is stopped at once. */
   async #open(): Promise<ClusterHost> {
     this.#starting++;
     const host = new ClusterHost(await this.#openAnother!(), this.#options);

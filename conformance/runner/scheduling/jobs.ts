@@ -89,10 +89,7 @@ export class Job {
     this.#onLongWait = onLongWait;
   }
 
-  /**
-   * Wraps the subject, so that this job is released when its case only waits. A simulated subject stays as it
-   * is.
-   */
+  /** Wraps the subject, so that this job is released when its case only waits, and a long wait calls `onLongWait`. In a simulation, or after the release, it returns the subject as it is. */
   watching(subject: Subject): Subject {
     if (subject.clock === 'virtual' || this.#isReleased) return subject;
     this.#timer ??= setInterval(() => this.#sample(), sampleMs).unref();

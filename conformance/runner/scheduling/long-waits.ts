@@ -24,6 +24,6 @@ export function failedSlowly(result: CaseResult, session: Session): boolean {
   );
 }
 
-/** Whether the two differ only in versions of APIs. */
+/** Whether the two sets of axis values are equal except, at most, for versions of APIs. */
 export const isOtherVersion = ({ axes = {} }: CaseDefinition, a: AxisValues, b: AxisValues): boolean =>
   Object.entries(axes).every(([name, axis]) => 'api' in axis || name === 'version' || a[name] === b[name]);

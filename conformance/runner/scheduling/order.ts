@@ -68,7 +68,7 @@ function worthOf({ id }: CaseFacts): number {
 export const productiveResults = ({ id }: CaseFacts): string[] =>
   (findsByCase.get(id) ?? []).map(([name]) => name).filter((name) => name !== id);
 
-/** The values that find known bugs, or else the first one in its newest version. */
+/** The values that find known bugs, or else the first one in its newest version. A column of the table of clients keeps all its values. */
 export function bestValues(definition: CaseDefinition, values: readonly AxisValues[]): AxisValues[] {
   if (columnOf(definition.id)) return [...values];
   const patterns = parsePatterns(productiveResults(definition));

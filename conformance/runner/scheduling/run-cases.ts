@@ -68,7 +68,7 @@ export class CaseRunner {
     this.#attempts = new CaseAttempts(parts);
   }
 
-  /** Runs the cases on this host, at most `width` at a time besides those that only wait. Other clusters may take cases from a shared queue. */
+  /** Runs the cases on this host, at most `width` at a time besides those that only wait, with their repetitions. It then restarts the cluster with the data that they have kept. Other clusters may take cases from a shared queue. */
   async runAll(
     host: ClusterHost,
     planned: readonly Planned[],
@@ -190,7 +190,7 @@ export class CaseRunner {
     else repetitions.push(again(found));
   }
 
-  /** Runs cases from the queue until it is empty, the cluster cannot be used any more or the run is stopped. Returns the cases that lost the subject. */
+  /** Runs cases from the queue until it is empty, the cluster cannot be used any more or the run is stopped. Returns the cases that lost the subject, and whether an attempt has spoiled the cluster. It may hand the rest of the queue to another cluster. */
   async #runUntilGone(work: Work): Promise<{ suspects: FinishedAttempt[]; isSpoiled: boolean }> {
     const { host, queue, width, handOver } = work;
     const { record, jobs } = this.#parts;
@@ -225,13 +225,13 @@ export class CaseRunner {
     return takeFrom(queue, (each) => siblings.includes(each));
   }
 
-  /** Whether the only case that was running has ended the subject. A process can also end some time after a request. */
+  /** Whether the only suspect is certain to have ended the subject: it is simulated or destructive, has had the cluster to itself, or has ended the subject before. Otherwise an earlier request may be the cause. */
   #isCause({ subject }: ClusterHost, attempt: FinishedAttempt): boolean {
     const { destructive = false, id } = attempt.definition;
     return subject.clock === 'virtual' || destructive || this.#alone.has(attempt) || this.#causes.has(id);
   }
 
-  /** Replaces the cluster and records the suspects; returns the reason if no new cluster could be started. */
+  /** Records the suspects, replaces the cluster, and runs them again if the cause is unclear. Otherwise it completes the most likely one. Returns the reason if no new cluster could be started. */
   async #afterCrash(
     work: Work,
     suspects: readonly FinishedAttempt[],
@@ -259,11 +259,7 @@ export class CaseRunner {
     return why;
   }
 
-  /**
-   * Runs the suspects again one by one, so that only the case that ended the subject is reported as `crash` or `timeout`. Each starts
-   * as soon as the one before it only waits; after another crash the newest comes first, and they do not overlap until one has failed slowly.
-   * Once the cause is found, the others go back into the queue.
-   */
+  /** Runs the suspects again one by one, so that only the case that ended the subject is reported as `crash` or `timeout`. Each starts as soon as the one before it only waits; after another crash the newest comes first, and they do not overlap until one has failed slowly. Once the cause is found, the others go back into the queue. Returns the reason if no cluster runs afterwards. */
   async #repeatAlone(
     work: Work,
     suspects: readonly FinishedAttempt[],
@@ -294,7 +290,7 @@ export class CaseRunner {
     return repeated.some(spoilsCluster) ? await work.host.replace() : undefined;
   }
 
-  /** Records cases that cannot run because there is no cluster. */
+  /** Records cases that cannot run because there is no cluster. They are inconclusive if ktck starts the subject. Otherwise they are untestable, and no further group of cases runs. */
   leaveOut(host: ClusterHost, planned: readonly Planned[], why: string): void {
     const { record } = this.#parts;
     if (host.subject.capabilities.has('lifecycle')) {

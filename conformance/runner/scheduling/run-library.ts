@@ -135,7 +135,7 @@ async function resultOf(
     : { ...result, testedAs: { address: subject.address, release: claims.release, mode: 'zk' } };
 }
 
-/** The requests and answers as lines of text, and what the library wrote to standard error. */
+/** Stores the first requests and answers as text, and the library's standard error, and returns them as evidence. */
 function evidenceOf(
   exchanges: readonly Exchange[],
   output: string,

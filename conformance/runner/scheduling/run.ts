@@ -130,10 +130,7 @@ export class Run {
     return performance.now() + share * (endMs - performance.now());
   }
 
-  /**
-   * Runs all cases that the subject admits, records the others as skipped, stops the clusters, and returns
-   * the outcome.
-   */
+  /** Runs all cases that the subject admits, records the others as skipped, stops the clusters, and returns the outcome. It throws `SubjectUnavailable` if the first cluster does not start. */
   async go(): Promise<RunOutcome> {
     const { subject, claims, allowCrash, cases } = this.#options;
     const refused: [CaseDefinition, Refusal][] = [];
@@ -267,10 +264,7 @@ export class Run {
       : [...new Set([begun, ...groups])];
   }
 
-  /**
-   * Reports what the probe has found. If its case has failed and was not selected, returns the tasks that run
-   * it for its evidence.
-   */
+  /** Reports what the probe has found. If its case has failed and was not selected, returns the tasks that run it for its evidence, except in a shard. */
   #tasksOfProbe(): Task[] {
     const { probe, isShard, cases, listener } = this.#options;
     if (!probe) return [];
@@ -335,10 +329,7 @@ export class Run {
     };
   }
 
-  /**
-   * Adds a last task that runs half of the queue on a further cluster, for cases that run one after the
-   * other.
-   */
+  /** Adds a last task that runs half of the queue on a further cluster, for cases that run one after the other. It does nothing for a shared group, a single case, or a subject with only one cluster. */
   #spreadOverClusters(group: PlannedGroup, queue: Planned[]): void {
     if (!this.#pool.hasSeveralClusters || group.shared || queue.length < 2) return;
     const work: Task['run'] = async (host) => {
@@ -355,10 +346,7 @@ export class Run {
     this.#pool.runLast(task);
   }
 
-  /**
-   * Runs cases that were handed over or postponed on a new cluster. Returns `false` if another host has to do
-   * it.
-   */
+  /** Runs cases that were handed over or postponed on a new cluster. If that does not start, it records them as left out, and still returns `true`. It returns `false` only if the host has never started a cluster, so that another host has to run them. */
   async #runPart(host: ClusterHost, group: PlannedGroup, planned: readonly Planned[]): Promise<boolean> {
     await host.discard();
     const why = await host.prepare(group.config, group.nodes, group.controllers, group.secured);
@@ -368,10 +356,7 @@ export class Run {
     return true;
   }
 
-  /**
-   * Prepares the group's cluster and runs its remaining cases, or records why they cannot run. Returns
-   * `false` if another host has to run the group.
-   */
+  /** Prepares the group's cluster and runs its remaining cases, or records why they cannot run. Returns `false` if another host has to run the group. In a brief pass on several clusters, a failed start only leaves the cases to the last pass. */
   async #runGroup(host: ClusterHost, group: PlannedGroup): Promise<boolean> {
     const { cases, isBrief, config, nodes, controllers, secured } = group;
     const open = cases.filter(({ id }) => !this.#isTaken(id));
@@ -409,7 +394,7 @@ export class Run {
     return true;
   }
 
-  /** Whether an earlier pass has all values of the case. */
+  /** Whether all selected values of the case have been taken to run, or it was recorded without running. */
   #isTaken(id: string): boolean {
     return (
       this.#values.get(id)?.every((axis) => this.#taken.has(caseName(id, axis))) ?? this.#record.has(id, {})
@@ -440,7 +425,7 @@ export class Run {
     return open.map((axis) => ({ definition, axis }));
   }
 
-  /** Waits for the work or for an interruption, after which the report is written at once. */
+  /** Waits for the work, or until the run's signal aborts, which it notes in the record. It does not cancel the work. */
   async #orInterrupted(working: Promise<unknown>): Promise<void> {
     const { signal } = this.#options;
     if (!signal) return void (await working);

@@ -118,7 +118,7 @@ export class FaultBarrier {
     return participant;
   }
 
-  /** Removes a participant, so that the others no longer wait for it. */
+  /** Removes a participant, so that the others no longer wait for it. That may start their next fault. The last one to leave ends each `awaitEnd`. */
   leave(participant: Participant): void {
     this.#present.delete(participant);
     if (this.#present.size === 0) for (const resolve of this.#awaitingEnd.splice(0)) resolve();
@@ -161,7 +161,7 @@ export class FaultBarrier {
     }
   }
 
-  /** Dismisses the participants that have not reached the barrier in time. */
+  /** Dismisses the participants that have not reached the barrier in time. Each ends only at its next sleep or fault. */
   #dismissLate(): void {
     for (const participant of this.#present) {
       if (participant.pending.length > 0 || participant.isDismissed) continue;

@@ -81,10 +81,7 @@ export class Replay {
     };
   }
 
-  /**
-   * Returns the recorded answer to an operation when its turn has come. It throws a recorded fault, and if
-   * the record lacks the operation.
-   */
+  /** Returns the recorded answer to an operation when its turn has come. It throws a recorded fault, and if the record lacks the operation, except those in `afterTheCase`. A call that was recorded without an answer never returns. */
   async #answer(operation: OperationName, args: object): Promise<RecordedCall['answer']> {
     const call = this.#calls.get(keyOf(operation, args))?.shift();
     if (call === undefined && operation in afterTheCase) return { ok: afterTheCase[operation]! };
