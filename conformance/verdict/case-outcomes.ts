@@ -56,7 +56,7 @@ export function checkedState(id: string, results: readonly CaseResult[], claims?
   return mine.every((result) => result.verdict === 'inapplicable') ? 'excluded' : 'untestable';
 }
 
-/** Whether the case has run in full, and each failed check is one error code in place of another. */
+/** Whether the case has run in full, and each failed check is one error code in place of another. It is `false` for a drawn case. */
 function failsOnlyOnCodes(result: CaseResult): boolean {
   const { endedEarly, isDrawn, vacuity } = result;
   if (endedEarly || isDrawn || failedChecks(result).some(({ consequence }) => consequence !== 'code'))

@@ -215,7 +215,7 @@ export function passesNeeded(requirement: string, failed: CaseResult): number {
   return Math.min(Math.max(passes, fewestPasses), mostPasses);
 }
 
-/** Counts the attempts in which the requirement holds. It must hold in the result itself. */
+/** Counts the attempts in which the requirement holds. The result itself always counts, so the caller must have checked it. */
 export function passesIn(requirement: string, { otherAttempts = [] }: CaseResult): number {
   const holds = ({ verdict, checks }: Attempt): boolean =>
     verdict === 'pass' || checks.some((check) => check.req === requirement && check.verdict === 'pass');

@@ -59,10 +59,7 @@ export const sharedEndOf = (
   repetition,
 });
 
-/**
- * Adjusts the result of a case that was running when the subject ended. Only the most likely case keeps its
- * verdict, unless a repetition has shown the cause.
- */
+/** Adjusts the result of a case that was running when the subject ended. Only the most likely case keeps its verdict, and none does if a repetition has ended the subject again. The others become inconclusive, or fail on an earlier wrong answer. */
 export function afterSharedEnd(result: CaseResult, { cases, likeliest, repetition }: SharedEnd): CaseResult {
   if (repetition === 'ended' || nameOf(result) !== likeliest) return besideCrash(result);
   if (repetition === 'needless') return withLastRequest(result);

@@ -31,7 +31,7 @@ export const isSkipped = ({ verdict }: CaseResult): boolean =>
 export const firstResultsOf = ({ firstTest }: Feature, results: readonly CaseResult[]): CaseResult[] =>
   results.filter(({ caseId }) => caseId === firstTest?.case);
 
-/** Whether a broker that has the mechanism can fail in this way. */
+/** Whether a failed check of a first test does not show that the mechanism is absent: it is a detail, has another cause or clause, or finds records changed but all present. */
 function isSideIssue(check: CheckResult, clause = check.clause): boolean {
   const { consequence, followUpOf = check.req, difference } = check;
   // Under a requirement without harm, every difference is a detail.
@@ -42,7 +42,7 @@ function isSideIssue(check: CheckResult, clause = check.clause): boolean {
   return check.isSideIssue === true || isDetail || hasOtherCause || hasAllRecords;
 }
 
-/** Whether a first test violates its requirement with all its parameters. One wrong version is an ordinary bug. */
+/** Whether a first test violates its requirement with all parameters that were not skipped, by more than a side issue. One wrong version is an ordinary bug. */
 export function failsFirstTest(results: readonly CaseResult[]): boolean {
   const decided = results.filter((result) => !isSkipped(result));
   const test = features.find(({ firstTest }) => firstTest?.case === decided[0]?.caseId)?.firstTest;

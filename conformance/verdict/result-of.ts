@@ -112,10 +112,7 @@ const staysUndecided = ({ verdict, ending, exchange, whyUnread }: CaseResult): b
 const failureKeysOf = (result: CaseResult): string[] =>
   failedChecks(result).map((check) => (classifyResponse(check) === 'missing' ? 'no answer' : check.req));
 
-/**
- * Chooses the attempt that stands for the case, and attaches the others. That is the worst failure that
- * counts, else an attempt that no pass can clear, else the last. The failure of `settled` always counts.
- */
+/** Chooses the attempt that stands for the case, and attaches the others. That is the worst failure that counts, else an attempt that no pass can clear, else the last. The failure of `settled` always counts. A chosen failure that does not count becomes inconclusive. */
 function combineAttempts(
   attempts: readonly CaseResult[],
   mayDiffer: (attempt: CaseResult) => boolean,
@@ -150,7 +147,7 @@ function combineAttempts(
   return { ...result, ...(readBack && { readBack }), otherAttempts };
 }
 
-/** Makes a failure that no retry has confirmed inconclusive. Other results stay as they are. */
+/** Makes a failed result inconclusive, with the reason that no retry has confirmed it. Other results stay as they are. */
 function withoutFailure(result: CaseResult): CaseResult {
   if (!hasFailed(result)) return result;
   const open = undecided(
@@ -171,7 +168,7 @@ function rankOf(result: CaseResult): number {
   return result.checks.some(showsWrongData) ? 2 : 3;
 }
 
-/** Adds the failed checks that only other attempts have. */
+/** Adds the failed checks that only other attempts have, and removes the passed checks of their requirements. */
 function withFailuresOf(shown: CaseResult, others: readonly CaseResult[]): CaseResult {
   const keyOf = (check: CaseResult['checks'][number]): string => `${check.req} ${consequenceOfCheck(check)}`;
   const own = new Set(failedChecks(shown).map(keyOf));

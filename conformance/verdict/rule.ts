@@ -127,10 +127,7 @@ export function withTransient(checks: readonly CheckResult[], observed: Observed
   );
 }
 
-/**
- * Whether a delay explains all violations that do not follow from others. No delay explains a closed
- * connection.
- */
+/** Whether a delay explains all violations that do not follow from others. No delay explains a closed connection. It is `true` if there is no violation. */
 export const areLateOrExpired = (checks: readonly CheckResult[]): boolean =>
   checks
     .filter(({ verdict, followUpOf }) => (verdict === 'fail' || verdict === 'warn') && !followUpOf)

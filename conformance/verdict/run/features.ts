@@ -199,7 +199,7 @@ function neededCases(feature: Feature, run: Run): string[] {
   return [...casesOfFeature(feature.id), ...deciding.filter((id) => !isAskedFor || run.outcomes.has(id))];
 }
 
-/** Why the run cannot show that the feature exists. */
+/** Returns the state of a feature that is not offered, is not claimed, or whose first test was skipped. It is `undefined` for any other feature, and for a subject without advertised APIs. */
 function absenceOf(feature: Feature, run: Run): Standing | undefined {
   const advertised = advertisedBy(run);
   if (advertised === undefined || feature.firstTest === undefined) return undefined;

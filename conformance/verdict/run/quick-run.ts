@@ -13,10 +13,7 @@ export interface QuickOutcome {
   readonly open: ReadonlySet<string>;
 }
 
-/**
- * Divides the requirements of `npm start` into met and open ones, by the tests that its header names for
- * each.
- */
+/** Divides the requirements of `npm start` into met and open ones, by the tests that its header names for each. A requirement whose tests were all skipped is in neither set. */
 export function quickOutcome({ tests }: QuickRun, run: RunFacts): QuickOutcome {
   const byCase = grouped(run.cases, ({ caseId }) => caseId);
   const resultsOf = (test: string): CaseResult[] => {
