@@ -18,10 +18,7 @@ import { type Comparison, type Derivation, derivedAnswers, requirementOf } from 
 /** After this time a write decides whether records are lost, or whether the high watermark is late. */
 const quietMs = 2_000;
 
-/**
- * Reads the partition from its leader, and checks its start, records, timestamps, transactions and derived
- * answers. Returns the derivations that have compared something.
- */
+/** Reads the partition from its leader, and checks its start, records, timestamps, transactions and derived answers. Returns the derivations that have compared something. It may write a record. It ends the work if the log cannot be read, or fails a check without having caught up. */
 export async function auditLog(
   workload: Workload,
   log: KnownLog,
@@ -75,10 +72,7 @@ async function checkDerived(
   return derivations.filter((_, at) => answers[at]!.length > 0);
 }
 
-/**
- * Reads the partition from its leader, and checks only its start and its records. Returns how many of these
- * are acknowledged, or `undefined` if no leader serves the whole log.
- */
+/** Reads the partition from its leader, and checks only its start and its records. Returns how many of these are acknowledged, or `undefined` if no leader serves the whole log. It resets `log.startAtLeast` to 0, so deleted records may have returned. */
 export async function readBack(log: KnownLog): Promise<number | undefined> {
   const snapshot = await snapshotOf(log);
   if (typeof snapshot === 'string' || snapshot.end < log.end) return undefined;
@@ -95,10 +89,7 @@ export async function readBack(log: KnownLog): Promise<number | undefined> {
 const hasCaughtUp = (log: KnownLog, found: Snapshot | string, stableFrom: bigint | undefined): boolean =>
   typeof found !== 'string' && found.end >= log.end && found.stable >= (stableFrom ?? found.end);
 
-/**
- * Reads snapshots until one has caught up, and returns the last. After two seconds it writes a record, which
- * moves a late high watermark.
- */
+/** Reads snapshots until one has caught up or the time is over, and returns the last, or why none could be read. After two seconds it writes a record, which moves a late high watermark, unless the partition is idle. */
 async function awaitCaughtUpSnapshot(
   { judge, plain }: Workload,
   log: KnownLog,

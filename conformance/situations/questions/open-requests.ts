@@ -67,10 +67,7 @@ export async function oldConnections(scene: Scene): Promise<Moments> {
   };
 }
 
-/**
- * A consumer waits at the end of the partition while `work` appends to it. Returns whether it was answered early,
- * and `undefined` if it was refused.
- */
+/** Lets a Fetch wait at the end of the partition while `work` appends to it. Returns false only if that Fetch stays unanswered although a new one gets records, and `undefined` if it could not be sent or was refused. */
 export async function readDuring(
   log: KnownLog,
   isolationLevel: number,

@@ -108,10 +108,7 @@ async function probeCoordinators(scene: Scene): Promise<void> {
     judge.leaveOut('groups and transactions during a failover, for lack of coordinators');
 }
 
-/**
- * Holds the fault: waits for the failover, lets the clients go on, and asks the questions. A cluster that
- * stalls meanwhile is still asked afterwards.
- */
+/** Holds the fault: waits for the failover, lets the clients go on, and asks the questions. A cluster that stalls meanwhile is still asked afterwards. A short scene only writes one batch after the failover. It does nothing when it is called within another held situation. */
 export async function hold(scene: Scene): Promise<void> {
   const { workload, options } = scene;
   if (scene.isOverlapping) return;

@@ -26,9 +26,7 @@ function linksOf({ judge, victim, other }: Scene, direction: Direction): [from: 
   );
 }
 
-/**
- * Cuts the victim's links in one direction, writes and causes the event, and then delivers the held bytes.
- */
+/** Cuts the victim's links in one direction, writes and causes the event, and then delivers the held bytes. Without such links, or if cuts have no effect, it only notes that the situation was missed. */
 export async function holdDuring(scene: Scene, direction: Direction, event: Event): Promise<void> {
   const { cluster, client } = scene.judge;
   const links = linksOf(scene, direction);

@@ -47,9 +47,7 @@ export class Group {
     this.offsets.set(partition, { last: offset, repeated });
   }
 
-  /**
-   * Sends a heartbeat and checks its result, or joins if the member has no session that is certain to last.
-   */
+  /** Sends a heartbeat and checks its result, or joins if the member has no session that is certain to last. It does nothing if the subject lacks the APIs of members. */
   async heartbeat(rules: Rules): Promise<void> {
     const { client } = this.coordinator.brokers;
     if (!['JoinGroup', 'SyncGroup', 'Heartbeat'].every((api) => client.versions(api))) return;

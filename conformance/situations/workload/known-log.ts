@@ -99,10 +99,7 @@ export class KnownLog {
     this.#judge = judge;
   }
 
-  /**
-   * Reports a check of this log, and retires the log after a difference, because later ones would follow from
-   * it.
-   */
+  /** Reports a check of this log, and retires the log after a difference, because later ones would follow from it. It does nothing for a log that is already retired. */
   readonly check = withComparisons((requirement, what, actual, expected, meaning) => {
     if (this.isRetired) return;
     this.isRetired = !isDeepStrictEqual(actual, expected);

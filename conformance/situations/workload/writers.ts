@@ -106,16 +106,13 @@ export class Writer {
     this.identity = identity;
   }
 
-  /** The next batch of each log, for a caller that sends them. */
+  /** Builds the next batch of each log for a caller that sends them. They count as sent from now on, and advance the sequence unless they have a flaw. */
   async nextAll(logs: Logs, size: number, options: BatchOptions = {}): Promise<ByLog<SentBatch>> {
     const now = await wallClock(this.brokers.client);
     return new Map(logs.map((log) => [log, this.#nextBatch(log, size, now, options)]));
   }
 
-  /**
-   * Writes one batch of `size` records to each usable log: with one request to each leader, and then with
-   * single retries until each is acknowledged.
-   */
+  /** Writes one batch of `size` records to each log that is neither retired nor stalled: with one request to each leader, and then with single retries. A log that stalls or refuses its batch is left without an acknowledgement. */
   async writeAll(all: Logs, size: number, acks = -1): Promise<void> {
     const logs = all.filter(({ isRetired, isStalled }) => !isRetired && !isStalled);
     for (const log of logs) await this.settle(log);
@@ -180,7 +177,7 @@ export class Writer {
     for (const log of known) if (!stored.includes(log)) await this.retry(log, 1);
   }
 
-  /** Sends one of the last five batches again. A broker need not know a batch whose records are deleted. */
+  /** Sends the batch again that is `back` from the end of the last five; 1 is the last. It skips a batch whose offset is unknown or may be deleted. With `knowsOnlyLast` or compaction, the broker may refuse all but the last. */
   async retry(log: KnownLog, back: number, knowsOnlyLast = log.rules !== undisturbed): Promise<void> {
     await this.settle(log);
     const own = this.batches.get(log) ?? [];
@@ -222,7 +219,7 @@ export class Writer {
     return made;
   }
 
-  /** Sends one Produce to each leader, and returns the logs that have stored their batch. */
+  /** Sends one Produce to each leader, and returns the logs that have stored their batch. After a broker has returned, and outside a transaction, it marks each log as stalled or not by whether its write timed out or got no response. */
   async #sendToLeaders(batches: ByLog<SentBatch>, timeoutMs?: number): Promise<KnownLog[]> {
     const views = await describe(this.brokers, [...batches.keys()]);
     const stored: KnownLog[] = [];
@@ -238,10 +235,7 @@ export class Writer {
     return stored;
   }
 
-  /**
-   * Sends a batch to the current leader until its result is not retriable, and checks that it was accepted.
-   * `mayBeForgotten` also allows OUT_OF_ORDER_SEQUENCE_NUMBER.
-   */
+  /** Sends a batch to the current leader until its result is not retriable, and checks that it was accepted. `mayBeForgotten` also allows OUT_OF_ORDER_SEQUENCE_NUMBER. It sends nothing to a retired or stalled log. */
   async #deliver(
     log: KnownLog,
     next: () => Promise<SentBatch>,
