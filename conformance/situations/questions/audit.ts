@@ -121,7 +121,7 @@ const startRules = {
   retention: 'RET-002',
 } as const;
 
-/** Checks that the log start offset lies within the bounds that deletions and retention explain. */
+/** Checks that the log start offset lies within the bounds that deletions and retention explain. It sets `log.wasCleaned` if retention has moved the start. */
 function checkStart(log: KnownLog, { start }: Snapshot): void {
   // Retention by size leaves at least the last segment.
   const atMost = log.state.cleanup === 'retention' && log.end > 0n ? log.end : log.startAtMost;
@@ -137,7 +137,7 @@ function checkStart(log: KnownLog, { start }: Snapshot): void {
   log.wasCleaned ||= log.state.cleanup === 'retention' && start > 0n;
 }
 
-/** Checks the records for wrong checksums, wrong order, duplicates, changes and losses. */
+/** Checks the records for wrong checksums, wrong order, duplicates, changes and losses. It sets `log.wasCleaned` if compaction has removed a record. */
 function checkRecords(log: KnownLog, { leader, start, batches, records }: Snapshot): void {
   const damaged = batches.filter(({ crcValid }) => !crcValid).map(({ baseOffset }) => baseOffset);
   log.advise('FET-015', `the batches of ${log.name} with a wrong checksum`, damaged, []);

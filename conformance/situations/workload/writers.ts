@@ -219,7 +219,7 @@ export class Writer {
     return made;
   }
 
-  /** Sends one Produce to each leader, and returns the logs that have stored their batch. After a broker has returned, and outside a transaction, it marks each log as stalled or not by whether its write timed out or got no response. */
+  /** Sends one Produce to each leader, and returns the logs that have stored their batch. Once all lost brokers are back, and outside a transaction, it marks each log as stalled or not by whether its write timed out or got no response. */
   async #sendToLeaders(batches: ByLog<SentBatch>, timeoutMs?: number): Promise<KnownLog[]> {
     const views = await describe(this.brokers, [...batches.keys()]);
     const stored: KnownLog[] = [];
