@@ -26,7 +26,7 @@ import { type LogError, logError } from './log-results.ts';
 import type { LogState } from './log-state.ts';
 import { restartAt } from './truncate.ts';
 
-/** Appends the records that were fetched in this leader epoch and lie at or above the log end offset. */
+/** Validates fetched records, and appends them up to the first batch of a later leader epoch than `epoch`. Returns CORRUPT_MESSAGE and appends nothing if one of them is damaged or out of order. An empty log also takes a batch that lies across its start. */
 export function appendFetched(
   state: LogState,
   records: Uint8Array,
@@ -61,7 +61,7 @@ function acrossStart({ logStartOffset, logEndOffset }: LogState, records: Uint8A
 }
 
 /**
- * The number of bytes that may be appended at `end`: whole batches with a valid CRC, in order, up to the first of a later epoch.
+ * The number of bytes that may be appended at `end`: all whole batches before the first of a later epoch. Returns CORRUPT_MESSAGE instead if one of them is damaged or out of order.
  * @requirement REP-004
  */
 function validPrefixBytes(

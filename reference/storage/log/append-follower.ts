@@ -1,7 +1,7 @@
 /**
  * Appends batches of another log, which keep their offsets and leader epochs.
  *
- * Shape   `appendFollower` takes whole batches off the front of a slice and returns their size in bytes.
+ * Shape   `appendFollower` takes whole batches off the front of a slice.
  * Units   offsets count records; sizes are bytes.
  * Errors  a slice that begins below the log end offset is a broken invariant; `DiskFault` from the disk.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#appendAsFollower
@@ -24,9 +24,7 @@ import { advanceLogEnd, prepare, write } from './append.ts';
 import type { LogError } from './log-results.ts';
 import { activeSegment, type LogState } from './log-state.ts';
 
-/**
- * Appends the whole batches at the front; a batch that is cut off at the end is left for the next slice.
- */
+/** Appends the whole batches at the front; a batch that is cut off at the end is left for the next slice. It checks no CRC, and throws for a batch below the log end offset. */
 export function appendFollower(state: LogState, slice: Uint8Array, now: Now): LogError | undefined {
   for (const at of batchesIn(slice).positions) {
     const bytes = slice.subarray(at, at + sizeInBytes(slice, at));

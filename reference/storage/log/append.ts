@@ -20,10 +20,7 @@ import { activeSegment, type LogState, lacksProducers, unknownProducers } from '
 import { flushAll, roll, writeMetadata } from './roll.ts';
 import { type AssignedBatch, assignTrusted } from './trusted-batches.ts';
 
-/**
- * Appends records as leader: validates them, assigns offsets (patching `records` in place), rolls if needed,
- * and writes. A duplicate is not written, and gets the offsets of the original batch.
- */
+/** Appends records as leader: validates them, assigns offsets (patching `records` in place), rolls if needed, and writes. A duplicate is not written, and gets the offsets of the original batch. Only the records of clients are validated and checked for duplicates. */
 export function appendBatches(
   state: LogState,
   records: Uint8Array,
@@ -54,11 +51,7 @@ export function appendBatches(
   return appendInfoOf(state, { firstOffset, lastOffset, maxTimestampMs: timestampMs }, timestampMs, true, 0);
 }
 
-/**
- * Prepares the log for a batch: checks it against segment.bytes, writes partition.metadata, begins its leader
- * epoch, and rolls if needed. This precedes the check of the producer's sequence, and the effects remain if
- * the batch is rejected later.
- */
+/** Prepares the log for a batch: checks it against segment.bytes (only as leader), writes partition.metadata, begins its leader epoch, and rolls if needed. This precedes the check of the producer's sequence, and the effects remain if the batch is rejected later. */
 export function prepare(
   state: LogState,
   batch: AssignedBatch,
@@ -86,10 +79,7 @@ export function prepare(
 /** A batch with its offsets. `logAppendTimeMs` is the broker's clock under LogAppendTime. */
 type PlacedBatch = AssignedBatch & { readonly logAppendTimeMs?: number };
 
-/**
- * Writes a batch at the end of the log, and updates the producer state, the transaction index and the log end
- * offset. Compaction may have left a gap before the batch.
- */
+/** Writes a batch at the end of the log, and updates the producer state, the transaction index and the log end offset. Compaction may have left a gap before the batch. It flushes if flush.messages is reached. */
 export function write(state: LogState, batch: PlacedBatch, now: Now): AppendInfo {
   const { bytes, firstOffset, lastOffset } = batch;
   assert(firstOffset >= state.logEndOffset && lastOffset >= firstOffset, 'a batch begins behind all others'); // LOG-002
@@ -108,7 +98,7 @@ export function advanceLogEnd(state: LogState, lastOffset: Offset, now: Now): vo
   if (unflushed >= state.config.flushMessages) flushAll(state, now.wallMs); // LOG-015
 }
 
-/** Appends batches that this broker created, without validation. */
+/** Appends batches that this broker created, without validation. A batch above segment.bytes returns an error; the batches before it stay appended. */
 function appendTrusted(state: LogState, records: Uint8Array, context: AppendContext): AppendInfo | LogError {
   const { leaderEpoch, now } = context;
   const batches = assignTrusted(records, state.logEndOffset, leaderEpoch);

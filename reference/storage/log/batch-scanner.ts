@@ -52,7 +52,7 @@ export class BatchScanner {
     this.corrupt = false;
   }
 
-  /** Steps to the next batch, and returns false if no whole batch follows. */
+  /** Steps to the next batch, and returns false if no whole batch follows. `corrupt` then tells whether the header was invalid. */
   next(): boolean {
     const position = this.position + this.sizeBytes;
     const wanted = Math.min(header.BATCH_OVERHEAD_BYTES, this.#end - position);
@@ -69,10 +69,7 @@ export class BatchScanner {
     return this.#readHeader(at, position, size);
   }
 
-  /**
-   * Sets the scanner's fields from the header at `at` of the chunk. Returns false if the batch is too short
-   * for its format.
-   */
+  /** Sets the scanner's fields from the header at `at` of the chunk. Sets `corrupt` and returns false if the batch is too short for its format. */
   #readHeader(at: number, position: number, size: number): boolean {
     this.magic = header.magic(this.chunk, at);
     const shortest = this.magic === 2 ? header.BATCH_OVERHEAD_BYTES : LEGACY_TIMESTAMP_END;

@@ -19,7 +19,10 @@ export const RECOVERY_POINTS = 'recovery-point-offset-checkpoint';
 export const HIGH_WATERMARKS = 'replication-offset-checkpoint';
 export const LOG_STARTS = 'log-start-offset-checkpoint';
 
-/** The rows of a checkpoint; none when the file is missing or empty. @requirement CKP-001 CKP-002 */
+/**
+ * The rows of a checkpoint; none when the file is missing or empty. Throws a `DiskFault` if the version, the count or the number of fields is wrong.
+ * @requirement CKP-001 CKP-002
+ */
 export function readRows(disk: Disk, path: string, fields: number): string[][] {
   const lines = (readText(disk, path) ?? '').split('\n').filter((line) => line !== '');
   if (lines.length === 0) return [];
@@ -46,7 +49,7 @@ export function writeRows(disk: Disk, directory: string, name: string, rows: Row
 /** The key of a partition in the result of `readOffsets`. */
 export const partitionKey = (topic: string, partition: number): string => `${topic}-${partition}`;
 
-/** Reads a checkpoint of offsets into a map by `partitionKey`. The map is empty if a number is invalid. */
+/** Reads a checkpoint of offsets into a map by `partitionKey`. The map is empty if a number is invalid. Throws a `DiskFault` for a malformed file, or an offset that is too large for a JavaScript number. */
 export function readOffsets(disk: Disk, path: string): Map<string, Offset> {
   const rows = readRows(disk, path, 3);
   const isNumeric = rows.every(([, partition, at]) => isInt32(partition!) && isInt64(at!));

@@ -20,7 +20,10 @@ export class DeferredRemovals {
   /** The earliest deadline, cached because it is read after every turn; `'unknown'` if it must be computed again. */
   #next: MonotonicMs | undefined | 'unknown';
 
-  /** Calls `remove` when `dueAt` has come. @requirement LOG-010 */
+  /**
+   * Queues `remove` for the first `runDue` at or after `dueAt`.
+   * @requirement LOG-010
+   */
   add(owner: object, dueAt: MonotonicMs, remove: () => void): void {
     const own = this.#waiting.get(owner);
     if (own === undefined) this.#waiting.set(owner, [{ dueAt, remove }]);

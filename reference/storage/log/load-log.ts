@@ -127,7 +127,7 @@ interface LoadedSegments {
 }
 
 /**
- * Opens the segments; after an unclean stop those from the recovery point on are checked byte by byte.
+ * Opens the segments; after an unclean stop those from the recovery point on are checked byte by byte. It creates a segment if there is none, and cuts the log at the first invalid batch that it finds.
  * @requirement RCV-020
  */
 function loadSegments(options: LoadOptions, epochs: LeaderEpochCache): LoadedSegments {
@@ -183,10 +183,7 @@ export function rollJitter(config: LogConfig, random: Random): number {
   return boundMs > 0 ? random.draw('segment-jitter', boundMs) : 0; // LOG-016
 }
 
-/**
- * Prepares the active segment for appends after a clean shutdown, and returns the log end offset. Returns
- * `undefined` if there are batches that the segment cannot hold, which need recovery.
- */
+/** Prepares the active segment for appends after a clean shutdown, and returns the log end offset. Returns `undefined` if there are batches that the segment cannot hold, which need recovery. Other bytes after the last whole batch are truncated. */
 function resumeClean(segments: readonly LogSegment[]): Offset | undefined {
   const active = segments.at(-1)!;
   const { endOffset, endPosition } = active.resume();

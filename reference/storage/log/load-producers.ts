@@ -52,8 +52,7 @@ export interface LoadedProducers {
 }
 
 /**
- * Rebuilds the producer state at the log end offset from a snapshot and the batches after it. It also
- * rebuilds the transaction indexes of recovered segments, and invalid ones.
+ * Rebuilds the producer state at the log end offset from a snapshot and the batches after it. It also rebuilds the transaction indexes of recovered segments, and invalid ones. It drops expired producers, and deletes the damaged snapshots that it meets and those up to the log start offset. An empty log has no producers.
  * @requirement IDM-007
  */
 export function loadProducers(logDir: SnapshotDirectory, log: LogOfProducers): LoadedProducers {
@@ -89,7 +88,7 @@ function emptyStateAt(end: Offset): LoadedProducers {
   return { transactions: new PartitionTransactions(new ProducerStateManager()), lastSnapshotOffset: end };
 }
 
-/** Removes the snapshots that belong to no segment, except the latest one, which a shutdown has written. */
+/** Removes all snapshots above `end`. Of the others it keeps those at the base offset of a segment, and the newest one, which a shutdown may have written. */
 export function removeStraySnapshots(
   { disk, directory }: SnapshotDirectory,
   bases: readonly Offset[],
@@ -168,7 +167,7 @@ export function storedSnapshot(
   return stored && decodeSnapshot(stored, digest) && stored;
 }
 
-/** The snapshot at the base offset of a segment. If its file is missing or damaged, a replay rebuilds it. */
+/** Returns the bytes of the snapshot at the base offset of a segment. If its file is missing or damaged, a replay rebuilds the bytes without storing them, and deletes the damaged snapshots that it meets. */
 export function snapshotAt(
   logDir: SnapshotDirectory,
   segments: readonly LogSegment[],
@@ -213,10 +212,7 @@ function snapshotsIn(disk: Disk, directory: string): Offset[] {
   return offsets.sort((a, b) => a - b);
 }
 
-/**
- * Applies the batches of a segment from the offset `from` on to the producer state. With `indexing`, it also
- * adds the aborted transactions to the segment's index.
- */
+/** Applies the batches of a segment from the offset `from` on to the producer state. With `indexing`, it also adds the aborted transactions to the segment's index. It stops silently at an invalid header. */
 function replay(
   segment: LogSegment,
   transactions: PartitionTransactions,

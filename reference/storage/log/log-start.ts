@@ -20,8 +20,7 @@ import { flushAll, roll } from './roll.ts';
 import { removeSnapshots, retire } from './segment-replacement.ts';
 
 /**
- * Advances the log start offset to `to`, unless it is higher already. The producer state is kept. The offset is checkpointed at the
- * next interval or at a clean shutdown, and for a tiered log at once.
+ * Advances the log start offset to `to`, unless it is higher already. Returns OFFSET_OUT_OF_RANGE above the high watermark. Earlier leader epochs are dropped; the segments and the producer state are kept. The offset is checkpointed at the next interval or at a clean shutdown, and for a tiered log at once.
  * @requirement DRC-001 DRC-006 TIR-014
  */
 export function raiseLogStart(state: LogState, to: Offset): LogError | undefined {
@@ -52,7 +51,10 @@ export function switchTiers(state: LogState, next: LogConfig): void {
   state.logDir.hasMovedLogStart = true; // The name of the first segment does not tell the start of a tiered log.
 }
 
-/** Deletes the segments that exceed retention, and returns their number. @requirement RET-001 LOG-010 */
+/**
+ * Deletes the segments that exceed retention, and returns their number. It advances the log start offset, and rolls first if all segments have expired. A tiered log that copies segments or has remote-only offsets gets local retention instead.
+ * @requirement RET-001 LOG-010
+ */
 export function applyRetention(state: LogState, now: Now): number {
   const { config, segments } = state;
   // TIR-017: without copying, local segments expire like those of any log, but not before the remote ones.

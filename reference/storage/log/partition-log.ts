@@ -79,7 +79,7 @@ export class PartitionLog {
     if (!state.metadataWritten || !state.epochs.isWritten) this.#deferSmallFiles();
   }
 
-  /** Opens the log in `<log dir>/<topic>-<partition>`, creating the directory if it does not exist. */
+  /** Opens the log in `<log dir>/<topic>-<partition>`, creating the directory if it does not exist. It repairs the damage of a crash, which may truncate the log. */
   static open(options: OpenLog): PartitionLog | LogError {
     const { logDir } = options;
     const open = (): PartitionLog => {
@@ -96,10 +96,7 @@ export class PartitionLog {
     return this.#state.topicId;
   }
 
-  /**
-   * Sets the topic id of a log that has none, and schedules the write of partition.metadata. Such a log was
-   * empty when its process ended, or its topic had no id.
-   */
+  /** Sets the topic id of a log that has none, and schedules the write of partition.metadata. Such a log was empty when its process ended, or its topic had no id. Throws if the log has an id. */
   identify(topicId: string): void {
     assert(this.topicId === undefined, 'the topic id of a log never changes');
     this.#state.topicId = topicId;
@@ -191,7 +188,7 @@ export class PartitionLog {
     return this.#state.epochs.cache.epochAt(at);
   }
 
-  /** True if the directory has failed. Every call then returns KAFKA_STORAGE_ERROR. */
+  /** True if the directory has failed. Every call that needs the disk then returns KAFKA_STORAGE_ERROR. */
   get offline(): boolean {
     return this.logDir.offline;
   }
@@ -206,17 +203,14 @@ export class PartitionLog {
   }
 
   /**
-   * Records that `epoch` starts at the log end offset, when this replica becomes leader (KAFKA-7415).
+   * Records that `epoch` starts at the log end offset, when this replica becomes leader (KAFKA-7415). An epoch that is not above the latest one is ignored.
    * @requirement LOF-009 OLE-003
    */
   assignEpochStartOffset(epoch: LeaderEpoch): LogError | undefined {
     return this.logDir.guard(() => this.#state.epochs.begin(epoch, this.logEndOffset));
   }
 
-  /**
-   * Validates, assigns offsets (patching `records` in place), rolls, writes. `records` may be a view of the
-   * read buffer.
-   */
+  /** Validates, assigns offsets (patching `records` in place), rolls, writes. `records` may be a view of the read buffer. A duplicate is not written, and gets the offsets of the original batch. */
   appendAsLeader(records: Uint8Array, context: AppendContext): AppendInfo | LogError {
     return this.logDir.guard(() => appendBatches(this.#state, records, context));
   }
@@ -254,20 +248,17 @@ export class PartitionLog {
     return this.logDir.guard(() => abortedIn(this.segments, from, read, upperBoundOffset));
   }
 
-  /**
-   * Appends batches of another log with the offsets and epochs that they have. A batch that is cut off at the
-   * end is left out.
-   */
+  /** Appends batches of another log with the offsets and epochs that they have. A batch that is cut off at the end is left out. It checks no CRC, and throws for a batch below the log end offset. */
   appendAsFollower(slice: Uint8Array, now: Now): LogError | undefined {
     return this.logDir.guard(() => appendFollower(this.#state, slice, now));
   }
 
-  /** Validates and appends fetched records. Returns CORRUPT_MESSAGE and changes nothing if they are damaged or out of order. */
+  /** Validates and appends fetched records. Returns CORRUPT_MESSAGE and changes nothing if they are damaged or out of order. Batches from the first of a later epoch than `leaderEpoch` on are left out without an error. */
   appendFetched(records: Uint8Array, leaderEpoch: LeaderEpoch, now: Now): LogError | undefined {
     return this.logDir.guard(() => appendFetched(this.#state, records, leaderEpoch, now));
   }
 
-  /** Removes the batches that have offsets at or above `target`. Call `LogManager.truncated` afterwards. */
+  /** Removes the batches that have offsets at or above `target`. A target below the log start offset lowers that offset too. Call `LogManager.truncated` afterwards. */
   truncateTo(target: Offset, now: Now): LogError | undefined {
     return this.logDir.guard(() => truncateTo(this.#state, target, now));
   }
@@ -314,9 +305,7 @@ export class PartitionLog {
   }
 
   /**
-   * Finds the file region that begins with the batch containing `from`, within the limits. Returns
-   * OFFSET_OUT_OF_RANGE outside [log start, log end], and OFFSET_MOVED_TO_TIERED_STORAGE for an offset that
-   * is only remote.
+   * Finds the file region that begins with the batch containing `from`, within the limits. Returns OFFSET_OUT_OF_RANGE outside [log start, log end], and OFFSET_MOVED_TO_TIERED_STORAGE for an offset that is only remote. The caller must release the region.
    * @requirement FET-001
    */
   read(from: Offset, limits: ReadLimits): ReadResult | LogError {
@@ -355,10 +344,7 @@ export class PartitionLog {
     return this.#state.epochs.cache.endOffsetFor(requested, this.logEndOffset);
   }
 
-  /**
-   * Sets the high watermark, clamped to [local start, log end], and settles the transactions that ended below
-   * it.
-   */
+  /** Sets the high watermark, clamped to [local start, log end], and settles the transactions that ended below it. The high watermark may also decrease. */
   updateHighWatermark(highWatermark: Offset): void {
     const { localLogStartOffset, logEndOffset } = this;
     this.#state.highWatermark = clamp(highWatermark, localLogStartOffset, logEndOffset); // CKP-005
@@ -387,13 +373,14 @@ export class PartitionLog {
     });
   }
 
+  /** Replaces the configuration. Turning tiered storage on or off also moves the log start offset to the first local record. */
   updateConfig(config: LogConfig): void {
     switchTiers(this.#state, config);
     this.#state.config = config;
     for (const segment of this.segments) segment.indexIntervalBytes = config.indexIntervalBytes;
   }
 
-  /** Makes everything below the log end offset durable. */
+  /** Makes everything below the log end offset durable. It does not restart the interval of flush.ms. */
   flush(): LogError | undefined {
     return this.logDir.guard(() => flushAll(this.#state, this.#state.durability.lastFlushMs));
   }
@@ -403,7 +390,7 @@ export class PartitionLog {
     return this.segments.reduce((sum, segment) => sum + segment.sizeBytes, 0);
   }
 
-  /** Writes partition.metadata and leader-epoch-checkpoint if they have changed. They are deferred, because each costs a sync. */
+  /** Writes partition.metadata and leader-epoch-checkpoint now, if they have changed. */
   writeSmallFiles(): LogError | undefined {
     return this.logDir.guard(() => {
       writeMetadata(this.#state);

@@ -14,8 +14,7 @@ import type { ReadLimits, ReadResult } from './log-results.ts';
 import type { LogSegment } from './segment.ts';
 
 /**
- * Returns the region of one segment that begins with the first batch ending at or after `from`, cut to the
- * limits.
+ * Returns the region of one segment that begins with the first batch ending at or after `from`, cut to the limits. The caller must release the region.
  * @requirement FET-003 FET-006
  */
 export function readRegion(

@@ -21,9 +21,7 @@ import { snapshotName } from '../idempotence/producer-snapshot.ts';
 import type { LogState } from './log-state.ts';
 import type { LogSegment } from './segment.ts';
 
-/**
- * Takes segments out of service: their files are renamed at once and removed after file.delete.delay.ms.
- */
+/** Takes segments out of service: their files are renamed at once and removed after file.delete.delay.ms. The caller removes them from `state.segments`. */
 export function retire(state: LogState, gone: readonly LogSegment[], now: Now): void {
   state.durability.forget(gone);
   const dueAt = later(now.monotonicMs, state.config.fileDeleteDelayMs);

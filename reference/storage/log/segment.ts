@@ -83,7 +83,7 @@ export class LogSegment {
     this.txnIndex = new TransactionIndex(disk, this.path('txnindex'), base, fresh);
   }
 
-  /** A new, empty segment; its files exist when this returns. */
+  /** Creates an empty segment with its files. It discards the contents of existing files with the same names. */
   static create(disk: Disk, directory: string, base: Offset, made: SegmentOptions): LogSegment {
     // The transaction index of an earlier segment with this name does not apply to this one.
     const txnIndex = new SegmentFiles(disk, directory, base, made.stage ?? '').path('txnindex');
@@ -119,7 +119,7 @@ export class LogSegment {
     return LogSegment.create(disk, directory, base, { ...made, stage: 'cleaned' });
   }
 
-  /** Opens an existing segment. */
+  /** Opens an existing segment. Throws a `DiskFault` if its log file is too large for a segment. */
   static open(disk: Disk, directory: string, base: Offset, made: SegmentOptions): LogSegment {
     return new LogSegment(disk, directory, base, { ...made, fresh: false });
   }
@@ -282,10 +282,7 @@ export class LogSegment {
     };
   }
 
-  /**
-   * After loading: walks the batches after the last index entry, so that appends can resume. Returns where
-   * the records end and where the last whole batch ends.
-   */
+  /** After loading: walks the batches after the last index entry, so that appends can resume. Returns where the records end and where the last whole batch ends. It rebuilds indexes that do not match the batches. */
   resume(): { readonly endOffset: Offset; readonly endPosition: number } {
     this.checkIndexes();
     const walked = this.#scanTail();
@@ -336,7 +333,7 @@ export class LogSegment {
     return batchScanner.next() && batchScanner.lastOffset - this.baseOffset > LARGEST_RELATIVE_OFFSET;
   }
 
-  /** Clears the indexes and the derived state before a rebuild. */
+  /** Clears the offset index, the time index and the cached timestamps before a rebuild. The transaction index stays. */
   forget(): void {
     this.offsetIndex.reset();
     this.timeIndex.reset();
@@ -347,6 +344,7 @@ export class LogSegment {
     this.#firstBatchTimestampMs = undefined;
   }
 
+  /** Cuts the log file to this size, without updating the indexes. */
   truncateFile(sizeBytes: number): void {
     this.file.truncate(sizeBytes);
     this.#sizeBytes = sizeBytes;
@@ -396,7 +394,7 @@ export class LogSegment {
     this.txnIndex.file.moved(this.path('txnindex'));
   }
 
-  /** Removes the files from the disk. */
+  /** Closes the segment, and removes its files from the disk. */
   remove(): void {
     this.close();
     this.#files.remove();

@@ -23,10 +23,7 @@ import type { LogSegment } from './segment.ts';
 /** Which record of a batch is wanted. */
 type RecordPredicate = (record: StoredRecord) => boolean;
 
-/**
- * The first record, in the order of offsets, with timestamp ≥ target. A segment is skipped by its greatest
- * timestamp alone.
- */
+/** The first record from `startOffset` on, in the order of offsets, with timestamp ≥ target. A segment is skipped by its greatest timestamp alone. */
 export function findByTimestamp(
   segments: readonly LogSegment[],
   target: Int64,

@@ -17,7 +17,10 @@ import { clamp, type LogState, localStartOf, NOTHING_COPIED } from './log-state.
 import { LogSegment } from './segment.ts';
 import { retire } from './segment-replacement.ts';
 
-/** Truncates the log to at most `target`. A batch that contains the target is removed whole. @requirement REP-001 */
+/**
+ * Truncates the log to at most `target`. A batch that contains the target is removed whole. A target below the log start offset lowers that offset too, and one below the first segment restarts the log empty.
+ * @requirement REP-001
+ */
 export function truncateTo(state: LogState, target: Offset, now: Now): undefined {
   const { segments, logStartOffset, logEndOffset } = state;
   if (target >= logEndOffset) {
@@ -75,7 +78,7 @@ export function beginSegmentsAt(state: LogState, base: Offset, now: Now): void {
   state.durability.filesCreated();
 }
 
-/** Sets the log end offset, and discards all state that refers to later records. */
+/** Sets the log end offset, and discards all state that refers to later records. It reloads the producer state, and rebuilds the transaction indexes of `changed`. The caller must have cut the segments already. */
 export function endAt(state: LogState, end: Offset, changed: readonly LogSegment[], now: Now): void {
   const { ports, directory, segments, logStartOffset } = state;
   state.logEndOffset = end;
