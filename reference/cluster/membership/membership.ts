@@ -47,7 +47,10 @@ export class Membership implements Actor {
     this.#options = options;
   }
 
-  /** Called when the controller becomes active: each broker of the last controller gets a full session timeout. @requirement REG-017 */
+  /**
+   * Gives each unfenced broker a new session with the full timeout, when the controller becomes active.
+   * @requirement REG-017
+   */
   start(now: Now): void {
     this.#sessions.clear();
     for (const { id, fenced } of this.#options.controller.image.brokers.values()) {
@@ -78,10 +81,7 @@ export class Membership implements Actor {
     }, reply);
   }
 
-  /**
-   * Submits a heartbeat to the controller. The decision renews the broker's session, or ends it if the broker
-   * may shut down now.
-   */
+  /** Submits a heartbeat to the controller. The decision renews the broker's session, or ends it if the broker may shut down now. Replicas in the log directories that it reports as failed are taken offline first. */
   heartbeat(request: HeartbeatRequest, reply: (answer: HeartbeatAnswer) => void): void {
     const { brokerId, currentMetadataOffset } = request;
     // Decided first, so that a broker that this heartbeat unfences is not elected for its offline replicas.
@@ -105,7 +105,7 @@ export class Membership implements Actor {
     }, reply);
   }
 
-  /** Notes that a broker fetches the metadata log from `offset`, and therefore has all earlier records. */
+  /** Notes that a broker fetches the metadata log from `offset`, and therefore has all earlier records. A broker without a session is ignored, and no session is renewed. */
   fetches(broker: number, offset: number): void {
     const session = this.#sessions.get(broker);
     if (session !== undefined) session.metadataOffset = Math.max(session.metadataOffset, offset - 1);

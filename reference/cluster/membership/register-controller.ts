@@ -15,6 +15,7 @@ import { hasControllerRegistrations } from '../metadata/metadata-version.ts';
 
 type Answer = Draft<Messages['ControllerRegistrationResponse']>;
 
+/** Returns the record that registers a controller, or an error if metadata.version is too old or the record exceeds a batch. */
 export function decideControllerRegistration(
   { listeners: endPoints, ...registration }: Messages['ControllerRegistrationRequest'],
   image: MetadataImage,

@@ -31,7 +31,7 @@ export function fenceRecords(view: ClusterView, brokerId: number): MetadataRecor
   ];
 }
 
-/** Unfences the broker, and elects it for the leaderless partitions that have it in their ISR. */
+/** The records that unfence the broker, and elect leaders for its leaderless partitions. Empty if it is already unfenced or unknown. */
 export function unfenceRecords(view: ClusterView, brokerId: number): MetadataRecord[] {
   const broker = view.image.brokers.get(brokerId);
   if (broker === undefined || !broker.fenced) return [];
@@ -41,7 +41,7 @@ export function unfenceRecords(view: ClusterView, brokerId: number): MetadataRec
   ];
 }
 
-/** Begins a controlled shutdown: moves the broker's leaderships. It is fenced once the other brokers know the new leaders. */
+/** The records that mark a broker as shutting down, move its leaderships, and remove it from the ISRs. Empty if it is fenced, unknown or already shutting down. */
 export function controlledShutdownRecords(view: ClusterView, brokerId: number): MetadataRecord[] {
   const broker = view.image.brokers.get(brokerId);
   if (broker === undefined || broker.fenced || broker.inControlledShutdown) return [];
