@@ -119,10 +119,7 @@ function withCompletedReassignment(draft: Draft, { isBefore4 = false }: Election
   return { ...draft, replicas: target, isr: inSync, addingReplicas: [], removingReplicas: [] };
 }
 
-/**
- * Updates the eligible and last known leaders for the new ISR. A replica that leaves an ISR below
- * min.insync.replicas still has all committed records, so it stays eligible as leader.
- */
+/** Updates the eligible and last known leaders for the new ISR. A replica that leaves an ISR below min.insync.replicas still has all committed records, so it stays eligible as leader, unless it is in `unclean` or the feature is disabled. */
 function withEligibleLeaders(
   partition: PartitionImage,
   draft: Draft,
