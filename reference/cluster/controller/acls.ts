@@ -72,6 +72,7 @@ function unmirroredFault(fresh: readonly Acl[], { image, acls }: MetadataLoader)
   return fits ? undefined : topicFault(errorCodes.INVALID_REQUEST, reason);
 }
 
+/** Returns the ACLs that each filter matches, and one removal record for each of these ACLs. */
 function decideDeleteAcls(filters: readonly AclFilter[], metadata: MetadataLoader): Decision<Deletion[]> {
   const result = deletionsOf(filters, metadata.acls);
   const ids = new Set(result.flatMap(({ acls }) => acls.map(({ id }) => id)));

@@ -45,7 +45,7 @@ export class ActiveController {
     this.#endOffset = loader.image.nextOffset;
   }
 
-  /** Appends records to the metadata log without a flush, and applies them to the view at once. */
+  /** Appends records to the metadata log without a flush, and applies them to the view at once. Records that exceed one batch are split, so they may be committed separately. */
   append(records: readonly MetadataRecord[], now: Now): void {
     for (const part of inBatches(records)) {
       const batch = this.#quorum.append(part, now);
@@ -71,7 +71,7 @@ export class ActiveController {
     if (this.#uncommitted.length === 0) this.loader.caughtUp();
   }
 
-  /** Reverts the uncommitted changes, and returns the view of the committed metadata. */
+  /** Reverts the uncommitted changes in the indexes, and returns a view of the committed metadata. `view` must not be used afterwards. */
   takenBack(committed: MetadataImage): ClusterView {
     const view = this.view.over(committed);
     for (const { delta } of this.#uncommitted.toReversed()) view.takeBack(delta, this.view.image);

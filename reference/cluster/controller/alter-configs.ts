@@ -29,9 +29,7 @@ export interface AlterConfigsDecision {
   readonly records: readonly MetadataRecord[];
 }
 
-/**
- * Returns a result for each resource, and the records of the valid changes unless the command only validates.
- */
+/** Returns a result for each resource, and the records of the valid changes unless the command only validates. All changes fail if their records do not fit into one batch. */
 export function decideAlterConfigs(
   { resources, validateOnly }: AlterConfigsCommand,
   image: MetadataImage,
@@ -56,7 +54,7 @@ export function decideAlterConfigs(
   return { results, records: validateOnly ? [] : records }; // CFG-010
 }
 
-/** Validates the changes of one resource, and returns their records or the first error. */
+/** Validates the changes of one resource, and returns their records or the first error. A change of min.insync.replicas also gets the record that clears the eligible leaders. */
 function decideResource(
   resource: ResourceChange,
   image: MetadataImage,

@@ -61,10 +61,7 @@ export function decideAlterPartition(
   return { result: { errorCode: errorCodes.NONE, topics }, records };
 }
 
-/**
- * Validates the ISR that a leader proposes for one partition, and returns the record and the partition's new
- * state, or an error.
- */
+/** Validates the ISR that a leader proposes for one partition, and returns the record and the partition's new state, or an error. NEW_LEADER_ELECTED comes with a record: the change is accepted, and has moved the leadership. */
 function decidePartition(
   sender: number,
   topicId: string,

@@ -14,7 +14,7 @@ import type { Decision } from './decision.ts';
 import { batchFault } from './record-bounds.ts';
 
 /**
- * Returns a result for each entity, and a record for each quota value that changes.
+ * Returns a result for each entity, and a record for each quota value that changes. There are no records if the request only validates, or if they exceed one batch, which fails all entities.
  * @requirement QTA-024 QTA-031
  */
 export function decideAlterQuotas(

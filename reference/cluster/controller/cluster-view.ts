@@ -110,7 +110,7 @@ export class ClusterView {
     }
   }
 
-  /** Every partition that has a replica on the broker. */
+  /** Yields every partition that has a replica on the broker, and removes the stale index entries that it meets. */
   *partitionsOf(broker: number): Iterable<PartitionOfTopic> {
     const topics = this.#partitionsByBroker.get(broker) ?? new Map<string, Set<number>>();
     for (const [topicId, numbers] of topics) {

@@ -113,7 +113,7 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     return this.#committed;
   }
 
-  /** For a decision: the metadata with the records of all earlier decisions, committed or not. */
+  /** For a decision: the metadata with the records of all earlier decisions, committed or not. Throws unless this controller is active. */
   get decided(): MetadataLoader {
     assert(this.#leadership !== undefined, 'only the active controller decides');
     return this.#leadership.loader;
@@ -123,10 +123,7 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     return this.#leadership !== undefined;
   }
 
-  /**
-   * Queues a decision for the next turn. `reply` is called when its records are committed, and never if the
-   * leadership ends before.
-   */
+  /** Queues a decision for the next turn. `reply` is called when its records are committed, and never if the leadership ends before. Throws unless this controller is active. */
   submit<Result>(decide: Decide<Result>, reply: (result: Result) => void): void {
     assert(this.isActive, 'only the active controller decides');
     this.#events.push((leadership, now) => {
@@ -195,6 +192,7 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     else this.submit(({ image }) => ({ result: listReassignments(request, image), records: [] }), reply);
   }
 
+  /** Submits an update of feature levels. Raising kraft.version also writes the voters to the log, and enabling eligible leaders also gives all brokers one min.insync.replicas. */
   updateFeatures(
     request: UpdateFeaturesRequest,
     apiVersion: number,
@@ -256,7 +254,7 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     this.#events = [(leadership, now) => this.#activate(leadership, now)];
   }
 
-  /** Returns to standby, and drops the uncommitted changes, queued events and waiting responses. */
+  /** Returns to standby, and drops the uncommitted changes, queued events and waiting responses. It then calls `deposed`. */
   resigned(_now: Now): void {
     this.#standbyView = this.#leadership?.takenBack(this.image);
     this.#leadership = undefined;
@@ -272,7 +270,7 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     this.#options.loaded(snapshot, now);
   }
 
-  /** Bootstraps an empty log, and aborts a metadata transaction that the previous leader left open. */
+  /** Aborts a metadata transaction that the previous leader left open, appends the activation records, and calls `activated`. */
   #activate(leadership: ActiveController, now: Now): void {
     const { configs, keepsEligibleLeaders, bootstrap, migrates, activated } = this.#options;
     const { image } = leadership.view;

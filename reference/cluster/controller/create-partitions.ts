@@ -30,7 +30,7 @@ export interface CreatePartitionsDecision {
 }
 
 /**
- * Returns a result for each topic, and the records of the new partitions unless the command only validates.
+ * Returns a result for each topic, and the records of the new partitions unless the command only validates. Valid topics count against the client's quota in either case.
  * @requirement TOP-032 TOP-036
  */
 export function decideCreatePartitions(

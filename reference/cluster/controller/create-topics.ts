@@ -40,7 +40,7 @@ export interface CreateTopicsDecision {
 }
 
 /**
- * Returns a result for each topic, and the records of the valid ones unless the command only validates.
+ * Returns a result for each topic, and the records of the valid ones unless the command only validates. Valid topics count against the client's quota in either case. Too many partitions or records fail the whole request.
  * @requirement TOP-007 TOP-019 TOP-020 TOP-021 TOP-028 TOP-029
  */
 export function decideCreateTopics(

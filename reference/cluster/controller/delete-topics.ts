@@ -18,7 +18,7 @@ export interface DeleteTopicsDecision {
 }
 
 /**
- * Returns a result for each topic, and a RemoveTopicRecord for each one that is deleted.
+ * Returns a result for each topic, and a RemoveTopicRecord for each one that is deleted. Their partitions count against the client's quota.
  * @requirement TOP-021 TOP-055
  */
 export function decideDeleteTopics(

@@ -85,7 +85,10 @@ export function withoutBroker(
   return records;
 }
 
-/** Elects a returning broker for the leaderless partitions that have it in their ISR. It gets no new replicas. @requirement RAS-012 */
+/**
+ * Returns the records of an election for each leaderless partition with a replica on the returning broker, which counts as active. The broker gets no new replicas.
+ * @requirement RAS-012
+ */
 export function electForLeaderless(view: ClusterView, broker: number): MetadataRecord[] {
   const isAcceptableLeader: IsAcceptableLeader = (id) => id === broker || view.isActive(id);
   const records: MetadataRecord[] = [];

@@ -52,10 +52,7 @@ function find(name: string, number: number, image: MetadataImage): PartitionOfTo
     : { topic, partition };
 }
 
-/**
- * Validates the target replicas, and returns the record that starts the reassignment. With `null` it cancels
- * the running one.
- */
+/** Validates the target replicas, and returns the record that starts the reassignment. With `null` it cancels the running one. A reassignment that need not wait for any replica is completed by the same record. */
 function reassignmentRecords(
   found: PartitionOfTopic,
   replicas: readonly number[] | null,
