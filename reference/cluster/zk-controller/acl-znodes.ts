@@ -94,10 +94,7 @@ function* migrationFence(): Steps<readonly ZkCheck[] | undefined> {
     : [{ op: 'check', path: CONTROLLER_EPOCH_PATH, version: epoch.stat.version }];
 }
 
-/**
- * Adds and removes ACLs of one pattern, and notifies all brokers. It retries after a conflict with another
- * writer.
- */
+/** Adds and removes ACLs of one pattern, and notifies all brokers. It retries after a conflict with another writer. It writes nothing if the ACLs stay the same, and returns NOT_CONTROLLER once a migration has taken over. */
 export function* changeAcls(
   pattern: ResourcePattern,
   { added = [], removed = [] }: { readonly added?: readonly Acl[]; readonly removed?: readonly Acl[] },

@@ -128,7 +128,7 @@ function withSupportedRecoveryState({ config }: Control, state: LeaderAndIsr): L
   return isAtLeast(version, '3.2-IV0') ? state : { ...state, isRecovering: false };
 }
 
-/** The topics that allow an unclean election, among those without a live in-sync replica. */
+/** Reads from ZooKeeper which topics allow an unclean election, among those that have a partition without a live in-sync replica. */
 function* uncleanTopics(
   { cluster, config }: Control,
   states: ReadonlyMap<Partition, LeaderAndIsr>,

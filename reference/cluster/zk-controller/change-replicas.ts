@@ -20,10 +20,7 @@ import type { Control } from './control.ts';
 import { readStates, writeStates } from './state-znodes.ts';
 import type { Steps } from './steps.ts';
 
-/**
- * Moves the replicas to `state` where the state machine allows it, and sends the resulting requests to the
- * brokers.
- */
+/** Moves the replicas to `state` where the state machine allows it, and sends the resulting requests to the brokers. OfflineReplica also removes them from the ISRs in ZooKeeper, and NonExistentReplica from the assignment in memory. */
 export function* changeReplicas(
   control: Control,
   replicas: readonly Replica[],
@@ -37,10 +34,7 @@ export function* changeReplicas(
   batch.send();
 }
 
-/**
- * Moves a replica to any state but OfflineReplica, and adds the request for its broker to the batch. A
- * replica that ceases to exist leaves the assignment.
- */
+/** Moves a replica to any state but OfflineReplica, and adds the request for its broker to the batch. A replica that ceases to exist leaves the assignment. The current leader is not moved to NewReplica. */
 function changeReplica(
   { cluster }: Control,
   replica: Replica,
@@ -88,8 +82,7 @@ function* takeOffline(control: Control, replicas: readonly Replica[], batch: Con
 }
 
 /**
- * Removes a broker from the ISRs in ZooKeeper, and retries after a conflict. Returns the partitions whose ISR
- * does not have the broker any more, or has no other member.
+ * Removes a broker from the ISRs in ZooKeeper, and retries after a conflict. Returns the partitions whose ISR does not have the broker any more, or has no other member. Each write raises the leader epoch, and leaves a partition that the broker led without a leader.
  * @requirement FAI-002
  */
 function* leaveIsr(

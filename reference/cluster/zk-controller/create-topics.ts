@@ -183,10 +183,7 @@ function writeTopic(
   return changeSettings('topics', name, () => settings, { create, exists: alreadyExistsFault(name) });
 }
 
-/**
- * Adds partitions to the znode of a topic unless `validateOnly` is set, and returns their number or an error.
- * `brokers` must be in the order of their ids.
- */
+/** Adds partitions to the znode of a topic unless `validateOnly` is set, and returns the number of new partitions or an error. `brokers` must be in the order of their ids. */
 export function* createPartitions(
   { name, count, assignments }: CreatePartitionsTopic,
   brokers: readonly PlaceableBroker[],

@@ -79,7 +79,7 @@ export const tokenNotification = (tokenId: string) =>
     mode: 'persistent-sequential',
   }) as const;
 
-/** Stores the token, or removes it, if its znode still has the version; without a version it must be new. Returns any failure. */
+/** Stores the token, or removes it, if its znode still has the version; without a version it must be new. Returns any failure. The same transaction notifies all brokers. */
 export function* writeToken(
   tokenId: string,
   token: DelegationToken | undefined,

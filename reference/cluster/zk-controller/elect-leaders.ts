@@ -88,7 +88,10 @@ function noCandidateFault(kind: RequestedElection, { topic, number }: Partition)
   );
 }
 
-/** Carries out `/admin/preferred_replica_election`, and deletes it. @requirement STM-015 */
+/**
+ * Watches `/admin/preferred_replica_election`. If the znode exists, it runs these elections and deletes the znode, whether they succeed or not.
+ * @requirement STM-015
+ */
 export function* electFromZnode(control: Control): Steps<void> {
   const watched = yield* ask({ op: 'exists', path: PREFERRED_ELECTION_PATH, watch: true });
   if (isZkFailure(watched)) return;

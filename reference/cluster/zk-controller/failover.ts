@@ -61,7 +61,7 @@ function* deleteChildren(control: Control, path: string): Steps<void> {
     );
 }
 
-/** Reads brokers, topics, partition states and pending deletions from ZooKeeper, and sets their watches. */
+/** Reads brokers, topics, partition states and pending deletions from ZooKeeper, and sets their watches. It halts the deletions that have to wait, and removes all deletion marks if delete.topic.enable is off. */
 function* loadCluster(control: Control): Steps<void> {
   const { cluster, senders, config } = control;
   for (const [id, broker] of yield* readBrokers(control)) {
@@ -135,7 +135,10 @@ function* resumeUnfinishedWork(control: Control): Steps<void> {
   yield* electFromZnode(control);
 }
 
-/** Writes `/feature` if it is missing or was disabled. Returns the finalized features. @requirement FOV-007 */
+/**
+ * Writes `/feature` without any levels if it is missing, malformed, or not enabled or disabled as the protocol version requires. Returns the finalized features, of which there are none before 2.7.
+ * @requirement FOV-007
+ */
 export function* setUpFeatures(protocolVersion: string): Steps<ReadonlyMap<string, number>> {
   const isEnabled = isAtLeast(protocolVersion, '2.7-IV0');
   const answer = yield* ask({ op: 'getData', path: FEATURE_PATH });

@@ -49,7 +49,7 @@ function needsLeader({ cluster }: Control, partition: Partition): boolean {
   return isWaiting || !cluster.deletedTopics.has(name);
 }
 
-/** Retries the election for all leaderless partitions. Returns how many that had a leader before have one again. */
+/** Retries the election for the leaderless partitions that need a leader, of one topic or of all. Returns how many that had a leader before have one again. */
 export function* electMissingLeaders(control: Control, topic?: string): Steps<number> {
   const partitions = [...control.cluster.leaderlessPartitions].filter(
     (partition) => needsLeader(control, partition) && (topic === undefined || topic === partition.topic.name),

@@ -27,7 +27,10 @@ import { readStates, writeStates } from './state-znodes.ts';
 import { ask, type Steps } from './steps.ts';
 import { haltDeletions, resumeDeletionsOf } from './topic-deletion.ts';
 
-/** Begins a reassignment, replaces the one that runs, or continues it. @requirement STM-013 */
+/**
+ * Begins a reassignment, replaces the one that runs, or continues it. It completes the reassignment at once if the target replicas are in sync, and halts a pending deletion of the topic until then. Returns false if the assignment cannot be stored.
+ * @requirement STM-013
+ */
 export function* reassign(
   control: Control,
   partition: Partition,
@@ -47,7 +50,7 @@ export function* reassign(
   return true;
 }
 
-/** After a change of the ISR: completes the reassignment if the new replicas are in it. */
+/** After a change of the ISR: completes the reassignment if all target replicas are in it. */
 export function* completeIfInSync(control: Control, partition: Partition): Steps<void> {
   if (!control.cluster.reassignedPartitions.has(partition)) return;
   if (yield* isInSync(control, partition)) yield* reassign(control, partition, partition.assignment);
@@ -81,10 +84,7 @@ function* isInSync(control: Control, partition: Partition): Steps<boolean> {
   return state !== undefined && targetReplicas(assignment).every((id) => state.isr.includes(id));
 }
 
-/**
- * Ends a reassignment: moves the leadership to a target replica if needed, deletes the removed replicas,
- * stores the final assignment, and tells all brokers.
- */
+/** Ends a reassignment: moves the leadership to a target replica if needed, deletes the removed replicas, stores the final assignment, and tells all brokers. It also removes the entry in `/admin/reassign_partitions`, and resumes a deletion of the topic that has waited. */
 function* completeReassignment(control: Control, partition: Partition): Steps<void> {
   const { cluster } = control;
   const { assignment, topic, number } = partition;
@@ -122,10 +122,7 @@ function* deleteReplicas(control: Control, partition: Partition, brokerIds: read
   yield* changeReplicas(control, replicas, 'NonExistentReplica');
 }
 
-/**
- * Raises the leader epoch in ZooKeeper, and sends LeaderAndIsr to all replicas. The leader learns of changed
- * replicas only with a new epoch.
- */
+/** Raises the leader epoch in ZooKeeper, and sends LeaderAndIsr to all replicas. The leader learns of changed replicas only with a new epoch. It does nothing if the state znode cannot be read or written. */
 function* raiseLeaderEpoch(control: Control, partition: Partition): Steps<void> {
   for (;;) {
     const state = (yield* readStates(control, [partition])).get(partition);
@@ -143,10 +140,7 @@ function* raiseLeaderEpoch(control: Control, partition: Partition): Steps<void> 
   }
 }
 
-/**
- * Writes the assignment of one partition to the znode of its topic, retries after a conflict, and returns
- * whether it succeeded.
- */
+/** Writes the assignment of one partition to the znode of its topic, retries after a conflict, and returns whether it succeeded. The other known partitions are written as the controller has them in memory. */
 function* writeAssignment(
   control: Control,
   { topic, number }: Partition,

@@ -36,7 +36,7 @@ export function* readStates(
   return states;
 }
 
-/** Reloads the states of these partitions from ZooKeeper. */
+/** Reloads the states of these partitions from ZooKeeper. A partition whose znode `readStates` leaves out keeps its state in memory. */
 export function* refreshStates(control: Control, partitions: readonly Partition[]): Steps<void> {
   for (const [partition, state] of yield* readStates(control, partitions))
     control.cluster.setLeaderAndIsr(partition, state);
@@ -48,7 +48,7 @@ export interface WrittenStates {
   readonly stale: readonly Partition[];
 }
 
-/** Writes each state if its znode still has the partition epoch of the state. */
+/** Writes each state if its znode still has the partition epoch of the state. Written states also replace those in memory. A partition whose write fails for another reason is neither `written` nor `stale`. */
 export function* writeStates(
   control: Control,
   states: ReadonlyMap<Partition, LeaderAndIsr>,
@@ -79,10 +79,7 @@ export function* writeStates(
   return { written, stale };
 }
 
-/**
- * Creates the state znodes of new partitions with their parents, and returns the partitions that now have a
- * state.
- */
+/** Creates the state znodes of new partitions with their parents, and returns the partitions that now have a state. It also sets the states in memory, and adopts that of a znode that exists already. */
 export function* createStates(
   control: Control,
   states: ReadonlyMap<Partition, LeaderAndIsr>,

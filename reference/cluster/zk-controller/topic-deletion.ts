@@ -52,11 +52,9 @@ export function* resumeDeletions(control: Control): Steps<void> {
 }
 
 /**
- * Lifts the halt on the deletion of these topics, and continues it. It is called when one of their replicas
- * is online again, or one of their reassignments is over.
+ * Lifts the halt on the deletion of these topics, unless they still have a reassignment, and continues it. It is called when one of their replicas is online again, or one of their reassignments is over.
  *
- * OURS: a topic waits for all its reassignments. Apache Kafka begins the deletion here; a controller that is elected before its end would then
- * find a reassignment of a partition whose state is already deleted.
+ * OURS: a topic waits for all its reassignments. Apache Kafka begins the deletion here; a controller that is elected before its end would then find a reassignment of a partition whose state is already deleted.
  */
 export function* resumeDeletionsOf(control: Control, names: Iterable<string>): Steps<void> {
   const { deletedTopics, haltedDeletions, reassignedPartitions } = control.cluster;
@@ -71,10 +69,7 @@ export function haltDeletions({ cluster }: Control, names: Iterable<string>): vo
   for (const name of names) if (cluster.deletedTopics.has(name)) cluster.haltedDeletions.add(name);
 }
 
-/**
- * Marks replicas of deleted topics as ineligible for deletion, and halts the deletion of these topics. It is
- * called for replicas whose brokers are offline or have returned an error.
- */
+/** Marks replicas of deleted topics as ineligible for deletion, halts the deletion of these topics, and advances the other deletions. It is called for replicas whose brokers are offline or have returned an error. */
 export function* failDeletions(control: Control, replicas: readonly Replica[]): Steps<void> {
   const deleted = replicas.filter(({ partition }) => control.cluster.deletedTopics.has(partition.topic.name));
   if (deleted.length === 0) return;

@@ -25,10 +25,7 @@ export function* listTopics(): Steps<readonly string[]> {
   return isZkFailure(answer) ? [] : answer.children;
 }
 
-/**
- * Reads and watches the znodes of topics, adds them to the controller's state, and returns their partitions.
- * Topics without an id get one.
- */
+/** Reads and watches the znodes of topics, adds them to the controller's state, and returns their partitions. Topics without an id get one, which is written to their znodes. */
 export function* loadTopics(control: Control, names: readonly string[]): Steps<readonly Partition[]> {
   const { cluster, random } = control;
   const answers = yield* askAll(
@@ -53,7 +50,7 @@ export function* loadTopics(control: Control, names: readonly string[]): Steps<r
   return partitions;
 }
 
-/** Writes the topics as the controller knows them. */
+/** Overwrites the znodes of the topics with the ids and assignments that the controller knows, at any version. */
 function* storeTopics(control: Control, names: readonly string[]): Steps<void> {
   const writes = names.map((name) => {
     const topic = control.cluster.topics.get(name)!;
@@ -76,10 +73,7 @@ export function* changeTopics(control: Control): Steps<void> {
   yield* createPartitions(control, yield* loadTopics(control, added));
 }
 
-/**
- * Reads the changed znode of a topic, and creates the partitions that were added. If the topic is being
- * deleted, it reverts the addition.
- */
+/** Reads the changed znode of a topic, and creates the partitions that were added. If the topic is being deleted, it reverts the addition. A topic that is unknown or has no partitions is loaded anew. */
 export function* changeTopic(control: Control, name: string): Steps<void> {
   const { cluster } = control;
   const topic = cluster.topics.get(name);
@@ -119,10 +113,7 @@ export function* listDeletions(): Steps<readonly string[]> {
   return isZkFailure(answer) ? [] : answer.children;
 }
 
-/**
- * Starts to delete the topics in `/admin/delete_topics`. It only removes the mark if a topic is unknown or
- * delete.topic.enable is off.
- */
+/** Starts to delete the topics in `/admin/delete_topics`. If a topic is unknown or delete.topic.enable is off, it removes the mark and deletes nothing. A topic with a reassignment waits for its end. */
 export function* deleteTopics(control: Control): Steps<void> {
   const { cluster, config } = control;
   const names = yield* listDeletions();

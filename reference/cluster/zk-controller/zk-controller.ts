@@ -91,10 +91,7 @@ export class ZkController implements Actor, ZkSessionListener {
     this.#enqueue((control) => electMissingLeaders(control, topic));
   }
 
-  /**
-   * Carries out a request. `reply` is called once: with the result of the steps, or with `refusal` if this broker does not lead the cluster, or
-   * not any more.
-   */
+  /** Queues a request as a job. `reply` is called once: with the first answer of the steps, or with `refusal` if this broker does not lead the cluster, or not any more. */
   submit<Answer>(
     steps: (control: Control, answer: (answer: Answer) => void) => Steps<void>,
     refusal: Answer,
@@ -111,7 +108,7 @@ export class ZkController implements Actor, ZkSessionListener {
     );
   }
 
-  /** Resigns. The session must be closed after it, so that another broker is elected. */
+  /** Resigns for good, and refuses the running and queued jobs. The session must be closed after it, so that another broker is elected. */
   close(): void {
     this.#isClosed = true;
     this.#resignAndDropJobs();
@@ -261,6 +258,7 @@ export class ZkController implements Actor, ZkSessionListener {
     this.#balanceAt = later(this.#now!.monotonicMs, intervalMs);
   }
 
+  /** Ends the term in memory, and stops the senders to the brokers. `/controller` and the queued jobs stay. */
   #resign(): void {
     this.#control?.senders.removeAll(); // CEL-010
     this.#control = undefined;
