@@ -27,7 +27,7 @@ export interface BootstrapRecords {
   readonly records: readonly MetadataRecord[];
 }
 
-/** The records of the file, or the reason why the node must not start. */
+/** The records of the file, or the reason why the node must not start. A missing file has no records. */
 export function readBootstrapFile(
   disk: Disk,
   directory: string,

@@ -14,6 +14,7 @@ export class CommitWaits {
   /** In the order of their deadlines. */
   #waits: readonly Wait[] = [];
 
+  /** Adds a wait, whose deadline must not be earlier than those of the pending ones. */
   add(wait: Wait): void {
     this.#waits = [...this.#waits, wait];
   }

@@ -25,7 +25,7 @@ export type ControlRecord = {
 
 const isKnown = (type: ControlType | undefined): type is Known => type !== undefined && type in messages;
 
-/** Decodes the records of a control batch that change the quorum, and leaves out the others. */
+/** Decodes the records of a control batch that change the quorum, and leaves out the others. Throws a `MetadataFault` for a malformed record or an unknown version. */
 export function readControlRecords(
   records: readonly { readonly key: Uint8Array | null; readonly value: Uint8Array | null }[],
 ): ControlRecord[] {

@@ -102,10 +102,7 @@ export class Election {
     return refused;
   }
 
-  /**
-   * Moves to the epoch of a message if it is higher, and follows the leader that it names if the address is
-   * known. It ignores an older epoch, and a second leader of the current one.
-   */
+  /** Moves to the epoch of a message if it is higher, and follows the leader that it names if the address is known. It ignores an older epoch, the largest possible epoch, and a second leader of the current one. */
   learn(epoch: QuorumEpoch, leader: KnownLeader | undefined, now: Now): void {
     const { self } = this.#parts;
     if (epoch < this.epoch || epoch >= LAST_EPOCH) return;
@@ -119,7 +116,7 @@ export class Election {
     } else if (isNew) this.#become('higher epoch', { epoch, leader: leader && { id: leader.id } }, now);
   }
 
-  /** Grants or rejects a vote. A granted vote is durable when this returns. */
+  /** Returns whether a vote or pre-vote is granted. A higher epoch of the request is adopted in either case, which ends the current role. A granted vote is durable when this returns; a pre-vote is not stored. */
   vote(request: VoteRequest, now: Now): boolean {
     if (request.epoch < this.epoch || request.epoch >= LAST_EPOCH) return false;
     this.learn(request.epoch, undefined, now); // QUO-067
@@ -140,10 +137,7 @@ export class Election {
     this.#countVotes(now);
   }
 
-  /**
-   * Sets a follower's timeout after its leader has resigned. It is the shorter, the earlier this node's
-   * `position` is among the preferred successors.
-   */
+  /** Sets a follower's timeout after its leader has resigned. It is the shorter, the earlier this node's `position` is among the preferred successors. The follower grants pre-votes from then on. In other roles nothing happens. */
   leaderLeaves(position: number, successors: number, now: Now): void {
     if (this.#role.name !== 'Follower') return;
     const { backoffMs } = this.#parts.timeouts;
@@ -159,10 +153,7 @@ export class Election {
     if (this.#role.name !== 'Observer') this.#role.deadline = this.#fetchDeadline(now);
   }
 
-  /**
-   * Shortens a follower's timeout, and lets it grant pre-votes, because the leader's address refuses
-   * connections and so its process has ended. A majority that sees the same may elect a new leader early.
-   */
+  /** Shortens a follower's timeout, and lets it grant pre-votes, because the leader's address refuses connections and so its process has ended. A majority that sees the same may elect a new leader early. Nothing happens unless this node is a follower that has heard from its leader. */
   leaderIsGone(now: Now): void {
     if (this.#role.name !== 'Follower' || !this.#role.hearsLeader) return;
     this.#role.hearsLeader = false;
@@ -170,7 +161,7 @@ export class Election {
     this.#role.deadline = monotonicMs(Math.min(soon, this.#role.deadline ?? soon));
   }
 
-  /** This node gives up its leadership. */
+  /** Gives up the leadership. Throws unless this node leads. */
   resign(now: Now): void {
     assert(this.#role.name === 'Leader', 'only a leader resigns');
     this.#become('resignation', this.#role.electionState, now);
@@ -195,7 +186,7 @@ export class Election {
     this.turn(now);
   }
 
-  /** Ends a role whose timeout has expired. */
+  /** Applies a change of the voters to this node's role, and ends a role whose timeout has expired. */
   turn(now: Now): void {
     this.votersChanged(now);
     const { name, electionState, deadline } = this.#role;
@@ -213,10 +204,7 @@ export class Election {
     else this.#become(event, electionState, now);
   }
 
-  /**
-   * Counts the votes. With a majority a Prospective becomes Candidate in the next epoch, and a Candidate
-   * becomes Leader. A Prospective gives up once no majority is possible.
-   */
+  /** Counts the votes. With a majority a Prospective becomes Candidate in the next epoch, and a Candidate becomes Leader. A Prospective gives up once no majority is possible. If pre-votes are disabled, it becomes Candidate at once. */
   #countVotes(now: Now): void {
     const { name, electionState } = this.#role;
     const { voters, self } = this.#parts;
@@ -233,10 +221,7 @@ export class Election {
     } else if (name === 'Prospective' && !canReachMajority) this.#losePreVote('no majority', now);
   }
 
-  /**
-   * Enters the role that the table gives for the event. It first stores a changed election state, and then
-   * resets timeout and votes, and notifies the node.
-   */
+  /** Enters the role that the table gives for the event. It first stores a changed election state, and then resets timeout and votes, and notifies the node. A Prospective or Candidate counts its own vote at once, which may change the role again. Throws if the table lacks the event. */
   #become(event: QuorumEvent, electionState: ElectionState, now: Now): void {
     const before = this.#role;
     const name = roleRules[before.name].after[event];

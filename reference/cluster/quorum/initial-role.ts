@@ -67,7 +67,7 @@ export function refusalOf(
   }; // REG-012
 }
 
-/** The reason not to start as the only voter on the directory of another quorum. */
+/** The reason not to start as the only voter: the directory belongs to another quorum, its log lacks the voters, or its voter has another directory id. */
 export function refusalAlone(
   state: QuorumState | undefined,
   { voters, kraftVersion }: VoterHistory,

@@ -157,10 +157,7 @@ export class LogFetcher {
     this.#channel.send('Fetch', fetchVersion, body, (reply, now) => this.#handleReply(reply, role, now));
   }
 
-  /**
-   * Handles the outcome of a Fetch: learns the leader that it names, applies a successful response of that
-   * leader, and backs off after a failure.
-   */
+  /** Handles the outcome of a Fetch: learns the leader that it names, applies a successful response of that leader, and backs off after a failure. It also reports a response from another cluster, and a leader that has refused or closed the connection. */
   #handleReply(reply: Reply | Disconnected, role: Role, now: Now): void {
     this.#isWaiting = false;
     if (!isDisconnected(reply) && reply.errorCode === errorCodes.INCONSISTENT_CLUSTER_ID)
@@ -193,10 +190,7 @@ export class LogFetcher {
     this.#askAt = later(now.monotonicMs, Math.max(1, this.#parts.timeouts.retryMs));
   }
 
-  /**
-   * Applies a successful response of the leader: truncates a diverging log, starts to load a snapshot, or
-   * appends the records and reports the high watermark.
-   */
+  /** Applies a successful response of the leader: truncates a diverging log, starts to load a snapshot, or appends the records and reports the high watermark. Each response restarts the fetch timeout. */
   #applyResponse(partition: PartitionReply, now: Now): void {
     const { election, log, changed, copied, needsSnapshot } = this.#parts;
     const { divergingEpoch, snapshotId, records } = partition;

@@ -97,7 +97,7 @@ export class MetadataLog {
     return this.#log.sizeBytes();
   }
 
-  /** Visits every batch of the log, or those between two offsets. */
+  /** Visits the batches from `from` up to `until`. Throws if a batch is damaged, or if `from` is below the log start offset, as its default of 0 may be. */
   replay(visit: (batch: LoggedBatch) => void, from = offset(0), until = this.#log.logEndOffset): void {
     assert(from >= this.logStartOffset, 'what came before the log is in a snapshot');
     this.#scan(from, until, (bytes, position, size) => visit(this.#batchAt(bytes, position, size)));
@@ -185,7 +185,7 @@ export class MetadataLog {
     return { ...this.#append(drafts, true, epoch, now), records: [], control };
   }
 
-  /** The bytes for a Fetch from `from`; `undefined` at the end of the log. */
+  /** The file region for a Fetch from `from`, which the caller must release; `undefined` at the end of the log. It includes uncommitted records, and the whole first batch even beyond `maxBytes`. */
   regionFrom(from: Offset, maxBytes: number): FileRegion | undefined {
     const upperBoundOffset = this.#log.logEndOffset;
     const read = this.#log.read(from, { maxBytes, minOneBatch: true, upperBoundOffset });
@@ -193,7 +193,7 @@ export class MetadataLog {
     return read.region;
   }
 
-  /** The largest epoch of this log that is not above `epoch`, and its end. */
+  /** The largest epoch of this log that is not above `epoch`, and its end. For an epoch below all known ones, it returns that epoch and the start of the first known one. */
   endOfEpoch(epoch: number): EpochEnd {
     const { leaderEpoch: known, endOffset } = this.#log.endOffsetForEpoch(toLeaderEpoch(epoch));
     return known >= 0 ? { epoch: known, endOffset } : { epoch: this.lastEpoch, endOffset: this.logEndOffset };
@@ -225,7 +225,7 @@ export class MetadataLog {
     this.#start = snapshot;
   }
 
-  /** Deletes all records, and continues the log at the end of a snapshot. */
+  /** Deletes all records, and continues the log at the end of a snapshot. The high watermark moves there too. */
   restartAfter(snapshot: SnapshotId, now: Now): void {
     const refused = this.#log.restartAt(snapshot.endOffset, now);
     if (refused !== undefined) throw this.#diskFaultOf(refused);
@@ -242,10 +242,7 @@ export class MetadataLog {
     if (typeof deleted !== 'number') throw this.#diskFaultOf(deleted);
   }
 
-  /**
-   * Appends whole batches of the leader and flushes them. False if a batch is invalid or out of order; the valid ones before it are
-   * kept.
-   */
+  /** Appends whole batches of the leader and flushes them. Returns false if there are bytes but no whole batch, or if a batch is invalid or out of order; the valid ones before it are kept. */
   appendFetched(bytes: Uint8Array, now: Now): boolean {
     let position = 0;
     let isValid = true;

@@ -11,10 +11,7 @@ import type { Refusal } from './quorum-state.ts';
 import { Snapshots } from './snapshots.ts';
 import type { SnapshotPlace } from './write-snapshot.ts';
 
-/**
- * Opens the snapshots of a metadata log. If the latest one is ahead of the log, the log is emptied and
- * restarts at its end.
- */
+/** Opens the snapshots of a metadata log. If the latest one is ahead of the log, the log is emptied and restarts at its end. It removes unusable snapshot files, and refuses a log whose beginning is in no snapshot. */
 export function openSnapshots(log: MetadataLog, place: SnapshotPlace, now: Now): Snapshots | Refusal {
   const snapshots = Snapshots.open(place, log.logStartOffset);
   if ('refused' in snapshots) return snapshots;

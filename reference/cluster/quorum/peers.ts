@@ -54,7 +54,7 @@ export class Peers {
     });
   }
 
-  /** Discards the responses to earlier requests. */
+  /** Closes the connections with pending requests, which discards their responses, and clears `gone`. */
   forget(): void {
     this.gone.clear();
     for (const channel of this.#channels.values()) if (channel.waiting > 0) channel.close();

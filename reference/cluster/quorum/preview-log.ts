@@ -50,10 +50,7 @@ const DAMAGE = [DiskFault, MetadataFault, DecompressionFailed, InvariantBroken];
 /** The path of the metadata log in a log directory. */
 export const metadataLogIn = (directory: string): string => `${directory}/${CLUSTER_METADATA_TOPIC}-0`;
 
-/**
- * Reads topics, access rules and voters from the metadata log in a log directory, without changing a file.
- * The result is empty if there is no log.
- */
+/** Reads topics, access rules and voters from the metadata log in a log directory, without changing a file. The result is empty if there is no log. Damage is not reported: the result has the records that could be read. */
 export function previewLog(ports: Ports, directory: string): LogPreview {
   const loader = new MetadataLoader();
   let voters: VoterSet | undefined;

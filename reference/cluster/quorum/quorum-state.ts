@@ -33,7 +33,7 @@ export const LAST_EPOCH = 2 ** 31 - 1;
 
 export const FILE_NAME = 'quorum-state';
 
-/** Reads the file of a metadata log's directory; `undefined` when there is none. */
+/** Reads the file of a metadata log's directory; `undefined` when there is none. An invalid file is refused. */
 export function readQuorumState(disk: Disk, directory: string): QuorumState | undefined | Refusal {
   const path = `${directory}/${FILE_NAME}`;
   const text = readText(disk, path);

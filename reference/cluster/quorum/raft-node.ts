@@ -237,7 +237,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     else if (role.name === 'Resigned') this.#messages.resigned(role, []);
   }
 
-  /** Appends records as leader in the current epoch, without a flush. */
+  /** Appends records as leader in the current epoch, without a flush. Throws unless `isLeaderAnnounced`. */
   append(records: readonly MetadataRecord[], now: Now): LoggedBatch {
     assert(this.#isLeaderAnnounced, 'only the leader appends');
     const batch = this.log.append(records, this.epoch, now);
@@ -261,7 +261,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     return this.#options.timeouts.requestMs;
   }
 
-  /** Appends another set of voters. It is in force at once; `done` tells whether it was committed. */
+  /** Appends and flushes another set of voters, which is in force at once. `done` tells whether it was committed, and may be called before this returns. Throws unless this node leads. */
   changeVoters(voters: VoterSet, done: (outcome: CommitOutcome) => void, now: Now): void {
     assert(this.isLeader, 'only the leader changes the voters');
     this.#appendControl([{ type: 'KRAFT_VOTERS', value: voters.toRecord() }], now);
@@ -294,6 +294,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     return completeVoters(this.voters, new Map([...introduced, [self.id, { ...self, endpoints }]]));
   }
 
+  /** Gives up the leadership. It does nothing if this node does not lead. */
   resign(now: Now): void {
     if (this.isLeader) this.election.resign(now);
   }
@@ -387,7 +388,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     if (role.name === 'Leader') this.#lead(role, now);
   }
 
-  /** Continues the log after the snapshot that the leader has sent. If the transfer has failed, fetching starts again. */
+  /** Discards the whole log, continues it after the snapshot that the leader has sent, and applies the snapshot's voters and records. Fetching starts again, also if the transfer has failed and there is no snapshot. */
   #installSnapshot(snapshot: StoredSnapshot | undefined, now: Now): void {
     this.#fetcher.restart(now);
     if (snapshot === undefined) return;
@@ -451,10 +452,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     if (wasElected) this.#listener?.resigned(now);
   }
 
-  /**
-   * Advances the committed offset to the high watermark, as far as this log reaches, and delivers the newly
-   * committed batches to the listener.
-   */
+  /** Advances the committed offset to the high watermark, as far as this log reaches, and delivers the newly committed batches to the listener. A leader may then announce its leadership, or resign if its own removal is committed. */
   #commit(highWatermark: Offset | undefined, now: Now): void {
     if (highWatermark === undefined) return;
     const until = offset(Math.min(highWatermark, this.log.logEndOffset));

@@ -35,7 +35,10 @@ export interface SnapshotBatch {
   readonly control: readonly ControlRecord[];
 }
 
-/** Validates the bytes of a file, and returns the snapshot or an error message. @requirement BAT-013 */
+/**
+ * Validates the bytes of a file, and returns the snapshot or an error message. A malformed control record in the first batch throws a `MetadataFault`.
+ * @requirement BAT-013
+ */
 export function readSnapshot(
   bytes: Uint8Array,
   id: SnapshotId,

@@ -64,7 +64,7 @@ export class RoleMessages {
     for (const voter of this.#otherVoters) endEpoch(this.#parts.requests, voter, role, successors);
   }
 
-  /** A follower tells its leader once per epoch where it listens. */
+  /** Tells the leader where this node listens, once each time that the node becomes a follower. In other roles it does nothing. */
   introduce(role: Role): void {
     const { leader } = role.electionState;
     if (role.name !== 'Follower' || leader === undefined || this.#introducedAs === role) return;

@@ -46,7 +46,7 @@ function learnFrom(parts: RoleRequestParts, { topics, nodeEndpoints }: LeaderAns
   parts.election().learn(quorumEpoch(leaderEpoch), id < 0 ? undefined : { id, address }, now);
 }
 
-/** Asks a voter for its vote or pre-vote, and records the response if this node still has the role. */
+/** Asks a voter for its vote or pre-vote, and records the response if this node still has the role. A leader or higher epoch in the response is applied first, and may end the role. */
 export function askForVote(
   parts: RoleRequestParts,
   voter: Voter,
@@ -81,7 +81,7 @@ export function askForVote(
   });
 }
 
-/** Tells a voter that this node leads. */
+/** Tells a voter that this node leads. It calls `done` for any response, and then applies the leader and epoch that the response names. */
 export function beginEpoch(
   parts: RoleRequestParts,
   voter: Voter,

@@ -91,6 +91,7 @@ export class SnapshotGenerator implements Actor {
     for (const record of records) if (record.type !== 'LEADER_CHANGE') this.#control.set(record.type, record);
   }
 
+  /** Restarts the counts of bytes and time, and cancels a snapshot that is due. */
   #resetCounts(now: Now): void {
     this.#isDue = false;
     this.#bytesSince = 0;

@@ -93,7 +93,7 @@ export class Snapshots {
     return this.ids.at(-1);
   }
 
-  /** Reads the newest snapshot, which may be the file with the initial voters of a formatted directory. */
+  /** Reads the newest snapshot, which may be the file with the initial voters of a formatted directory. Throws a `MetadataFault` if it is damaged, without trying an older one. */
   load(): StoredSnapshot | undefined {
     const id = this.#ids.at(-1);
     return id === undefined ? undefined : this.open(id);
@@ -121,7 +121,7 @@ export class Snapshots {
     return endOffset > 0 && endOffset <= this.#knownLogEnd && hasBefore;
   }
 
-  /** When the last record of a snapshot was appended to the log. */
+  /** When the last record of a snapshot was appended to the log. The first call reads the whole file, and throws if it is damaged. */
   timestampOf(id: SnapshotId): number {
     const name = snapshotName(id);
     const known = this.#timestamps.get(name) ?? this.open(id).lastTimestampMs;

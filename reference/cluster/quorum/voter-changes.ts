@@ -66,7 +66,7 @@ function refusalOf({ node, clusterId }: VoterChangeParts, asked: string | null):
   return undefined;
 }
 
-/** Appends the set and answers when it is committed. */
+/** Appends the set of voters, and answers when it is committed, the leader resigns, or the wait times out. */
 function change(
   node: RaftNode,
   voters: VoterSet,
@@ -172,10 +172,7 @@ export const removeVoterHandler =
     else change(node, node.voters.without(key), (outcome) => respond.answer(outcome), now);
   };
 
-/**
- * Creates the handler of UpdateRaftVoter, which writes a voter's new address to the log. With static voters
- * the leader only remembers it.
- */
+/** Creates the handler of UpdateRaftVoter, which writes a voter's new address to the log. With static voters the leader only remembers it. The response does not wait for the commit. */
 export const updateVoterHandler =
   (parts: VoterChangeParts): ApiHandler<'UpdateRaftVoter'> =>
   ({ body }, respond, now) => {

@@ -41,7 +41,7 @@ export class VoterHistory {
     return this.#versions.at(-1)!.value;
   }
 
-  /** Reads the voters from a snapshot and from the log after it. */
+  /** Records the voters and kraft.version of a snapshot that ends at `endOffset`, and then those of the whole log. */
   read(log: MetadataLog, endOffset: number, control: readonly ControlRecord[]): void {
     this.appended(endOffset - control.length, control);
     log.replayControl((batch) => this.appended(batch.baseOffset, batch.control), log.logStartOffset);

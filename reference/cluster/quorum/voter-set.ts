@@ -110,6 +110,7 @@ export class VoterSet {
     return new VoterSet([...this.voters.filter(({ id }) => id !== voter.id), voter]);
   }
 
+  /** Returns a set without the voter that has this id, whatever its directory id is. */
   without({ id }: ReplicaKey): VoterSet {
     return new VoterSet(this.voters.filter((voter) => voter.id !== id));
   }

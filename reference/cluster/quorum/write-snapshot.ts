@@ -99,7 +99,7 @@ export class SnapshotFileWriter {
     this.publish();
   }
 
-  /** Makes the file durable and gives it the name of the snapshot. */
+  /** Makes the file durable, closes it, and gives it the name of the snapshot. */
   publish(): void {
     const { disk, directory } = this.#place;
     this.#file.sync(); // SNP-003
