@@ -131,6 +131,14 @@ test('joins the cuts of one node, and names a leader that stays after a restart'
   ]);
 });
 
+test('a start names the settings that it changes, without secrets', async () => {
+  const script = new Script();
+  script.leads(1, 't');
+  await script.call('node.start', { node: 1, config: { 'log.dirs': 'data', 'ssl.key.password': 'hidden' } });
+  script.leads(1, 't');
+  expect(script.account()).toContain('node 1  is started with log.dirs=data, ssl.key.password');
+});
+
 test('a stale read on which a check fails is a contradiction, although the replica catches up', () => {
   const script = new Script();
   script.acknowledges(1, 't', 0, 'a');

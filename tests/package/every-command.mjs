@@ -40,6 +40,7 @@ async function leadsToCode() {
   const file = 'node_modules/kafka-tck/reference/partitions/leader-and-isr/control-fence.ts';
   for (const line of ['explain CTL-010', 'explain fencing', 'repro leader-and-isr/stale-epochs --no-frames'])
     if (!(await run(line)).includes(file)) throw new Error(`ktck ${line} does not name ${file}`);
+  await run('explain FAULT-9');
 }
 
 async function withReference() {

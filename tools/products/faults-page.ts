@@ -102,7 +102,7 @@ ktck repro FAULT-9     # downloads and starts the release; needs JDK 17 and Mave
 Add \`apache-kafka@3.9.2\` to try another release. In a clone, \`ktck\` is \`npm run ktck --\`. In \`ktck run\`, a [known bug](../verdicts.md#known-bugs-of-apache-kafka) does not count for the exit code.
 
 ## Entries
-The steps say what the case does, and name the tool of Kafka that does the same; the case sends the requests itself. The rates were measured on two busy cores.
+The steps name Kafka's own tools. The results come from the cases, which send such requests themselves. The rates were measured on two busy cores.
 Promises are restated from Kafka's manual, and from the settings and Javadoc of 4.3.1.
 
 ${entries.join('\n\n')}

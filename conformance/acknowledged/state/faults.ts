@@ -207,12 +207,12 @@ function boundaryWords({
 /** Returns the text and caption for a fault or repair other than that of a link. */
 function wordsOf(call: ControlCall): Words {
   const { operation, args, lost } = call;
-  const { how, powerLoss, isCut, isDown, path, kind } = args;
+  const { how, powerLoss, isCut, isDown, path, kind, config } = args;
   if (kind) return boundaryWords(call);
   if (powerLoss) return [powerLossText(lost), 'power loss'];
   const words: Partial<Record<ControlCall['operation'], Words>> = {
     'node.stop': how === 'kill' ? ['is killed', 'killed'] : ['is stopped cleanly', 'stopped'],
-    'node.start': ['is started', 'started'],
+    'node.start': [startText(config), 'started'],
     'node.pause': ['is paused', 'paused'],
     'node.resume': ['is resumed', 'resumed'],
     'node.wipe': ['is wiped: its disk is empty', 'wiped'],
@@ -227,4 +227,12 @@ function wordsOf(call: ControlCall): Words {
     'remote.set': isDown ? ['is taken down', 'down'] : ['is back', 'back'],
   };
   return words[operation]!;
+}
+
+/** Describes a start with the settings that it changes. A setting that may hold a secret has no value. */
+function startText(config: ControlCall['args']['config'] = {}): string {
+  const settings = Object.entries(config).map(([name, value]) =>
+    /password|secret|jaas|key/i.test(name) ? name : `${name}=${value}`,
+  );
+  return settings.length === 0 ? 'is started' : `is started with ${settings.join(', ')}`;
 }

@@ -41,6 +41,7 @@ export class PartitionScope extends Scope {
   >();
   /** The leader, epoch and ISR that each node has named last. */
   readonly #views = new Map<number, string>();
+  #eligibleIds = '';
   #newest: { readonly view: string; readonly epoch: number; readonly event: TimelineEvent } | undefined;
   #latest: { readonly offset: number; readonly event: TimelineEvent } | undefined;
 
@@ -65,11 +66,26 @@ export class PartitionScope extends Scope {
     this.#latest = undefined;
   }
 
+  /** Adds an event when a node names other eligible leader replicas than before. */
+  #noteEligible(reading: Reading, replicas: readonly number[]): void {
+    const ids = replicas.toSorted((a, b) => a - b).join(', ');
+    if (ids === this.#eligibleIds) return;
+    this.#eligibleIds = ids;
+    this.add(reading, {
+      kind: 'state',
+      text: `names the eligible leader replicas [${ids}]`,
+      caption: 'eligible',
+    });
+  }
+
   /**
    * Records the replicas, leader and ISR that a node has described. A change becomes an event, and a second
    * leader in one epoch a contradiction.
    */
-  described(reading: Reading, { leaderId, leaderEpoch, isrNodes, replicaNodes }: Tree): void {
+  described(reading: Reading, partition: Tree): void {
+    const { leaderId, leaderEpoch, isrNodes, replicaNodes, eligibleLeaderReplicas } = partition;
+    if (eligibleLeaderReplicas) this.#noteEligible(reading, eligibleLeaderReplicas as number[]);
+
     this.replicas = replicaNodes as number[];
     this.fewestReplicas = Math.min(this.fewestReplicas ?? Infinity, this.replicas.length);
     if (reading.lastFaultMs !== undefined && (isrNodes as number[]).length >= this.replicas.length)

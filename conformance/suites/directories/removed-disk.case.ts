@@ -29,6 +29,9 @@ export default defineCase({
     await cluster.failDirectory(broker, failing);
     await untilOffline(context, broker, alone.topic);
     await untilPartition(client, topic, ({ leader }) => leader === -1);
+    // The timeline of a failure then shows which replicas were eligible.
+    if (client.versions('DescribeTopicPartitions'))
+      await client.call('DescribeTopicPartitions', 0, { topics: [{ name: topic }], cursor: null });
 
     await cluster.stop(broker, 'clean');
     await cluster.start(broker, { 'log.dirs': 'data' });
