@@ -1,8 +1,8 @@
 /**
  * Several soaks on one cluster, each with a topic of its own, and an examination of all directories at the end.
  *
- * Shape   leader moves and kills are spread over the rounds; the seed chooses more faults. Round N has the seed of the first plus N − 1. The
- *         first round with a problem is the last one.
+ * Shape   leader moves and kills are spread over the soaks; the seed chooses more faults. Soak N has the seed of the first plus N − 1. The
+ *         first soak with a problem is the last one.
  */
 import { CaseEnded } from '../../driver/endings.ts';
 import { makeCluster } from '../../driver/subject/node-control.ts';
@@ -14,13 +14,13 @@ import { type Examination, examineStopped } from './stopped-cluster.ts';
 
 export interface RepeatedSoaksOptions extends StartOptions {
   readonly rounds: number;
-  /** The least number of acknowledged records in all rounds. */
+  /** The least number of acknowledged records in all soaks. */
   readonly records: number;
-  /** The numbers in all rounds. */
+  /** The numbers in all soaks. */
   readonly moves: number;
   readonly kills: number;
   readonly seed: number;
-  /** See `LoadOptions`. Each round has the next entry, and after the last one the first again. */
+  /** See `LoadOptions`. Each soak has the next entry, and after the last one the first again. */
   readonly controllers: readonly (readonly number[])[];
 }
 
@@ -31,7 +31,7 @@ export interface RepeatedSoaksResult {
   readonly kills: number;
   readonly killedControllers: number;
   readonly createdTopics: number;
-  /** Absent if a round failed. */
+  /** Absent if a soak failed. */
   readonly examination?: Examination;
   readonly problems: readonly string[];
   /** Why there is no verdict, if there is none. */
@@ -43,20 +43,20 @@ export async function repeatSoak(
   options: RepeatedSoaksOptions,
 ): Promise<RepeatedSoaksResult> {
   const { rounds, records, moves, kills, seed, controllers, progress } = options;
-  const shareOf = (total: number, round: number): number =>
-    Math.floor((round * total) / rounds) - Math.floor(((round - 1) * total) / rounds);
+  const shareOf = (total: number, soak: number): number =>
+    Math.floor((soak * total) / rounds) - Math.floor(((soak - 1) * total) / rounds);
   const session = await startForSoak(subject, options);
   const results = new Map<string, SoakResult>();
-  for (let round = 1; round <= rounds; round++) {
-    const topic = `round-${round}`;
+  for (let soak = 1; soak <= rounds; soak++) {
+    const topic = `round-${soak}`;
     const result = await soakCluster(session, {
       topic,
-      seed: seed + round - 1,
+      seed: seed + soak - 1,
       hasOnlyRecords: true,
-      controllers: controllers[(round - 1) % controllers.length]!,
-      moves: shareOf(moves, round),
-      kills: shareOf(kills, round),
-      killsBefore: Math.floor(((round - 1) * kills) / rounds),
+      controllers: controllers[(soak - 1) % controllers.length]!,
+      moves: shareOf(moves, soak),
+      kills: shareOf(kills, soak),
+      killsBefore: Math.floor(((soak - 1) * kills) / rounds),
       records: Math.ceil(records / rounds),
       progress: (line) => progress(`${topic}  ${line}`),
     });
