@@ -118,7 +118,7 @@ export class CommandedNode implements OwnNode {
     );
   }
 
-  /** Kills a stopped node that something else has started again. */
+  /** Runs the kill command although the node counts as stopped, because something else has started it again. */
   async killAgain(): Promise<void> {
     this.#isRunning = true;
     await this.stop('kill');

@@ -58,7 +58,7 @@ export class RecordBytes {
     return [{ ...wrongLog, ...change, rule: 'BAT-001.2', field: 'records', isText: true, partition }];
   }
 
-  /** Compares a fetched batch with the one acknowledged at its offset, and adds the differences to `contradictions`. Returns the conversions to text. A batch that differs is compared only once. */
+  /** Adds to `contradictions` how a fetched batch differs from the one acknowledged at its offset, once for each batch. Returns the keys and values that the broker has changed by storing them as text. It ignores markers, other sent batches, and damage after a fault. */
   #compare(partition: string, batch: Buffer, isSteady: boolean): Change[] {
     const place = `${partition} ${batch.readBigInt64BE(0)}`;
     const sent = this.#batches.get(place);

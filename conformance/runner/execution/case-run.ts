@@ -265,10 +265,7 @@ export class CaseRun {
 export const topicStemOf = ({ id }: CaseDefinition, axis: AxisValues): string =>
   `${digest(id + JSON.stringify(axis)).slice(0, 6)}-${id.split('/').at(-1)!.slice(0, 120)}`;
 
-/**
- * Returns a generator of the case's topic names, and the set of those that it has given out. They have the
- * run's prefix, stay below Kafka's limit of 249 characters and avoid `.` and `_`, which collide.
- */
+/** Returns a function that maps a suffix to the case's topic name, and the set of the names so far. A name has the run's prefix, unless an existing topic of the user replaces it; the set omits that one. */
 function topicNames({ definition, axis, prefix, session }: Execution): {
   next: (suffix?: string) => string;
   given: Set<string>;

@@ -93,10 +93,7 @@ export function timedOutWrites({ workload, brokers }: Scene): Moments {
   };
 }
 
-/**
- * Checks that leaders refuse a batch above a lowered max.message.bytes. A setting that one leader applies
- * holds at each later one, also if it was away during the change.
- */
+/** Once one leader has refused a batch above the already lowered max.message.bytes, checks that every leader does, also one that was away during the change. */
 export function sizeLimit(scene: Scene): Moments {
   const { workload, brokers } = scene;
   let isApplied = false;
