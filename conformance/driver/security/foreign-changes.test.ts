@@ -32,3 +32,8 @@ test.each([
   expect(foreignChangeIn(api, harmless, own)).toBeUndefined();
   expect(foreignChangeIn(api, harmful, own)).toBeDefined();
 });
+
+test.each(['orders', 'bestellungen-ü', 'team/orders'])('the group %s is not deleted', (id) => {
+  expect(foreignChangeIn('DeleteGroups', { groupsNames: [id] }, own)).toBe(`the group ${id}`);
+  expect(foreignChangeIn('DeleteGroups', { groupsNames: [`ktck-${id}`] }, own)).toBeUndefined();
+});

@@ -1,7 +1,7 @@
 /**
  * Finds in a request a change to something that the run has not created. Such a request is not sent to a cluster that ktck has not started.
  *
- * Shape   pure functions. A name that no topic can have belongs to nobody. An API that is neither listed as
+ * Shape   pure functions. A topic name that is invalid belongs to nobody. An API that is neither listed as
  *         harmless nor examined here counts as a foreign change.
  */
 import type { ApiName } from '../../../spec/protocol/api-keys.ts';
@@ -84,7 +84,8 @@ export function foreignChangeIn(api: string, body: Tree, own: Ownership): string
   if (harmlessApis.has(api) || body.validateOnly === true) return undefined;
 
   const firstForeign = (kind: string, names: readonly (Value | undefined)[]): string | undefined => {
-    const found = names.map(textIn).find((name) => canBeTopic(name) && !own.isOwnName(name));
+    const canExist = (name: string): boolean => (kind === 'group' ? name !== '' : canBeTopic(name));
+    const found = names.map(textIn).find((name) => canExist(name) && !own.isOwnName(name));
     return found && `the ${kind} ${found}`;
   };
   const isOwn = (name: Value | undefined): boolean =>
