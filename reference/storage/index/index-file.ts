@@ -60,11 +60,15 @@ export class IndexFile {
     const isMissing = this.#writtenCount === 0 && !this.#disk.exists(this.#path);
     if (count === this.#writtenCount && !this.#hasInvalidTail && !isMissing) return;
     const file = this.#disk.open(this.#path, 'create');
-    if (this.#hasInvalidTail) file.truncate(this.#writtenCount * this.entryBytes);
-    if (count > this.#writtenCount) {
-      file.write(this.#writtenCount * this.entryBytes, [encode(this.#writtenCount)]);
+    try {
+      if (this.#hasInvalidTail) file.truncate(this.#writtenCount * this.entryBytes);
+      if (count > this.#writtenCount) {
+        file.write(this.#writtenCount * this.entryBytes, [encode(this.#writtenCount)]);
+      }
+    } finally {
+      file.close();
     }
-    file.close();
+
     this.#writtenCount = count;
     this.#hasInvalidTail = false;
     this.#unsynced = true;
@@ -73,8 +77,11 @@ export class IndexFile {
   sync(): void {
     if (!this.#unsynced) return;
     const file = this.#disk.open(this.#path, 'write');
-    file.sync();
-    file.close();
+    try {
+      file.sync();
+    } finally {
+      file.close();
+    }
     this.#unsynced = false;
   }
 
