@@ -1,4 +1,5 @@
-"""Connects kafka-python with ktck. Each line of standard input is one operation; no operation waits for a broker.
+"""Connects kafka-python with ktck. Each line of standard input is one operation; no operation waits for a
+broker.
 
     pip install 'kafka-python[snappy,lz4,zstd]'
 """

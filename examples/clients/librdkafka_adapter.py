@@ -1,4 +1,5 @@
-"""Connects librdkafka with ktck. Each line of standard input is one operation; no operation waits for a broker.
+"""Connects librdkafka with ktck. Each line of standard input is one operation; no operation waits for a
+broker.
 
     pip install confluent-kafka
 """

@@ -1,4 +1,5 @@
-"""The applications with the Python clients: applications.py CLIENT FEATURE SERVER TOPIC. ../applications.ts says what each one does."""
+"""The applications with the Python clients: applications.py CLIENT FEATURE SERVER TOPIC. ../applications.ts
+says what each one does."""
 import asyncio
 import importlib
 import itertools

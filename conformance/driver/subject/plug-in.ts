@@ -29,7 +29,10 @@ export interface PlugIn extends Adapter<Subject | LibrarySubject> {
  *
  * @example
  * ```ts
- * export default defineAdapter({ scheme: 'mine', open: async (address, options) => new MySubject(address, options) });
+ * export default defineAdapter({
+ *   scheme: 'mine',
+ *   open: async (address, options) => new MySubject(address, options),
+ * });
  * ```
  */
 export const defineAdapter = (adapter: Adapter): PlugIn => ({ adapterVersion, ...adapter });

@@ -66,7 +66,10 @@ export function recordArbitrary(): fc.Arbitrary<GeneratedRecord> {
  * @example
  * ```ts
  * import { batchArbitrary } from 'kafka-tck/properties';
- * fc.assert(fc.property(batchArbitrary(), ({ bytes, records }) => myCodec.readBatch(bytes).length === records.length));
+ * fc.assert(
+ *   fc.property(batchArbitrary(), ({ bytes, records }) =>
+ *     myCodec.readBatch(bytes).length === records.length),
+ * );
  * ```
  */
 export function batchArbitrary(

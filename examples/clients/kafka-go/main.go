@@ -81,7 +81,7 @@ func consume(args arguments) {
 		Dialer:                 &dialer,
 		Topic:                  args.Topic,
 		GroupID:                args.Group,
-		MaxWait:                1500 * ms, // This is also the timeout of a Fetch. The broker is asked to wait 1 s less.
+		MaxWait:                1500 * ms, // Also the timeout of a Fetch; the broker waits 1 s less.
 		CommitInterval:         200 * ms,
 		HeartbeatInterval:      300 * ms,
 		SessionTimeout:         args.SessionTimeoutMs * ms,

@@ -110,9 +110,10 @@ function endPreviousIncarnation(
   const mayBeEligible =
     view.keepsEligibleLeaders ||
     [...view.partitionsOf(brokerId)].some(({ partition }) => partition.eligibleLeaders?.includes(brokerId));
+  // ELE-015: after a crash, the registration record that follows marks the broker as fenced.
   return isClean || !mayBeEligible
     ? fenceRecords(view, brokerId)
-    : withoutBroker(view, brokerId, { hasCrashed: true }); // ELE-015: the registration record that follows marks the broker as fenced.
+    : withoutBroker(view, brokerId, { hasCrashed: true });
 }
 
 /**

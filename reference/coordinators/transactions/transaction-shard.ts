@@ -111,7 +111,7 @@ export class TransactionShard implements CoordinatorState {
   /** The coordinator before has decided about these transactions, and may not have written all markers. @requirement TXN-011 */
   loaded(now: Now): void {
     for (const entry of this.entries.values())
-      if (entry.transaction !== undefined && isEnding(entry.transaction)) this.#options.ending(entry, now); // GUA-034
+      if (entry.transaction && isEnding(entry.transaction)) this.#options.ending(entry, now); // GUA-034
   }
 
   unloaded(): void {

@@ -185,8 +185,9 @@ export class RemoteReader implements Actor {
   ): RemoteWork<Result> {
     const { segmentsOf, ports } = this.#options;
     const segments = segmentsOf(partition);
+    // TIR-040
     if (segments === undefined)
-      throw new RemoteFault('the remote metadata has not been read yet', errorCodes.REPLICA_NOT_AVAILABLE); // TIR-040
+      throw new RemoteFault('the remote metadata has not been read yet', errorCodes.REPLICA_NOT_AVAILABLE);
 
     const { digest, compression } = ports;
     const tiered = {

@@ -157,7 +157,10 @@ export class ReplicaMoves {
       if (copy.config !== source.config) copy.updateConfig(source.config);
       const refused = copy.appendAsFollower(slice, now);
       if (refused !== undefined) return refused;
-    } else if (copy.logEndOffset < source.logEndOffset) this.#stall(source, copy); // A gap at the end, as cleaning leaves it.
+    } else if (copy.logEndOffset < source.logEndOffset) {
+      // Cleaning has left a gap at the end.
+      this.#stall(source, copy);
+    }
     return copy.logEndOffset < source.logEndOffset ? undefined : this.#promote(source, copy, now);
   }
 

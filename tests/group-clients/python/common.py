@@ -1,4 +1,5 @@
-"""What the members in Python share: their arguments, their output, and the end of standard input as the request to leave."""
+"""What the members in Python share: their arguments, their output, and the end of standard input as the
+request to leave."""
 
 import os
 import sys

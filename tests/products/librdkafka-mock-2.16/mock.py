@@ -1,4 +1,5 @@
-"""The mock cluster of the librdkafka inside the package confluent-kafka, as a process that ktck starts. It chooses its own port."""
+"""The mock cluster of the librdkafka inside the package confluent-kafka, as a process that ktck starts. It
+chooses its own port."""
 import ctypes
 import glob
 import json

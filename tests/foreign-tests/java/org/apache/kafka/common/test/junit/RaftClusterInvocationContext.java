@@ -31,7 +31,8 @@ public class RaftClusterInvocationContext implements TestTemplateInvocationConte
             if (config.isAutoStart()) cluster.start();
         };
         AfterTestExecutionCallback stop = context -> cluster.stop();
-        AfterEachCallback stopWithoutTest = context -> cluster.stop(); // If a @BeforeEach method fails, the test is not executed.
+        // If a @BeforeEach method fails, the test is not executed.
+        AfterEachCallback stopWithoutTest = context -> cluster.stop();
         return List.of(start, stop, stopWithoutTest, new ClusterInstanceParameterResolver(cluster));
     }
 }
