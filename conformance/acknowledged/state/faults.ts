@@ -200,7 +200,7 @@ function boundaryWords({
   effect = 'it had no effect',
 }: ControlCall): Words {
   const { boundary, name, text } = boundaryFaults[kind!];
-  if (operation === 'fault.end') return [`is past the ${name}: ${effect}`, 'fault ends'];
+  if (operation === 'fault.end') return [`has its fault ended (${name}): ${effect}`, 'fault ends'];
   return [boundary === 'service link' ? `${text} the service ${service}` : text, name];
 }
 

@@ -25,7 +25,7 @@ const leastPatienceMs = 4_000;
 const mostUnreadRounds = 2;
 
 export class Progress {
-  /** Gets a stall past which the rounds go on. It returns the function to call if the stall ends. */
+  /** Gets a stall that has already lasted for several rounds. It returns the function to call if the stall ends. */
   onStall: ((requirement: string, text: string) => (() => void) | undefined) | undefined;
   /** Whether the time is better spent on further faults than on waiting for a replica. */
   isShortOfTime = (): boolean => false;
@@ -49,7 +49,6 @@ export class Progress {
   #isBurstDue = false;
   /** The rounds in a row after which the node that took writes has refused Fetch. */
   #unreadRounds = 0;
-  #endReadStall: (() => void) | undefined;
   /** The last wait for all replicas has given up. */
   #isCatchUpOverdue = false;
 
@@ -171,7 +170,7 @@ export class Progress {
     if (until !== 'clients') return;
 
     await clients.work(this.leader, nodes);
-    this.#noteReads();
+    await this.#expectReads();
     if (!this.hasWrongData)
       await new StateComparison(this.#session, clients.staggered, this).compareAndAdvance(nodes);
     this.report();
@@ -182,16 +181,23 @@ export class Progress {
     this.leader = nodes.find((node) => node === clients.views.get(this.leader)?.leader) ?? this.leader;
   }
 
-  /** Reports a stall while the leaders refuse Fetch, because the run may end before the final read. */
-  #noteReads(): void {
-    const refusal = this.#clients.records.refusedReads.get(this.leader);
+  /** If the leaders have refused Fetch in several rounds, ends all faults and requires that they serve it. */
+  async #expectReads(): Promise<void> {
+    const { refusedReads } = this.#clients.records;
+    const refusal = refusedReads.get(this.leader);
     this.#unreadRounds = refusal === undefined ? 0 : this.#unreadRounds + 1;
-    this.#endReadStall?.();
     if (this.#unreadRounds <= mostUnreadRounds) return;
 
     const partition = `partition ${this.#session.partition.topic}-0`;
     const text = `has waited ${this.#unreadRounds} rounds to read back ${partition} (${refusal})`;
-    this.#endReadStall = this.onStall?.('ACK-002', text);
+    const endStall = this.onStall?.('ACK-002', text);
+
+    await this.repair();
+    const seen = (): string | undefined =>
+      refusedReads.get(this.#clients.views.get(this.leader)?.leader ?? this.leader);
+    const awaited = promised('ACK-002', `a successful Fetch from ${partition} after all faults have ended`);
+    await this.require(awaited, () => seen() === undefined, { seen });
+    endStall?.();
   }
 
   /** Ends all faults, and requires an acknowledged record. */
