@@ -242,6 +242,11 @@ export class Links {
     this.#link(from, to).set(isCut, delayMs, apiKey);
   }
 
+  /** Whether a node has ever connected through a proxy. */
+  get isUsed(): boolean {
+    return this.#connections > 0;
+  }
+
   /** The open connections between this node and others. */
   connectionsOf(node: number): ProxiedConnection[] {
     return [...this.#open].filter(({ sender, receiver }) => (sender() === node) !== (receiver === node));

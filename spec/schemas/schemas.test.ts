@@ -198,6 +198,7 @@ describe('operations and answers', () => {
     ['remote.write', { key: 'a/b', bytes: '' }, {}],
     ['remote.remove', { key: 'a/b' }, {}],
     ['remote.set', { isDown: true }, {}],
+    ['fault.probe', { kind: 'file-event' }, { whyUnused: 'no files' }],
     ['fault.begin', { kind: 'held-bytes', node: 1, service: 'etcd', choice: 0 }, {}],
     ['fault.poll', { kind: 'file-event', node: 1, choice: 0 }, { hasStruck: true }],
     ['fault.end', { kind: 'file-event', node: 1, choice: 0 }, { effect: 'frozen' }],

@@ -221,6 +221,7 @@ export const brokerMeanings: Readonly<Record<string, string>> = {
   kind: 'The kind of fault.',
   service: 'The name of the service, for a fault that involves one.',
   choice: 'Selects the connection, the responses, or the length of a torn append.',
+  whyUnused: 'Why the fault cannot reach the nodes.',
   hasStruck: 'Whether the moment of the fault has come.',
   effect: 'What the fault has done.',
   noEffect: 'Why nothing was removed.',

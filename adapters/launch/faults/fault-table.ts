@@ -1,7 +1,7 @@
 /**
  * The table of the faults at the boundaries of started nodes, and the operations `fault.*` that use it.
  *
- * Errors  `Unsupported` for a fault that the subject file does not offer, or whose boundary the node does not use.
+ * Errors  `Unsupported` for a fault that the subject file does not offer.
  */
 import {
   type BoundaryFault,
@@ -41,33 +41,21 @@ interface Mechanism {
 const busyStreams = 3;
 
 /** Returns the streams on which the node sends to other nodes. Throws `Unsupported` if there is none. */
-function peerStreams({ cluster: { links }, member }: Target): Stream[] {
-  const streams = links ? streamsFrom(links, member.plan.nodeId) : [];
-  if (streams.length > 0) return streams;
-  throw new Unsupported('fault', 'the node has no connection with another node through the proxies');
-}
+const peerStreams = ({ cluster: { links }, member }: Target): Stream[] =>
+  links ? streamsFrom(links, member.plan.nodeId) : [];
 
-/** Creates the mechanism of a fault between a node and a service. Its `begin` throws `Unsupported` if no node has used the proxies of that service. */
 const atServiceLink = (begin: (links: Links, node: number, choice: number) => ActiveFault): Mechanism => ({
   offeredBy: 'partition',
-  begin({ cluster, member, service, choice }) {
-    const links = cluster.serviceLinks.get(service!);
-    if (links && links.whyIneffective() === undefined) return begin(links, member.plan.nodeId, choice);
-    throw new Unsupported('fault', `no node has connected to the service ${service} through the proxies`);
-  },
+  begin: ({ cluster, member, service, choice }) =>
+    begin(cluster.serviceLinks.get(service!)!, member.plan.nodeId, choice),
 });
-
-async function requireFiles({ plan }: ClusterMember): Promise<void> {
-  if ((await nonEmptyFilesBelow(plan.dataDir)).length === 0)
-    throw new Unsupported('fault', 'the node has no files in KTCK_DATA_DIR');
-}
 
 const mechanisms: Readonly<Partial<Record<BoundaryKind, Mechanism>>> = {
   'held-connection': {
     offeredBy: 'partition',
     begin(target) {
       const streams = peerStreams(target).slice(0, busyStreams);
-      return holdStreams([streams[target.choice % streams.length]!]);
+      return holdStreams(streams.filter((_, at) => at === target.choice % streams.length));
     },
   },
   'held-direction': { offeredBy: 'partition', begin: (target) => holdStreams(peerStreams(target)) },
@@ -95,15 +83,11 @@ const mechanisms: Readonly<Partial<Record<BoundaryKind, Mechanism>>> = {
 
   'file-event': {
     offeredBy: 'kill',
-    async begin({ cluster, member }) {
-      await requireFiles(member);
-      return await freezeAtFileEvent(member, cluster.struckFileKinds);
-    },
+    begin: ({ cluster, member }) => freezeAtFileEvent(member, cluster.struckFileKinds),
   },
   'torn-append': {
     offeredBy: 'powerLoss',
-    async begin({ cluster, member, node, choice }) {
-      await requireFiles(member);
+    begin({ cluster, member, node, choice }) {
       const tear = tearAppend(member, choice);
       member.hasFailingWrites = true;
 
@@ -136,12 +120,32 @@ export function offeredFaults(options: LaunchOptions): OfferedFault[] {
   });
 }
 
+/** Says why the nodes of this cluster do not have the boundary of a fault, if they do not. */
+async function whyUnused(
+  { links, serviceLinks, members }: LaunchedCluster,
+  { kind, service }: OfferedFault,
+): Promise<string | undefined> {
+  const { boundary } = boundaryFaults[kind];
+  if (boundary === 'peer' && !links?.isUsed) return 'no node has connected to another one through a proxy';
+  if (boundary === 'service link' && !serviceLinks.get(service!)?.isUsed)
+    return `no node has connected to the service ${service} through a proxy`;
+  if (boundary !== 'disk') return undefined;
+
+  const files = await Promise.all(members.map(({ plan }) => nonEmptyFilesBelow(plan.dataDir)));
+  return files.flat().length === 0 ? 'the nodes have no files in KTCK_DATA_DIR' : undefined;
+}
+
 const keyOf = ({ kind, node, service }: BoundaryFault): string => `${kind} ${node} ${service}`;
 
 export const faultHandlers = (
   offered: readonly OfferedFault[],
   current: () => LaunchedCluster,
 ): Handlers => ({
+  'fault.probe': async (fault) => {
+    const why = await whyUnused(current(), fault);
+    return why === undefined ? {} : { whyUnused: why };
+  },
+
   'fault.begin': async (fault) => {
     if (!offered.some(({ kind, service }) => kind === fault.kind && service === fault.service))
       throw new Unsupported('fault', `the subject file does not offer ${fault.kind}`);

@@ -1,11 +1,9 @@
 /**
  * Freezes a node between two steps of its work on files, so that a kill meets that moment.
  *
- * Errors  `Unsupported` if the system cannot watch the directory.
+ * Errors  none. If the system cannot watch the directory, the fault has no effect.
  */
-import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { Unsupported } from '../../common/subject.ts';
 import type { ClusterMember } from '../cluster-member.ts';
 import type { ActiveFault } from './active-fault.ts';
 import type { FileEvent, WatchOrder } from './file-watcher.ts';
@@ -28,11 +26,9 @@ export async function freezeAtFileEvent(
     struck = event;
   });
 
-  await once(watcher, 'message').catch((error: Error) => {
-    throw new Unsupported('fault', `KTCK_DATA_DIR cannot be watched (${error.message})`);
-  });
-  // A later error leaves the fault without effect.
-  watcher.on('error', () => undefined).unref();
+  // The first message says that the thread watches.
+  await new Promise((resolve) => watcher.once('message', resolve).on('error', resolve));
+  watcher.unref();
 
   return {
     hasStruck: async () => struck !== undefined,

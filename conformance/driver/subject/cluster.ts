@@ -1,4 +1,4 @@
-import type { BoundaryFault } from './boundary-faults.ts';
+import type { BoundaryFault, OfferedFault } from './boundary-faults.ts';
 import type { Design } from './design.ts';
 import type { KnownBugId } from './known-bugs.ts';
 import type { Limits, PowerLoss, RemoteObject, RemoteTier, Waits } from './operations.ts';
@@ -58,6 +58,8 @@ export interface Cluster {
   slow(from: number, to: number, delayMs: number): Promise<void>;
   /** Ends a cut or delay; held bytes arrive now. */
   mend(from: number, to: number): Promise<void>;
+  /** Says why an offered fault cannot reach these nodes, as when they have no files. */
+  whyUnused(fault: OfferedFault): Promise<string | undefined>;
   /** Begins a fault at the connections, the services or the disk of a node. */
   beginFault(fault: BoundaryFault): Promise<void>;
   /** Whether a fault at the disk has met its moment. Kill the node before you end such a fault. */

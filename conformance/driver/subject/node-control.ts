@@ -82,6 +82,7 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
       void (await perform(subject, 'link.set', { from, to, isCut: true, apiKey })),
     slow: async (from, to, delayMs) => void (await perform(subject, 'link.set', { from, to, delayMs })),
     mend: async (from, to) => void (await perform(subject, 'link.set', { from, to })),
+    whyUnused: async (fault) => (await perform(subject, 'fault.probe', fault)).whyUnused,
     beginFault: async (fault) => {
       await perform(subject, 'fault.begin', fault).catch(endIfIneffective);
       forgetConnections();

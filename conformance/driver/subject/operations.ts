@@ -240,6 +240,8 @@ export interface Operations {
   'remote.remove': { args: { key: string }; ok: Record<never, never> };
   /** While the remote tier is down, the nodes can neither read nor write it. Afterwards all objects are as before. */
   'remote.set': { args: { isDown: boolean }; ok: Record<never, never> };
+  /** Says why one of the `offeredFaults` cannot reach the nodes of this cluster, if it cannot. */
+  'fault.probe': { args: OfferedFault; ok: { whyUnused?: string } };
   /** Begins one of the `offeredFaults` of the subject, at the connections, services or disk of a node. */
   'fault.begin': { args: BoundaryFault; ok: Record<never, never> };
   /** Says whether a fault at the disk has met its moment. The runner then kills the node, and ends the fault. */

@@ -1,59 +1,59 @@
-/** Plays the entries of boundary-table.ts, and learns which boundaries the nodes of a subject do not have. */
-import { hasCause } from '../../driver/endings.ts';
-import { type BoundaryKind, boundaryFaults } from '../../driver/subject/boundary-faults.ts';
+/** Plays the entries of boundary-table.ts, and replaces those whose boundary the nodes do not have. */
 import type { BoundarySteps } from './boundary-steps.ts';
 import { type BoundaryName, type Cast, entryOf, offeredEntries } from './boundary-table.ts';
 
 export class BoundaryRounds {
   readonly #steps: BoundarySteps;
-  readonly #refused = new Set<BoundaryKind | undefined>();
   readonly #plays = new Map<BoundaryName, number>();
+  #possible: readonly BoundaryName[] | undefined;
+  #hasReplaced = false;
 
   constructor(steps: BoundarySteps) {
     this.#steps = steps;
   }
 
   /**
-   * Repairs the cluster and plays an entry: the wanted one if that is possible and due, or else the one that
-   * was played least. `castFor` chooses its nodes. Returns false if no entry is possible.
+   * Repairs the cluster and plays the wanted entry, or another one in its place. `castFor` chooses the nodes.
+   * Returns false if no entry is possible now.
    */
   async play(wanted: BoundaryName, castFor: (name: BoundaryName) => Promise<Cast>): Promise<boolean> {
     const steps = this.#steps;
-    const { progress, faults, session } = steps;
-    const name = this.#choose(wanted);
+    const { progress, faults } = steps;
+    this.#possible ??= await this.#findPossible();
+    const name = this.#choose(wanted, this.#possible);
     if (name === undefined) return false;
 
-    const { kind, losesData, play } = entryOf(name);
+    const { losesData, play } = entryOf(name);
     await faults.expectRunning();
     await steps.settle();
-    if ((losesData || progress.isDegraded) && !(await progress.recover(true))) return false;
-    if (progress.hasWrongData) return true;
+    const needsAllInSync = losesData || progress.isDegraded;
+    if (needsAllInSync && !(await progress.recover(true))) return false;
 
-    try {
-      this.#plays.set(name, this.#playsOf(name) + 1);
-      await play(steps, await castFor(name));
-      return true;
-    } catch (error) {
-      if (kind === undefined || !hasCause(error, 'capability')) throw error;
-      this.#refused.add(kind);
-      session.judge.leaveOut(`the ${boundaryFaults[kind].name} (${(error as Error).message})`);
-      return await this.play(wanted, castFor);
+    this.#plays.set(name, this.#playsOf(name) + 1);
+    if (!progress.hasWrongData) await play(steps, await castFor(name));
+    return true;
+  }
+
+  async #findPossible(): Promise<BoundaryName[]> {
+    const steps = this.#steps;
+    const possible: BoundaryName[] = [];
+    for (const name of offeredEntries(steps.session.judge)) {
+      const { kind, losesData } = entryOf(name);
+      const isUsable = kind === undefined || (await steps.usableFaults(kind)).length > 0;
+      if (isUsable && (!losesData || steps.progress.showsReplicas)) possible.push(name);
     }
+    return possible;
   }
 
   #playsOf(name: BoundaryName): number {
     return this.#plays.get(name) ?? 0;
   }
 
-  #choose(wanted: BoundaryName): BoundaryName | undefined {
-    const { session, progress } = this.#steps;
-    const possible = offeredEntries(session.judge).filter((name) => {
-      const { kind, losesData } = entryOf(name);
-      return !this.#refused.has(kind) && (!losesData || progress.showsReplicas);
-    });
-    if (possible.includes(wanted) && this.#refused.size === 0) return wanted;
+  /** Returns the wanted entry until one is impossible, and from then on one of those that were played least. */
+  #choose(wanted: BoundaryName, possible: readonly BoundaryName[]): BoundaryName | undefined {
+    this.#hasReplaced ||= !possible.includes(wanted);
+    if (!this.#hasReplaced) return wanted;
 
-    // An entry that has stood in for a refused one does not also take its own turn.
     const fewest = Math.min(...possible.map((name) => this.#playsOf(name)));
     const due = possible.filter((name) => this.#playsOf(name) === fewest);
     return due.includes(wanted) ? wanted : (due.find((name) => entryOf(name).isEarly) ?? due[0]);

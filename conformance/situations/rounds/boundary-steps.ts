@@ -3,7 +3,12 @@
  *
  * Units   milliseconds.
  */
-import type { BoundaryFault, BoundaryKind } from '../../driver/subject/boundary-faults.ts';
+import {
+  type BoundaryFault,
+  type BoundaryKind,
+  boundaryFaults,
+  type OfferedFault,
+} from '../../driver/subject/boundary-faults.ts';
 import type { Cluster } from '../../driver/subject/cluster.ts';
 import type { PowerLoss } from '../../driver/subject/operations.ts';
 import { promised } from '../../driver/waits.ts';
@@ -40,11 +45,15 @@ export class BoundarySteps {
     this.progress = progress;
   }
 
-  /** The services for which the subject offers this fault. */
-  servicesFor(wanted: BoundaryKind): string[] {
-    return this.cluster.design.offeredFaults.flatMap(
-      ({ kind, service }) => (kind === wanted && service) || [],
-    );
+  /** The offered faults of this kind that can reach the nodes. The result of the case names the others. */
+  async usableFaults(kind: BoundaryKind): Promise<OfferedFault[]> {
+    const usable: OfferedFault[] = [];
+    for (const fault of this.cluster.design.offeredFaults.filter((each) => each.kind === kind)) {
+      const why = await this.cluster.whyUnused(fault);
+      if (why === undefined) usable.push(fault);
+      else this.session.judge.leaveOut(`the ${boundaryFaults[kind].name}, because ${why}`);
+    }
+    return usable;
   }
 
   /** Ends all faults of nodes and links, and requires a write and that every node lists all brokers. */

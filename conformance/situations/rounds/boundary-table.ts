@@ -72,8 +72,10 @@ const oneService: Placement = ([node], [service]) => [{ node: node!, service: se
 const atServices = (kind: BoundaryKind, place: Placement, durationMs: number): BoundaryEntry => ({
   kind,
   async play(steps, { node, partners, spares, choice }) {
-    const services = steps.servicesFor(kind).map((_, at, all) => all[(at + choice) % all.length]!);
+    const usable = await steps.usableFaults(kind);
+    const services = usable.map((_, at) => usable[(at + choice) % usable.length]!.service!);
     const faults = place([node, ...partners, ...spares], services).map((each) => ({ ...each, kind, choice }));
+
     await steps.withFailingStorage('service', async () => {
       await steps.underLoad(() => steps.withFaults(faults, () => steps.session.sleep(durationMs)));
       await steps.settle();

@@ -109,20 +109,11 @@ export class LastingFaults {
     this.#starts.push(this.#client.spawn(startAll));
   }
 
-  /** Begins faults at the boundaries of nodes. If the subject refuses all of them, it throws the last refusal. */
   async beginAtBoundaries(faults: readonly BoundaryFault[]): Promise<void> {
-    let refusal: unknown;
     for (const fault of faults) {
-      try {
-        await this.#cluster.beginFault(fault);
-        this.#atBoundaries.push(fault);
-      } catch (error) {
-        if (!hasCause(error, 'capability')) throw error;
-        refusal = error;
-      }
+      await this.#cluster.beginFault(fault);
+      this.#atBoundaries.push(fault);
     }
-
-    if (this.#atBoundaries.length === 0) throw refusal;
   }
 
   async endAtBoundaries(): Promise<void> {
