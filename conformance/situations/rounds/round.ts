@@ -12,7 +12,7 @@ export const roundValues = {
   out: [...times(6, 'leader'), 'controller', 'coordinator', 'next', 'last'],
   how: [
     ...times(2, 'kill'),
-    ...times(9, 'cut'),
+    ...times(5, 'cut'),
     ...(['pause', 'restart', 'stop', 'wipe', 'power', 'cut-partly'] as const),
   ],
   /** The links of `cut-partly`. */
@@ -40,6 +40,9 @@ export type Round = { readonly [Name in keyof typeof roundValues]: (typeof round
 /** It limits the memory of the checker of acknowledged data. */
 export const mostRounds = 100;
 
+/** Elections with an outdated log find so many bugs that even a short run must have several. */
+const groupsPerDivergence = 4;
+
 /** The round with the first value of each field: it kills the leader. */
 export const simplestRound = Object.fromEntries(
   Object.entries(roundValues).map(([name, [first]]) => [name, first]),
@@ -55,22 +58,32 @@ export function drawRoundGroups(random: (bound: number) => number): Round[][] {
     if (left.length === 0) left.push(...all);
     return [name, left.splice(random(left.length), 1)[0]];
   };
-  return Array.from({ length: mostRounds }, () => Object.fromEntries(fields.map(draw)) as Round).map(
-    (round) => withDependentRound(round, random),
+  const drawRound = (fixed: Partial<Round> = {}): Round =>
+    ({ ...Object.fromEntries(fields.filter(({ name }) => !(name in fixed)).map(draw)), ...fixed }) as Round;
+
+  return Array.from({ length: mostRounds }, (_, at) =>
+    at % groupsPerDivergence === 1
+      ? withOutdatedLeader(drawRound({ how: 'cut', writes: 60, until: 'write' }))
+      : withDependentRound(drawRound(), random),
   );
+}
+
+/**
+ * Cuts off the leader with many writes, and lets the next election need it. Its successor gets few writes, so the
+ * outdated log is the longest. After a restart the nodes know only what they have on their disks.
+ */
+function withOutdatedLeader(round: Round): Round[] {
+  const out = round.out === 'controller' ? round.out : 'leader';
+  return [
+    { ...round, out, hasBurst: false },
+    { ...round, out, restart: 'all', aloneMs: 0, busy: 0, writes: 1, until: 'clients' },
+  ];
 }
 
 /** A node that has recovered wrongly does no harm until the cluster depends on it, which independent draws seldom arrange. */
 function withDependentRound(round: Round, random: (bound: number) => number): Round[] {
-  const { out, how, writes, until, hasBurst } = round;
+  const { how, hasBurst } = round;
   const next = { ...round, aloneMs: 0, busy: 0, writes: 1, until: 'clients' } as const;
-  const isDiverged = out !== 'next' && out !== 'last' && how === 'cut' && writes > 5 && until !== 'election';
-  // The next election needs the former leader, and the nodes know only what they have on their disks.
-  if (isDiverged && random(4) > 0)
-    return [
-      { ...round, hasBurst: false },
-      { ...next, out: 'leader', restart: 'all' },
-    ];
   // The next write needs a follower that was far behind. A new leader would start its replication anew.
   if ((how === 'wipe' || hasBurst) && random(2) > 0)
     return [
