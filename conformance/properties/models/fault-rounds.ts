@@ -33,8 +33,9 @@ function modelOf(name: string, nodes: number, steps: StepKinds<Rounds>): Model<R
     faults: { checks, steps },
     async begin(stage) {
       const rounds = new Rounds(stage, () => stage.openEnded?.findings() ?? 0);
-      rounds.leftMs = () => stage.openEnded?.leftMs?.() ?? Infinity;
-      rounds.progress.isShortOfTime = () => rounds.leftMs() < 3 * thresholds.recoveryMs;
+      rounds.leftMs = () => stage.openEnded?.leftMs?.() ?? stage.openEnded?.runLeftMs() ?? Infinity;
+      rounds.progress.isShortOfTime = () =>
+        (stage.openEnded?.leftMs?.() ?? Infinity) < 3 * thresholds.recoveryMs;
       rounds.onRound = (how, { out, restarted }) =>
         stage.showAs({ do: how, node: out.join(' and '), ...(restarted.length > 0 && { restarted }) });
       rounds.progress.onStall = (requirement, text) => stage.openEnded?.noteLate({ requirement, text });

@@ -26,7 +26,8 @@ const statedStrikeMs = 60_000;
 const serviceRecoveryMs = 3_000;
 
 interface Strike {
-  readonly load: 'requests' | 'burst';
+  /** With `only burst` the other clients rest. Their new topics would create files before any new segment. */
+  readonly load: 'requests' | 'burst' | 'only burst';
   readonly powerLoss?: PowerLoss;
 }
 
@@ -161,15 +162,20 @@ export class BoundarySteps {
   /** Kills a node at the moment of a fault at its disk, or after a time. Returns whether the moment has come. */
   async killAt(fault: BoundaryFault, { load, powerLoss }: Strike): Promise<boolean> {
     const { cluster, session, faults, clients, progress } = this;
-    const timeoutMs = load === 'burst' && cluster.burst ? statedStrikeMs : strikeMs;
+    const timeoutMs = load !== 'requests' && cluster.burst ? statedStrikeMs : strikeMs;
     const limits = { intervalMs: 5 * session.intervalMs, pause: session.sleep };
+    const untilStruck = (): Promise<boolean> =>
+      session.judge.client.within(timeoutMs, () => cluster.hasStruck(fault), Boolean, limits);
     let hasStruck = false;
 
     await this.withFaults([fault], async () => {
       if (faults.paused.delete(fault.node)) await cluster.resume(fault.node);
-      hasStruck = await clients.during(load, progress.leader, () =>
-        session.judge.client.within(timeoutMs, () => cluster.hasStruck(fault), Boolean, limits),
-      );
+      if (load === 'only burst') {
+        const { phase } = session;
+        session.repeat(() => clients.records.burst(progress.leader, () => session.phase === phase));
+        hasStruck = await untilStruck();
+      } else hasStruck = await clients.during(load, progress.leader, untilStruck);
+
       session.phase++;
       await faults.stop([fault.node], 'kill', powerLoss);
     });

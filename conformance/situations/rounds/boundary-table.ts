@@ -145,7 +145,8 @@ const boundaryTable = {
       // The halves take turns, so the node is always the only running one that has the last burst.
       let kills = 0;
       do {
-        const hasStruck = await steps.killAt({ kind: 'file-event', node, choice }, { load: 'burst' });
+        const load = (choice + kills) % 2 === 0 ? 'burst' : 'only burst';
+        const hasStruck = await steps.killAt({ kind: 'file-event', node, choice }, { load });
         goesOn = (await steps.dependOn(node, kills % 2 === 0 ? partners : spares)) && hasStruck;
       } while (goesOn && ++kills < killsInRound);
     },
@@ -182,7 +183,7 @@ const boundaryTable = {
     async play(steps, cast) {
       const { node, choice } = cast;
       // A truncation may just have stored the size of a file, so only zeros are sure to be a possible state.
-      await steps.killAt({ kind: 'file-event', node, choice }, { load: 'burst', powerLoss: 'zeros' });
+      await steps.killAt({ kind: 'file-event', node, choice }, { load: 'only burst', powerLoss: 'zeros' });
       await cast.afterPowerLoss(await steps.serveWithout([node]));
       if (await steps.progress.recover(true)) await steps.dependOn(node, cast.spares);
     },
