@@ -24,6 +24,7 @@ const sameCause = {
   'FET-043-a': 'FAULT-17',
   'GUA-094-a': 'FAULT-19',
   'CMP-006-b': 'FAULT-21',
+  'CMP-006-f': 'FAULT-21',
   'FET-035-a': 'FAULT-22',
   'ELE-035-a': 'FAULT-26',
   'ELE-036-a': 'FAULT-27',

@@ -1,13 +1,13 @@
 import { defineCase } from '../../case.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
-import { type Row, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { type BinaryRow, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import { Writer } from './writer.ts';
 
 /** Records with the same keys as an abort marker and a commit marker. */
-const likeMarkers = (value: string): Row[] => [
-  ['\0\0\0\0', value],
-  ['\0\0\0\x01', value],
+const likeMarkers = (value: string): BinaryRow[] => [
+  [Uint8Array.of(0, 0, 0, 0), value],
+  [Uint8Array.of(0, 0, 0, 1), value],
 ];
 
 export default defineCase({

@@ -36,6 +36,9 @@ export const notYetCompacted = { 'cleanup.policy': 'delete' };
 /** Key and value; a null value is a tombstone. */
 export type Row = readonly [key: string, value: string | null];
 
+/** A row whose key is exactly these bytes, without the suffix of a label. */
+export type BinaryRow = readonly [key: Uint8Array, value: string | null];
+
 type Keyed = RecordSpec & Required<Pick<RecordSpec, 'key'>>;
 
 export class Table {
@@ -71,13 +74,13 @@ export class Table {
   }
 
   /** Sends one batch with these rows; each also has its key as a header. */
-  async send(rows: readonly Row[], spec: BatchSpec = {}): Promise<void> {
+  async send(rows: readonly (Row | BinaryRow)[], spec: BatchSpec = {}): Promise<void> {
     const now = await wallClock(this.#context.client);
     const records = rows.map(([key, value], at) => ({
       key,
       value,
       timestamp: now + BigInt(at % 3),
-      headers: [{ key: 'of', value: key }],
+      headers: [{ key: 'of', value: typeof key === 'string' ? key : labelOf(key) }],
     }));
     await this.sendRecords(records, spec);
   }
