@@ -52,7 +52,7 @@ export interface RoundClient {
 type ClientKind = (session: RoundSession, state: ClientState) => RoundClient;
 
 /** More records in the metadata log than an election and the next changes add. */
-const manyPartitions = 40;
+const manyPartitions = 60;
 
 /** Whether the attempt succeeds within a few seconds. */
 export const works = async ({ partition }: RoundSession, attempt: () => Promise<boolean>): Promise<boolean> =>

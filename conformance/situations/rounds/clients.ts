@@ -157,6 +157,12 @@ export class Clients implements ClientState {
     this.#session.keepsCoordinatedState = false;
   }
 
+  /** Makes the smallest change that a later controller can lose, and waits briefly for it. */
+  async addTopic(nodes: readonly number[]): Promise<void> {
+    const isDone = this.#session.spawn(() => this.topics.create(nodes));
+    await this.#session.within(thresholds.stallMs, isDone);
+  }
+
   /** Asks for the old state, and makes new state. The nodes reach each other. */
   async work(leader: number, nodes: readonly number[]): Promise<void> {
     const session = this.#session;

@@ -167,6 +167,7 @@ export class Progress {
   ): Promise<void> {
     const clients = this.#clients;
     this.#isBurstDue ||= hasBurst;
+    if (until === 'write') await clients.addTopic(nodes);
     if (until !== 'clients') return;
 
     await clients.work(this.leader, nodes);

@@ -30,7 +30,7 @@ export const roundValues = {
   otherWrites: [0, 0, 1, 5],
   /** On the links of the other nodes, until they acknowledge a write. It makes each step of their recovery last longer. */
   delayMs: [0, 0, 0, 80],
-  /** The next round begins after one write, after all clients have worked, or as soon as a leader is named. */
+  /** The next round begins after one record and topic, after all clients have worked, or as soon as a leader is named. */
   until: ['write', ...times(5, 'clients'), 'election'],
   hasBurst: [...times(6, false), true],
 } as const;
@@ -60,23 +60,24 @@ export function drawRoundGroups(random: (bound: number) => number): Round[][] {
   };
   const drawRound = (fixed: Partial<Round> = {}): Round =>
     ({ ...Object.fromEntries(fields.filter(({ name }) => !(name in fixed)).map(draw)), ...fixed }) as Round;
+  const roleAt = (at: number): Round['out'] =>
+    at % (2 * groupsPerDivergence) === 1 ? 'leader' : 'controller';
 
   return Array.from({ length: mostRounds }, (_, at) =>
     at % groupsPerDivergence === 1
-      ? withOutdatedLeader(drawRound({ how: 'cut', writes: 60, until: 'write' }))
+      ? withOutdatedLeader(drawRound({ out: roleAt(at), how: 'cut', writes: 60, until: 'write' }))
       : withDependentRound(drawRound(), random),
   );
 }
 
 /**
- * Cuts off the leader with many writes, and lets the next election need it. Its successor gets few writes, so the
+ * Cuts off a leader with many writes, and lets the next election need it. Its successor gets few writes, so the
  * outdated log is the longest. After a restart the nodes know only what they have on their disks.
  */
 function withOutdatedLeader(round: Round): Round[] {
-  const out = round.out === 'controller' ? round.out : 'leader';
   return [
-    { ...round, out, hasBurst: false },
-    { ...round, out, restart: 'all', aloneMs: 0, busy: 0, writes: 1, until: 'clients' },
+    { ...round, hasBurst: false },
+    { ...round, restart: 'all', aloneMs: 0, busy: 0, writes: 1, until: 'clients' },
   ];
 }
 
