@@ -1,5 +1,5 @@
 /** Tests `explain` and `repro` for known bugs. A mutant with the same bug stands in for Apache Kafka. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -68,6 +68,15 @@ test.each([
 test('an unknown number, and staged steps on another broker, are refused with the next step', async () => {
   expect(() => bugNamed('FAULT-999')).toThrow('choose one of FAULT-1 to');
   await expect(repro('FAULT-25', 'builtin:reference')).rejects.toThrow('run the case situations/power');
+});
+
+test('a README of the user is not replaced', async () => {
+  const readme = join(parent, 'FAULT-9/README.md');
+  mkdirSync(join(parent, 'FAULT-9'));
+  writeFileSync(readme, 'mine');
+
+  await expect(repro('FAULT-9', 'builtin:reference')).rejects.toThrow('choose a new folder');
+  expect(readFileSync(readme, 'utf8')).toBe('mine');
 });
 
 test('the report of a staged case has a command that repeats it', () => {

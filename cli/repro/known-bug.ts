@@ -3,7 +3,7 @@
  *
  * Shape   unlike in `ktck run`, the bug counts for the exit code. The stored report marks it as known.
  */
-import { rmSync, writeFileSync } from 'node:fs';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { apacheKafkaWith } from '../../adapters/apache-kafka/apache-kafka-adapter.ts';
 import { type BugEntry, entryMarkdown, rateText } from '../../conformance/reports/bug-entries.ts';
@@ -25,6 +25,20 @@ const contents = `| file | contents |
 | \`output/\` | the log of each node that ktck has started; for \`apache-kafka@RELEASE\` at the level INFO |
 | \`nodes/\` | for \`apache-kafka@RELEASE\`: \`server.properties\` and the data of each node at the failure, unless \`--keep-data\` names another folder |`;
 
+/** Removes the steps and nodes of an earlier reproduction. Refuses a folder in which these names are the user's. */
+function clearEarlierRun(out: string): void {
+  const mark = join(out, '.ktck-repro');
+  const existing = ['nodes', 'README.md'].map((name) => join(out, name)).filter(existsSync);
+  if (existing.length > 0 && !existsSync(mark))
+    throw new CommandError(
+      exitCodes.usage,
+      `${existing[0]} would be replaced: choose a new folder with --out.`,
+    );
+
+  for (const path of existing) rmSync(path, { recursive: true });
+  writeFileSync(mark, '');
+}
+
 /** Runs the test of the bug on the subject of the request, and writes the folder. */
 export async function runBug(bug: BugEntry, request: Omit<RunRequest, 'selection'>): Promise<SubjectRun> {
   const { test = bug.case } = bug.reproduction;
@@ -38,7 +52,7 @@ export async function runBug(bug: BugEntry, request: Omit<RunRequest, 'selection
 
   const out = claimReportFolder(request.out ?? join('.ktck', bug.id));
   const nodes = join(out, 'nodes');
-  for (const former of [nodes, join(out, 'README.md')]) rmSync(former, { recursive: true, force: true });
+  clearEarlierRun(out);
   const run = await runSubject({
     ...request,
     ...(isApache && { adapter: apacheKafkaWith([], 'INFO'), keepData: request.keepData ?? nodes }),
