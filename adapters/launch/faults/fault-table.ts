@@ -40,7 +40,7 @@ interface Mechanism {
 /** A held connection is one of so many that the node has used last. The others may be idle. */
 const busyStreams = 3;
 
-/** Returns the streams on which the node sends to other nodes. Throws `Unsupported` if there is none. */
+/** Returns the proxied streams on which the node sends to other nodes. */
 const peerStreams = ({ cluster: { links }, member }: Target): Stream[] =>
   links ? streamsFrom(links, member.plan.nodeId) : [];
 

@@ -34,6 +34,7 @@ export class BoundaryRounds {
     return true;
   }
 
+  /** Lists the offered entries whose faults can reach the nodes. Those that lose data need three replicas in sync. */
   async #findPossible(): Promise<BoundaryName[]> {
     const steps = this.#steps;
     const possible: BoundaryName[] = [];

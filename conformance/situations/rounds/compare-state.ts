@@ -70,6 +70,7 @@ export class StateComparison {
     );
   }
 
+  /** Whether a node has answered wrongly, or a question that must be served has had no answer for several rounds. */
   #isWrong(answer: Answer): boolean {
     const { node, client, question } = answer;
     if (node !== undefined) return !isRight(answer);
@@ -80,7 +81,7 @@ export class StateComparison {
     return client.unservedRounds >= mostUnservedRounds && !mayStayUnserved;
   }
 
-  /** Waits for the wrong answers to become right, and reports those that do not. */
+  /** Waits for the wrong answers to become right, and ends all faults if they do not. It reports the first that lasts of each kind of client, and retires that kind. */
   async #decide(): Promise<void> {
     if (await this.#settles()) return;
     await this.#recovery.repair();
@@ -97,6 +98,7 @@ export class StateComparison {
     }
   }
 
+  /** Repeats the wrong questions for a few seconds. Returns whether all become right, or wrong data makes them irrelevant. */
   async #settles(): Promise<boolean> {
     const session = this.#session;
     const limitMs = Math.max(thresholds.settleMs, session.judge.cluster.scaled(thresholds.settleMs));
@@ -109,6 +111,7 @@ export class StateComparison {
     return false;
   }
 
+  /** Repeats the wrong questions until a stall is certain, and returns the answers that are still wrong. */
   async #outlastingStall(): Promise<Answer[]> {
     const first = this.#lasting[0]!;
     const awaited = promised(requirementOf(first), `the right answer about ${subjectOf(first)}`);
@@ -134,6 +137,7 @@ export class StateComparison {
     return this.#lasting.length === 0;
   }
 
+  /** Passes an answer, right or wrong, to the session as a comparison. */
   #report(answer: Answer): void {
     const { node, actual = 'served by no node', question, after = [] } = answer;
     this.#session.compare(requirementOf(answer), {

@@ -120,7 +120,7 @@ export class Progress {
     return Math.max(leastPatienceMs, 1.5 * Math.min(this.#failoverMs, failoverMs) || failoverMs);
   }
 
-  /** Returns whether a node acknowledges a write, or claims to lead, in about the time of a failover. */
+  /** Returns whether a node acknowledges a write, or claims to lead, in about the time of a failover. It records that time and the new leader, and ends the delays of links. */
   async awaitProgress({ how, until, restart }: Round, { out, others }: Roles): Promise<boolean> {
     const { isCutOff, laterCut, measuresFailover } = faultTable[how];
     const clients = this.#clients;
@@ -233,7 +233,7 @@ export class Progress {
     return isInSync();
   }
 
-  /** Whether each node has described all partitions with records or the state of coordinators in this way. */
+  /** Polls the nodes, and returns a function that says whether each has described all partitions with records or the state of coordinators in this way. */
   allShow(nodes: readonly number[], holds: (partition: PartitionView) => boolean): () => boolean {
     const names = [...this.#session.durableTopics, '__consumer_offsets', '__transaction_state'];
     return this.#atEach(nodes, async (node) => {
@@ -243,6 +243,7 @@ export class Progress {
     });
   }
 
+  /** Polls each node in the background, and returns a function that says whether the condition has held at all of them. */
   #atEach(nodes: readonly number[], holdsAt: (node: number) => Promise<boolean>): () => boolean {
     const tasks = nodes.map((node) => this.#session.repeat(() => holdsAt(node)));
     return () => tasks.every((isDone) => isDone());

@@ -105,7 +105,7 @@ export class Records {
     this.#positions.delete(node);
   }
 
-  /** Fetches all that the node has not served yet. */
+  /** Fetches all that the node has not served yet, except bursts. It checks for changed and skipped records, and notes errors and the last stable offset. */
   async read(node: number, isolationLevel = 0): Promise<void> {
     const positions = this.#positions.get(node) ?? [0, 0];
     this.#positions.set(node, positions);
@@ -138,7 +138,7 @@ export class Records {
     }
   }
 
-  /** Asks the node for the latest offset, which must not fall after a failover. */
+  /** Asks the node for the latest offset, and notes it as one that must not fall after a failover. */
   async listLatest(node: number): Promise<void> {
     const request = this.#session.partition.listRequest(-1n);
     await this.#latest.read(node, async () => {
@@ -149,6 +149,7 @@ export class Records {
     });
   }
 
+  /** Checks that an offset has the value that was first read there, and remembers that value. */
   #expectAsServed(node: number, offset: bigint, actual: string | undefined): void {
     const expected = this.#served.get(offset) ?? actual;
     const what = `the record that consumers have read at offset ${offset}`;
@@ -174,6 +175,7 @@ export class Records {
     });
   }
 
+  /** Produces a batch, and returns whether it is acknowledged. A success also checks the latest offset that the node has stated before. */
   async #send(node: number, records: Uint8Array, timeoutMs: number): Promise<boolean> {
     const request = this.#session.partition.produceRequest(records, { timeoutMs });
     const row = producedRow(await this.#session.ask(node, request, timeoutMs + 1_000));

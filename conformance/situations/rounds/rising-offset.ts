@@ -30,7 +30,8 @@ export class RisingOffset {
   /** Keeps the node's first answer of this phase for `confirm`. `ask` gives `undefined` if it has none. */
   async read(node: number, ask: () => Promise<number | 'refused' | undefined>): Promise<void> {
     const { phase } = this.#session;
-    const [highest, least] = [this.#highest, this.#least.get(node) ?? -1];
+    const highest = this.#highest;
+    const least = this.#least.get(node) ?? -1;
     const actual = await ask();
     if (actual === 'refused') {
       this.raise(node, highest);

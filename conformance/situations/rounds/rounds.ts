@@ -205,6 +205,7 @@ export class Rounds {
     this.#clients.watch(this.#nodes, this.#nodes);
   }
 
+  /** Builds the steps that a fault can take after its round has waited for progress. */
   #aftermath(roles: Roles, hasProgress: boolean): Aftermath {
     const clients = this.#clients;
     const { others } = roles;

@@ -92,6 +92,7 @@ export class Stalls {
     return `for ${spentMs / 1000} s, although the nodes answered promptly, the longest failover took ${longest} s, and waits.failoverMs is ${failoverMs}`;
   }
 
+  /** Whether each running node answers ApiVersions without stalling. */
   async #areNodesPrompt(): Promise<boolean> {
     const session = this.#session;
     const { stopped, paused } = this.#faults;

@@ -32,7 +32,7 @@ export class Topics {
     this.#existing.set(session.partition.topic, { nodes: new Set() });
   }
 
-  /** Creates one topic at all these nodes at once. Returns whether the controller has decided. */
+  /** Creates one new topic at all these nodes at once, and checks that at most one creation succeeds. Returns whether the controller has decided. */
   async create(nodes: readonly number[], numPartitions = 1): Promise<boolean> {
     const { client, topicName } = this.#session.judge;
     const api = 'CreateTopics';
@@ -92,7 +92,7 @@ export class Topics {
     return response;
   }
 
-  /** Says how the node differs from the acknowledged creations and deletions, or from the old setting. */
+  /** Says how the node differs from the acknowledged creations and deletions, or from its old setting. Before the first fault it records that setting. */
   async differenceAt(node: number): Promise<string | undefined> {
     const setting = await this.#settingAt(node);
     if (this.#session.phase === 0) this.#settings.set(node, setting);
@@ -106,6 +106,7 @@ export class Topics {
     return setting === (this.#settings.get(node) ?? setting) ? undefined : `has segment.bytes=${setting}`;
   }
 
+  /** Asks the node for segment.bytes of the first topic; `undefined` without an answer. */
   async #settingAt(node: number): Promise<unknown> {
     const { judge, partition } = this.#session;
     if (!this.#session.offers({ DescribeConfigs: 4 })) return undefined;

@@ -51,6 +51,7 @@ export class Transactions {
     await this.advance(leader);
   }
 
+  /** Fetches the last short transactions one by one, and then tries to complete two more. */
   async #workBriefly(short: Transactor, leader: number): Promise<void> {
     const session = this.#session;
 
@@ -112,6 +113,7 @@ class Transactor {
     return isDone;
   }
 
+  /** Takes a new epoch, and opens a transaction with one record. Returns whether that has succeeded. */
   async #begin(coordinator: number, leader: number): Promise<boolean> {
     const session = this.#session;
     const producer = this.#producer;
@@ -132,6 +134,7 @@ class Transactor {
     return this.isOpen;
   }
 
+  /** Commits or aborts the transaction, and waits for its marker where that is needed. Returns whether that has succeeded. */
   async #end(coordinator: number, leader: number): Promise<boolean> {
     const request = this.#producer.endRequest(this.commitsNext);
     this.isOpen = false;
@@ -144,6 +147,7 @@ class Transactor {
     return await this.#session.within(10_000, hasMarker);
   }
 
+  /** Reads with read_committed, and returns whether the last stable offset has passed its last record. */
   async #hasMarker(leader: number): Promise<boolean> {
     await this.#records.read(leader, 1);
     return this.#records.lastStableOffset > (this.offsets.at(-1) ?? -1);
