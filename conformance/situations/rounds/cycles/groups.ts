@@ -75,6 +75,7 @@ class Membership implements Cycle {
     ];
   }
 
+  /** Builds the question that DescribeGroups shows the stable group with this member and its assignment. */
   #description(): Question {
     const { id, groupId, generation } = this.#member;
     const version = this.#session.judge.client.version('DescribeGroups', 5);
@@ -101,6 +102,7 @@ class Membership implements Cycle {
     });
   }
 
+  /** Joins the group, a second time if it needs a member id, and returns whether that has succeeded. */
   async #join(node: number): Promise<boolean> {
     const member = this.#member;
     const isNew = member.id === '';
@@ -116,6 +118,7 @@ class Membership implements Cycle {
       : response.errorCode === NONE;
   }
 
+  /** Assigns to itself with SyncGroup, and returns whether the group is now stable. */
   async #sync(node: number): Promise<boolean> {
     const member = this.#member;
     const assignments = [{ memberId: member.id, assignment: assignmentOf(member.generation) }];
@@ -208,6 +211,7 @@ class Offsets implements Cycle {
     return client.version('OffsetCommit', 8) >= 6 && client.version('OffsetFetch', 7) >= 5;
   }
 
+  /** Commits the next offset for the partition, and expects it from now on. Returns the response of a success. */
   #commit(node: number, partitionIndex: number): Promise<unknown> {
     const { judge, secondTopic: name } = this.#session;
     const offset = ++this.#commits;

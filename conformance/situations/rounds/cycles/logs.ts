@@ -55,6 +55,7 @@ function questionsAbout(at: Partition, offset: bigint, { value, timestamp }: Rec
   return [content, lookup];
 }
 
+/** Makes a cycle that appends batches of several sizes, and asks for the last record by offset and by time. */
 function mixedBatches(session: RoundSession): Cycle {
   const { partition } = session;
   let questions: Question[] = [];
@@ -79,7 +80,7 @@ function mixedBatches(session: RoundSession): Cycle {
   return { steps, questions: () => questions };
 }
 
-/** Shows that a setting stays in effect, also on a subject that cannot describe it. */
+/** Makes a cycle that writes a record, and asks that a batch above max.message.bytes is refused. So it tests a setting without DescribeConfigs. */
 function oversizedBatch(session: RoundSession, at: Partition): Cycle {
   let questions: Question[] = [];
   const send = async (node: number): Promise<boolean> => {
@@ -93,7 +94,7 @@ function oversizedBatch(session: RoundSession, at: Partition): Cycle {
   return { steps: [{ at, send }], questions: () => questions };
 }
 
-/** Deletes all records before a new one. A kill may bring deleted records back (DRC-002). */
+/** Makes a cycle that deletes all records before a new one, and asks for the log start. A kill may bring deleted records back (DRC-002). */
 function deletedRecords(session: RoundSession, at: Partition): Cycle {
   let offset: bigint | undefined;
   let stopsAtDeletion: number | undefined;

@@ -37,6 +37,7 @@ export class Routes {
     });
   }
 
+  /** Returns the holder of the role according to this node, or the node itself where any broker will do. */
   async #namedBy(node: number, role: Role): Promise<number | undefined> {
     const session = this.#session;
     if (role === 'broker') return node;

@@ -38,11 +38,13 @@ class Sequences implements Cycle {
     return this.#questions;
   }
 
+  /** Gets and keeps a new producer id, and returns whether that has succeeded. */
   async #getId(node: number): Promise<boolean> {
     this.#producerId = (await this.#session.newProducer(node))?.producerId;
     return this.#producerId !== undefined;
   }
 
+  /** Writes a batch, and returns whether it is acknowledged. Its retry and an invalid batch then become the questions. */
   async #write(node: number, epoch: number, sequence: number): Promise<boolean> {
     const at = this.#session.partition;
     const request = await this.#twoRecords(epoch, sequence);

@@ -90,6 +90,7 @@ export class StaggeredClients {
     return client;
   }
 
+  /** Takes the client through one cycle, and returns whether all steps succeed. Questions that get wrong answers are skipped from then on. */
   async #tryCycle(client: SteppingClient): Promise<boolean> {
     while (client.taken < client.steps.length) {
       client.scheduleStep();
@@ -105,6 +106,7 @@ export class StaggeredClients {
     return true;
   }
 
+  /** Lets the client take its due steps, with retries for a few seconds, and returns whether it has. */
   #reachDueStep(client: SteppingClient): Promise<boolean> {
     return this.#retry((routes) => client.catchUp(routes));
   }

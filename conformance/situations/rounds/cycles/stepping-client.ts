@@ -88,6 +88,7 @@ export class SteppingClient {
     return answers;
   }
 
+  /** Asks each holder of the role, and returns the answers without a passing error, or one entry without a node. */
   async #answersTo(question: Question, routes: Routes): Promise<Answer[]> {
     const { at, request, mayLag } = question;
     const { nodes, isAgreed } = await routes.holdersOf(at);
@@ -113,6 +114,7 @@ export class SteppingClient {
     this.taken = 0;
   }
 
+  /** Runs the work, or skips it if other work of this client is under way. */
   async #exclusively(work: () => Promise<void>): Promise<void> {
     if (this.#isBusy) return;
     this.#isBusy = true;

@@ -66,6 +66,7 @@ class TopicChanges implements Cycle {
     return [this.#partitionCount(partitions), ...(value === undefined ? [] : [this.#setting(value)])];
   }
 
+  /** Builds the question that each broker lists so many partitions, or with 0 no such topic. */
   #partitionCount(expected: number): Question {
     return question({
       ...ofEachBroker,
@@ -81,6 +82,7 @@ class TopicChanges implements Cycle {
     });
   }
 
+  /** Builds the question that each broker describes this value of retention.ms. */
   #setting(expected: string): Question {
     const version = this.#session.judge.client.version('DescribeConfigs', 4);
     const resources = [{ ...this.#resource, configurationKeys: [setting] }];
@@ -101,6 +103,7 @@ class TopicChanges implements Cycle {
     return { resourceType: 2, resourceName: this.#name };
   }
 
+  /** Builds a step that sends the request to the controller, and expects `change` from then on. */
   #step<Name extends Api>(api: Name, mostVersion: number, body: RequestOf<Name>, change: TopicState): Step {
     const session = this.#session;
     const send = (node: number): Promise<unknown> => {

@@ -79,6 +79,7 @@ class TransactionSteps {
     return { steps, questions };
   };
 
+  /** Takes a new epoch, checks that it is new, and keeps the former one for the question about fencing. Returns whether that has succeeded. */
   async #raiseEpoch(node: number): Promise<boolean> {
     const session = this.#session;
     const producer = this.#producer;
@@ -111,12 +112,14 @@ class TransactionSteps {
     return row !== undefined;
   }
 
+  /** Adds an offset to the transaction, and expects it to stay invisible until the commit. */
   #commitOffset(node: number, groupId: string): Promise<unknown> {
     const topics = offsetsOf(this.#partition.topic, 0, 1n);
     this.#expectOffset(groupId, -1n);
     return this.#session.succeed(node, this.#producer.commitOffsetsRequest({ groupId, topics }));
   }
 
+  /** Sends EndTxn, and returns whether it has succeeded. Its record must then become stable, and a committed offset visible. */
   async #end(node: number, groupId: string, isCommit: boolean): Promise<boolean> {
     const commitsOffset = isCommit && this.#offsets.delete(groupId);
     if (!(await this.#session.succeed(node, this.#producer.endRequest(isCommit)))) return false;
@@ -126,6 +129,7 @@ class TransactionSteps {
     return true;
   }
 
+  /** Sets the question that this group has the offset, or with −1 none. */
   #expectOffset(key: string, expected: bigint): void {
     const isCommitted = expected >= 0n;
     const asked = question({
@@ -140,6 +144,7 @@ class TransactionSteps {
     this.#offsets.set(key, asked);
   }
 
+  /** Builds the question that the last stable offset has passed all ended transactions. */
   #lastStableOffset(): Question {
     const expected = `at least ${this.#stableEnd}`;
     return question({
@@ -156,6 +161,7 @@ class TransactionSteps {
     });
   }
 
+  /** Builds the question that AddPartitionsToTxn of the fenced producer is refused. */
   #fencing(fenced: TransactionalProducer): Question {
     return question({
       requirement: 'GUA-036',
@@ -167,6 +173,7 @@ class TransactionSteps {
     });
   }
 
+  /** Builds the question that a repeated EndTxn is accepted. */
   #repeatedEnd(isCommit: boolean): Question {
     return question({
       requirement: 'TXN-006',
