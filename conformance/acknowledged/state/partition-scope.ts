@@ -141,7 +141,7 @@ export class PartitionScope extends Scope {
     for (const batch of batches) this.log.sent.add(batch, sentMs);
   }
 
-  /** Records a successful Produce as an event, and passes its records to the log, which must keep them after acks=-1. A batch that no correct producer sends sets `hasInvalidBatch`. The log gets no records of a deleted topic, or of a retry that is acknowledged at another offset. */
+  /** Records a successful Produce as an event, and passes its records to the log, which must keep them after acks=-1 unless their sequence was used for other records. A batch that no correct producer sends sets `hasInvalidBatch`. The log gets no records of a deleted topic, or of a retry that is acknowledged at another offset. */
   acknowledged(reading: Reading, asked: Tree, row: Tree, writer: Transactions | undefined): void {
     const batches = this.#sent.get(asked) ?? [];
     const first = Number(row.baseOffset);

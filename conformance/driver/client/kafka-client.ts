@@ -159,6 +159,7 @@ export class KafkaClient implements Client {
     );
   }
 
+  /** Returns the coordinator's node, or ends the case if none is found in time. */
   async coordinatorOf(keyType: KeyType, id: string): Promise<number> {
     const node = await this.#router.coordinators.find(keyType, id);
     if (node !== undefined) return node;
@@ -419,10 +420,7 @@ export class KafkaClient implements Client {
     return await (responsesOf(this.#transcript)?.crossChecking(work) ?? work());
   }
 
-  /**
-   * Starts the case again, with the versions that name topics, if the request has the zero id of a subject
-   * that lacks topic ids. No client sends that id.
-   */
+  /** Keeps the zero id of a subject without topic ids from being sent, which no client does. The case starts again with the versions that name topics, or is untestable if it has already done so. */
   #requireTopicIds({ api, version, body }: Sent): void {
     if (!responsesOf(this.#transcript)?.lacksTopicIds || !hasZeroTopicId(api, version, body)) return;
     const reason = `${api} v${version} needs a topic id, and Metadata returns the zero id`;

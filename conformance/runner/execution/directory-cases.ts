@@ -96,7 +96,7 @@ export function directoryResult(definition: DirectoryCase, inspected: Inspected)
 }
 
 /**
- * Judges one requirement by its findings: an error fails, a warning warns, and none passes. It is
+ * Judges one requirement by its findings: an error fails, a warning warns, and it passes without any. It is
  * inapplicable if it is not enforced, or no file is about it.
  */
 function judgementOf(

@@ -41,6 +41,7 @@ const worstFirst: readonly Ending['kind'][] = [
 ];
 const ofPreparation: readonly Cause[] = ['no-topic', 'refused', 'not-reached'];
 
+/** Whether later examples can still run. They cannot if the subject is gone, or the ending is inconclusive for another cause than a preparation. */
 const endsOnlyExample = (ending: Ending): boolean =>
   ending.kind === 'inconclusive' ? ofPreparation.includes(ending.cause) : ending.kind !== 'gone';
 

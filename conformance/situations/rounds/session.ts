@@ -70,6 +70,7 @@ export class RoundSession extends ConcurrentClient {
     return Object.entries(apis).every(([api, most]) => (client.versions(api)?.min ?? Infinity) <= most);
   }
 
+  /** Counts a stop of the node, and closes the connections to it. */
   override async disconnect(node: number): Promise<void> {
     this.stops++;
     await super.disconnect(node);

@@ -99,6 +99,7 @@ function* readControllerVersion(): Steps<number | undefined> {
   return controller === undefined || controller.kraftEpoch > 0 ? undefined : registration.stat.version;
 }
 
+/** STALE_CONTROLLER_EPOCH, for settings that are written while the controller is absent or changes. */
 const controllerMovedFault = (type: string, name: string): TopicFault =>
   topicFault(
     errorCodes.STALE_CONTROLLER_EPOCH,

@@ -155,6 +155,7 @@ export function slotOf(words: Int32Array, attempt: number, slots: number): numbe
 
 const byteAt = (words: Int32Array, at: number): number => (words[at >> 2]! >>> ((at & 3) * 8)) & 0xff;
 
+/** Reads a big-endian word of 32 bits at the byte position `at`. */
 const bigEndianAt = (words: Int32Array, at: number): number =>
   (byteAt(words, at) << 24) |
   (byteAt(words, at + 1) << 16) |
