@@ -4,9 +4,9 @@
  * Shape   pure functions.
  */
 import type { Observation } from '../driver/checks/expectations.ts';
+import { entryOf } from '../driver/map-entries.ts';
 import type { AcknowledgedData, Finding } from './acknowledged-data.ts';
 import type { CaseData } from './case-data.ts';
-import { entryOf } from './state/entries.ts';
 import type { Violation } from './state/events.ts';
 import { PartitionScope } from './state/partition-scope.ts';
 import { type Unreadable, unreadableKey } from './unreadable.ts';

@@ -1,8 +1,8 @@
 /** One group or transactional id: its coordinators, generations, committed offsets, epochs and outcomes. */
 import type { KeyType } from '../../driver/client/destinations.ts';
+import { entryOf } from '../../driver/map-entries.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { CommittedOffset } from './committed-offset.ts';
-import { entryOf } from './entries.ts';
 import type { TimelineEvent } from './events.ts';
 import { type Comparison, type Reading, Scope, type Sighting } from './scope.ts';
 import { type Transaction, Transactions } from './transactions.ts';

@@ -4,10 +4,10 @@
  * Shape   a move is another answer of the same node, or a higher leader epoch. Nodes that always disagree show none.
  */
 import { rowsOf } from '../../driver/client/destinations.ts';
+import { entryOf } from '../../driver/map-entries.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { ControlCall } from './cluster-watch.ts';
-import { entryOf } from './entries.ts';
 import type { Reading, Scope } from './scope.ts';
 
 /** An observation which suggests that a node has stalled. */

@@ -7,6 +7,7 @@
 import { writtenVersion } from '../../driver/client/connection.ts';
 import { rowsOf } from '../../driver/client/destinations.ts';
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
+import { entryOf } from '../../driver/map-entries.ts';
 import { apisWithCredentials } from '../../driver/security/credentials.ts';
 import { noNode } from '../../driver/security/foreign-changes.ts';
 import { decodeRequest, decodeResponse } from '../../wire/request.ts';
@@ -14,7 +15,6 @@ import type { Tree, Value } from '../../wire/tree.ts';
 import type { ControlCall } from './cluster-watch.ts';
 import { CoordinatedScope } from './coordinated-scope.ts';
 import { Disturbances } from './disturbances.ts';
-import { entryOf } from './entries.ts';
 import { followerOf, type PartitionScope } from './partition-scope.ts';
 import { outcomeEventOf, type Reading, type Request, type Scope } from './scope.ts';
 import { listsAllTopics, Topics } from './topics.ts';

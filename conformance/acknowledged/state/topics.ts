@@ -6,8 +6,8 @@ import {
   UNKNOWN_TOPIC_OR_PARTITION,
 } from '../../../spec/protocol/generated/error-codes.ts';
 import { rowsOf } from '../../driver/client/destinations.ts';
+import { entryOf } from '../../driver/map-entries.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
-import { entryOf } from './entries.ts';
 import { PartitionScope } from './partition-scope.ts';
 import type { Reading, Request } from './scope.ts';
 import { Removals, TopicState } from './topic-state.ts';

@@ -1,4 +1,5 @@
 /** Finds out which nodes have a role, as the nodes say at one moment. It asks for each role once. */
+import { entryOf } from '../../../driver/map-entries.ts';
 import { thresholds } from '../../../driver/thresholds.ts';
 import { topicNamed } from '../../../testkit/cluster/metadata.ts';
 import { offsetFetchRequest } from '../../../testkit/groups/commits.ts';
