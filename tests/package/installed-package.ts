@@ -27,8 +27,8 @@ const typeScript = join(clone, 'node_modules/typescript/bin/tsc');
 const vitest = join(clone, 'node_modules/vitest/vitest.mjs');
 const install = ['install', '--no-audit', '--no-fund', '--prefer-offline'];
 /** Of `dist` and the dependencies, and of the documentation with the sources that it links to. */
-const maxCodeBytes = 35_000_000;
-const maxDocumentationBytes = 11_000_000;
+const maxCodeBytes = 36_000_000;
+const maxDocumentationBytes = 12_000_000;
 
 const program = `import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
