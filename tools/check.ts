@@ -41,7 +41,7 @@ const commands: readonly (readonly [step: string, command: string, ...args: stri
     'tests',
   ],
   ['dead code', 'knip', '--no-progress'],
-  ['generated files', process.execPath, 'tools/update.ts', '--check'],
+  ['generated files and width of comments', process.execPath, 'tools/update.ts', '--check'],
 ];
 
 let failed = 0;

@@ -10,7 +10,7 @@ import { resolveSourcesQuickly } from '../adapters/common/resolve-sources.ts';
 import { flagsOf, refuse } from './flags.ts';
 
 const root = join(import.meta.dirname, '..');
-const help = `Writes the generated files of the project.
+const help = `Writes the generated files of the project, and wraps comments that are wider than the code.
 
   npm run update                              writes the files that are out of date
   npm run update -- --check                   only lists them
@@ -49,6 +49,8 @@ function write(files: ReadonlyMap<string, string>): void {
   }
 }
 
+// The index of cases has digests of the wrapped files.
+write((await import('./comments/wrapped-files.ts')).wrappedFiles(root));
 // The other generators import this table.
 write(await (await import('./mutants/deciding-cases.ts')).decidingCasesFile());
 write(await (await import('./start/choose-tests.ts')).startTestsFile());
@@ -62,5 +64,6 @@ for (const program of generatorPrograms) {
 }
 for (const generator of generators) write(await generator.generate(root, { relock }));
 for (const path of stale) process.stdout.write(`${check ? 'out of date' : 'wrote'}: ${path}\n`);
+if (check && stale.length > 0) process.stdout.write('Run npm run update.\n');
 if (stale.length === 0) process.stdout.write('All generated files are up to date.\n');
 process.exitCode = check && stale.length > 0 ? 1 : 0;

@@ -1,0 +1,89 @@
+/** Wraps the comments of a source file that are wider than the code. The formatter leaves comments alone. */
+import { commentLines } from './comment-lines.ts';
+
+/** A line of a comment's text. */
+interface Prose {
+  /** Everything before the words: indentation, `*` or `//`, and a label or a bullet. */
+  readonly lead: string;
+  /** The lead of a line that continues this one. */
+  readonly nextLead: string;
+  readonly text: string;
+}
+
+const proseLine = /^(\s*(?:\*|\/\/[/!]?|#) +)((?:- |Method: |\d+\. |\S.{0,40}? {2,})?)(\S.*)$/;
+/** Tools read such a comment from one line, and so does Markdown for a table or a fence. */
+const keepsItsLine = /^(biome-ignore|@ts-|\||```)/;
+/** A short piece of code or a link is one word. No line may begin with what looks like a bullet or a tag. */
+const word = /(?:`[^`]{1,60}`|\{@link [^}]*\}|\S)+(?: (?:[-+*|>]|\d+\.|@\S+)(?= |$))*/g;
+
+function parseProse(line: string): Prose | undefined {
+  const [, marker, label = '', text = ''] = proseLine.exec(line) ?? [];
+  if (marker === undefined || keepsItsLine.test(label + text)) return undefined;
+  return { lead: marker + label, nextLead: marker + ' '.repeat(label.length), text };
+}
+
+/** Distributes the words over as few lines as possible. A word that is wider than a line stays whole. */
+function fill({ lead, nextLead, text }: Prose, width: number): string[] {
+  const [first, ...rest] = text.match(word) ?? [];
+  const lines = [lead + first];
+  for (const next of rest) {
+    if (lines.at(-1)!.length + 1 + next.length <= width) lines.push(`${lines.pop()} ${next}`);
+    else lines.push(nextLead + next);
+  }
+  return lines;
+}
+
+/** Gives the text of each wide comment a line of its own: above its code, or between the marks of a block. */
+function separateComments(path: string, source: string, width: number): string {
+  const comments = commentLines(path, source);
+  const separate = (line: string, index: number): string[] => {
+    const comment = comments.get(index);
+    if (comment === undefined || line.length <= width) return [line];
+
+    const indent = line.slice(0, line.search(/\S/));
+    const code = line.slice(0, comment.column).trimEnd();
+    if (code !== '') return comment.isBlock ? [line] : [indent + line.slice(comment.column), code];
+
+    const [, opening, text] = /^\s*(\/\*\*?) (.*) \*\/$/.exec(line) ?? [];
+    return opening ? [indent + opening, `${indent} * ${text}`, `${indent} */`] : [line];
+  };
+  return source.split('\n').flatMap(separate).join('\n');
+}
+
+/** Fills each paragraph anew from its first wide line on. It leaves fenced code as it is. */
+function fillParagraphs(path: string, source: string, width: number): string {
+  const comments = commentLines(path, source);
+  const lines = source.split('\n');
+  const proseAt = (index: number): Prose | undefined =>
+    comments.has(index) ? parseProse(lines[index]!) : undefined;
+
+  const filled: string[] = [];
+  let isFenced = false;
+  for (let index = 0; index < lines.length; index++) {
+    const line = lines[index]!;
+    if (comments.has(index) && /^\s*\* +```/.test(line)) isFenced = !isFenced;
+    const first = line.length > width && !isFenced ? proseAt(index) : undefined;
+    if (first === undefined) {
+      filled.push(line);
+      continue;
+    }
+
+    let { text } = first;
+    let next = proseAt(index + 1);
+    while (next?.lead === first.nextLead && !next.text.startsWith('@')) {
+      text += ` ${next.text}`;
+      index++;
+      next = proseAt(index + 1);
+    }
+    filled.push(...fill({ ...first, text }, width));
+  }
+  return filled.join('\n');
+}
+
+/** Returns the source with its comments wrapped at `width` columns. The code and the words stay the same. */
+export function wrapComments(path: string, source: string, width: number): string {
+  const mayHaveWideComment = source
+    .split('\n')
+    .some((line) => line.length > width && /^\s*(\/?\*|# )|\/\/[/!]? /.test(line));
+  return mayHaveWideComment ? fillParagraphs(path, separateComments(path, source, width), width) : source;
+}
