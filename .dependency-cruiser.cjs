@@ -1,6 +1,6 @@
 /**
- * Import rules of the project. `reference/` is read from top to bottom: a folder imports itself and the folders above it in this list.
- * `npm run check` enforces them.
+ * Import rules of the project. `reference/` is read from top to bottom: a folder imports itself and the
+ * folders above it in this list. `npm run check` enforces them.
  */
 const groups = {
   core: ['base', 'ports', 'protocol', 'records', 'fencing', 'config', 'purgatory'],

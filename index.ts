@@ -1,6 +1,7 @@
 /**
- * kafka-tck as a library: the requirements, the reference broker to embed in tests, the interface of adapters, and what a case is made of.
- * The entry points `kafka-tck/fixtures` and `kafka-tck/properties` have the messages of Apache Kafka with a codec, and arbitraries and models.
+ * kafka-tck as a library: the requirements, the reference broker to embed in tests, the interface of
+ * adapters, and what a case is made of. The entry points `kafka-tck/fixtures` and `kafka-tck/properties` have
+ * the messages of Apache Kafka with a codec, and arbitraries and models.
  *
  * @example
  * ```ts

@@ -1,4 +1,7 @@
-/** `kafka-tck/properties`: fast-check arbitraries for Kafka's data, and the models of the kit as properties of a library. */
+/**
+ * `kafka-tck/properties`: fast-check arbitraries for Kafka's data, and the models of the kit as properties of
+ * a library.
+ */
 export { checkModel, type ModelOptions } from './cli/check-model.ts';
 export { messageArbitrary } from './conformance/properties/arbitraries/messages.ts';
 export {

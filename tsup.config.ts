@@ -5,7 +5,10 @@ import { loadMutants } from './adapters/reference/mutant-adapter.ts';
 import { bundleCases } from './tools/bundle-cases.ts';
 import { bundleMutants } from './tools/bundle-mutants.ts';
 
-/** The schemas, and files that are read at run time: the vectors of cases for libraries, and the adapters of `ktck init`. */
+/**
+ * The schemas, and files that are read at run time: the vectors of cases for libraries, and the adapters of
+ * `ktck init`.
+ */
 const data = [
   'spec/schemas',
   'spec/vectors',
@@ -32,7 +35,8 @@ const library = { index: 'index.ts', fixtures: 'fixtures.ts', properties: 'prope
 // The three builds run at the same time, so none of them may empty the folder.
 rmSync('dist', { recursive: true, force: true });
 
-// fast-check has separate types for each format, so these declarations are copied. tsup has no hook for the time when they exist.
+// fast-check has separate types for each format, so these declarations are copied. tsup has no hook for the
+// time when they exist.
 process.once('exit', (exitCode) => {
   if (exitCode === 0 && existsSync('dist/properties.d.cts'))
     cpSync('dist/properties.d.cts', 'dist/properties.d.ts');

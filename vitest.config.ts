@@ -15,7 +15,9 @@ const allCases = 'tests/subjects/reference.long.test.ts';
 /** `npm test` runs these and the unit tests. */
 const smoke = 'tests/smoke/*.test.ts';
 
-/** Node.js runs the sources as they are, and a worker keeps what it has loaded and compiled for the next file. */
+/**
+ * Node.js runs the sources as they are, and a worker keeps what it has loaded and compiled for the next file.
+ */
 const native = { experimental: { viteModuleRunner: false, nodeLoader: false }, isolate: false };
 
 /** kafkajs sets a timer with a negative delay whenever a connection is not throttled. */
@@ -38,8 +40,8 @@ const slowest = [
 ];
 
 /**
- * In a fresh clone vitest starts the largest files first. Some of the slowest are small, such as the test of the package,
- * and would run alone at the end.
+ * In a fresh clone vitest starts the largest files first. Some of the slowest are small, such as the test of
+ * the package, and would run alone at the end.
  */
 class SlowFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

@@ -1,4 +1,6 @@
-/** `npm run bench -- NAME`: runs `bench/NAME.bench.ts` with the remaining arguments. The default is `broker`. */
+/**
+ * `npm run bench -- NAME`: runs `bench/NAME.bench.ts` with the remaining arguments. The default is `broker`.
+ */
 import { globSync } from 'node:fs';
 import { basename } from 'node:path';
 import { didYouMean } from '../spec/protocol/similar-name.ts';

@@ -1,11 +1,12 @@
 /**
- * `npm run bench -- broker [--quick] [--write] [--only ID,ID] [--profile FOLDER]`: compares the reference broker with Apache
- * Kafka 4.3.1 in one run.
+ * `npm run bench -- broker [--quick] [--write] [--only ID,ID] [--profile FOLDER]`: compares the reference
+ * broker with Apache Kafka 4.3.1 in one run.
  *
  * Shape   both brokers are started and warmed up. Then they run each workload in turns, so that
- *         other load on the machine affects both. Memory, start times, the codec and the time of all cases follow.
- *         Medians are printed with their spread. `--write` writes its sections of docs/generated/bench.md; `--profile` runs
- *         only the reference broker and writes a CPU profile. Missing tools are named.
+ *         other load on the machine affects both. Memory, start times, the codec and the time of all cases
+ *         follow. Medians are printed with their spread. `--write` writes its sections of
+ *         docs/generated/bench.md; `--profile` runs only the reference broker and writes a CPU profile.
+ *         Missing tools are named.
  * Units   in each row.
  * Errors  exit code 64 for invalid flags, 69 for a missing tool.
  */
@@ -138,7 +139,10 @@ async function compare(clients: Clients): Promise<Measured[]> {
   }
 }
 
-/** Measures the time from process start to the first acknowledged record; several times for the reference broker. */
+/**
+ * Measures the time from process start to the first acknowledged record; several times for the reference
+ * broker.
+ */
 async function starts(apache: BenchBroker, first: BenchBroker): Promise<Measured> {
   const seconds = [first.secondsToFirstAck];
   for (let again = 0; again < (quick ? 2 : 6); again += 1) {
@@ -149,7 +153,10 @@ async function starts(apache: BenchBroker, first: BenchBroker): Promise<Measured
   return { ...lifeRows.firstAck, apache: [apache.secondsToFirstAck], reference: seconds };
 }
 
-/** Compares the codec with those of two clients, and measures the time of all cases. No broker process is needed. */
+/**
+ * Compares the codec with those of two clients, and measures the time of all cases. No broker process is
+ * needed.
+ */
 function alone(): Section[] {
   const folder = mkdtempSync(join(tmpdir(), 'ktck-bench-'));
   const node = (...args: string[]): number => {

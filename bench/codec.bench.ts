@@ -3,8 +3,8 @@
  *
  *     npm run bench -- codec [--quick] [--json FILE]
  *
- * Shape   three comparisons: encoding batches of 100-byte records; decoding batches of 1 KiB records, with the CRC and
- *         every record; encoding and decoding messages.
+ * Shape   three comparisons: encoding batches of 100-byte records; decoding batches of 1 KiB records, with
+ *         the CRC and every record; encoding and decoding messages.
  * Units   records, messages and bytes per second.
  * Errors  an assertion stops a codec that decodes wrong values.
  */

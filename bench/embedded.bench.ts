@@ -1,7 +1,8 @@
 /**
  * `npm run bench -- embedded [--write]`: how long `startCluster()` takes until a client can connect.
  *
- * Shape   each first start has a process of its own; the others follow in the same process, as in a suite of tests.
+ * Shape   each first start has a process of its own; the others follow in the same process, as in a suite of
+ *         tests.
  * Units   milliseconds of the clock, and of the processor, which other load on the machine changes less.
  * Errors  exit code 64 for invalid flags.
  */

@@ -1,8 +1,9 @@
 /**
- * `npm run bench -- groups [--write] [--only reference]`: rebalances, commits and the memory of groups, on the reference broker, Apache
- * Kafka 4.3.1 and kfake, with the same client.
+ * `npm run bench -- groups [--write] [--only reference]`: rebalances, commits and the memory of groups, on
+ * the reference broker, Apache Kafka 4.3.1 and kfake, with the same client.
  *
- * Shape   one broker after the other; medians of the rebalances. `--write` writes its sections of docs/generated/bench.md.
+ * Shape   one broker after the other; medians of the rebalances. `--write` writes its sections of
+ *         docs/generated/bench.md.
  * Units   in each row.
  * Errors  exit code 64 for invalid flags, 69 for a missing tool.
  */

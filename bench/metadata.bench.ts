@@ -1,9 +1,9 @@
 /**
- * `npm run bench -- metadata [--quick] [--write]`: failovers of the active controller, single changes, and loading snapshots, by the size of
- * the cluster, the reference beside Apache Kafka.
+ * `npm run bench -- metadata [--quick] [--write]`: failovers of the active controller, single changes, and
+ * loading snapshots, by the size of the cluster, the reference beside Apache Kafka.
  *
- * Shape   three controllers of Apache Kafka, then three of the reference, each alone on the machine. `--write` writes
- *         its sections of docs/generated/bench.md.
+ * Shape   three controllers of Apache Kafka, then three of the reference, each alone on the machine.
+ *         `--write` writes its sections of docs/generated/bench.md.
  * Errors  exit code 64 for invalid flags, 69 if Java or Maven is missing.
  */
 

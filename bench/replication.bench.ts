@@ -1,5 +1,6 @@
 /**
- * `npm run bench -- replication [--quick] [--write]`: three brokers that replicate, the reference beside Apache Kafka 4.3.1.
+ * `npm run bench -- replication [--quick] [--write]`: three brokers that replicate, the reference beside
+ * Apache Kafka 4.3.1.
  *
  * Shape   both clusters run at the same time and do the same work in turns, after a warm-up. `--write` writes
  *         its sections of docs/generated/bench.md.
@@ -54,7 +55,9 @@ const say = (line: string): void => void process.stderr.write(`${line}\n`);
 /** The results of one cluster. */
 type Results = Record<Row, number[]>;
 
-/** Creates a topic with three replicas of each partition; broker 1 leads partition 0, broker 2 partition 1. */
+/**
+ * Creates a topic with three replicas of each partition; broker 1 leads partition 0, broker 2 partition 1.
+ */
 async function createTopic({ ports }: BenchCluster, name: string, partitions: number): Promise<void> {
   const client = await RawClient.connect(`127.0.0.1:${ports[0]}`);
   const assignments = Array.from({ length: partitions }, (_, partitionIndex) => ({

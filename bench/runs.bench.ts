@@ -1,7 +1,8 @@
 /**
  * `npm run bench -- runs`: the times of whole runs of ktck, from their reports, and that of `npm start`.
  *
- * Shape   a run lasts from the first answer of its subject to its last result. Rows of earlier calls stay, except with --replace.
+ * Shape   a run lasts from the first answer of its subject to its last result. Rows of earlier calls stay,
+ *         except with --replace.
  */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';

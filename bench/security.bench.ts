@@ -1,9 +1,12 @@
 /**
- * `npm run bench -- security [--write]`: what TLS, a login and ACLs cost a broker, the reference beside Apache Kafka 4.3.1.
+ * `npm run bench -- security [--write]`: what TLS, a login and ACLs cost a broker, the reference beside
+ * Apache Kafka 4.3.1.
  *
- * Shape   both brokers run at the same time and work in turns. For the cost of ACLs each runs a second time, without an authorizer.
+ * Shape   both brokers run at the same time and work in turns. For the cost of ACLs each runs a second time,
+ *         without an authorizer.
  * Units   in each row.
- * Errors  exit code 64 for invalid flags, 69 for a missing tool. A missing record or a refused login ends the benchmark.
+ * Errors  exit code 64 for invalid flags, 69 for a missing tool. A missing record or a refused login ends the
+ *         benchmark.
  */
 import { rmSync } from 'node:fs';
 import { SecuredSockets, saslSettings } from '../adapters/common/secured-cluster.ts';

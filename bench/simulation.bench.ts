@@ -1,8 +1,9 @@
 /**
- * `npm run bench -- simulation [--quick] [--write]`: the speed of the simulator and of the model, and what replicated partitions cost a broker
- * that has nothing to do.
+ * `npm run bench -- simulation [--quick] [--write]`: the speed of the simulator and of the model, and what
+ * replicated partitions cost a broker that has nothing to do.
  *
- * Shape   one process, one thread; each part first runs once without being counted. `--write` writes its sections of docs/generated/bench.md.
+ * Shape   one process, one thread; each part first runs once without being counted. `--write` writes its
+ *         sections of docs/generated/bench.md.
  * Units   CPU-seconds of this process.
  * Errors  exit code 64 for invalid flags.
  */

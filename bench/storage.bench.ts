@@ -1,6 +1,7 @@
 /**
- * `npm run bench -- storage [--quick] [--write] [--only append,read,clean,load,lookup,memory,copies]`: compares the log
- * of the reference broker with Apache Kafka 4.3.1's own storage classes, on the same bytes and directories.
+ * `npm run bench -- storage [--quick] [--write] [--only append,read,clean,load,lookup,memory,copies]`:
+ * compares the log of the reference broker with Apache Kafka 4.3.1's own storage classes, on the same bytes
+ * and directories.
  *
  * Shape   each measurement runs in its own process, in turns for both; medians are printed. `--write` writes
  *         its sections of docs/generated/bench.md and its diagrams.

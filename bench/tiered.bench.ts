@@ -1,7 +1,9 @@
 /**
- * `npm run bench -- tiered [--write]`: what tiered storage costs a broker, the reference beside Apache Kafka 4.3.1.
+ * `npm run bench -- tiered [--write]`: what tiered storage costs a broker, the reference beside Apache Kafka
+ * 4.3.1.
  *
- * Shape   both brokers run at the same time, each with a remote directory on the same disk, and work in turns.
+ * Shape   both brokers run at the same time, each with a remote directory on the same disk, and work in
+ *         turns.
  * Units   in each row.
  * Errors  exit code 64 for invalid flags, 69 for a missing tool. A missing record ends the benchmark.
  */

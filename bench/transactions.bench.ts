@@ -1,10 +1,13 @@
 /**
- * `npm run bench -- transactions [--write]`: committed transactions per second, the reference beside Apache Kafka 4.3.1.
+ * `npm run bench -- transactions [--write]`: committed transactions per second, the reference beside Apache
+ * Kafka 4.3.1.
  *
- * Shape   a transaction is one Produce with one record and one EndTxn, as with `transaction.version` 2. Each producer has its own connection
- *         and begins the next transaction as soon as the broker lets it. Both brokers run at the same time and work in turns.
+ * Shape   a transaction is one Produce with one record and one EndTxn, as with `transaction.version` 2. Each
+ *         producer has its own connection and begins the next transaction as soon as the broker lets it. Both
+ *         brokers run at the same time and work in turns.
  * Units   in each row.
- * Errors  exit code 64 for invalid flags, 69 for a missing tool. A missing record or marker ends the benchmark.
+ * Errors  exit code 64 for invalid flags, 69 for a missing tool. A missing record or marker ends the
+ *         benchmark.
  */
 import { RawClient } from '../conformance/wire/raw-client.ts';
 import { clientOn } from '../tests/support/kit-client.ts';

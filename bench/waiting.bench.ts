@@ -1,7 +1,8 @@
 /**
  * `npm run bench -- waiting`: how long the everyday commands take in this commit and in another one.
  *
- * Shape   both commits are cloned afresh. They take turns, so that a change in the machine's speed affects both.
+ * Shape   both commits are cloned afresh. They take turns, so that a change in the machine's speed affects
+ *         both.
  * Units   real seconds.
  */
 import { execFileSync, spawn } from 'node:child_process';
@@ -87,7 +88,9 @@ function cloneOf(revision: string, cwd: string): string {
   return cwd;
 }
 
-/** The times until the end and until the milestone. The output is kept beside `out`, the folder for a report. */
+/**
+ * The times until the end and until the milestone. The output is kept beside `out`, the folder for a report.
+ */
 async function timesOf(work: Work, cwd: string, out: string): Promise<number[]> {
   const { title, argv, isRun, without = [], milestone } = work;
   for (const folder of without) rmSync(join(cwd, folder), { recursive: true, force: true });

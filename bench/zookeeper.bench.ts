@@ -1,9 +1,10 @@
 /**
- * `npm run bench -- zookeeper [--quick] [--requests] [--write]`: how long partitions are without a leader in ZooKeeper mode, the reference beside Apache
- * Kafka 3.9.2 on one ZooKeeper server.
+ * `npm run bench -- zookeeper [--quick] [--requests] [--write]`: how long partitions are without a leader in
+ * ZooKeeper mode, the reference beside Apache Kafka 3.9.2 on one ZooKeeper server.
  *
- * Shape   for each number of partitions a broker stops, a broker is killed, and the controller is killed. Then the controller's requests for
- *         one killed broker are counted. `--write` writes its sections of docs/generated/bench.md.
+ * Shape   for each number of partitions a broker stops, a broker is killed, and the controller is killed.
+ *         Then the controller's requests for one killed broker are counted. `--write` writes its sections of
+ *         docs/generated/bench.md.
  * Units   milliseconds since the signal was sent.
  * Errors  exit code 64 for invalid flags, 69 for a missing tool.
  */

@@ -1,6 +1,6 @@
 /**
- * Goal    a list of known failures makes a run succeed until something changes; a damaged list or one of another version is refused with a
- *         sentence that names the file.
+ * Goal    a list of known failures makes a run succeed until something changes; a damaged list or one of
+ *         another version is refused with a sentence that names the file.
  * Method  real processes with a broker that fails one case; its baseline is edited as a user would.
  */
 import { spawnSync } from 'node:child_process';

@@ -1,4 +1,7 @@
-/** `checkModel` on the library of the reference, unchanged and with faults. tests/package runs it in a user's project. */
+/**
+ * `checkModel` on the library of the reference, unchanged and with faults. tests/package runs it in a user's
+ * project.
+ */
 import { expect, test } from 'vitest';
 import { referenceLibrary } from '../adapters/reference-library/reference-library.ts';
 import { defineLibrary } from '../conformance/driver/subject/plug-in.ts';

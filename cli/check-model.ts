@@ -1,8 +1,10 @@
 /**
  * Runs a model of the kit on a library, inside a user's test and in its process.
  *
- * Shape   each run is the case `properties/<model>` with the next seed, so steps are drawn and shrunk as in `ktck run`.
- * Errors  `TypeError` if the model cannot run as asked; `Error` with the seed and the shrunk steps if it fails.
+ * Shape   each run is the case `properties/<model>` with the next seed, so steps are drawn and shrunk as in
+ *         `ktck run`.
+ * Errors  `TypeError` if the model cannot run as asked; `Error` with the seed and the shrunk steps if it
+ *         fails.
  */
 import { randomInt } from 'node:crypto';
 import { inspect } from 'node:util';
@@ -46,8 +48,9 @@ export interface ModelOptions {
 const defaultRuns = 10;
 
 /**
- * Runs generated sequences of operations on an adapter from `defineLibrary`, and compares each answer with a model.
- * If a MUST is violated, it shrinks the sequence, and throws an error with the requirement, the seed and the steps.
+ * Runs generated sequences of operations on an adapter from `defineLibrary`, and compares each answer with a
+ * model. If a MUST is violated, it shrinks the sequence, and throws an error with the requirement, the seed
+ * and the steps.
  *
  * @example
  * ```ts

@@ -1,4 +1,7 @@
-/** Tests the way from `ktck init` over a lost record to its fix, on a broker whose script deletes its segments. */
+/**
+ * Tests the way from `ktck init` over a lost record to its fix, on a broker whose script deletes its
+ * segments.
+ */
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

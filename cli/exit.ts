@@ -1,8 +1,8 @@
 /**
  * Exit codes and error messages. A message is a sentence; only an uncaught error has a stack trace.
  *
- * Shape   0 no checked MUST is violated · 1 one is, or the subject crashed · 2 undecided · 3 a known failure went away · 64 usage · 65 bad data · 69 subject unavailable ·
- *         70 bug in ktck · 130 interrupted.
+ * Shape   0 no checked MUST is violated · 1 one is, or the subject crashed · 2 undecided · 3 a known failure
+ *         went away · 64 usage · 65 bad data · 69 subject unavailable · 70 bug in ktck · 130 interrupted.
  */
 import { inspect } from 'node:util';
 import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
@@ -15,7 +15,10 @@ export function exitWhenInterrupted(): void {
     process.once(name, () => process.exit(exitCodes.interrupted));
 }
 
-/** Errors whose message is shown as it is. By name, because their classes belong to the runner, which not every command loads. */
+/**
+ * Errors whose message is shown as it is. By name, because their classes belong to the runner, which not
+ * every command loads.
+ */
 const sentences = new Set([
   'CommandError',
   'BadSelection',

@@ -18,7 +18,10 @@ export function refuseInside(file: string, directory: string, flag: string): voi
   throw new CommandError(exitCodes.usage, `${what}. Choose another place with ${flag}.`);
 }
 
-/** The findings. `stop` says how the broker stopped, for a partition directory alone; `remote` is the directory of the remote tier. */
+/**
+ * The findings. `stop` says how the broker stopped, for a partition directory alone; `remote` is the
+ * directory of the remote tier.
+ */
 export function inspected(directory: string, stop?: Stop, remote?: string): Inspection {
   try {
     if (!statSync(directory).isDirectory())

@@ -1,4 +1,7 @@
-/** Goal: the command line ends with the documented exit code and a message. Method: real processes; no subject needs another tool. */
+/**
+ * Goal: the command line ends with the documented exit code and a message. Method: real processes; no subject
+ * needs another tool.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';

@@ -9,7 +9,8 @@ import { exitAfterUncaught, exitCodeOfError, exitCodes, requireSupportedNode, se
 /**
  * `ktck`: tests an implementation of Kafka's protocol against the numbered specification.
  *
- * Shape   one command a file in commands/; this file mounts them and turns errors into sentences and exit codes.
+ * Shape   one command a file in commands/; this file mounts them and turns errors into sentences and exit
+ *         codes.
  * Errors  see exit.ts.
  */
 import { guardStandardStreams } from './io/standard-streams.ts';
@@ -19,7 +20,10 @@ import { guidesFolder, toolVersion } from './tool.ts';
 
 type Loader = () => Promise<Command>;
 
-/** The commands under their headings. Each is loaded when it is needed, so that `ktck reference` does not wait for the runner. */
+/**
+ * The commands under their headings. Each is loaded when it is needed, so that `ktck reference` does not wait
+ * for the runner.
+ */
 const commandGroups: Readonly<Record<string, Readonly<Record<string, Loader>>>> = {
   'Start here': {
     init: async () => (await import('./commands/init.ts')).initCommand(),
@@ -63,7 +67,10 @@ const commandGroups: Readonly<Record<string, Readonly<Record<string, Loader>>>> 
 const needsNoCommand = ([, , flag = '', ...rest]: readonly string[]): boolean =>
   rest.length === 0 && ['--version', '-V', '--help', '-h'].includes(flag);
 
-/** Builds the program with the command that is asked for, or with all, for the full help and for misspelt names. */
+/**
+ * Builds the program with the command that is asked for, or with all, for the full help and for misspelt
+ * names.
+ */
 export async function program(argv: readonly string[]): Promise<Command> {
   const root = new Command('ktck')
     .description(

@@ -75,7 +75,10 @@ function groupOptions(command: Command): void {
   (command.options as Option[]).sort((a, b) => order.indexOf(a.name()) - order.indexOf(b.name()));
 }
 
-/** The parser of a `<list>` gets all values with commas between them. Other parsers of lists add up themselves. */
+/**
+ * The parser of a `<list>` gets all values with commas between them. Other parsers of lists add up
+ * themselves.
+ */
 function handleRepetition(command: Command, option: Option): void {
   const parse = option.parseArg ?? ((text: string) => text);
   const given: string[] = [];

@@ -1,5 +1,6 @@
 /**
- * Goal:   `ktck reference --brokers 3` runs four processes; one that was killed starts again with its command; all end with the first.
+ * Goal:   `ktck reference --brokers 3` runs four processes; one that was killed starts again with its
+ *         command; all end with the first.
  * Method: real processes. The sessions are short, since a killed broker can register only after its session.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';

@@ -1,5 +1,6 @@
 /**
- * Goal    parts of a run do what they say: all shards merged are the whole, failed cases run again, and a run without time is no success.
+ * Goal    parts of a run do what they say: all shards merged are the whole, failed cases run again, and a run
+ *         without time is no success.
  * Method  real processes with a broker that fails some cases of one suite.
  */
 import { spawnSync } from 'node:child_process';

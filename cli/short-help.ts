@@ -1,4 +1,7 @@
-/** The help that a new user sees first, of `ktck` and of `ktck run`. With `--all` commander shows every command and flag instead. */
+/**
+ * The help that a new user sees first, of `ktck` and of `ktck run`. With `--all` commander shows every
+ * command and flag instead.
+ */
 import type { Command } from 'commander';
 import { asTyped } from '../conformance/runner/command-line.ts';
 import { helpText } from './help.ts';

@@ -28,7 +28,8 @@ interface CaseRun {
 const ktck = fileURLToPath(new URL(import.meta.url.endsWith('.ts') ? 'ktck.ts' : 'ktck.js', import.meta.url));
 
 /**
- * Runs `ktck run` with these arguments, and defines a test for each case. A test fails if its case would fail `ktck run`.
+ * Runs `ktck run` with these arguments, and defines a test for each case. A test fails if its case would fail
+ * `ktck run`.
  *
  * @example
  * ```ts

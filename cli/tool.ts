@@ -20,7 +20,10 @@ export function toolVersion(): string {
   return (JSON.parse(readFileSync(new URL('package.json', root), 'utf8')) as { version: string }).version;
 }
 
-/** The version and the commit. An installed package has none: git would name the commit of the project around it. */
+/**
+ * The version and the commit. An installed package has none: git would name the commit of the project around
+ * it.
+ */
 export function toolFacts(): ToolFacts {
   const version = toolVersion();
   if (!isClone) return { version, commit: 'released' };

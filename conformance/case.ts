@@ -1,9 +1,12 @@
 /**
- * The definition of a case. A case uses `cluster`, `client` and `expect`, which perform operations (driver/subject/operations.ts).
+ * The definition of a case. A case uses `cluster`, `client` and `expect`, which perform operations
+ * (driver/subject/operations.ts).
  *
- * Shape   `defineCase({...})` as the default export of `suites/<slug>/<name>.case.ts`; the id is this path and never changes.
- * Rules   every `expect` names its requirement; every declared requirement is checked at least once for every axis value; no verdict
- *         depends only on a timeout; a case with invalid requests ends with `client.expectAlive()`.
+ * Shape   `defineCase({...})` as the default export of `suites/<slug>/<name>.case.ts`; the id is this path
+ *         and never changes.
+ * Rules   every `expect` names its requirement; every declared requirement is checked at least once for every
+ *         axis value; no verdict depends only on a timeout; a case with invalid requests ends with
+ *         `client.expectAlive()`.
  */
 
 import type { Trigger } from '../spec/requirements/define.ts';
@@ -35,57 +38,98 @@ export interface CaseFacts<Id = RequirementId> {
   readonly checks: readonly Id[];
   readonly since?: string;
   readonly until?: string;
-  /** A request of this case may end the process. It runs only with `--allow-crash`, on brokers that ktck started. */
+  /**
+   * A request of this case may end the process. It runs only with `--allow-crash`, on brokers that ktck
+   * started.
+   */
   readonly mayCrash?: boolean;
-  /** A broker that wrongly accepts its requests may stay damaged. It runs last, or on a cluster of its own. */
+  /**
+   * A broker that wrongly accepts its requests may stay damaged. It runs last, or on a cluster of its own.
+   */
   readonly mayDamage?: boolean;
-  /** For checks that may not come about: the least values of evidence counters. Below them the case is untestable. */
+  /**
+   * For checks that may not come about: the least values of evidence counters. Below them the case is
+   * untestable.
+   */
   readonly minEvidence?: Readonly<Record<string, number>>;
-  /** Its steps are drawn, so that a run may not reach every requirement. Those that it does not reach get no verdict. */
+  /**
+   * Its steps are drawn, so that a run may not reach every requirement. Those that it does not reach get no
+   * verdict.
+   */
   readonly isDrawn?: boolean;
   /** What it takes to fail the case, in place of the triggers of its requirements. */
   readonly trigger?: Trigger;
   run(context: never): Promise<void>;
 }
 
-/** A case for brokers: the requirements that it checks, what it needs of the subject, and its function `run`. */
+/**
+ * A case for brokers: the requirements that it checks, what it needs of the subject, and its function `run`.
+ */
 export interface CaseDefinition<Id = RequirementId, Need = Capability> extends CaseFacts<Id> {
-  /** Required capabilities. `wire` is always required. With `accounts`, `acls`, `sasl` or `tls` the case runs on a secured cluster. With `remote` it waits for `tiering`. */
+  /**
+   * Required capabilities. `wire` is always required. With `accounts`, `acls`, `sasl` or `tls` the case runs
+   * on a secured cluster. With `remote` it waits for `tiering`.
+   */
   readonly needs?: readonly Exclude<Need, 'wire'>[];
   /** The lowest version of each API that the subject must support. */
   readonly apis?: Readonly<Record<string, number>>;
   /** The case runs once for each combination of values, for example of versions, codecs and sizes. */
   readonly axes?: Readonly<Record<string, Axis>>;
-  /** Axes that narrow the case to a part of its work. They have a value only if a pattern of `--select` names it. */
+  /**
+   * Axes that narrow the case to a part of its work. They have a value only if a pattern of `--select` names
+   * it.
+   */
   readonly optionalAxes?: Readonly<Record<string, readonly string[]>>;
-  /** Additional broker configurations; needs the capability `config`. Cases with the same configuration share a cluster. */
+  /**
+   * Additional broker configurations; needs the capability `config`. Cases with the same configuration share
+   * a cluster.
+   */
   readonly config?: Readonly<Record<string, string>>;
-  /** Broker configurations that make the case quicker or stricter. It runs without them on a subject without the capability `config`. */
+  /**
+   * Broker configurations that make the case quicker or stricter. It runs without them on a subject without
+   * the capability `config`.
+   */
   readonly optionalConfig?: Readonly<Record<string, string>>;
-  /** Work that the case waits for: as long as the subject states in `cluster.waits`, or else with broker configurations that make it frequent. */
+  /**
+   * Work that the case waits for: as long as the subject states in `cluster.waits`, or else with broker
+   * configurations that make it frequent.
+   */
   readonly waitsFor?: readonly BackgroundWork[];
-  /** The number of brokers, by default one. What the case does to them stands in `needs`: `kill`, `pause`, `partition`. */
+  /**
+   * The number of brokers, by default one. What the case does to them stands in `needs`: `kill`, `pause`,
+   * `partition`.
+   */
   readonly nodes?: number;
   /**
-   * The number of nodes that are only controllers; needs the capability `controllers`, or `migration`. With that they are KRaft controllers,
-   * which the case starts. By default the subject decides.
+   * The number of nodes that are only controllers; needs the capability `controllers`, or `migration`. With
+   * that they are KRaft controllers, which the case starts. By default the subject decides.
    */
   readonly controllers?: number;
   /**
-   * The brokers that are down at once while the cluster must still elect leaders, if these are half of `nodes` or more. Where brokers are
-   * their own controllers, the case gets enough of them for a majority.
+   * The brokers that are down at once while the cluster must still elect leaders, if these are half of
+   * `nodes` or more. Where brokers are their own controllers, the case gets enough of them for a majority.
    */
   readonly down?: number;
-  /** The case stops, kills, reconfigures or damages nodes. It runs last, on its own cluster, and never on a broker that ktck did not start. */
+  /**
+   * The case stops, kills, reconfigures or damages nodes. It runs last, on its own cluster, and never on a
+   * broker that ktck did not start.
+   */
   readonly destructive?: boolean;
   /**
-   * A destructive case that may run beside others with this flag, so that all share each restart or failover. It changes only its own topics,
-   * groups and files, it does not matter how much time passes before a fault, and no other case can change what it checks.
+   * A destructive case that may run beside others with this flag, so that all share each restart or failover.
+   * It changes only its own topics, groups and files, it does not matter how much time passes before a fault,
+   * and no other case can change what it checks.
    */
   readonly sharesFaults?: boolean;
-  /** @internal It gets `openEnded`. Its requests depend on the time that they take, so they are not recorded for `ktck recheck`. */
+  /**
+   * @internal It gets `openEnded`. Its requests depend on the time that they take, so they are not recorded
+   * for `ktck recheck`.
+   */
   readonly isOpenEnded?: boolean;
-  /** Why a correct broker may lose data that it has acknowledged to this case, if its requests and faults do not show that. */
+  /**
+   * Why a correct broker may lose data that it has acknowledged to this case, if its requests and faults do
+   * not show that.
+   */
   readonly mayLoseData?: string;
   /** Runs under the same id on a subject that lacks something above. It states all its needs itself. */
   readonly fallback?: Fallback<Id, Need>;
@@ -100,7 +144,9 @@ export interface CaseOutline extends Omit<CaseDefinition, 'run' | 'fallback'> {
   readonly digest?: string;
 }
 
-/** A case with fewer means. By default it has the same `run` and `checks`; it may check fewer requirements. */
+/**
+ * A case with fewer means. By default it has the same `run` and `checks`; it may check fewer requirements.
+ */
 export type Fallback<Id = RequirementId, Need = Capability> = Partial<
   Omit<CaseDefinition<Id, Need>, 'id' | 'why' | 'since' | 'until' | 'fallback'>
 > & {
@@ -140,8 +186,9 @@ export interface CaseContext<Id = RequirementId> {
   /** The axis values of this run. */
   readonly axis: Readonly<Record<string, string | number | boolean>>;
   /**
-   * Runs examples that do not depend on each other. A missing response, a closed connection or a missing feature ends only its example,
-   * and counts at the end of the case. After `.orStop()` the case ends with the last example.
+   * Runs examples that do not depend on each other. A missing response, a closed connection or a missing
+   * feature ends only its example, and counts at the end of the case. After `.orStop()` the case ends with
+   * the last example.
    */
   eachExample<Example>(
     examples: Iterable<Example>,
@@ -154,7 +201,10 @@ export interface CaseContext<Id = RequirementId> {
   readonly eachRequiredExample: CaseContext['eachExample'];
   /** Increases an evidence counter. */
   evidence(counter: string, amount?: number): void;
-  /** Says in the result that a part of the case did not run, as in `12 of 63 steps, for lack of time`. A case that is cut for `time` meets no requirement. */
+  /**
+   * Says in the result that a part of the case did not run, as in `12 of 63 steps, for lack of time`. A case
+   * that is cut for `time` meets no requirement.
+   */
   leaveOut(part: string, cause?: 'time'): void;
   /** A topic name with the run's prefix; unique per run, case and suffix. */
   topicName(suffix?: string): string;
@@ -163,8 +213,8 @@ export interface CaseContext<Id = RequirementId> {
   /** Whether the subject has a capability that the case can do without. */
   offers(capability: Capability): boolean;
   /**
-   * Whether the subject has these APIs, each from this version on. If not, the result says so, and later checks of these
-   * requirements do not count.
+   * Whether the subject has these APIs, each from this version on. If not, the result says so, and later
+   * checks of these requirements do not count.
    */
   canCheck(apis: Readonly<Record<string, number>>, ...requirements: readonly Id[]): boolean;
   /** Whether a violation of the requirement counts against the subject. */
@@ -184,7 +234,10 @@ export interface CaseContext<Id = RequirementId> {
   atTimeLimit(conclude: () => void): void;
   /** Restarts the time limit, for a case whose number of steps is not its own choice. */
   renewTimeLimit(): void;
-  /** Ends the case as `untestable` with a reason. In a case of `--cases`, the report shows `error 3` as `UNKNOWN_TOPIC_OR_PARTITION (3)`. */
+  /**
+   * Ends the case as `untestable` with a reason. In a case of `--cases`, the report shows `error 3` as
+   * `UNKNOWN_TOPIC_OR_PARTITION (3)`.
+   */
   untestable(reason: string): never;
 }
 

@@ -1,7 +1,8 @@
 /**
  * The results of a run as data. `events.ndjson` and `report.json` contain these objects.
  *
- * Shape   spec/schemas/result.schema.json and event.schema.json; keys are sorted when written, int64 is a decimal string.
+ * Shape   spec/schemas/result.schema.json and event.schema.json; keys are sorted when written, int64 is a
+ *         decimal string.
  * Units   `…Ms` since the start of the run, plus one wall-clock start in the header.
  */
 
@@ -16,7 +17,10 @@ import type { LogContradiction } from './driver/responses/contradictions.ts';
 import { type ClientFeature, clientFeatures } from './emulated-clients/columns.ts';
 import type { Account } from './timeline/account.ts';
 
-/** The possible verdicts. `warn` is a violated SHOULD; `harness-fault` and `kit-fault` are errors of ktck, not of the subject. */
+/**
+ * The possible verdicts. `warn` is a violated SHOULD; `harness-fault` and `kit-fault` are errors of ktck, not
+ * of the subject.
+ */
 export const verdicts = [
   'pass',
   'fail',
@@ -107,7 +111,9 @@ export interface CheckResult {
   readonly isTransient?: true;
   /** Why the check does not count. Its verdict is `untestable` or `inconclusive`. */
   readonly excusedBy?: Excuse;
-  /** Only in reports of earlier releases: the run had already failed, and had shortened a wait of the case. */
+  /**
+   * Only in reports of earlier releases: the run had already failed, and had shortened a wait of the case.
+   */
   readonly afterShortenedWait?: boolean;
 }
 
@@ -184,7 +190,10 @@ export interface KnownFault {
   readonly case: string;
   /** Further cases that make the same checks. */
   readonly alsoIn?: readonly string[];
-  /** The failed checks that it causes. `path` and `actual` are only shown; reports of earlier releases have nothing else. */
+  /**
+   * The failed checks that it causes. `path` and `actual` are only shown; reports of earlier releases have
+   * nothing else.
+   */
   readonly failures: readonly {
     readonly req: string;
     readonly key?: string;
@@ -218,14 +227,23 @@ export interface CaseResult {
   readonly parameterSets?: number;
   /** A parameter has limited the case to a part of its work. */
   readonly isShortened?: true;
-  /** Requirements that it cannot meet on this subject, because it ran as a fallback or had no time for all its steps. */
+  /**
+   * Requirements that it cannot meet on this subject, because it ran as a fallback or had no time for all its
+   * steps.
+   */
   readonly cannotMeet?: readonly string[];
-  /** How its logs have differed from what the broker had acknowledged. Failures with the same one share an entry. */
+  /**
+   * How its logs have differed from what the broker had acknowledged. Failures with the same one share an
+   * entry.
+   */
   readonly contradictions?: readonly LogContradiction[];
   readonly verdict: Verdict;
   /** The verdict in the report whose evidence was judged again. */
   readonly verdictBefore?: Verdict;
-  /** Compared with the baseline: `expected` is a pass or a known failure, `stale` a known failure that went away. */
+  /**
+   * Compared with the baseline: `expected` is a pass or a known failure, `stale` a known failure that went
+   * away.
+   */
   readonly expectation: 'expected' | 'unexpected' | 'stale' | 'new';
   /** The known failure that was expected, with its reason. */
   readonly baselineRow?: string;
@@ -251,7 +269,10 @@ export interface CaseResult {
   readonly startedAt: number;
   readonly durationMs: number;
   readonly checks: readonly CheckResult[];
-  /** Of a case that did not pass, or left something out: how often each check held or a promised state came, by its name (check-names.ts). */
+  /**
+   * Of a case that did not pass, or left something out: how often each check held or a promised state came,
+   * by its name (check-names.ts).
+   */
   readonly held?: Readonly<Record<string, number>>;
   /** Of a case that has a violation or unread data, and did not run to its end. */
   readonly endedEarly?: true;
@@ -265,7 +286,9 @@ export interface CaseResult {
   /** Why the case did not run or ended early, in one sentence. */
   readonly reason?: string;
   readonly ending?: ResultEnding;
-  /** Of an inapplicable case of a known client: the APIs or versions that it needs, for example `Fetch v4`. */
+  /**
+   * Of an inapplicable case of a known client: the APIs or versions that it needs, for example `Fetch v4`.
+   */
   readonly lacks?: readonly string[];
   /** The last exchange of an inconclusive case. */
   readonly exchange?: Exchange;
@@ -371,7 +394,10 @@ export type RequirementState =
   | 'excluded'
   | 'not-selected';
 
-/** The number of selected cases that did not run completely because the subject was gone or the run was stopped. */
+/**
+ * The number of selected cases that did not run completely because the subject was gone or the run was
+ * stopped.
+ */
 export interface NotRun {
   readonly cases: number;
   readonly reason: string;
@@ -455,7 +481,10 @@ export interface Summary {
   readonly slowest: readonly { readonly caseId: string; readonly durationMs: number }[];
   /** Topics of the run that could not be deleted. */
   readonly leftovers: readonly string[];
-  /** The number of faults of each kind, and 0 for an offered kind that was not used. Absent if the run caused none, and after a merge. */
+  /**
+   * The number of faults of each kind, and 0 for an offered kind that was not used. Absent if the run caused
+   * none, and after a merge.
+   */
   readonly faults?: Readonly<Record<string, number>>;
   /** Sentences about the faults that the machine or the setup of the subject has left out. */
   readonly faultLimits?: readonly string[];
@@ -492,7 +521,9 @@ export interface Report {
   readonly footer: Footer;
 }
 
-/** A case with its axis values, as a pattern: `produce/acks[version=9]`. The axes are sorted, as in a report. */
+/**
+ * A case with its axis values, as a pattern: `produce/acks[version=9]`. The axes are sorted, as in a report.
+ */
 export function caseName(caseId: string, axes: CaseResult['axes']): string {
   const values = Object.entries(axes)
     .sort(([a], [b]) => (a < b ? -1 : 1))

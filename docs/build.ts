@@ -1,8 +1,9 @@
 /**
- * `npm run docs`: builds the site in `docs/site`: chapters, a page for each requirement, guides, decisions, results and the code,
- * linked with each other. Then it looks for dead links.
+ * `npm run docs`: builds the site in `docs/site`: chapters, a page for each requirement, guides, decisions,
+ * results and the code, linked with each other. Then it looks for dead links.
  *
- * Shape   clone → pages (staged as Markdown) → TypeDoc → placeholders resolved, listings written → scripts and search index → crawl.
+ * Shape   clone → pages (staged as Markdown) → TypeDoc → placeholders resolved, listings written → scripts
+ *         and search index → crawl.
  * Errors  a dead link, a dead anchor or any warning of TypeDoc ends the build with exit code 1.
  */
 
@@ -83,7 +84,10 @@ function put(path: string, text: string): void {
   writeFileSync(path, text);
 }
 
-/** Writes every page for TypeDoc to read, in a tree like the clone's, and answers the paths that stand at the top of the navigation. */
+/**
+ * Writes every page for TypeDoc to read, in a tree like the clone's, and answers the paths that stand at the
+ * top of the navigation.
+ */
 function stagePages(ledger: Ledger, pages: readonly SitePage[]): string[] {
   const clone = {
     root,

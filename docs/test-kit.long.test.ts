@@ -1,5 +1,6 @@
 /**
- * Goal    the example in test-kit.md passes on the reference, and fails GUA-013 on a cluster without failover.
+ * Goal    the example in test-kit.md passes on the reference, and fails GUA-013 on a cluster without
+ *         failover.
  * Method  it is written into a folder of its own, where `ktck` runs it.
  */
 import { rmSync } from 'node:fs';

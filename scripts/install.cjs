@@ -22,7 +22,9 @@ const {
 
 const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
-/** They override the flags of the outer command, which are in the environment, as after `npm pack --dry-run`. */
+/**
+ * They override the flags of the outer command, which are in the environment, as after `npm pack --dry-run`.
+ */
 const npmFlags = [
   '--no-save',
   '--package-lock',

@@ -28,7 +28,9 @@ async function prepare(withDevelopment) {
   );
 }
 
-/** Where this process cannot be replaced: on Windows, and in the first command of a clone on an older Node.js. */
+/**
+ * Where this process cannot be replaced: on Windows, and in the first command of a clone on an older Node.js.
+ */
 function runAsChild(node, args) {
   const child = spawn(node, args, { stdio: 'inherit' });
   // The terminal sends Ctrl-C to the child as well.

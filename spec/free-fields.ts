@@ -1,8 +1,9 @@
 /**
- * Fields of responses whose value no requirement prescribes. A client must not depend on them; a broker still has to encode them.
+ * Fields of responses whose value no requirement prescribes. A client must not depend on them; a broker still
+ * has to encode them.
  *
- * Shape   a field is named by its API and its path, `Fetch.responses.topicId`; `*` stands for any text. A requirement that names the
- *         field for some situation comes first.
+ * Shape   a field is named by its API and its path, `Fetch.responses.topicId`; `*` stands for any text. A
+ *         requirement that names the field for some situation comes first.
  */
 
 export interface FreeFields {

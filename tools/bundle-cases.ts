@@ -1,4 +1,7 @@
-/** A plug-in for the build of the package: it replaces `conformance/runner/case-files.ts` with a module that can import every case. */
+/**
+ * A plug-in for the build of the package: it replaces `conformance/runner/case-files.ts` with a module that
+ * can import every case.
+ */
 import type { Plugin } from 'esbuild';
 import { caseFiles } from '../conformance/runner/case-files.ts';
 

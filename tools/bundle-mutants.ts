@@ -1,5 +1,6 @@
 /**
- * A step of the build of the package: it compiles the modules that mutants change, and restates each mutant as a change of that code.
+ * A step of the build of the package: it compiles the modules that mutants change, and restates each mutant
+ * as a change of that code.
  *
  * Why     the package must run a mutant without compiling TypeScript, which Node.js 20 cannot do.
  */

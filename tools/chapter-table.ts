@@ -1,5 +1,6 @@
 /**
- * The table "Where each chapter is implemented". Its rows, titles and prefixes are generated; the folders are kept as they are written there.
+ * The table "Where each chapter is implemented". Its rows, titles and prefixes are generated; the folders are
+ * kept as they are written there.
  *
  * Errors  throws if a chapter with code has no row, or if a row names a folder that does not exist.
  */

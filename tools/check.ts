@@ -1,5 +1,6 @@
 /**
- * `npm run check`: format, types, import rules, dead code, the ledger, generated files and the schemas of data files. All steps run; the exit code is 1 if one failed.
+ * `npm run check`: format, types, import rules, dead code, the ledger, generated files and the schemas of
+ * data files. All steps run; the exit code is 1 if one failed.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -19,7 +20,10 @@ const help = `Checks format, wording, types, import rules, dead code, generated 
 flagsOf(help, { options: {} });
 
 const root = join(import.meta.dirname, '..');
-/** The native compiler is several times faster. TypeDoc and the build need the API of the package `typescript`. */
+/**
+ * The native compiler is several times faster. TypeDoc and the build need the API of the package
+ * `typescript`.
+ */
 const tsc = 'node_modules/typescript-native/bin/tsc';
 const commands: readonly (readonly [step: string, command: string, ...args: string[]])[] = [
   ['format and lint', 'biome', 'check', '--error-on-warnings', '.'],

@@ -1,4 +1,7 @@
-/** The environment of a process that starts many others with the same sources: each source is compiled once for all of them. */
+/**
+ * The environment of a process that starts many others with the same sources: each source is compiled once
+ * for all of them.
+ */
 import { join } from 'node:path';
 
 export function withCompileCache(): NodeJS.ProcessEnv {

@@ -1,7 +1,9 @@
 /**
- * `npm run crash-images`: starts each broker on every damaged directory of the catalogue and makes a table of the results.
+ * `npm run crash-images`: starts each broker on every damaged directory of the catalogue and makes a table of
+ * the results.
  *
- * Shape   `--subjects` names the brokers; `--write` renews their columns in `docs/generated/crash-images.json` and the page made of it.
+ * Shape   `--subjects` names the brokers; `--write` renews their columns in
+ *         `docs/generated/crash-images.json` and the page made of it.
  * Errors  exit 1 where a result differs from the specification, 69 where no broker could be started.
  */
 

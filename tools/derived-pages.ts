@@ -1,7 +1,8 @@
 /**
  * The pages in `docs/generated` that follow from committed data.
  *
- * Shape   `npm run update` writes them, except the pages of the products, which are built only for the site and the package.
+ * Shape   `npm run update` writes them, except the pages of the products, which are built only for the site
+ *         and the package.
  */
 import {
   readRecordings,
@@ -29,7 +30,10 @@ export async function derivedPages(root: string, ledger: Ledger): Promise<Page[]
   ];
 }
 
-/** The two summaries of the verdicts as they are committed: without links to the pages of the products, which a clone lacks. */
+/**
+ * The two summaries of the verdicts as they are committed: without links to the pages of the products, which
+ * a clone lacks.
+ */
 export const committedResults = (ledger: Ledger): Page[] =>
   [matrixPage(ledger), page('faults', faultsPage(ledger))].map(({ path, text }) => ({
     path,

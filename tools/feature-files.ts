@@ -1,10 +1,16 @@
-/** `spec/features.json`, and the facts in the guide "Build a broker": each block between `<!-- stage N -->` or `<!-- further features -->` and `<!-- end -->` is generated. */
+/**
+ * `spec/features.json`, and the facts in the guide "Build a broker": each block between `<!-- stage N -->` or
+ * `<!-- further features -->` and `<!-- end -->` is generated.
+ */
 import type { Chapter } from '../conformance/ledger/model.ts';
 import type { ApiVersions } from '../spec/features/define.ts';
 import { type Feature, features } from '../spec/features/index.ts';
 import { type Stage, selectFlags, stages } from '../spec/features/stages.ts';
 
-/** One line for each feature. Its requirements are named as in the source, so that a new one changes nothing here. */
+/**
+ * One line for each feature. Its requirements are named as in the source, so that a new one changes nothing
+ * here.
+ */
 export const featuresJson = (): string =>
   `[\n${features.map((each) => `  ${JSON.stringify(each)}`).join(',\n')}\n]\n`;
 

@@ -1,5 +1,6 @@
 /**
- * Goal    every command of the project refuses an unknown flag or an invalid value with a message and its help.
+ * Goal    every command of the project refuses an unknown flag or an invalid value with a message and its
+ *         help.
  * Method  real processes; each ends before it starts its work.
  */
 import { spawnSync } from 'node:child_process';

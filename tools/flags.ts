@@ -1,8 +1,10 @@
 /**
  * Reads the flags of the project's own commands (`npm run … -- --flag`).
  *
- * Shape   `flagsOf(help, config)` is `parseArgs` of node:util; `--help` is always known. `wholeNumber` reads the value of a flag.
- * Errors  an unknown flag, or a missing or invalid value, prints a message with the help and ends the process with 64.
+ * Shape   `flagsOf(help, config)` is `parseArgs` of node:util; `--help` is always known. `wholeNumber` reads
+ *         the value of a flag.
+ * Errors  an unknown flag, or a missing or invalid value, prints a message with the help and ends the process
+ *         with 64.
  */
 
 import { type ParseArgsConfig, parseArgs } from 'node:util';

@@ -1,7 +1,8 @@
 /**
  * `npm run flakiness`: repeats a run, each time with another seed, and lists the cases whose verdicts differ.
  *
- * Errors  exit 1 if a verdict differs, 64 for invalid flags, 69 for a subject that cannot be opened, 130 when it is interrupted.
+ * Errors  exit 1 if a verdict differs, 64 for invalid flags, 69 for a subject that cannot be opened, 130 when
+ *         it is interrupted.
  */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -88,7 +89,10 @@ async function runWith(seed: number): Promise<Report> {
   return report;
 }
 
-/** Says which verdicts differ so far. With --write it is on record after each run, so that an interrupted series counts as far as it came. */
+/**
+ * Says which verdicts differ so far. With --write it is on record after each run, so that an interrupted
+ * series counts as far as it came.
+ */
 function summarize(found: Verdicts, done: number): void {
   if (done < 2) return;
   const differing = [...found].filter(([, verdicts]) => verdicts.size > 1);

@@ -1,5 +1,6 @@
 /**
- * The files that follow from the sources. `npm run update` writes them; `npm run check` lists those that are out of date.
+ * The files that follow from the sources. `npm run update` writes them; `npm run check` lists those that are
+ * out of date.
  *
  * Shape   a generator returns its files as path → text.
  */
@@ -106,7 +107,10 @@ export const generators: readonly Generator[] = [
   pictures,
 ];
 
-/** Generators that are programs of their own; each writes its files, or with `--check` ends with 1 when they are out of date. */
+/**
+ * Generators that are programs of their own; each writes its files, or with `--check` ends with 1 when they
+ * are out of date.
+ */
 export const generatorPrograms: readonly string[] = [
   'spec/protocol/generate.ts',
   'reference/core/protocol/generate.ts',

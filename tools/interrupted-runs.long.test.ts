@@ -1,4 +1,7 @@
-/** `npm run test:external` and `npm run flakiness` end at once when they are interrupted, so that what they have started is killed. */
+/**
+ * `npm run test:external` and `npm run flakiness` end at once when they are interrupted, so that what they
+ * have started is killed.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,10 +1,16 @@
-/** Checks the pages in `docs/generated` that `npm run update` cannot renew, because they take brokers or hours. */
+/**
+ * Checks the pages in `docs/generated` that `npm run update` cannot renew, because they take brokers or
+ * hours.
+ */
 import { globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { namesCommit } from '../conformance/ledger/measured-commit.ts';
 import { catalogue } from '../conformance/testkit/corruption/catalogue.ts';
 
-/** `npm run check` or a test compares these with the code beside them, so they describe the commit that they are in. */
+/**
+ * `npm run check` or a test compares these with the code beside them, so they describe the commit that they
+ * are in.
+ */
 const alwaysCurrent = ['adapter-operations.md', 'ambiguities.md', 'bit-flips.md', 'faults.md', 'README.md'];
 /** It names the commits of all its runs in a table. */
 const matrix = 'matrix.md';

@@ -1,7 +1,9 @@
 /**
- * Generates docs/generated/adapter-operations.md and the schema of the lines of `stdio:`, from the definitions of the operations.
+ * Generates docs/generated/adapter-operations.md and the schema of the lines of `stdio:`, from the
+ * definitions of the operations.
  *
- * Shape   the descriptions of a broker's operations are the comments in conformance/driver/subject/operations.ts.
+ * Shape   the descriptions of a broker's operations are the comments in
+ *         conformance/driver/subject/operations.ts.
  */
 
 import { readFileSync } from 'node:fs';

@@ -1,6 +1,7 @@
 /**
- * `npm run recordings`: records all scenarios on Apache Kafka and on the reference, and compares their events. `--write` renews the committed
- * recordings; `npm run update` then makes the page and the diagrams in the chapters.
+ * `npm run recordings`: records all scenarios on Apache Kafka and on the reference, and compares their
+ * events. `--write` renews the committed recordings; `npm run update` then makes the page and the diagrams in
+ * the chapters.
  *
  * Errors  exit 1 if a difference has no known reason, 69 if a subject cannot be started.
  */

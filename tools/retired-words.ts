@@ -1,4 +1,7 @@
-/** Finds words that only this project would understand, in pages, schemas and the sentences of programs. Names in code may use them. */
+/**
+ * Finds words that only this project would understand, in pages, schemas and the sentences of programs. Names
+ * in code may use them.
+ */
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
@@ -53,7 +56,9 @@ const checked = [
   'spec/schemas/*.json',
   '{adapters,bench,cli,conformance,docs,examples,reference,spec,tools}/**/*.{md,ts}',
 ];
-/** A generated page is checked by its generator's source. `former-wording.ts` has the words of stored reports. */
+/**
+ * A generated page is checked by its generator's source. `former-wording.ts` has the words of stored reports.
+ */
 const exclude = [
   '**/{node_modules,generated}/**',
   'docs/site/**',

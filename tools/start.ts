@@ -1,4 +1,7 @@
-/** `npm start`: tests the reference broker in the simulator, with a thread for each processor, and runs short forms of the campaigns. */
+/**
+ * `npm start`: tests the reference broker in the simulator, with a thread for each processor, and runs short
+ * forms of the campaigns.
+ */
 
 import { on } from 'node:events';
 import { availableParallelism } from 'node:os';

@@ -1,10 +1,13 @@
 /**
- * `npm run test:external`: the tests that need more than npm: the suite on Apache Kafka and on other products, and every script
- * `tests/external/*.external.ts`. `--quick` is a short run for continuous integration, `--brief` takes the first value of each parameter.
+ * `npm run test:external`: the tests that need more than npm: the suite on Apache Kafka and on other
+ * products, and every script `tests/external/*.external.ts`. `--quick` is a short run for continuous
+ * integration, `--brief` takes the first value of each parameter.
  *
- * Shape   each step is `passed`, `failed`, or `skipped` with the missing tool. `--write` renews the committed verdicts; without it the
- *         failures of other products are compared with the committed ones and must be the same.
- * Errors  exit 1 when a step failed, 64 for invalid flags, 130 when interrupted, else 0; a skipped step does not fail the run.
+ * Shape   each step is `passed`, `failed`, or `skipped` with the missing tool. `--write` renews the committed
+ *         verdicts; without it the failures of other products are compared with the committed ones and must
+ *         be the same.
+ * Errors  exit 1 when a step failed, 64 for invalid flags, 130 when interrupted, else 0; a skipped step does
+ *         not fail the run.
  */
 
 import { spawn } from 'node:child_process';
@@ -79,11 +82,17 @@ function milliseconds(text: string): number {
 
 type Ending = { readonly passed: string } | { readonly failed: string } | { readonly skipped: string };
 
-/** Most time goes into starting JVMs. So no case stops a broker, and `KTCK_SEED` chooses a sixth of those with broker settings of their own. */
+/**
+ * Most time goes into starting JVMs. So no case stops a broker, and `KTCK_SEED` chooses a sixth of those with
+ * broker settings of their own.
+ */
 const isOfQuickRun = (one: CaseDefinition): boolean =>
   !one.destructive && (one.config === undefined || lotOf(one, 'quick run', 6) === 0);
 
-/** A product is spared cases that cannot fail, because it claims no profile of theirs; some of them wait for minutes. */
+/**
+ * A product is spared cases that cannot fail, because it claims no profile of theirs; some of them wait for
+ * minutes.
+ */
 async function skippedCases(profiles: readonly Profile[] | undefined): Promise<string[]> {
   const counts = (id: RequirementId): boolean =>
     !profiles || isClaimed(requirements[id].profile, { profiles });

@@ -1,10 +1,10 @@
 /**
- * `npm run test:mixed`: Apache Kafka and the reference are one cluster, in ZooKeeper mode and in KRaft mode, while leaders move and nodes are
- * killed.
+ * `npm run test:mixed`: Apache Kafka and the reference are one cluster, in ZooKeeper mode and in KRaft mode,
+ * while leaders move and nodes are killed.
  *
  * Shape   `--write` renews docs/generated/mixed-cluster.md by a whole run of a mode.
- * Errors  exit 1 if a record is lost, replicas differ or a directory is damaged, 2 if the cluster did not recover in time, 64 for invalid
- *         flags, 69 for a missing tool.
+ * Errors  exit 1 if a record is lost, replicas differ or a directory is damaged, 2 if the cluster did not
+ *         recover in time, 64 for invalid flags, 69 for a missing tool.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -81,7 +81,8 @@ const say = (line: string): void => void process.stderr.write(`${line}\n`);
 const settingsOf: Readonly<Record<Mode, Readonly<Record<string, string>>>> = {
   zk: { 'inter.broker.protocol.version': protocol },
   kraft: {
-    'metadata.log.max.record.bytes.between.snapshots': '20000', // Each run compares several snapshots with the log.
+    // Each run compares several snapshots with the log.
+    'metadata.log.max.record.bytes.between.snapshots': '20000',
     // On a busy machine the defaults of 1 and 2 s end every election before its votes are counted.
     'controller.quorum.election.timeout.ms': '4000',
     'controller.quorum.fetch.timeout.ms': '8000',

@@ -1,7 +1,8 @@
 /**
- * `npm test`: the unit and smoke tests, then the names of the others and their commands. Arguments go to vitest; the long
- * tests run only if an argument names their files or their project. Their names end with `.long.test.ts`.
- * Without arguments it lists only the tests that fail. The last line is `N passed, N failed`, for programs.
+ * `npm test`: the unit and smoke tests, then the names of the others and their commands. Arguments go to
+ * vitest; the long tests run only if an argument names their files or their project. Their names end with
+ * `.long.test.ts`. Without arguments it lists only the tests that fail. The last line is
+ * `N passed, N failed`, for programs.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * `npm run update` writes the generated files. `--check` only lists those that are out of date; `--relock ID…` accepts a changed requirement
- * after its code and cases were reviewed.
+ * `npm run update` writes the generated files. `--check` only lists those that are out of date;
+ * `--relock ID…` accepts a changed requirement after its code and cases were reviewed.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,8 +1,10 @@
 /**
  * `npm run verdicts`: measures the products, and writes their verdicts, their pages and the matrix.
  *
- * Shape   a product is committed as soon as its run has ended. An interrupted run continues from its report in `.ktck/renewal`.
- * Errors  exit 1 if a case has to run again, 64 for invalid flags, 130 when interrupted. A product whose tools are missing is skipped.
+ * Shape   a product is committed as soon as its run has ended. An interrupted run continues from its report
+ *         in `.ktck/renewal`.
+ * Errors  exit 1 if a case has to run again, 64 for invalid flags, 130 when interrupted. A product whose
+ *         tools are missing is skipped.
  */
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

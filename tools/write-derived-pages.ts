@@ -1,4 +1,7 @@
-/** Writes the pages of the products into `docs/generated/products`, where git ignores them. The build of the package runs it. */
+/**
+ * Writes the pages of the products into `docs/generated/products`, where git ignores them. The build of the
+ * package runs it.
+ */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { collectLedger } from '../conformance/ledger/collect.ts';

@@ -1,6 +1,7 @@
 /**
- * The address of a release: `apache-kafka@4.3.1`, or `apache-kafka@3.9.2?mode=zk` for clusters with ZooKeeper. With `?mode=mixed` every
- * second broker of such a cluster is the reference, with `?controllers=3` clusters have three nodes that are only controllers.
+ * The address of a release: `apache-kafka@4.3.1`, or `apache-kafka@3.9.2?mode=zk` for clusters with
+ * ZooKeeper. With `?mode=mixed` every second broker of such a cluster is the reference, with `?controllers=3`
+ * clusters have three nodes that are only controllers.
  */
 import { didYouMean } from '../../spec/protocol/similar-name.ts';
 
@@ -9,7 +10,10 @@ export type ApacheMode = 'zk' | 'mixed' | 'kraft';
 export interface ApacheAddress {
   readonly release: string;
   readonly mode: ApacheMode;
-  /** The number of nodes that are only controllers. Without it several brokers have one, and a single broker is its own controller. */
+  /**
+   * The number of nodes that are only controllers. Without it several brokers have one, and a single broker
+   * is its own controller.
+   */
   readonly controllers?: number;
 }
 

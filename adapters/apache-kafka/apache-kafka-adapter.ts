@@ -1,8 +1,10 @@
 /**
- * `apache-kafka@<release>`: Apache Kafka, resolved from Maven Central and run on this machine; with `?mode=zk` in ZooKeeper mode, with
- * `?mode=mixed` together with reference brokers, with `?controllers=3` on three controllers in processes of their own.
+ * `apache-kafka@<release>`: Apache Kafka, resolved from Maven Central and run on this machine; with
+ * `?mode=zk` in ZooKeeper mode, with `?mode=mixed` together with reference brokers, with `?controllers=3` on
+ * three controllers in processes of their own.
  *
- * Shape   each subject holds one cluster at a time, with ports and a directory of its own; `openAnother` gives more subjects side by side.
+ * Shape   each subject holds one cluster at a time, with ports and a directory of its own; `openAnother`
+ *         gives more subjects side by side.
  * Errors  a missing toolchain is `SubjectUnavailable` in a clear sentence.
  */
 import { mkdirSync, rmSync } from 'node:fs';

@@ -1,8 +1,9 @@
 /**
- * One question on a connection of its own, as a start is watched: bytes go out, the answer is kept until there is enough of it.
+ * One question on a connection of its own, as a start is watched: bytes go out, the answer is kept until
+ * there is enough of it.
  *
- * Shape   `ask(port, bytes, isEnough)` gives the answer, or `undefined` when nobody answers in time; without `isEnough` the answer ends
- *         where the connection does.
+ * Shape   `ask(port, bytes, isEnough)` gives the answer, or `undefined` when nobody answers in time; without
+ *         `isEnough` the answer ends where the connection does.
  * Errors  none: a refused or broken connection is no answer.
  */
 import { connected } from '../common/sockets.ts';

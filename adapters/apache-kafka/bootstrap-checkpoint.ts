@@ -1,10 +1,12 @@
 /**
- * The file with which a new cluster gets its metadata version and its features, as Kafka's own format tool writes it: `bootstrap.checkpoint`,
- * or since release 4.4 the first snapshot of the metadata log.
+ * The file with which a new cluster gets its metadata version and its features, as Kafka's own format tool
+ * writes it: `bootstrap.checkpoint`, or since release 4.4 the first snapshot of the metadata log.
  *
- * Shape   the tool runs once for each release; the file is the same for every cluster and lies in the cache, in a folder like that of the node.
+ * Shape   the tool runs once for each release; the file is the same for every cluster and lies in the cache,
+ *         in a folder like that of the node.
  * Errors  a tool that fails is `SubjectUnavailable`, with the end of its output.
- * Source  observed on 4.3.1: a cluster without this file has no eligible leader replicas, and version 0 of groups and transactions.
+ * Source  observed on 4.3.1: a cluster without this file has no eligible leader replicas, and version 0 of
+ *         groups and transactions.
  */
 import { execFile } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -27,7 +29,10 @@ const anyNode = {
   listeners: 'PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093',
 };
 
-/** Puts the file into a formatted metadata directory. Releases before 3.3 have none, and an empty folder in the cache. */
+/**
+ * Puts the file into a formatted metadata directory. Releases before 3.3 have none, and an empty folder in
+ * the cache.
+ */
 export async function writeBootstrapCheckpoint(
   toolchain: Toolchain,
   release: string,

@@ -1,9 +1,10 @@
 /**
- * A small Java program that runs Apache Kafka's own `main` several times in one JVM: a start in a warm JVM takes a tenth of the processor
- * time of a new one.
+ * A small Java program that runs Apache Kafka's own `main` several times in one JVM: a start in a warm JVM
+ * takes a tenth of the processor time of a new one.
  *
- * Shape   it reads `start FILE` and `stop` from standard input, and writes `ended CODE` when the broker has run its shutdown hook and left
- *         `main`. An exit in any other thread ends the JVM, as it does without this program.
+ * Shape   it reads `start FILE` and `stop` from standard input, and writes `ended CODE` when the broker has
+ *         run its shutdown hook and left `main`. An exit in any other thread ends the JVM, as it does without
+ *         this program.
  * Errors  none: without a Java compiler there is no jar, and each broker gets a JVM of its own.
  */
 import { spawnSync } from 'node:child_process';
@@ -83,7 +84,9 @@ const sources = [source, source.replace('utils.Exit;', 'utils.internals.Exit;')]
 /** Changes with the program, so that caches of other versions stay valid. */
 export const hostVersion = createHash('sha256').update(source).digest('hex').slice(0, 8);
 
-/** The jar with the program, compiled once into the cache of the release; `undefined` without a Java compiler. */
+/**
+ * The jar with the program, compiled once into the cache of the release; `undefined` without a Java compiler.
+ */
 export function hostJar(java: string, cacheDirectory: string, jars: readonly string[]): string | undefined {
   const jar = join(cacheDirectory, `host-${hostVersion}.jar`);
   if (existsSync(jar)) return jar;

@@ -1,6 +1,6 @@
 /**
- * The JVMs in which brokers run. When a broker has ended by itself or by an orderly stop, its JVM is kept for the next one, of whatever
- * cluster; after a kill it is gone.
+ * The JVMs in which brokers run. When a broker has ended by itself or by an orderly stop, its JVM is kept for
+ * the next one, of whatever cluster; after a kill it is gone.
  *
  * Shape   `BrokerJvms` starts brokers; a `BrokerRun` is one broker from its start to its end.
  * Units   timeouts are real milliseconds.
@@ -80,7 +80,10 @@ export class BrokerJvms {
     await Promise.all(this.#idle.splice(0).map(end));
   }
 
-  /** A broker that lost a directory or failed to start may leave locks and ports behind, which the next one could not take. */
+  /**
+   * A broker that lost a directory or failed to start may leave locks and ports behind, which the next one
+   * could not take.
+   */
   async #keep(jvm: Jvm, home: string): Promise<void> {
     const { child } = jvm.process;
     if (jvm.brokers < mostBrokers && !holdsAnything(child.pid!, home)) this.#idle.push(jvm);
@@ -114,7 +117,10 @@ export const quickStartFlags = ({ classArchive }: Toolchain): string[] => [
   ...(existsSync(classArchive) ? [`-XX:SharedArchiveFile=${classArchive}`] : []),
 ];
 
-/** For a JVM that lives for a few cases: fewer collections, checks of classes and page faults shorten its start. */
+/**
+ * For a JVM that lives for a few cases: fewer collections, checks of classes and page faults shorten its
+ * start.
+ */
 export const shortLifeFlags: readonly string[] = [
   '-Xms160m',
   '-Xmn80m',
@@ -135,7 +141,9 @@ function holdsAnything(pid: number, directory: string): boolean {
   }
 }
 
-/** A broker that stops leaves the segments open that it was about to delete. The next one does not need them. */
+/**
+ * A broker that stops leaves the segments open that it was about to delete. The next one does not need them.
+ */
 const awaitsDeletion = /-delete\/[^/]+$|\.deleted$| \(deleted\)$/;
 
 function holdsOnLinux(pid: number, directory: string): boolean {

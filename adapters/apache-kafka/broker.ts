@@ -1,9 +1,11 @@
 /**
  * One Apache Kafka broker (and controller) on free loopback ports, in KRaft mode with one voter.
  *
- * Shape   formatted by writing the files of Kafka's format tool ourselves, which saves a JVM; broker-jvm.ts has the processes.
+ * Shape   formatted by writing the files of Kafka's format tool ourselves, which saves a JVM; broker-jvm.ts
+ *         has the processes.
  * Units   timeouts are real milliseconds.
- * Errors  a broker that ends before it answers is `START_REFUSED` with the end of its log; one that only takes too long is `SubjectUnavailable`.
+ * Errors  a broker that ends before it answers is `START_REFUSED` with the end of its log; one that only
+ *         takes too long is `SubjectUnavailable`.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -51,8 +53,9 @@ export const trimmed: Readonly<Record<string, string>> = {
 };
 
 /**
- * After a kill the controller refuses the restarted broker until the session of the killed one has expired, 9 s by default. A shorter
- * session fences a broker that a busy machine delays, so only starts after a kill have it.
+ * After a kill the controller refuses the restarted broker until the session of the killed one has expired, 9
+ * s by default. A shorter session fences a broker that a busy machine delays, so only starts after a kill
+ * have it.
  */
 const afterKill = { 'broker.session.timeout.ms': '3000' };
 
@@ -71,7 +74,10 @@ export class ApacheBroker {
   #securedPorts: ListenerPorts = {};
   #run: BrokerRun | undefined;
 
-  /** Without `jvms` it gets a JVM of its own at each start; `moreFlags` of that come last, so they win over our own. */
+  /**
+   * Without `jvms` it gets a JVM of its own at each start; `moreFlags` of that come last, so they win over
+   * our own.
+   */
   constructor(
     home: string,
     release: string,
@@ -107,7 +113,10 @@ export class ApacheBroker {
     return this.#run?.exit;
   }
 
-  /** Whether the last process ended without taking leave of its controller, which keeps its session for a while. */
+  /**
+   * Whether the last process ended without taking leave of its controller, which keeps its session for a
+   * while.
+   */
   protected get hasLeftSession(): boolean {
     return this.#run !== undefined && !this.#run.hasStopped;
   }
@@ -161,7 +170,10 @@ export class ApacheBroker {
     return (await this.#run?.stop(how, graceMs)) ?? { bySignal: false };
   }
 
-  /** Ends a cluster that is not needed any more. An orderly stop is worth its time only where it saves the JVM. */
+  /**
+   * Ends a cluster that is not needed any more. An orderly stop is worth its time only where it saves the
+   * JVM.
+   */
   async discard(): Promise<void> {
     await this.#run?.stop(this.#jvms.reuse ? 'clean' : 'kill', discardMs);
     // Hundreds of partitions take seconds, in which other cases must go on.
@@ -207,7 +219,8 @@ export class ApacheBroker {
       ...config,
       ...withListeners(own, this.#securedPorts),
     };
-    // Older releases refuse it on a node that is only a controller. The others know its address from controller.quorum.voters.
+    // Older releases refuse it on a node that is only a controller. The others know its address from
+    // controller.quorum.voters.
     if (all['process.roles'] === 'controller' && !appliesTo(this.release, '3.9', undefined))
       delete all['advertised.listeners'];
     // In a migration the nodes of both modes get the same settings.
@@ -239,7 +252,10 @@ export class ApacheBroker {
   }
 }
 
-/** The first error with its exception. Later errors come from the shutdown, and warnings can have exceptions too. */
+/**
+ * The first error with its exception. Later errors come from the shutdown, and warnings can have exceptions
+ * too.
+ */
 function firstCauseIn(lines: readonly string[]): string | undefined {
   const fromFirstError = lines.slice(
     Math.max(

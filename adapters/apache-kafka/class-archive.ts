@@ -1,5 +1,6 @@
 /**
- * The class data archive of a release: JVMs that map it need half the processor time until their broker answers.
+ * The class data archive of a release: JVMs that map it need half the processor time until their broker
+ * answers.
  *
  * Shape   written once into the cache, by a JVM whose broker has served clients in each mode of the release.
  * Errors  those of a broker that does not start. If the JVM writes no archive, brokers start slowly.

@@ -1,8 +1,9 @@
 /**
- * A cluster of Apache Kafka: one broker that is its own controller, or brokers and nodes that are only controllers.
+ * A cluster of Apache Kafka: one broker that is its own controller, or brokers and nodes that are only
+ * controllers.
  *
- * Shape   brokers have the ids 1 to N, controllers the following ones. Between several nodes stand proxies (common/links.ts): they advertise
- *         the proxies' ports to each other, and their own ports to clients.
+ * Shape   brokers have the ids 1 to N, controllers the following ones. Between several nodes stand proxies
+ *         (common/links.ts): they advertise the proxies' ports to each other, and their own ports to clients.
  */
 
 import { mkdirSync } from 'node:fs';
@@ -19,7 +20,10 @@ import type { Toolchain } from './toolchain.ts';
 export type Config = Readonly<Record<string, string>>;
 
 const host = '127.0.0.1';
-/** A killed node is missed after this time, and gets its id back. The default is 9 s; much less would fence nodes on a busy machine. */
+/**
+ * A killed node is missed after this time, and gets its id back. The default is 9 s; much less would fence
+ * nodes on a busy machine.
+ */
 const sessionTimeoutMs = 6_000;
 
 /** What all nodes of a cluster have in common. */

@@ -1,4 +1,7 @@
-/** Passes the log file and the standard error of a JVM to the output of a node. A JVM may run other nodes before and after. */
+/**
+ * Passes the log file and the standard error of a JVM to the output of a node. A JVM may run other nodes
+ * before and after.
+ */
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import type { OutputLog } from '../common/output-log.ts';
 import type { ManagedProcess } from '../common/processes.ts';

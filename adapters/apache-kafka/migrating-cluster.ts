@@ -1,8 +1,10 @@
 /**
- * A cluster of Apache Kafka that can go from ZooKeeper to KRaft: brokers that start in either mode, and KRaft controllers.
+ * A cluster of Apache Kafka that can go from ZooKeeper to KRaft: brokers that start in either mode, and KRaft
+ * controllers.
  *
- * Shape   brokers have the ids 1 to N, ZooKeeper N + 1, the controllers the following ones. In a mixed cluster nodes with even ids are the
- *         reference. `startNode` starts the controllers. The configuration of a start has Kafka's settings `process.roles` and
+ * Shape   brokers have the ids 1 to N, ZooKeeper N + 1, the controllers the following ones. In a mixed
+ *         cluster nodes with even ids are the reference. `startNode` starts the controllers. The
+ *         configuration of a start has Kafka's settings `process.roles` and
  *         `zookeeper.metadata.migration.enable`, which say the mode.
  * Source  kafka@3.9:docs/ops.html, "ZooKeeper to KRaft Migration"
  */

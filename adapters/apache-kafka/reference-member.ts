@@ -1,4 +1,7 @@
-/** Reference brokers in a cluster of Apache Kafka under one ZooKeeper, and the KRaft controllers to which it can go. */
+/**
+ * Reference brokers in a cluster of Apache Kafka under one ZooKeeper, and the KRaft controllers to which it
+ * can go.
+ */
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,9 +1,11 @@
 /**
  * Apache Kafka has no remote tier of its own. Its test jar has a plug-in that keeps one in a directory.
  *
- * Shape   the jar is resolved when the first case needs it, into the cache of the release. Other cases go on meanwhile.
+ * Shape   the jar is resolved when the first case needs it, into the cache of the release. Other cases go on
+ *         meanwhile.
  * Errors  a jar that Maven cannot download is `START_REFUSED`: the other cases still run.
- * Source  Maven Central, org.apache.kafka:kafka-storage with the classifier `test`, from 4.4 on `test-fixtures`; LocalTieredStorage.
+ * Source  Maven Central, org.apache.kafka:kafka-storage with the classifier `test`, from 4.4 on
+ *         `test-fixtures`; LocalTieredStorage.
  */
 import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs';

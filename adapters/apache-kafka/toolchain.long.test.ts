@@ -1,4 +1,7 @@
-/** Goal: a release that cannot be resolved is refused in a sentence with the next step. Method: output that Maven printed. */
+/**
+ * Goal: a release that cannot be resolved is refused in a sentence with the next step. Method: output that
+ * Maven printed.
+ */
 import { expect, test } from 'vitest';
 import { whyUnresolved } from './toolchain.ts';
 

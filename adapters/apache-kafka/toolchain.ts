@@ -1,8 +1,11 @@
 /**
- * What Apache Kafka needs on this machine: a JDK 17 or newer, Maven, and the jars of one release, resolved once into a cache.
+ * What Apache Kafka needs on this machine: a JDK 17 or newer, Maven, and the jars of one release, resolved
+ * once into a cache.
  *
- * Shape   `resolveJars('4.3.1')` returns the class path; the cache is `$XDG_CACHE_HOME/kafka-tck/apache-kafka/<release>`.
- * Errors  a missing tool or an unknown release is `SubjectUnavailable`, in a sentence that says what to install.
+ * Shape   `resolveJars('4.3.1')` returns the class path; the cache is
+ *         `$XDG_CACHE_HOME/kafka-tck/apache-kafka/<release>`.
+ * Errors  a missing tool or an unknown release is `SubjectUnavailable`, in a sentence that says what to
+ *         install.
  * Source  Maven Central, org.apache.kafka:kafka_2.13 and a logging binding that fits the release.
  */
 import { spawnSync } from 'node:child_process';
@@ -64,7 +67,10 @@ function requireJava(java: string): void {
     throw new SubjectUnavailable(`Apache Kafka needs a JDK 17 or newer; the java found is version ${major}.`);
 }
 
-/** Resolves into a draft folder that gets its name only when it is whole: two runs at once do not disturb each other. */
+/**
+ * Resolves into a draft folder that gets its name only when it is whole: two runs at once do not disturb each
+ * other.
+ */
 function resolveInto(root: string, release: string, progress: (line: string) => void): void {
   progress(`Resolving Apache Kafka ${release} from Maven Central (once) …`);
   const draft = join(root, `${release}.draft-${process.pid}`);

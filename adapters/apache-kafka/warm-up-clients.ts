@@ -1,5 +1,6 @@
 /**
- * A small Java program that makes a broker load the classes of its usual requests, for the class data archive.
+ * A small Java program that makes a broker load the classes of its usual requests, for the class data
+ * archive.
  *
  * Errors  none: after a failure the archive has fewer classes.
  */

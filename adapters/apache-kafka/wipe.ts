@@ -1,4 +1,7 @@
-/** Gives a stopped node an empty disk: its directories are as the format tool leaves them, with the same node id and new directory ids. */
+/**
+ * Gives a stopped node an empty disk: its directories are as the format tool leaves them, with the same node
+ * id and new directory ids.
+ */
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freshId } from './broker.ts';

@@ -1,10 +1,12 @@
 /**
- * A cluster of Apache Kafka in ZooKeeper mode: brokers with the ids 1 to N, and a ZooKeeper server with the id N + 1.
+ * A cluster of Apache Kafka in ZooKeeper mode: brokers with the ids 1 to N, and a ZooKeeper server with the
+ * id N + 1.
  *
- * Shape   proxies (common/links.ts) stand before ZooKeeper, one for each broker, and between several brokers. Clients use the brokers' own
- *         ports.
- * Source  observed on 2.8.2: a broker that was killed is refused its id until ZooKeeper ends its session; and before the controller knows a
- *         broker, CreateTopics answers INVALID_REPLICATION_FACTOR although ApiVersions is answered.
+ * Shape   proxies (common/links.ts) stand before ZooKeeper, one for each broker, and between several brokers.
+ *         Clients use the brokers' own ports.
+ * Source  observed on 2.8.2: a broker that was killed is refused its id until ZooKeeper ends its session; and
+ *         before the controller knows a broker, CreateTopics answers INVALID_REPLICATION_FACTOR although
+ *         ApiVersions is answered.
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -108,7 +110,10 @@ export class ZkBroker extends ApacheBroker {
     };
   }
 
-  /** Brokers of a cluster are killed often, and return only after their session. Much less would end sessions on a busy machine. */
+  /**
+   * Brokers of a cluster are killed often, and return only after their session. Much less would end sessions
+   * on a busy machine.
+   */
   protected override settings(): Record<string, string> {
     return this.#around.isAlone ? {} : { 'zookeeper.session.timeout.ms': '6000' };
   }

@@ -3,7 +3,8 @@
  *
  * Shape   it can be stopped and started again on the same data and port.
  * Units   timeouts are real milliseconds.
- * Errors  a server that ends before it answers is `START_REFUSED`; one that takes too long is `SubjectUnavailable`.
+ * Errors  a server that ends before it answers is `START_REFUSED`; one that takes too long is
+ *         `SubjectUnavailable`.
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -117,7 +118,9 @@ export class ZooKeeperServer {
     return undefined;
   }
 
-  /** Its sessions and their znodes. A server that has a port but does not serve yet answers something else. */
+  /**
+   * Its sessions and their znodes. A server that has a port but does not serve yet answers something else.
+   */
   async #dump(): Promise<string | undefined> {
     return (await ask(this.#port, Buffer.from('dump')))?.toString('latin1');
   }

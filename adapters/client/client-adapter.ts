@@ -1,5 +1,6 @@
 /**
- * `client:COMMAND`: a client library in any language. The command speaks the lines of `stdio:`, and each case gets a process of its own.
+ * `client:COMMAND`: a client library in any language. The command speaks the lines of `stdio:`, and each case
+ * gets a process of its own.
  *
  * Errors  `SubjectUnavailable` if the command does not answer `hello`.
  */

@@ -1,4 +1,6 @@
-/** The brokers behind the proxy of a client under test: the reference, inside this process, on real sockets. */
+/**
+ * The brokers behind the proxy of a client under test: the reference, inside this process, on real sockets.
+ */
 import type { Adapter, NodeAddress } from '../../conformance/driver/subject/operations.ts';
 import { knownRelease } from '../../conformance/driver/subject/ranges.ts';
 import { type StartedCluster, startCluster } from '../../reference/hosts/node/launch/start-cluster.ts';

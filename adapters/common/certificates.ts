@@ -1,7 +1,8 @@
 /**
  * A certificate authority for tests, which issues certificates with new P-256 keys.
  *
- * Shape   keys and certificates are PEM. Subjects are written as in RFC 2253, so as Kafka's principals: `CN=carol,O=Acme`.
+ * Shape   keys and certificates are PEM. Subjects are written as in RFC 2253, so as Kafka's principals:
+ *         `CN=carol,O=Acme`.
  */
 import { createPrivateKey, KeyObject, webcrypto } from 'node:crypto';
 import type * as X509 from '@peculiar/x509';

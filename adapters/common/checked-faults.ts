@@ -1,7 +1,8 @@
 /**
- * Checks that a node which was stopped, killed or paused no longer answers. A signal may reach only a wrapper, such as the client of a
- * container runtime, and a case would then pass on a broker that never went away.
- * A stopped node is checked again by `node.alive`, and before it is wiped or started: something else may have started it.
+ * Checks that a node which was stopped, killed or paused no longer answers. A signal may reach only a
+ * wrapper, such as the client of a container runtime, and a case would then pass on a broker that never went
+ * away. A stopped node is checked again by `node.alive`, and before it is wiped or started: something else
+ * may have started it.
  *
  * Units   times are real milliseconds.
  * Errors  `STILL_ANSWERS` and `ANSWERS_AGAIN`, which make the case inconclusive.
@@ -13,7 +14,10 @@ import type { OperationName, Subject } from '../../conformance/driver/subject/op
 const question = Buffer.from('0000000e001200000000000100046b74636b', 'hex').toString('base64');
 const pollMs = 100;
 
-/** `silenceMs`: a node that accepts a connection and is silent for so long does not answer. `withinMs`: the time until that must be so. */
+/**
+ * `silenceMs`: a node that accepts a connection and is silent for so long does not answer. `withinMs`: the
+ * time until that must be so.
+ */
 const checks = {
   'node.stop': { silenceMs: 2_000, withinMs: 3_000, what: 'stopped' },
   'node.pause': { silenceMs: 200, withinMs: 1_000, what: 'paused' },

@@ -1,4 +1,7 @@
-/** Gives `outputs` to a subject that has only `diagnostics`. It is read between operations, so its times are approximate. */
+/**
+ * Gives `outputs` to a subject that has only `diagnostics`. It is read between operations, so its times are
+ * approximate.
+ */
 import { type Subject, wholeSubject } from '../../conformance/driver/subject/operations.ts';
 import { OutputLog } from './output-log.ts';
 

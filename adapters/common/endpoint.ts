@@ -4,11 +4,13 @@ import type { Login } from '../../conformance/driver/security/access.ts';
 export interface Endpoint extends Login {
   readonly host: string;
   readonly port: number;
-  /** The node accepts the connection, and answers TLS and the login only later. What is sent meanwhile waits. */
+  /**
+   * The node accepts the connection, and answers TLS and the login only later. What is sent meanwhile waits.
+   */
   readonly isPaused?: boolean;
   /**
-   * How often to connect while the node closes the connection during TLS or the login, as it does above a quota on connections. After that
-   * the caller gets a closed connection. Without this it gets an error.
+   * How often to connect while the node closes the connection during TLS or the login, as it does above a
+   * quota on connections. After that the caller gets a closed connection. Without this it gets an error.
    */
   readonly attempts?: number;
 }

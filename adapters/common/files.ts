@@ -1,7 +1,8 @@
 /**
  * Implements the `disk.*` operations on real directories.
  *
- * Errors  `BAD_PATH` for a path outside the directory, `NODE_RUNS` for a change under a running node, otherwise the code of the system.
+ * Errors  `BAD_PATH` for a path outside the directory, `NODE_RUNS` for a change under a running node,
+ *         otherwise the code of the system.
  */
 import {
   closeSync,
@@ -80,7 +81,8 @@ export function fileHandlers(
       told(() => {
         const path = directoryOf(node, directory);
         renameSync(path, `${path}${LOST}`);
-        writeFileSync(path, ''); // Brokers create missing directories; an empty file at the path prevents that.
+        // Brokers create missing directories; an empty file at the path prevents that.
+        writeFileSync(path, '');
         return {};
       }),
     'disk.mend': async ({ node, directory = 0 }) =>
@@ -110,7 +112,10 @@ interface Entry {
   readonly sizeBytes: number;
 }
 
-/** A running broker may rename or remove a file between the listing and the look at its size. Then the list is made again. */
+/**
+ * A running broker may rename or remove a file between the listing and the look at its size. Then the list is
+ * made again.
+ */
 function entriesOf(folder: string, attempts = 5): Entry[] {
   const listed = readdirSync(folder, { withFileTypes: true });
   const entries = listed.flatMap((entry) => {

@@ -1,7 +1,9 @@
 /**
- * Keeps requests within the limits that a subject states: one that would exceed them is not sent, and its case is untestable.
+ * Keeps requests within the limits that a subject states: one that would exceed them is not sent, and its
+ * case is untestable.
  *
- * Shape   topics count from the CreateTopics that names them until the broker refuses them or a DeleteTopics names them, so cases delete theirs.
+ * Shape   topics count from the CreateTopics that names them until the broker refuses them or a DeleteTopics
+ *         names them, so cases delete theirs.
  */
 import { rowsOf } from '../../conformance/driver/client/destinations.ts';
 import { type Limits, type Subject, topicLimit } from '../../conformance/driver/subject/operations.ts';

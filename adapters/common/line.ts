@@ -68,7 +68,9 @@ export class Line implements Channel {
     this.#socket.destroy();
   }
 
-  /** Polls the socket: after a blocked event loop, timers fire before the bytes that came in time are read. */
+  /**
+   * Polls the socket: after a blocked event loop, timers fire before the bytes that came in time are read.
+   */
   async #readsMore(): Promise<boolean> {
     const before = this.#socket.bytesRead;
     // Only between two immediates is there always a whole poll phase.

@@ -1,4 +1,7 @@
-/** Tests that a link holds, delays and delivers the bytes of one direction, for the node that the first request names. */
+/**
+ * Tests that a link holds, delays and delivers the bytes of one direction, for the node that the first
+ * request names.
+ */
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { text as textOf } from 'node:stream/consumers';

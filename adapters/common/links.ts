@@ -1,12 +1,13 @@
 /**
- * Loopback proxies before the nodes of a cluster. They forward the connections between nodes, and can hold back or delay the bytes of each
- * direction.
+ * Loopback proxies before the nodes of a cluster. They forward the connections between nodes, and can hold
+ * back or delay the bytes of each direction.
  *
- * Shape   a node advertises the port of its proxy to the other nodes. The client id of a connection's first request tells which node opened
- *         it, unless the proxy belongs to one node. Failing that, the replica id of its first Fetch does.
+ * Shape   a node advertises the port of its proxy to the other nodes. The client id of a connection's first
+ *         request tells which node opened it, unless the proxy belongs to one node. Failing that, the replica
+ *         id of its first Fetch does.
  * Units   delays are real milliseconds.
- * Errors  none. Unlike a network, a proxy accepts every connection. It connects to its node only while the link to it is not cut, and
- *         closes the connection if the node does not listen.
+ * Errors  none. Unlike a network, a proxy accepts every connection. It connects to its node only while the
+ *         link to it is not cut, and closes the connection if the node does not listen.
  */
 import { createServer, type Server, Socket } from 'node:net';
 import type { LinkFrame } from '../../conformance/driver/subject/operations.ts';
@@ -24,7 +25,10 @@ const clientIdAt = 12;
 /** In another protocol no request header may ever come. */
 const firstRequestMs = 2_000;
 
-/** The node that a client id names. Observed on Apache Kafka 4.3.1: `1`, `broker-1-fetcher-0` or `raft-client-1`. */
+/**
+ * The node that a client id names. Observed on Apache Kafka 4.3.1: `1`, `broker-1-fetcher-0` or
+ * `raft-client-1`.
+ */
 export function senderOf(clientId: string): number | undefined {
   const named = /^(\d+)$|\b(?:broker|controller|(?:raft|AddPartitionsManager)-client|node)-(\d+)/.exec(
     clientId,
@@ -45,7 +49,9 @@ function fetcherOf(request: Buffer): number | undefined {
   }
 }
 
-/** A piece of the stream. After `end` its source sends nothing more; after `close` it does not read either. */
+/**
+ * A piece of the stream. After `end` its source sends nothing more; after `close` it does not read either.
+ */
 interface Piece {
   readonly content: Buffer | 'end' | 'close';
   readonly atMs: number;
@@ -214,8 +220,8 @@ export class Links {
   }
 
   /**
-   * Opens the proxy before a node that listens on `port`, and returns the port that the node must advertise. With `sender` only this node
-   * uses it.
+   * Opens the proxy before a node that listens on `port`, and returns the port that the node must advertise.
+   * With `sender` only this node uses it.
    */
   async before(node: number, port: number, sender?: number): Promise<number> {
     const server = createServer({ noDelay: true, allowHalfOpen: true }, (socket) => {

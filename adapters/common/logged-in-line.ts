@@ -2,7 +2,8 @@
  * A connection with TLS or a SASL login. It logs in again before its session ends (KIP-368).
  *
  * Shape   what is sent during a login waits for its end, so the caller sees a connection like any other.
- * Errors  `ready` rejects if the first login fails. Later, a refused login is thrown by `receive`, and other failures close the connection.
+ * Errors  `ready` rejects if the first login fails. Later, a refused login is thrown by `receive`, and other
+ *         failures close the connection.
  */
 import type { Socket } from 'node:net';
 import { decodeRequest } from '../../conformance/wire/request.ts';

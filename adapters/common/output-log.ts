@@ -1,7 +1,8 @@
 /**
  * The output of one node over all its starts, with the time at which each line arrived.
  *
- * Shape   the last MiB is kept as it came. Only a failed case has it split into lines and searched for secrets.
+ * Shape   the last MiB is kept as it came. Only a failed case has it split into lines and searched for
+ *         secrets.
  * Units   times are those of `performance.now()`.
  */
 import type { ChildProcess } from 'node:child_process';

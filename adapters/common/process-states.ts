@@ -20,7 +20,8 @@ export async function livingStates(column: 'pid' | 'pgid', id: number): Promise<
   if (listed === undefined || listed.stdout.trim() === '') return undefined;
   const rows = listed.stdout.split('\n').map((line) => line.trim().split(/\s+/));
   const states = rows.filter(([found]) => Number(found) === id).map(([, state = '']) => state);
-  // One that has ended stays listed with Z until its parent collects it. With l, other threads of it still run.
+  // One that has ended stays listed with Z until its parent collects it. With l, other threads of it still
+  // run.
   return states.filter((state) => !/^[ZX][^l]*$/.test(state));
 }
 

@@ -123,14 +123,18 @@ export class ManagedProcess {
 }
 
 /**
- * The range of ports for nodes. It is below the ports for outgoing connections (from 32,768 on Linux), so that no other process gets
- * the port of a stopped node. For the same reason a process uses all ports before it uses one again, and each process begins elsewhere.
+ * The range of ports for nodes. It is below the ports for outgoing connections (from 32,768 on Linux), so
+ * that no other process gets the port of a stopped node. For the same reason a process uses all ports before
+ * it uses one again, and each process begins elsewhere.
  */
 const [lowestPort, highestPort] = [18_000, 32_000];
 const stride = 211;
 let nextPort = lowestPort + ((process.pid * stride) % (highestPort - lowestPort));
 
-/** Runs at the same time must not take the ports of each other's stopped nodes. The one that listens on the first port of a block has it. */
+/**
+ * Runs at the same time must not take the ports of each other's stopped nodes. The one that listens on the
+ * first port of a block has it.
+ */
 const [blockSize, mostBlocks] = [50, 12];
 const blocks = new Map<number, Promise<Server | undefined>>();
 
@@ -148,7 +152,10 @@ async function isOwn(port: number): Promise<boolean> {
 
 const mostInARow = 10;
 
-/** Free ports of the loopback interface. Up to ten are consecutive, because some brokers derive their other ports from the first. */
+/**
+ * Free ports of the loopback interface. Up to ten are consecutive, because some brokers derive their other
+ * ports from the first.
+ */
 export async function freePorts(count: number): Promise<number[]> {
   if (count > mostInARow) return [...(await freePorts(mostInARow)), ...(await freePorts(count - mostInARow))];
   for (let tried = 0; tried < highestPort - lowestPort; tried += count) {

@@ -22,7 +22,10 @@ type Config = Readonly<Record<string, string>>;
 
 export const asksForTier = (config: Config): boolean => config[remoteTierSetting] === 'true';
 
-/** A small metadata topic that stays writable while one broker runs. No settings for a cluster without a remote tier. */
+/**
+ * A small metadata topic that stays writable while one broker runs. No settings for a cluster without a
+ * remote tier.
+ */
 export function metadataTopicSettings(config: Config, brokers: number): Config {
   if (!asksForTier(config)) return {};
   return {

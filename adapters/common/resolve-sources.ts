@@ -1,6 +1,7 @@
 /**
- * A clone runs from thousands of source files, which import each other by their exact paths. Node.js would spend a quarter of the start
- * on looking for symbolic links and `package.json` for each import. The installed package is bundled, and needs none of this.
+ * A clone runs from thousands of source files, which import each other by their exact paths. Node.js would
+ * spend a quarter of the start on looking for symbolic links and `package.json` for each import. The
+ * installed package is bundled, and needs none of this.
  */
 import * as module from 'node:module';
 

@@ -1,8 +1,10 @@
 /**
- * The cluster on which Apache Kafka and the reference run the cases about security: its settings, accounts and listeners.
+ * The cluster on which Apache Kafka and the reference run the cases about security: its settings, accounts
+ * and listeners.
  *
- * Shape   beside its usual PLAINTEXT listener a broker gets one for each protocol that its settings name, with the protocol as its name.
- *         On the usual listener the runner and the nodes are `User:ANONYMOUS`, a super user.
+ * Shape   beside its usual PLAINTEXT listener a broker gets one for each protocol that its settings name,
+ *         with the protocol as its name. On the usual listener the runner and the nodes are `User:ANONYMOUS`,
+ *         a super user.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,7 +23,10 @@ export type ListenerPorts = Partial<Record<SecuredProtocol, number>>;
 
 const host = '127.0.0.1';
 const administrator = 'admin';
-/** A broker remembers the rates of a user for some seconds, so cases that follow each other get different ones. */
+/**
+ * A broker remembers the rates of a user for some seconds, so cases that follow each other get different
+ * ones.
+ */
 const users = Array.from({ length: 100 }, (_, at) => `user${at + 1}`);
 const passwordOf = (name: string): string => `password-of-${name}`;
 const loginModules = 'org.apache.kafka.common.security';

@@ -126,7 +126,10 @@ export function socketOperations(locate: Locate): SocketOperations {
   return { handlers, closeAll };
 }
 
-/** Connects, and does TLS and the login. With `mayBeRefused` a refused TLS handshake gives a line that is closed. */
+/**
+ * Connects, and does TLS and the login. With `mayBeRefused` a refused TLS handshake gives a line that is
+ * closed.
+ */
 async function openLine(endpoint: Endpoint, mayBeRefused: boolean, attempt = 1): Promise<Channel> {
   const { host, port, tls, sasl, isPaused, attempts } = endpoint;
   const socket = await connected(host, port);

@@ -2,7 +2,8 @@
  * Builds a subject from handlers, one for each operation that it supports.
  *
  * Shape   an operation without a handler, or whose handler throws `Unsupported`, returns `unsupported`.
- * Errors  `Refused` becomes an `error` with its code. Any other exception gets the code `ADAPTER_FAULT`, an error of the adapter.
+ * Errors  `Refused` becomes an `error` with its code. Any other exception gets the code `ADAPTER_FAULT`, an
+ *         error of the adapter.
  */
 
 import {
@@ -58,7 +59,10 @@ export interface SubjectFacts extends Omit<Subject, 'call' | 'capabilities'> {
   readonly handlers: Handlers;
 }
 
-/** Makes a subject from one handler for each operation. An operation without a handler is answered as unsupported. */
+/**
+ * Makes a subject from one handler for each operation. An operation without a handler is answered as
+ * unsupported.
+ */
 export function subjectOf({ handlers, capabilities, ...facts }: SubjectFacts): Subject {
   const unknown = unknownOperation('handlers', handlers, operationNames);
   if (unknown !== undefined) throw new TypeError(unknown);

@@ -1,7 +1,8 @@
 /**
  * The TLS handshake of a client.
  *
- * Errors  `TLS_REFUSED` or `TLS_CLOSED`, with the setting that helps; `CONNECTION_SLOW` if the server does not answer.
+ * Errors  `TLS_REFUSED` or `TLS_CLOSED`, with the setting that helps; `CONNECTION_SLOW` if the server does
+ *         not answer.
  */
 import { isIP, type Socket } from 'node:net';
 import { connect, createSecureContext, type SecureContext } from 'node:tls';

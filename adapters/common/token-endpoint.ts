@@ -1,8 +1,10 @@
 /**
  * Gets OAuth tokens with the grant `client_credentials` (RFC 6749, section 4.4).
  *
- * Shape   a token serves for half of its life, so that no connection begins with one that ends soon. Transient errors are retried.
- * Errors  `LOGIN_REFUSED`, without the body of the answer. Redirects are not followed: they would take the secret to another host.
+ * Shape   a token serves for half of its life, so that no connection begins with one that ends soon.
+ *         Transient errors are retried.
+ * Errors  `LOGIN_REFUSED`, without the body of the answer. Redirects are not followed: they would take the
+ *         secret to another host.
  */
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';

@@ -1,7 +1,8 @@
 /**
  * Appends the output of one node or command to a file, without secrets.
  *
- * Shape   a secret may span chunks and lines, so the end of the text is held back until `flush`, or until this process exits.
+ * Shape   a secret may span chunks and lines, so the end of the text is held back until `flush`, or until
+ *         this process exits.
  * Errors  none: after a failed write the file ends, and `path` is undefined.
  */
 import { appendFileSync } from 'node:fs';

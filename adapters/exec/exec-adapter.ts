@@ -1,5 +1,6 @@
 /**
- * `exec:COMMAND`: the runner starts the command once for each node on free ports, as with `launch` in a subject file.
+ * `exec:COMMAND`: the runner starts the command once for each node on free ports, as with `launch` in a
+ * subject file.
  *
  * Shape   a shell runs the command, so that it can use $KTCK_LISTEN and $KTCK_DATA_DIR.
  */

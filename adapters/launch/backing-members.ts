@@ -1,9 +1,10 @@
 /**
  * What runs in a cluster beside its brokers: services, ZooKeeper, and the nodes that are only controllers.
  *
- * Shape   cases address ZooKeeper and the controllers by their ids. With ZooKeeper the controllers are those of a migration, and the
- *         case starts them.
- * Errors  `START_REFUSED` for one that ends before it answers, `SubjectUnavailable` for one that is not ready in time.
+ * Shape   cases address ZooKeeper and the controllers by their ids. With ZooKeeper the controllers are those
+ *         of a migration, and the case starts them.
+ * Errors  `START_REFUSED` for one that ends before it answers, `SubjectUnavailable` for one that is not ready
+ *         in time.
  */
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { isListening } from '../tcp/discover.ts';
@@ -93,7 +94,10 @@ export class BackingMembers {
     member.state = 'running';
   }
 
-  /** Waits until ZooKeeper has ended the session of a broker that did not stop in good order. It also returns, without an error, after the time limit or if no ZooKeeper runs. */
+  /**
+   * Waits until ZooKeeper has ended the session of a broker that did not stop in good order. It also returns,
+   * without an error, after the time limit or if no ZooKeeper runs.
+   */
   async untilForgotten({ mayHaveSession, address, readyMs }: ClusterMember): Promise<void> {
     const { zookeeper } = this;
     if (mayHaveSession && zookeeper?.state === 'running')

@@ -1,4 +1,7 @@
-/** The operations on the nodes of a cluster that the runner has started, and the capabilities that they amount to. */
+/**
+ * The operations on the nodes of a cluster that the runner has started, and the capabilities that they amount
+ * to.
+ */
 import type { Capability, Subject } from '../../conformance/driver/subject/operations.ts';
 import { fileHandlers } from '../common/files.ts';
 import { remoteHandlers } from '../common/remote-tier.ts';
@@ -135,7 +138,8 @@ export function nodeHandlers(
       const cluster = clusterAllowing('partition');
       const { links } = cluster;
       if (!links) throw new Unsupported('links', 'the cluster has one node');
-      // Kafka's clients for single requests, such as AddPartitionsToTxn, do not name their node; no case cuts them.
+      // Kafka's clients for single requests, such as AddPartitionsToTxn, do not name their node; no case cuts
+      // them.
       const fault = hasKafkaPeers(options) ? undefined : links.whyIneffective();
       if (fault !== undefined) throw new Unsupported('links', fault);
       links.set(cluster.member(from).plan.nodeId, cluster.member(to).plan.nodeId, state);

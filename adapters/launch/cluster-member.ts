@@ -1,4 +1,7 @@
-/** One node or service of a cluster that the runner has started, with its place in the cluster and what has been done to it. */
+/**
+ * One node or service of a cluster that the runner has started, with its place in the cluster and what has
+ * been done to it.
+ */
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type {
@@ -98,7 +101,10 @@ export class ClusterMember {
     await this.node.start(contract);
   }
 
-  /** Stops or kills the node, and returns whether it was killed. A clean stop first ends a pause. The stop of a node whose writes fail counts as a kill. */
+  /**
+   * Stops or kills the node, and returns whether it was killed. A clean stop first ends a pause. The stop of
+   * a node whose writes fail counts as a kill.
+   */
   async stop(how: 'clean' | 'kill', graceMs = this.stopMs): Promise<{ bySignal: boolean }> {
     if (how === 'clean') await this.resume();
     const wasRunning = this.node.isRunning;
@@ -151,7 +157,10 @@ export class ClusterMember {
     this.isIsolated = isCut;
   }
 
-  /** Removes all data of the stopped node, so that its next start is that of a new node. Throws if the node runs. */
+  /**
+   * Removes all data of the stopped node, so that its next start is that of a new node. Throws if the node
+   * runs.
+   */
   async wipe(): Promise<void> {
     if (this.node.isRunning) throw new Refused('NODE_RUNS', `node ${this.address.id} must be stopped first`);
     await this.node.wipe?.();
@@ -159,7 +168,10 @@ export class ClusterMember {
     this.#isNew = true;
   }
 
-  /** Wipes the node for a case. Says why there was no data to remove, or why that is unknown. Throws if the node runs, or still has data afterwards. */
+  /**
+   * Wipes the node for a case. Says why there was no data to remove, or why that is unknown. Throws if the
+   * node runs, or still has data afterwards.
+   */
   async checkedWipe(): Promise<{ noEffect?: string; unchecked?: string }> {
     const { node, plan, address } = this;
     const hadFiles =

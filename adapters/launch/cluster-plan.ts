@@ -1,11 +1,13 @@
 /**
- * Chooses ports and directories for the nodes of one cluster, and tells each node about itself and the others.
+ * Chooses ports and directories for the nodes of one cluster, and tells each node about itself and the
+ * others.
  *
- * Shape   a node gets its `NodeContract` as KTCK_… variables; docs/subject-file.md lists them. With proxies, each node is told
- *         other ports for the other nodes, so that the proxy knows the sender whatever the protocol is. A node that advertises an address
- *         to all others gets one more proxy, which finds the sender in the client id of Kafka's request header. Nodes in
- *         KRaft mode pass addresses on, so they all get those proxies. Unless the file states their ids, brokers have 1 to N,
- *         and ZooKeeper and the controllers follow.
+ * Shape   a node gets its `NodeContract` as KTCK_… variables; docs/subject-file.md lists them. With proxies,
+ *         each node is told other ports for the other nodes, so that the proxy knows the sender whatever the
+ *         protocol is. A node that advertises an address to all others gets one more proxy, which finds the
+ *         sender in the client id of Kafka's request header. Nodes in KRaft mode pass addresses on, so they
+ *         all get those proxies. Unless the file states their ids, brokers have 1 to N, and ZooKeeper and the
+ *         controllers follow.
  */
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Tests clusters that the runner starts, by `launch` and by `commands`. A node is a small script that answers ApiVersions and Metadata,
- * and passes what it gets on its port `own` to a file.
+ * Tests clusters that the runner starts, by `launch` and by `commands`. A node is a small script that answers
+ * ApiVersions and Metadata, and passes what it gets on its port `own` to a file.
  */
 import { execSync } from 'node:child_process';
 import fs, { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,9 +1,12 @@
 /**
- * A node that runs elsewhere, for example in a container, and that the `commands` of a subject file start and disturb.
+ * A node that runs elsewhere, for example in a container, and that the `commands` of a subject file start and
+ * disturb.
  *
- * Shape   a shell runs each command with the KTCK_… variables of the node. The runner does not see the node's process: it counts as running
- *         from `start` to `stop` or `kill`. However the runner ends, `reset` still runs, or the commands that undo what was done.
- * Errors  `START_REFUSED` if `start` fails, `COMMAND_FAILED` for the other commands; both with their last output.
+ * Shape   a shell runs each command with the KTCK_… variables of the node. The runner does not see the node's
+ *         process: it counts as running from `start` to `stop` or `kill`. However the runner ends, `reset`
+ *         still runs, or the commands that undo what was done.
+ * Errors  `START_REFUSED` if `start` fails, `COMMAND_FAILED` for the other commands; both with their last
+ *         output.
  */
 
 import { type CancelCleanup, cleanUpAtExit } from '../../reference/hosts/node/launch/cleanup.ts';
@@ -118,7 +121,9 @@ export class CommandedNode implements OwnNode {
     );
   }
 
-  /** Runs the kill command although the node counts as stopped, because something else has started it again. */
+  /**
+   * Runs the kill command although the node counts as stopped, because something else has started it again.
+   */
   async killAgain(): Promise<void> {
     this.#isRunning = true;
     await this.stop('kill');

@@ -1,4 +1,7 @@
-/** Translates Kafka's broker configurations into those of a subject, by `config` and `control` of its subject file. */
+/**
+ * Translates Kafka's broker configurations into those of a subject, by `config` and `control` of its subject
+ * file.
+ */
 import type { Config, LaunchOptions } from './launch-options.ts';
 
 type Naming = Pick<LaunchOptions, 'control' | 'configNames'>;
@@ -16,7 +19,10 @@ export function configFault({ control, configNames = {} }: Naming, name: string)
   return `the subject file does not name ${name} under "config"`;
 }
 
-/** The configuration under the subject's own names. One that has `config` under `control` gets Kafka's names too. */
+/**
+ * The configuration under the subject's own names. One that has `config` under `control` gets Kafka's names
+ * too.
+ */
 export function ownConfig({ control, configNames = {} }: Naming, config: Config): Config {
   const renamed = Object.entries(config).flatMap(([name, value]) => {
     const own = configNames[name];

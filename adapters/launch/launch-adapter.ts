@@ -1,7 +1,9 @@
 /**
- * A subject file with `launch` or `commands`: the runner starts the nodes, restarts them after a crash, and stops them at the end.
+ * A subject file with `launch` or `commands`: the runner starts the nodes, restarts them after a crash, and
+ * stops them at the end.
  *
- * Shape   with a `tcp:` address the first nodes listen there. Where a broker answers there already, that one is tested as it is.
+ * Shape   with a `tcp:` address the first nodes listen there. Where a broker answers there already, that one
+ *         is tested as it is.
  * Errors  `SubjectUnavailable` when the first start fails.
  */
 import type { Adapter } from '../../conformance/driver/subject/operations.ts';

@@ -1,10 +1,11 @@
 /** The part of a subject file that says how the runner starts and disturbs nodes. */
 
 /**
- * `restart` and `kill`: a node keeps its data then. `pause`: it can be frozen. `wipe`: it can return without data. `partition`: the nodes
- * reach each other through the runner's proxies. `dataDir`: a node stores its log directory in KTCK_DATA_DIR. `config`: it applies the
- * broker configurations in KTCK_CONFIG. `remoteDir`: when a configuration asks for tiered storage, it keeps the objects in KTCK_REMOTE_DIR.
- * `powerLoss`: a kill may take the unsynced data in KTCK_DATA_DIR.
+ * `restart` and `kill`: a node keeps its data then. `pause`: it can be frozen. `wipe`: it can return without
+ * data. `partition`: the nodes reach each other through the runner's proxies. `dataDir`: a node stores its
+ * log directory in KTCK_DATA_DIR. `config`: it applies the broker configurations in KTCK_CONFIG. `remoteDir`:
+ * when a configuration asks for tiered storage, it keeps the objects in KTCK_REMOTE_DIR. `powerLoss`: a kill
+ * may take the unsynced data in KTCK_DATA_DIR.
  */
 export type Control =
   | 'kill'
@@ -86,7 +87,10 @@ export type LaunchOptions = Starter & {
   readonly control: readonly Control[];
   /** The numbers of nodes that a cluster can have; by default only 1. */
   readonly sizes?: readonly number[];
-  /** The numbers of nodes that are only controllers which a cluster can have. With 0, a single broker is its own controller. */
+  /**
+   * The numbers of nodes that are only controllers which a cluster can have. With 0, a single broker is its
+   * own controller.
+   */
   readonly controllers?: readonly number[];
   readonly members?: StatedMembers;
   /** The controllers serve the APIs of KRaft, and the nodes send each other Kafka's requests. */

@@ -1,6 +1,7 @@
 /**
- * Tests brokers that the runner starts by a command: restarts after a crash, the end of all processes, and errors of the command. The
- * broker is a small script behind a shell that answers ApiVersions and Metadata and ends at an unknown API key.
+ * Tests brokers that the runner starts by a command: restarts after a crash, the end of all processes, and
+ * errors of the command. The broker is a small script behind a shell that answers ApiVersions and Metadata
+ * and ends at an unknown API key.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';

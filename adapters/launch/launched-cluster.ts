@@ -1,10 +1,11 @@
 /**
  * One cluster that the runner has started, from its empty directories to their removal.
  *
- * Shape   each member is one broker. Only a cluster with one member may have more brokers, all of which that member runs. Services,
- *         ZooKeeper and controllers are in backing-members.ts.
+ * Shape   each member is one broker. Only a cluster with one member may have more brokers, all of which that
+ *         member runs. Services, ZooKeeper and controllers are in backing-members.ts.
  * Units   times are real milliseconds.
- * Errors  `START_REFUSED` for a node that ends before it answers, `SubjectUnavailable` for one that is not ready in time.
+ * Errors  `START_REFUSED` for a node that ends before it answers, `SubjectUnavailable` for one that is not
+ *         ready in time.
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import type { Login } from '../../conformance/driver/security/access.ts';
@@ -53,7 +54,10 @@ export class LaunchedCluster {
   /** The nodes whose `startNode` has not returned. Only that call reports their failure. */
   readonly #awaited = new Map<ClusterMember, Promise<void>>();
   readonly #stopping = new Map<ClusterMember, Promise<{ bySignal: boolean }>>();
-  /** Whether a case has changed what no healing restores: the configuration of a node, its unsynced data, or the metadata as a played node. */
+  /**
+   * Whether a case has changed what no healing restores: the configuration of a node, its unsynced data, or
+   * the metadata as a played node.
+   */
   isSpent = false;
 
   private constructor(request: ClusterRequest, plan: ClusterPlan, links: Links | undefined) {
@@ -66,7 +70,10 @@ export class LaunchedCluster {
     this.backing = new BackingMembers(plan, request);
   }
 
-  /** Starts all nodes at once, and waits until each names all brokers. After a failure it discards the cluster and throws. */
+  /**
+   * Starts all nodes at once, and waits until each names all brokers. After a failure it discards the cluster
+   * and throws.
+   */
   static async start(request: ClusterRequest): Promise<LaunchedCluster> {
     const { options, size, controllers, addresses } = request;
     const stated = statedAddresses(options).flatMap((each) =>
@@ -120,7 +127,11 @@ export class LaunchedCluster {
     return await this.member(id).cutPower(how);
   }
 
-  /** Starts a node again and waits until it is ready. Without a majority of the nodes it may not get ready: then it is given the time of two starts, and is awaited together with the next node. Any `config` keeps the cluster from being reused. */
+  /**
+   * Starts a node again and waits until it is ready. Without a majority of the nodes it may not get ready:
+   * then it is given the time of two starts, and is awaited together with the next node. Any `config` keeps
+   * the cluster from being reused.
+   */
   async startNode(id: number, config: Config = {}): Promise<NodeAddress> {
     const member = this.member(id);
     // Brokers that one command runs share its start. A second start would kill the first.
@@ -159,7 +170,11 @@ export class LaunchedCluster {
     }
   }
 
-  /** Ends what a case has left behind: cuts, pauses and stopped nodes. Returns whether all partitions are then in sync, before a new cluster would have started twice. It returns false without healing if the cluster is spent, a boundary fault is active, or a node has ended by itself. */
+  /**
+   * Ends what a case has left behind: cuts, pauses and stopped nodes. Returns whether all partitions are then
+   * in sync, before a new cluster would have started twice. It returns false without healing if the cluster
+   * is spent, a boundary fault is active, or a node has ended by itself.
+   */
   async heal(): Promise<boolean> {
     const { members } = this;
     if (this.isSpent || this.activeFaults.size > 0) return false;
@@ -202,7 +217,10 @@ export class LaunchedCluster {
       : [];
   }
 
-  /** Runs the reset command if there is one, starts the services and then all nodes, waits until they are ready, and records the brokers. */
+  /**
+   * Runs the reset command if there is one, starts the services and then all nodes, waits until they are
+   * ready, and records the brokers.
+   */
   async #startAll(): Promise<void> {
     const beganMs = performance.now();
     await this.#resettable[0]?.reset();
@@ -247,7 +265,11 @@ export class LaunchedCluster {
     await broker.start(config);
   }
 
-  /** Says how many brokers the Metadata of a new cluster names, if they are too few. Throws if they are enough, but the address of a member is not among them. With `oneAddress` it only requires exactly one broker. */
+  /**
+   * Says how many brokers the Metadata of a new cluster names, if they are too few. Throws if they are
+   * enough, but the address of a member is not among them. With `oneAddress` it only requires exactly one
+   * broker.
+   */
   #whyIncomplete(brokers: readonly NodeAddress[]): string | undefined {
     const { length: size } = this.members;
     if (this.request.options.oneAddress)
@@ -282,7 +304,10 @@ export class LaunchedCluster {
       members.length === 1 ? brokers : members.map(({ address }) => address).sort((a, b) => a.id - b.id);
   }
 
-  /** Gives another id to a controller or to ZooKeeper if a broker has the same. Throws if requests or proxies need the original id. */
+  /**
+   * Gives another id to a controller or to ZooKeeper if a broker has the same. Throws if requests or proxies
+   * need the original id.
+   */
   #avoidIdsOf(brokers: readonly NodeAddress[]): void {
     const { nodes, zookeeper } = this.backing;
     const taken = new Set([...brokers, ...nodes.map(({ address }) => address)].map(({ id }) => id));
@@ -299,7 +324,10 @@ export class LaunchedCluster {
     }
   }
 
-  /** Waits until the Metadata of a restarted node lists it, and marks it as running. After a timeout it returns the reason. Throws if the node ends, or comes back with another broker id. */
+  /**
+   * Waits until the Metadata of a restarted node lists it, and marks it as running. After a timeout it
+   * returns the reason. Throws if the node ends, or comes back with another broker id.
+   */
   async #untilBack(member: ClusterMember, timeoutMs: number): Promise<string | undefined> {
     const { node, plan, address } = member;
     const isAlone = this.isOneCommand || this.members.length + this.backing.nodes.length === 1;

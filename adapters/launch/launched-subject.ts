@@ -1,7 +1,8 @@
 /**
  * A subject whose clusters the runner starts: by `exec:`, or by `launch` or `commands` of a subject file.
  *
- * Shape   each cluster gets empty directories. A broker that ignores them keeps its data, so the topics of the run are deleted there.
+ * Shape   each cluster gets empty directories. A broker that ignores them keeps its data, so the topics of
+ *         the run are deleted there.
  * Errors  `SubjectUnavailable` when the first start fails; later failures are results of the cases.
  */
 
@@ -291,7 +292,11 @@ class Clusters {
     return cluster;
   }
 
-  /** Returns a cluster with this configuration and, if there is such a size, at least so many nodes. It keeps the current cluster if that fits and is unused or can be reused; otherwise it starts a new one. `wanted` is the number of controllers; one that the subject file does not list throws `Unsupported`. */
+  /**
+   * Returns a cluster with this configuration and, if there is such a size, at least so many nodes. It keeps
+   * the current cluster if that fits and is unused or can be reused; otherwise it starts a new one. `wanted`
+   * is the number of controllers; one that the subject file does not list throws `Unsupported`.
+   */
   async provide(config: Config, nodes: number, wanted?: number): Promise<LaunchedCluster> {
     const { options } = this.#launch;
     if (wanted !== undefined && !controllerCounts(options).includes(wanted))
@@ -348,7 +353,10 @@ class Clusters {
     return outputs.join('');
   }
 
-  /** Runs the command only once, and returns the cluster if the command has started several brokers itself. Otherwise, also after a failed start, it stops the cluster and returns `undefined`. */
+  /**
+   * Runs the command only once, and returns the cluster if the command has started several brokers itself.
+   * Otherwise, also after a failed start, it stops the cluster and returns `undefined`.
+   */
   async #startAsOneCommand(): Promise<LaunchedCluster | undefined> {
     const cluster = await this.#start({}, 1).catch(() => undefined);
     if (cluster?.isOneCommand) return cluster;

@@ -1,4 +1,6 @@
-/** The environment of the commands of a subject file. Its secrets are hidden in whatever the commands print. */
+/**
+ * The environment of the commands of a subject file. Its secrets are hidden in whatever the commands print.
+ */
 import { existsSync } from 'node:fs';
 import { keepSecret } from '../../conformance/driver/security/secrets.ts';
 import { ownCommand } from '../common/own-command.ts';

@@ -1,8 +1,8 @@
 /**
  * Shows nodes that clients see as one broker to the cases as one broker.
  *
- * Shape   like a load balancer, it opens all connections at one node until a fault takes that node away. A fault
- *         of the broker hits all nodes. No response is changed.
+ * Shape   like a load balancer, it opens all connections at one node until a fault takes that node away. A
+ *         fault of the broker hits all nodes. No response is changed.
  */
 import {
   type BoundaryFault,
@@ -43,7 +43,10 @@ class OneAddress {
     return this.#cluster().brokers.map(({ id }) => id);
   }
 
-  /** Performs an operation for the one visible broker. `node.*` goes to all nodes that no fault has taken away, and returns the first failure. Other operations that name a node go to the serving one. */
+  /**
+   * Performs an operation for the one visible broker. `node.*` goes to all nodes that no fault has taken
+   * away, and returns the first failure. Other operations that name a node go to the serving one.
+   */
   async call(operation: OperationName, args: Partial<BoundaryFault>): Promise<AnyAnswer> {
     const callAt = (node: number): Promise<AnyAnswer> =>
       this.#subject.call(operation, { ...args, node } as never);
@@ -93,7 +96,10 @@ class OneAddress {
   }
 }
 
-/** Wraps the subject so that cases see one broker. A kill and a pause of a hidden node replace the faults that need distinguishable brokers. */
+/**
+ * Wraps the subject so that cases see one broker. A kill and a pause of a hidden node replace the faults that
+ * need distinguishable brokers.
+ */
 export function behindOneAddress(subject: Subject, cluster: () => LaunchedCluster): Subject {
   const address = new OneAddress(subject, cluster);
   const { capabilities, offeredFaults = [] } = subject;

@@ -1,4 +1,7 @@
-/** One node that the runner starts: a process of its own (node-process.ts), or one that commands control (commanded-node.ts). */
+/**
+ * One node that the runner starts: a process of its own (node-process.ts), or one that commands control
+ * (commanded-node.ts).
+ */
 
 import { causeOfExit } from '../../conformance/driver/endings.ts';
 import { withoutSecrets } from '../../conformance/driver/security/secrets.ts';

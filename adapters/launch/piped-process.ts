@@ -1,6 +1,6 @@
 /**
- * Starts a process, in a group of its own, whose standard streams are pipes. Node.js would give it sockets, which Linux cannot open as
- * /dev/stdout, /dev/stderr or /dev/stdin.
+ * Starts a process, in a group of its own, whose standard streams are pipes. Node.js would give it sockets,
+ * which Linux cannot open as /dev/stdout, /dev/stderr or /dev/stdin.
  *
  * Errors  none: on other systems, and where no named pipe can be made, the process gets the sockets.
  */

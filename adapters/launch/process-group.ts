@@ -1,5 +1,6 @@
 /**
- * A command that runs with everything it starts in one process group, so that a wrapper script and its broker end together.
+ * A command that runs with everything it starts in one process group, so that a wrapper script and its broker
+ * end together.
  *
  * Units   times are real milliseconds.
  * Errors  a command that cannot be started has ended at once: `end` says why.
@@ -168,7 +169,10 @@ export class ProcessGroup {
     if (this.running) await untilStopped('pgid', this.#child.pid!);
   }
 
-  /** Ends the whole group, and the descendants that have left it; `bySignal` says whether SIGKILL was needed. If that fails too, it stays `running`. */
+  /**
+   * Ends the whole group, and the descendants that have left it; `bySignal` says whether SIGKILL was needed.
+   * If that fails too, it stays `running`.
+   */
   async stop(how: 'clean' | 'kill', graceMs: number): Promise<{ bySignal: boolean }> {
     const deadline = performance.now() + (how === 'kill' ? 0 : graceMs);
     // Once a parent has ended, its children cannot be found. A frozen one starts no further child.

@@ -1,9 +1,11 @@
 /**
  * A proxy together with the brokers behind it. Cases see only the nodes that the proxy advertises.
  *
- * Shape   a fault of such a node hits the broker at the same position behind the proxy. It also hits a process of the proxy as soon as
- *         it has hit all nodes of this process. A proxy that advertises another number of nodes is disturbed with all brokers at once.
- * Errors  those of the cluster behind the proxy; `START_REFUSED` and `SubjectUnavailable` for a proxy that does not start.
+ * Shape   a fault of such a node hits the broker at the same position behind the proxy. It also hits a
+ *         process of the proxy as soon as it has hit all nodes of this process. A proxy that advertises
+ *         another number of nodes is disturbed with all brokers at once.
+ * Errors  those of the cluster behind the proxy; `START_REFUSED` and `SubjectUnavailable` for a proxy that
+ *         does not start.
  */
 
 import type { Login } from '../../conformance/driver/security/access.ts';
@@ -136,7 +138,10 @@ export class ProxiedCluster {
     );
   }
 
-  /** Returns the id of the broker at the position of an advertised node, or all ids if the proxy advertises another number of nodes. Throws for an unknown node. */
+  /**
+   * Returns the id of the broker at the position of an advertised node, or all ids if the proxy advertises
+   * another number of nodes. Throws for an unknown node.
+   */
   #brokerIdsBehind(node: number): number[] {
     const position = this.proxy.brokers.findIndex(({ id }) => id === node);
     if (position < 0) throw new Refused('NO_SUCH_NODE', `there is no node ${node}`);

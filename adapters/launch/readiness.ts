@@ -29,7 +29,10 @@ export interface AwaitedNode {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Polls the node's Metadata until it lacks nothing, and returns its brokers. After a timeout it returns a sentence that says why the node was not ready. Throws if the node ends, or does not offer Metadata. */
+/**
+ * Polls the node's Metadata until it lacks nothing, and returns its brokers. After a timeout it returns a
+ * sentence that says why the node was not ready. Throws if the node ends, or does not offer Metadata.
+ */
 export async function untilReady(awaited: AwaitedNode): Promise<NodeAddress[] | string> {
   const { node, listen, login, timeoutMs, lack, signal } = awaited;
   const deadline = performance.now() + timeoutMs;
@@ -76,7 +79,10 @@ async function requireRunning(node: OwnNode, where: string): Promise<void> {
   throw new Refused('START_REFUSED', withOutput(why, node));
 }
 
-/** Polls until `serves` accepts the node's address. After a timeout it returns the reason. Throws if the node ends. */
+/**
+ * Polls until `serves` accepts the node's address. After a timeout it returns the reason. Throws if the node
+ * ends.
+ */
 export async function untilServing(
   { node, listen, timeoutMs, signal }: Omit<AwaitedNode, 'login' | 'lack'>,
   serves: (address: TcpAddress) => Promise<boolean>,
@@ -95,7 +101,10 @@ export async function untilServing(
   }
 }
 
-/** Whether, within the time, each node names all brokers, and each partition has a leader and all its replicas in sync. */
+/**
+ * Whether, within the time, each node names all brokers, and each partition has a leader and all its replicas
+ * in sync.
+ */
 export async function becomesHealthy(
   nodes: readonly TcpAddress[],
   login: Login,

@@ -1,7 +1,9 @@
 /**
- * Finds and removes the data that a power loss would take: the blocks that ext4 has not yet written, as `filefrag` reports them.
+ * Finds and removes the data that a power loss would take: the blocks that ext4 has not yet written, as
+ * `filefrag` reports them.
  *
- * Shape   a file with a name outside the directory or of another user is skipped, and no symbolic link is followed, so nothing outside the directory changes.
+ * Shape   a file with a name outside the directory or of another user is skipped, and no symbolic link is
+ *         followed, so nothing outside the directory changes.
  * Units   bytes; ends are exclusive.
  */
 import { execFile } from 'node:child_process';

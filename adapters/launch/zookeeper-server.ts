@@ -1,5 +1,6 @@
 /**
- * The ZooKeeper of a cluster that the runner starts: the server that ktck provides, and what the runner asks any server.
+ * The ZooKeeper of a cluster that the runner starts: the server that ktck provides, and what the runner asks
+ * any server.
  *
  * Units   times are real milliseconds.
  * Source  observed on 2.8.2: a broker that was killed is refused its id until ZooKeeper ends its session.
@@ -64,7 +65,10 @@ async function ask(server: TcpAddress, ...requests: ZkRequest[]): Promise<ZkRepl
 export const opensSessions = async (server: TcpAddress): Promise<boolean> =>
   (await ask(server)) !== undefined;
 
-/** Waits until the session that a killed broker has left behind no longer owns its id, or until the time is over. */
+/**
+ * Waits until the session that a killed broker has left behind no longer owns its id, or until the time is
+ * over.
+ */
 export async function untilIdIsFree(server: TcpAddress, brokerId: number, withinMs: number): Promise<void> {
   const deadline = performance.now() + withinMs;
   const owner = async (): Promise<bigint | undefined> => {

@@ -1,6 +1,6 @@
 /**
- * Runs the mock cluster of librdkafka as a process. A short C program prints the bootstrap servers and ends when its standard input
- * closes. It is compiled once and cached.
+ * Runs the mock cluster of librdkafka as a process. A short C program prints the bootstrap servers and ends
+ * when its standard input closes. It is compiled once and cached.
  *
  * Errors  `SubjectUnavailable` if headers or compiler are missing; the message says what to install.
  */

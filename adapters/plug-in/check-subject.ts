@@ -1,4 +1,7 @@
-/** Checks what an adapter returns: the subject, and the answers of a broker. Each fault is a part of a sentence. */
+/**
+ * Checks what an adapter returns: the subject, and the answers of a broker. Each fault is a part of a
+ * sentence.
+ */
 
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { shown } from '../../conformance/driver/library/check-answer.ts';
@@ -25,7 +28,9 @@ type OptionalProperty = {
   [Name in keyof Subject]-?: undefined extends Subject[Name] ? Name : never;
 }[keyof Subject];
 
-/** The type makes sure that a new property of `Subject` is listed, and so reaches the runner from an adapter. */
+/**
+ * The type makes sure that a new property of `Subject` is listed, and so reaches the runner from an adapter.
+ */
 export const optionalProperties = Object.keys({
   knownAs: true,
   openUpstream: true,
@@ -76,7 +81,8 @@ export function subjectFault(subject: unknown): string | undefined {
 
 /** Why a broker's answer has another form than the schema, or `undefined`. */
 export function brokerAnswerFault(operation: OperationName, answer: unknown): string | undefined {
-  ajv ??= new Ajv2020({ strict: true, strictRequired: false }).addSchema(schema); // Takes long, and most runs check no answer.
+  // Takes long, and most runs check no answer.
+  ajv ??= new Ajv2020({ strict: true, strictRequired: false }).addSchema(schema);
   if (ajv.getSchema(`${schema.$id}#/$defs/${operation}`)!(answer)) return undefined;
   const wanted = schema.$defs[operation as 'cluster.stop'].anyOf[0] as {
     properties?: { ok?: { required?: string[] } };

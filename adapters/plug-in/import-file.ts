@@ -1,8 +1,9 @@
 /**
  * Loads a module that a user names: an adapter, or a file of cases.
  *
- * Shape   Node.js loads the file if it can. Otherwise jiti compiles it: TypeScript on Node.js 20, and on any release enums, imports
- *         without an extension, the `paths` of a tsconfig, and `import` in a CommonJS project.
+ * Shape   Node.js loads the file if it can. Otherwise jiti compiles it: TypeScript on Node.js 20, and on any
+ *         release enums, imports without an extension, the `paths` of a tsconfig, and `import` in a CommonJS
+ *         project.
  * Errors  what `refuse` makes of the reason why the module does not load.
  */
 import * as modules from 'node:module';

@@ -1,8 +1,10 @@
 /**
- * Loads an adapter from a file and watches it: its answers are checked, and it has a time limit for each operation.
+ * Loads an adapter from a file and watches it: its answers are checked, and it has a time limit for each
+ * operation.
  *
  * Units   time limits are real milliseconds.
- * Errors  `BadAdapter` for a file that is no adapter; `AdapterFault` for one that throws, hangs or answers in another form. Both name the file.
+ * Errors  `BadAdapter` for a file that is no adapter; `AdapterFault` for one that throws, hangs or answers in
+ *         another form. Both name the file.
  */
 
 import { existsSync } from 'node:fs';

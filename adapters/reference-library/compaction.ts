@@ -1,4 +1,7 @@
-/** One round of the reference broker's log cleaner on segments that were not loaded before, and its offset map. */
+/**
+ * One round of the reference broker's log cleaner on segments that were not loaded before, and its offset
+ * map.
+ */
 import type { LibraryArgs, LibraryOk } from '../../conformance/driver/library/operations.ts';
 import { monotonicMs, wallMs } from '../../reference/core/base/ids.ts';
 import { LogCleaner } from '../../reference/storage/compaction/log-cleaner.ts';

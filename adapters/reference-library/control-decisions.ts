@@ -1,4 +1,7 @@
-/** LeaderAndIsr at a broker of the reference in ZooKeeper mode as an operation. The state is made by a request, too. */
+/**
+ * LeaderAndIsr at a broker of the reference in ZooKeeper mode as an operation. The state is made by a
+ * request, too.
+ */
 import type { LibraryArgs, LibraryOk } from '../../conformance/driver/library/operations.ts';
 import type { LibraryFunctions } from '../../conformance/driver/subject/plug-in.ts';
 import { MetadataDelta } from '../../reference/cluster/metadata/delta.ts';

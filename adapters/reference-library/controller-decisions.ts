@@ -1,4 +1,7 @@
-/** The decisions of the reference's KRaft controller as operations: a state becomes metadata records, and the records of a decision are applied. */
+/**
+ * The decisions of the reference's KRaft controller as operations: a state becomes metadata records, and the
+ * records of a decision are applied.
+ */
 import type { LibraryArgs, LibraryOk } from '../../conformance/driver/library/operations.ts';
 import type { LibraryFunctions } from '../../conformance/driver/subject/plug-in.ts';
 import {

@@ -1,4 +1,7 @@
-/** Gives a request to a handler of the reference that answers at once. Request and response pass through their codecs. */
+/**
+ * Gives a request to a handler of the reference that answers at once. Request and response pass through their
+ * codecs.
+ */
 import type { Now } from '../../reference/core/base/actor.ts';
 import { codec, type Draft, type Messages } from '../../reference/core/protocol/codec.ts';
 import type { ApiHandler } from '../../reference/network/requests/define-api.ts';

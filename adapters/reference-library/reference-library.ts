@@ -1,7 +1,8 @@
 /**
  * `builtin:library`: the mechanisms of the reference broker as a library, in the process of ktck.
  *
- * Shape   every answer comes from the reference's own code. It offers no operation for which it has none, such as `key.partition`.
+ * Shape   every answer comes from the reference's own code. It offers no operation for which it has none,
+ *         such as `key.partition`.
  * Errors  an exception of the reference, such as a broken invariant, is the answer `error`.
  */
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
@@ -32,7 +33,10 @@ const library = defineLibrary({
   kill: abandonLog,
 });
 
-/** The mechanisms count with JavaScript numbers. The codecs decide for themselves, and the largest int64 means "no limit". */
+/**
+ * The mechanisms count with JavaScript numbers. The codecs decide for themselves, and the largest int64 means
+ * "no limit".
+ */
 export function exceedsSafeIntegers(operation: string, args: object): boolean {
   if (operation in recordOperations || operation in messageOperations) return false;
   const numbers = JSON.stringify(args).match(/(?<=")\d{16,19}(?=")/g) ?? [];

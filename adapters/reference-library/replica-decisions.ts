@@ -1,4 +1,7 @@
-/** The decisions of a leader and of a follower of the reference as operations, on a replica manager with a simulated disk. */
+/**
+ * The decisions of a leader and of a follower of the reference as operations, on a replica manager with a
+ * simulated disk.
+ */
 import type { LibraryArgs, LibraryOk } from '../../conformance/driver/library/operations.ts';
 import type { LibraryFunctions } from '../../conformance/driver/subject/plug-in.ts';
 import { type LeaderEpoch, offset } from '../../reference/core/base/ids.ts';

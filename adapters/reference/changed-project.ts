@@ -1,8 +1,9 @@
 /**
  * Imports modules of this project after one text in one source file was replaced.
  *
- * Shape   a clone changes the source while Node.js loads it. The package has the modules compiled to CommonJS, in the file that
- *         tools/bundle-mutants.ts writes, and the texts of its mutants refer to that code.
+ * Shape   a clone changes the source while Node.js loads it. The package has the modules compiled to
+ *         CommonJS, in the file that tools/bundle-mutants.ts writes, and the texts of its mutants refer to
+ *         that code.
  * Errors  if the text does not occur exactly once, the import fails.
  */
 import { readFileSync } from 'node:fs';

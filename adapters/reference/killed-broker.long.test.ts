@@ -1,4 +1,7 @@
-/** Tests that a broker of ZooKeeper mode that was killed can be started again at once, though its old session still holds its id. */
+/**
+ * Tests that a broker of ZooKeeper mode that was killed can be started again at once, though its old session
+ * still holds its id.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,6 +1,7 @@
 /**
- * `builtin:limited/<names or seed>`: the reference broker with limitations, in the simulator. `?brokers=3` gives every cluster three
- * brokers; with `?sockets` it runs as processes, and any client can connect to the addresses of its nodes.
+ * `builtin:limited/<names or seed>`: the reference broker with limitations, in the simulator. `?brokers=3`
+ * gives every cluster three brokers; with `?sockets` it runs as processes, and any client can connect to the
+ * addresses of its nodes.
  *
  * Errors  an unknown name is `SubjectUnavailable`.
  */

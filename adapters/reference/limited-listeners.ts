@@ -1,4 +1,7 @@
-/** Puts a loopback proxy before each broker of a cluster on sockets, so that other clients than the runner see its limitations too. */
+/**
+ * Puts a loopback proxy before each broker of a cluster on sockets, so that other clients than the runner see
+ * its limitations too.
+ */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import type { NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';

@@ -1,5 +1,6 @@
 /**
- * `builtin:mutant/<id>`: the reference broker with one changed decision, in its own thread. A clone has the bugs of every origin.
+ * `builtin:mutant/<id>`: the reference broker with one changed decision, in its own thread. A clone has the
+ * bugs of every origin.
  *
  * Units   a thread that does not answer an operation within 20 real seconds is ended and counts as hung.
  * Errors  an unknown mutant, or one whose text does not occur exactly once, is `SubjectUnavailable`.

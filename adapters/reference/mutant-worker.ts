@@ -1,7 +1,9 @@
 /**
- * The thread of a mutant: replaces a text in one source file while it is loaded, and then runs the reference broker.
+ * The thread of a mutant: replaces a text in one source file while it is loaded, and then runs the reference
+ * broker.
  *
- * Shape   `workerData` is a mutant with a `seed`; messages are `{ id, name, args }` and `{ id, answer, nowMs }`.
+ * Shape   `workerData` is a mutant with a `seed`; messages are `{ id, name, args }` and
+ *         `{ id, answer, nowMs }`.
  * Errors  if the text does not occur exactly once, the thread ends with a message.
  */
 import { parentPort, workerData } from 'node:worker_threads';

@@ -1,8 +1,8 @@
 /**
- * `builtin:reference`: the reference broker in the simulator, in the tested release; with `?controllers=3` with three nodes that are only
- * controllers, with `?mode=zk` in ZooKeeper mode, with `?brokers=3` on three brokers at least, with `?combined`
- * on brokers that are controllers too.
- * Operations and results are converted to JSON and back, except for frames, which are base64 already.
+ * `builtin:reference`: the reference broker in the simulator, in the tested release; with `?controllers=3`
+ * with three nodes that are only controllers, with `?mode=zk` in ZooKeeper mode, with `?brokers=3` on three
+ * brokers at least, with `?combined` on brokers that are controllers too. Operations and results are
+ * converted to JSON and back, except for frames, which are base64 already.
  */
 import type { Adapter, Capability, Subject } from '../../conformance/driver/subject/operations.ts';
 import { knownRelease } from '../../conformance/driver/subject/ranges.ts';

@@ -1,8 +1,10 @@
 /**
- * `reference-process`: the reference broker as a process with real sockets and files, or several of them with a controller; with
- * `?controllers=3` with three controllers, with `?mode=zk` in ZooKeeper mode. A test compares its verdicts with those of the simulator.
+ * `reference-process`: the reference broker as a process with real sockets and files, or several of them with
+ * a controller; with `?controllers=3` with three controllers, with `?mode=zk` in ZooKeeper mode. A test
+ * compares its verdicts with those of the simulator.
  *
- * Errors  `START_REFUSED` with the output if a process ends before it is ready; `SubjectUnavailable` if it takes too long.
+ * Errors  `START_REFUSED` with the output if a process ends before it is ready; `SubjectUnavailable` if it
+ *         takes too long.
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

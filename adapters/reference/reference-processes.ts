@@ -1,9 +1,9 @@
 /**
- * The processes of one reference cluster: one broker, or brokers with the ids 1 to N and their controllers from N + 1 on. In ZooKeeper
- * mode node N + 1 is ZooKeeper, also with one broker.
+ * The processes of one reference cluster: one broker, or brokers with the ids 1 to N and their controllers
+ * from N + 1 on. In ZooKeeper mode node N + 1 is ZooKeeper, also with one broker.
  *
- * Shape   between several nodes stand proxies (common/links.ts). Brokers advertise the ports of their proxies to each other, and each has a
- *         proxy of its own before ZooKeeper.
+ * Shape   between several nodes stand proxies (common/links.ts). Brokers advertise the ports of their proxies
+ *         to each other, and each has a proxy of its own before ZooKeeper.
  * Units   timeouts are real milliseconds.
  * Errors  see reference-process-adapter.ts.
  */
@@ -31,7 +31,10 @@ type Config = Readonly<Record<string, string>>;
 const readyTimeoutMs = 120_000;
 const graceMs = 20_000;
 const host = '127.0.0.1';
-/** A killed node is missed after this time, and gets its id back. The default is 9 s; much less would fence nodes on a busy machine. */
+/**
+ * A killed node is missed after this time, and gets its id back. The default is 9 s; much less would fence
+ * nodes on a busy machine.
+ */
 const sessionTimeoutMs = 6_000;
 const sessionLookMs = 500;
 
@@ -39,7 +42,10 @@ interface NodeParts {
   readonly address: NodeAddress;
   readonly home: string;
   readonly config: Config;
-  /** The arguments that say which node it is; those of one that can change its mode depend on its configuration. */
+  /**
+   * The arguments that say which node it is; those of one that can change its mode depend on its
+   * configuration.
+   */
   readonly identity: readonly string[] | ((config: Config) => readonly string[]);
 }
 
@@ -73,7 +79,8 @@ export class ReferenceProcess {
       } catch (error) {
         const isRegistered = (error as Error).message.includes('process is registered as broker');
         if (!this.#wasKilled || !isRegistered) throw error;
-        await sleep(sessionLookMs); // In ZooKeeper mode the id is free when the session of the killed process has ended.
+        // In ZooKeeper mode the id is free when the session of the killed process has ended.
+        await sleep(sessionLookMs);
       }
     }
   }

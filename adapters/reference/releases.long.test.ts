@@ -1,6 +1,6 @@
 /**
- * Tests the reference broker as release 3.9 with all cases of KRaft mode that apply only before release 4.0, in every version and with the first and
- * last values of the other axes.
+ * Tests the reference broker as release 3.9 with all cases of KRaft mode that apply only before release 4.0,
+ * in every version and with the first and last values of the other axes.
  */
 import { expect, test } from 'vitest';
 import type { Axis, CaseDefinition } from '../../conformance/case.ts';

@@ -1,6 +1,7 @@
 /**
- * Tests that the reference broker with real sockets and files passes the cases, on the first value of each axis: those with TLS and a
- * part of the others, or with `KTCK_ALL_CASES=1` nearly all. `tests/subjects/reference.long.test.ts` runs all on the simulated one.
+ * Tests that the reference broker with real sockets and files passes the cases, on the first value of each
+ * axis: those with TLS and a part of the others, or with `KTCK_ALL_CASES=1` nearly all.
+ * `tests/subjects/reference.long.test.ts` runs all on the simulated one.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -22,8 +23,8 @@ const isChosen = (definition: CaseDefinition): boolean =>
   lotOf(definition, 'sockets', isCheap(definition) ? 2 : 24) === 0;
 
 /**
- * Cases for one broker that do not stop it, and a few others, because each of these needs its own processes. Cases that let minutes
- * pass are left out: the real broker takes them.
+ * Cases for one broker that do not stop it, and a few others, because each of these needs its own processes.
+ * Cases that let minutes pass are left out: the real broker takes them.
  */
 async function someCases(): Promise<CaseDefinition[]> {
   const suite = (await loadSuite()).filter(

@@ -1,4 +1,7 @@
-/** Tests that a cluster of the reference keeps every acknowledged record and topic when a leader and the active controller are killed. */
+/**
+ * Tests that a cluster of the reference keeps every acknowledged record and topic when a leader and the
+ * active controller are killed.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,8 +1,9 @@
 /**
  * Implements all operations with the simulator: the reference broker in this thread, with virtual time.
  *
- * Shape   `simHandlers(seed)`; each `cluster.start` creates a new, empty simulation. Every receive, accept and sleep first waits
- *         for its turn in the event loop. So timers and signals are handled, and concurrent clients alternate in the same order on any machine.
+ * Shape   `simHandlers(seed)`; each `cluster.start` creates a new, empty simulation. Every receive, accept
+ *         and sleep first waits for its turn in the event loop. So timers and signals are handled, and
+ *         concurrent clients alternate in the same order on any machine.
  * Units   virtual milliseconds.
  * Errors  a node that refuses to start is `START_REFUSED`, one that never serves is `HUNG`;
  *         a connection to a node that has ended is `CONNECTION_REFUSED`.
@@ -112,7 +113,8 @@ export function simHandlers(
           ...config,
         });
         start(id);
-        // In ZooKeeper mode the last broker becomes the controller, so that no case takes the order of the brokers for that of their ids.
+        // In ZooKeeper mode the last broker becomes the controller, so that no case takes the order of the
+        // brokers for that of their ids.
         if (isZk && id === brokers) awaitKnown(here(), id);
       }
       for (const id of ids) awaitServing(id);

@@ -1,5 +1,6 @@
 /**
- * Waits until a simulated broker has the metadata of its cluster. A broker serves clients before it has heard of the others, or of itself.
+ * Waits until a simulated broker has the metadata of its cluster. A broker serves clients before it has heard
+ * of the others, or of itself.
  *
  * Units   virtual milliseconds.
  */

@@ -1,5 +1,6 @@
 /**
- * Starts a node of a simulated cluster in ZooKeeper mode again, where the session of its last process may still hold its id.
+ * Starts a node of a simulated cluster in ZooKeeper mode again, where the session of its last process may
+ * still hold its id.
  *
  * Units   virtual milliseconds.
  */
@@ -19,7 +20,8 @@ export function endedItself(cluster: SimCluster, node: number): boolean {
 }
 
 /**
- * Starts a node again. A broker that was killed is refused until the session of its last process has ended. Returns why it did not start.
+ * Starts a node again. A broker that was killed is refused until the session of its last process has ended.
+ * Returns why it did not start.
  */
 export function startAgain(
   cluster: SimCluster,

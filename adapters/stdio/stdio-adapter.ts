@@ -1,8 +1,11 @@
 /**
- * `stdio:COMMAND`: a library in any language. The command reads one JSON line for each operation and answers it with one line.
+ * `stdio:COMMAND`: a library in any language. The command reads one JSON line for each operation and answers
+ * it with one line.
  *
- * Shape   {"id", "operation", "args"} → {"id", "ok"} or {"id", "error"} or {"id", "unsupported"}; the first operation is `hello`.
- * Errors  `SubjectUnavailable` if the command does not answer `hello`; later failures are an `AdapterFault`, after which a new process starts.
+ * Shape   {"id", "operation", "args"} → {"id", "ok"} or {"id", "error"} or {"id", "unsupported"}; the first
+ *         operation is `hello`.
+ * Errors  `SubjectUnavailable` if the command does not answer `hello`; later failures are an `AdapterFault`,
+ *         after which a new process starts.
  */
 import {
   isLibraryOperation,

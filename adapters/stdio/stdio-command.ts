@@ -1,5 +1,6 @@
 /**
- * A command that reads one JSON line for each operation and answers it with one line. The first operation is `hello`.
+ * A command that reads one JSON line for each operation and answers it with one line. The first operation is
+ * `hello`.
  *
  * Errors  `AdapterFault` if it ends, is silent or writes something else.
  */

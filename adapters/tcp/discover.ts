@@ -2,7 +2,8 @@
  * Finds the nodes of a cluster by ApiVersions and Metadata, and connects to each advertised listener.
  *
  * Units   `answerTimeoutMs` is the timeout of one response.
- * Errors  `SubjectUnavailable`: nothing listens, no answer, or a listener that clients could not reach, each with the next step.
+ * Errors  `SubjectUnavailable`: nothing listens, no answer, or a listener that clients could not reach, each
+ *         with the next step.
  * Source  KIP-35.
  */
 

@@ -1,4 +1,7 @@
-/** Finds out whether a listener that gives no Metadata wants TLS, a certificate or a SASL login that the client did not offer. */
+/**
+ * Finds out whether a listener that gives no Metadata wants TLS, a certificate or a SASL login that the
+ * client did not offer.
+ */
 import type { Tree } from '../../conformance/wire/tree.ts';
 import type { Endpoint } from '../common/endpoint.ts';
 import { connected } from '../common/sockets.ts';

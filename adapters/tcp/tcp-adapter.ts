@@ -1,7 +1,9 @@
 /**
- * `tcp:host:port`, or a bootstrap list: a broker that is already running. The adapter only sends requests; it never stops or configures the broker.
+ * `tcp:host:port`, or a bootstrap list: a broker that is already running. The adapter only sends requests; it
+ * never stops or configures the broker.
  *
- * Errors  remote hosts need `--allow-remote`; a broker whose advertised listeners cannot be reached is refused with the listener.
+ * Errors  remote hosts need `--allow-remote`; a broker whose advertised listeners cannot be reached is
+ *         refused with the listener.
  */
 import {
   type Adapter,
@@ -38,7 +40,10 @@ export function permittedAddresses(address: string, allowRemote: readonly string
   );
 }
 
-/** The handlers. The address of a node is looked up for each new connection. `otherNode` finds those that are no brokers, and have no login. */
+/**
+ * The handlers. The address of a node is looked up for each new connection. `otherNode` finds those that are
+ * no brokers, and have no login.
+ */
 export const operationsOn = (
   nodes: () => readonly NodeAddress[],
   access: StatedAccess,

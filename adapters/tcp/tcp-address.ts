@@ -1,5 +1,6 @@
 /**
- * The address of a broker that listens on TCP: `tcp:host:port`, an IPv6 address in brackets. A bootstrap list has commas.
+ * The address of a broker that listens on TCP: `tcp:host:port`, an IPv6 address in brackets. A bootstrap list
+ * has commas.
  *
  * Errors  `tcpAddressFault` returns a message with the correct form.
  */

@@ -3,10 +3,11 @@
  *
  *     raw HOST PORT FRAMES CONNECTIONS WINDOW REQUESTS SECONDS [OPENING]
  *
- * FRAMES holds whole frames one after the other (length included); connections take them round robin. Every connection keeps WINDOW
- * requests in flight. It ends after REQUESTS answers in all, or, when REQUESTS is 0, after SECONDS. One thread, epoll.
- * OPENING holds frames that each connection sends first, one at a time: a login.
- * Prints one JSON line; times are in microseconds. Whether the broker stored what was sent is for the caller to check.
+ * FRAMES holds whole frames one after the other (length included); connections take them round robin. Every
+ * connection keeps WINDOW requests in flight. It ends after REQUESTS answers in all, or, when REQUESTS is 0,
+ * after SECONDS. One thread, epoll. OPENING holds frames that each connection sends first, one at a time: a
+ * login. Prints one JSON line; times are in microseconds. Whether the broker stored what was sent is for the
+ * caller to check.
  */
 #include <arpa/inet.h>
 #include <errno.h>

@@ -1,11 +1,12 @@
 /**
- * Starts the two brokers of the benchmark as processes with new directories: the reference broker, and Apache Kafka with
- * its normal JIT settings.
+ * Starts the two brokers of the benchmark as processes with new directories: the reference broker, and Apache
+ * Kafka with its normal JIT settings.
  *
- * Shape   `startReference` and `startApache` return a `BenchBroker`, and the time from the start of the process to the
- *         first acknowledged record.
+ * Shape   `startReference` and `startApache` return a `BenchBroker`, and the time from the start of the
+ *         process to the first acknowledged record.
  * Units   seconds.
- * Errors  `SubjectUnavailable` if a toolchain is missing; a broker that ends early throws with the end of its output.
+ * Errors  `SubjectUnavailable` if a toolchain is missing; a broker that ends early throws with the end of its
+ *         output.
  */
 import { existsSync, globSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -49,7 +50,10 @@ function isFresh(file: string): boolean {
   return sources.every((path) => statSync(join(root, path)).mtimeMs <= builtMs);
 }
 
-/** Starts `ktck reference` with a port and a directory. With `profileInto` it writes a CPU profile to that folder. */
+/**
+ * Starts `ktck reference` with a port and a directory. With `profileInto` it writes a CPU profile to that
+ * folder.
+ */
 export async function startReference(profileInto?: string, more: Settings = {}): Promise<BenchBroker> {
   const home = mkdtempSync(join(tmpdir(), 'ktck-bench-'));
   const protocols = protocolsIn(more);

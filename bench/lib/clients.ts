@@ -1,9 +1,11 @@
 /**
- * The two benchmark clients in C. They run as processes, so that they take no CPU time from the brokers' processes.
+ * The two benchmark clients in C. They run as processes, so that they take no CPU time from the brokers'
+ * processes.
  *
  * Shape   `buildClients` compiles them into a folder; `rdkafka` and `raw` run one and return its JSON line.
  * Units   seconds, microseconds.
- * Errors  `SubjectUnavailable` without a compiler or librdkafka; a failed client throws with the end of its output.
+ * Errors  `SubjectUnavailable` without a compiler or librdkafka; a failed client throws with the end of its
+ *         output.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -67,8 +69,8 @@ async function run(clients: Clients, name: string, args: readonly (string | numb
 }
 
 /**
- * When a load ends. The warm-up counts requests, because a broker that is slow at first needs as many as one that
- * is not.
+ * When a load ends. The warm-up counts requests, because a broker that is slow at first needs as many as one
+ * that is not.
  */
 export type Until = { readonly requests: number } | { readonly seconds: number };
 

@@ -1,8 +1,11 @@
 /**
- * Starts clusters of three brokers and a controller as processes: the reference, and Apache Kafka with its normal JIT settings.
+ * Starts clusters of three brokers and a controller as processes: the reference, and Apache Kafka with its
+ * normal JIT settings.
  *
- * Shape   `startReferenceCluster` and `startApacheCluster` return a `BenchCluster`; its brokers have the ids 1 to 3.
- * Errors  `SubjectUnavailable` if a toolchain is missing; a node that ends early throws with the end of its output.
+ * Shape   `startReferenceCluster` and `startApacheCluster` return a `BenchCluster`; its brokers have the ids
+ *         1 to 3.
+ * Errors  `SubjectUnavailable` if a toolchain is missing; a node that ends early throws with the end of its
+ *         output.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,8 +1,8 @@
 /**
  * Builds Produce and Fetch requests for the raw client, with the runner's codec.
  *
- * Shape   `produceFrame` returns a whole frame with its length; `acknowledged` sends one and reads the error code of every
- *         partition.
+ * Shape   `produceFrame` returns a whole frame with its length; `acknowledged` sends one and reads the error
+ *         code of every partition.
  * Units   values have 100 bytes, unless `valueBytes` is given.
  * Errors  a rejected batch ends the benchmark.
  */

@@ -1,8 +1,9 @@
 /**
  * Members of a consumer group over raw connections, which send nothing but what a rebalance needs.
  *
- * Shape   `GroupOfMembers.join` forms the group; `rebalance` lets its leader join again, and all others follow.
- *         The requests are the test kit's; raw connections keep the load generator from being the bottleneck.
+ * Shape   `GroupOfMembers.join` forms the group; `rebalance` lets its leader join again, and all others
+ *         follow. The requests are the test kit's; raw connections keep the load generator from being the
+ *         bottleneck.
  * Errors  an error code that is not part of a rebalance throws with the name of the API.
  * Source  the order of the requests is that of Apache Kafka's Java client.
  */
@@ -134,7 +135,10 @@ export class GroupOfMembers {
     }
   }
 
-  /** Settles these members. Until the last one has, all others follow each rebalance, which would wait for them. */
+  /**
+   * Settles these members. Until the last one has, all others follow each rebalance, which would wait for
+   * them.
+   */
   async #settle(unsettled: Set<Member>): Promise<void> {
     const follow = async (member: Member): Promise<void> => {
       if (unsettled.has(member)) await member.settle();

@@ -1,6 +1,6 @@
 /**
- * Measures small pieces of work in one process: warm-up, then rounds in turns, so that other load on the machine affects
- * all alike.
+ * Measures small pieces of work in one process: warm-up, then rounds in turns, so that other load on the
+ * machine affects all alike.
  *
  * Shape   `race(contestants)` runs every piece in every round and returns the medians.
  * Units   nanoseconds of a monotonic clock; work is counted in operations and in bytes.

@@ -1,9 +1,10 @@
 /**
  * Three controllers without brokers, of Apache Kafka with its normal JIT settings and of the reference.
  *
- * Shape   the controllers have the ids 1 to 3 and find each other by controller.quorum.voters. A broker that the benchmark plays has a
- *         session that does not end.
- * Errors  `SubjectUnavailable` if a toolchain is missing; a node that ends early throws with the end of its output.
+ * Shape   the controllers have the ids 1 to 3 and find each other by controller.quorum.voters. A broker that
+ *         the benchmark plays has a session that does not end.
+ * Errors  `SubjectUnavailable` if a toolchain is missing; a node that ends early throws with the end of its
+ *         output.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,7 +1,8 @@
 /**
  * A producer that commits one record in each transaction, with the requests of `transaction.version` 2.
  *
- * Shape   its requests go over a raw connection and are repeated at once, so that the load generator is not the bottleneck.
+ * Shape   its requests go over a raw connection and are repeated at once, so that the load generator is not
+ *         the bottleneck.
  * Errors  an error code that a client does not retry throws.
  */
 

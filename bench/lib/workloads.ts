@@ -1,9 +1,9 @@
 /**
  * The workloads of both brokers. Each is measured from outside, and its result is checked afterwards.
  *
- * Shape   a workload has its own topics and returns named numbers of one round. Each topic is written to before the
- *         measurement, because on some file systems the first writes to new files take seconds for a broker that maps its
- *         indexes into memory.
+ * Shape   a workload has its own topics and returns named numbers of one round. Each topic is written to
+ *         before the measurement, because on some file systems the first writes to new files take seconds for
+ *         a broker that maps its indexes into memory.
  * Units   in the names: `perSecond`, `cpuSecondsPerMillion` records, `cpuUs` per request, `p50Us`.
  * Errors  a missing record ends the benchmark.
  */
@@ -57,7 +57,10 @@ function producing(clients: Clients, records: number): Workload {
   };
 }
 
-/** The number of records or requests before the measurement: enough for an index entry in each of 100 partitions. */
+/**
+ * The number of records or requests before the measurement: enough for an index entry in each of 100
+ * partitions.
+ */
 const aheadRecords = 50_000;
 const aheadRequests = 50;
 

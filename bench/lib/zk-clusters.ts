@@ -62,8 +62,8 @@ const controlApis = new Set([4, 5, 6]);
 export type TakeSent = (roles: { readonly controller: number; readonly killed: number }) => Promise<number>;
 
 /**
- * A cluster whose links are recorded. `takeSent` returns how many requests the controller has sent to other brokers, without the killed
- * one, since it was called last.
+ * A cluster whose links are recorded. `takeSent` returns how many requests the controller has sent to other
+ * brokers, without the killed one, since it was called last.
  */
 export async function withRecordedCluster(
   { address, brokers: count, progress }: RecordedCluster,

@@ -136,7 +136,10 @@ async function elect(cluster: ZkBenchCluster): Promise<void> {
   await waitInRealTime('the preferred leaders', electPreferred, { timeoutMs, intervalMs: 200 });
 }
 
-/** The requests that the controller sends to the remaining brokers when one is killed, from its first to its last one. */
+/**
+ * The requests that the controller sends to the remaining brokers when one is killed, from its first to its
+ * last one.
+ */
 export async function countRequests(cluster: ZkBenchCluster, takeSent: TakeSent): Promise<number> {
   const { controller } = await controllerOf(cluster);
   const killed = after(cluster, controller);

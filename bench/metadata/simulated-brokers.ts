@@ -1,5 +1,6 @@
 /**
- * Two brokers that the benchmark plays: they register and are unfenced, so that partitions can be placed on them, and have no logs.
+ * Two brokers that the benchmark plays: they register and are unfenced, so that partitions can be placed on
+ * them, and have no logs.
  *
  * Shape   requests go to the active controller, which is looked for again after each failover.
  * Errors  `NotController` if another controller has become active meanwhile; other error codes are thrown.
@@ -16,7 +17,9 @@ const partitionsOfRequest = 5_000;
 const partitionsOfTopic = 100;
 /** NOT_CONTROLLER */
 const notController = 41;
-/** UNSUPPORTED_VERSION: right after the start of a quorum the features of the cluster are not committed yet. */
+/**
+ * UNSUPPORTED_VERSION: right after the start of a quorum the features of the cluster are not committed yet.
+ */
 const notReady = 35;
 const metadataTopic = { topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] };
 
@@ -56,7 +59,9 @@ function expectSuccess(api: string, errorCode: unknown): void {
   if (errorCode !== 0) throw new Error(`${api} answered error ${errorCode}`);
 }
 
-/** Does the work on a connection to the active controller, again from its beginning if another one takes over. */
+/**
+ * Does the work on a connection to the active controller, again from its beginning if another one takes over.
+ */
 export async function atActive<Result>(
   cluster: QuorumCluster,
   work: (client: RawClient, active: number) => Promise<Result>,
@@ -131,7 +136,10 @@ export class SimulatedBrokers {
     return (answer.topics as readonly Tree[])[0]!.topicId as string;
   }
 
-  /** Takes one replica out of the ISR of partition 0, or back into it; `change` counts the changes of this partition from 0 on. */
+  /**
+   * Takes one replica out of the ISR of partition 0, or back into it; `change` counts the changes of this
+   * partition from 0 on.
+   */
   async alterIsr(client: RawClient, topicId: string, change: number): Promise<void> {
     const leader = brokerIds[0]!;
     const inSync = change % 2 === 0 ? [leader] : brokerIds;

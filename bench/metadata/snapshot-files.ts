@@ -1,5 +1,6 @@
 /**
- * Snapshots of metadata for the benchmark: writes one with many partitions, and loads it as the reference does at a start.
+ * Snapshots of metadata for the benchmark: writes one with many partitions, and loads it as the reference
+ * does at a start.
  *
  *     node bench/metadata/snapshot-files.ts load DIRECTORY LOADS      prints one JSON object
  *

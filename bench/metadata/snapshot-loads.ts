@@ -1,5 +1,6 @@
 /**
- * How fast a node loads a snapshot of the metadata: the reference beside Apache Kafka's own classes on the same file.
+ * How fast a node loads a snapshot of the metadata: the reference beside Apache Kafka's own classes on the
+ * same file.
  *
  * Shape   each side loads the file again and again in a process of its own, in turns.
  * Units   records per second, from the file to the image in memory.

@@ -1,4 +1,7 @@
-/** Broker CPU for a small Produce of a user that has logged in, and the ACLs among which its permission is found. */
+/**
+ * Broker CPU for a small Produce of a user that has logged in, and the ACLs among which its permission is
+ * found.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';

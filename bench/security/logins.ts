@@ -1,4 +1,7 @@
-/** Broker CPU for a login: the connection, its TLS handshake if it has one, ApiVersions and SASL. A refused login ends the benchmark. */
+/**
+ * Broker CPU for a login: the connection, its TLS handshake if it has one, ApiVersions and SASL. A refused
+ * login ends the benchmark.
+ */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Endpoint } from '../../adapters/common/endpoint.ts';

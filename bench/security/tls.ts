@@ -1,4 +1,6 @@
-/** Broker CPU for records that librdkafka produces and consumes over TLS. A missing record ends the benchmark. */
+/**
+ * Broker CPU for records that librdkafka produces and consumes over TLS. A missing record ends the benchmark.
+ */
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { BenchBroker } from '../lib/brokers.ts';
 import { type Clients, rdkafka } from '../lib/clients.ts';

@@ -1,8 +1,10 @@
 // Apache Kafka 4.3.1's own storage classes at the same work as the reference, for bench/storage.bench.ts.
 //
 // Usage   java -cp <jars> ApacheStorage.java append|read|clean|load|lookup <directory> <arguments>
-// Shape   one JSON object on standard output; each mode warms itself on work of the same kind before it measures.
-// Units   cpuSeconds are those of the whole process, garbage collection and compilation included; bytes; nanoseconds an operation.
+// Shape   one JSON object on standard output; each mode warms itself on work of the same kind before it
+//         measures.
+// Units   cpuSeconds are those of the whole process, garbage collection and compilation included; bytes;
+//         nanoseconds an operation.
 
 import com.sun.management.OperatingSystemMXBean;
 import java.io.DataInputStream;
@@ -135,7 +137,8 @@ public class ApacheStorage {
         double before = cpuSeconds();
         long bytes = readAll(log, totalBytes);
         double cpu = cpuSeconds() - before;
-        // Trims the preallocated index. Otherwise the next round takes its zeros for entries, and scans the segment for each read.
+        // Trims the preallocated index. Otherwise the next round takes its zeros for entries, and scans the
+        // segment for each read.
         log.close();
         return "{\"bytes\":" + bytes + ",\"cpuSeconds\":" + cpu + "}";
     }

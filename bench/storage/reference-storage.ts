@@ -1,11 +1,13 @@
 /**
  * The reference's storage at the same work as `ApacheStorage.java`, in a process of its own.
  *
- *     node bench/storage/reference-storage.ts append|read|load|lookup|clean|fill|fill-keyed <directory> <arguments>
+ *     node bench/storage/reference-storage.ts append|read|load|lookup|clean|fill|fill-keyed <directory>
+ *     <arguments>
  *
- * Shape   one JSON object on standard output; each mode warms itself on work of the same kind before it measures. `fill` makes a log of
- *         many small segments for the others to open; its record n has the timestamp 1,700,000,000,000 + n. `fill-keyed` makes one in
- *         which each of 100,000 keys is overwritten again and again.
+ * Shape   one JSON object on standard output; each mode warms itself on work of the same kind before it
+ *         measures. `fill` makes a log of many small segments for the others to open; its record n has the
+ *         timestamp 1,700,000,000,000 + n. `fill-keyed` makes one in which each of 100,000 keys is
+ *         overwritten again and again.
  * Units   cpuSeconds are those of the whole process; bytes; nanoseconds an operation.
  * Errors  a log that refuses ends the process: a measurement of refusals is none.
  */

@@ -1,4 +1,5 @@
-// Apache Kafka 4.3.1's cache of remote segments at the same lookups as the reference, for bench/tiered/lookups.ts.
+// Apache Kafka 4.3.1's cache of remote segments at the same lookups as the reference, for
+// bench/tiered/lookups.ts.
 //
 // Usage   java -cp <jars and this class> <package>.ApacheLookups <segments> ...
 // Shape   for each number of segments one line: CPU nanoseconds for a lookup by offset, and for one by time.

@@ -1,6 +1,6 @@
 /*
- * Makes the remote directory of both brokers equally slow, through LD_PRELOAD: while the file that SLOW_TIER_FLAG names exists,
- * opening a remote segment for reading takes 200 ms.
+ * Makes the remote directory of both brokers equally slow, through LD_PRELOAD: while the file that
+ * SLOW_TIER_FLAG names exists, opening a remote segment for reading takes 200 ms.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>

@@ -1,8 +1,10 @@
 /**
- * The latency of local requests, alone and while four consumers wait for a remote tier whose reads take 200 ms.
+ * The latency of local requests, alone and while four consumers wait for a remote tier whose reads take 200
+ * ms.
  *
  * Units   microseconds.
- * Errors  remote reads that are not slow, or have no records, end the benchmark. `SubjectUnavailable` without a C compiler.
+ * Errors  remote reads that are not slow, or have no records, end the benchmark. `SubjectUnavailable` without
+ *         a C compiler.
  */
 import { spawnSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';

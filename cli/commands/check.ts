@@ -95,7 +95,10 @@ function checkRemoteFlag(remote: string, out: string | undefined): void {
   if (out !== undefined) refuseInside(out, remote, '--out');
 }
 
-/** The log directories in one folder are taken for the disks of one broker, so those of several nodes would contradict each other. */
+/**
+ * The log directories in one folder are taken for the disks of one broker, so those of several nodes would
+ * contradict each other.
+ */
 function refuseCluster(directory: string): void {
   const isNode = (name: string): boolean =>
     /^(node|broker|controller)[-_]?\d+$/.test(name) && existsSync(join(directory, name, 'meta.properties'));

@@ -1,4 +1,7 @@
-/** `ktck compare <first> [second]`: sends the same generated requests to two brokers and shows where their answers differ. */
+/**
+ * `ktck compare <first> [second]`: sends the same generated requests to two brokers and shows where their
+ * answers differ.
+ */
 
 import { join, resolve } from 'node:path';
 import { Command, Option } from 'commander';
@@ -181,7 +184,10 @@ interface Work {
   setStage(text: string): void;
 }
 
-/** Prints the stage at intervals. If it has not changed, the line also says which subject is busy with which request. */
+/**
+ * Prints the stage at intervals. If it has not changed, the line also says which subject is busy with which
+ * request.
+ */
 async function showingProgress(
   { names }: Pair,
   { busyWith }: Recorders,

@@ -1,4 +1,7 @@
-/** `ktck decode` and `ktck encode`: convert any request, response, stored record or batch between bytes and fields. */
+/**
+ * `ktck decode` and `ktck encode`: convert any request, response, stored record or batch between bytes and
+ * fields.
+ */
 import { Command, Option } from 'commander';
 import {
   bytesFromText,
@@ -121,7 +124,8 @@ function inputText({ file }: CodecFlags): string {
 function inputBytes(text: string | undefined, flags: CodecFlags): Uint8Array {
   if (text === undefined && flags.file !== undefined && flags.form === undefined) {
     const bytes = readBytes(flags.file, 'The file');
-    // No message begins with the characters of digits: as bytes they are an API key, offset or type that does not exist.
+    // No message begins with the characters of digits: as bytes they are an API key, offset or type that does
+    // not exist.
     if (bytes.length < 8 || !/^[0-9a-f\s]+$/i.test(Buffer.from(bytes).toString('latin1'))) return bytes;
     throw new CommandError(
       exitCodes.badData,

@@ -1,7 +1,8 @@
 /**
  * `ktck doctor`: starts the subject, says what it offers, what is wrong with it, and what to do next.
  *
- * Errors  exit 2 if an answer of the adapter has a wrong form; `SubjectUnavailable` if the subject cannot be started.
+ * Errors  exit 2 if an answer of the adapter has a wrong form; `SubjectUnavailable` if the subject cannot be
+ *         started.
  */
 
 import { Command } from 'commander';
@@ -219,7 +220,9 @@ function resultsIn(folder: string): readonly CaseResult[] {
   }
 }
 
-/** How many cases can run, and what to add for more. The subject of the session does not know its topology. */
+/**
+ * How many cases can run, and what to add for more. The subject of the session does not know its topology.
+ */
 async function describeCases(opened: Subject, session: Session, { claims, isSingle }: Stated): Promise<void> {
   const capabilities = new Set(opened.capabilities);
   if (isSingle && session.nodes.length < 2) capabilities.delete('nodes');

@@ -1,7 +1,9 @@
 /**
- * `ktck explain <id>`: a requirement, a case, a feature, an API, a setting, a word or a subject file in words, with everything that is linked to it.
+ * `ktck explain <id>`: a requirement, a case, a feature, an API, a setting, a word or a subject file in
+ * words, with everything that is linked to it.
  *
- * Shape   code and mutants of a requirement are collected from the sources. The published package has the code, but no mutants.
+ * Shape   code and mutants of a requirement are collected from the sources. The published package has the
+ *         code, but no mutants.
  */
 
 import { existsSync, statSync } from 'node:fs';

@@ -1,5 +1,6 @@
 /**
- * `ktck init`: writes a subject file with its script, or an adapter for a library or a client, into the current folder.
+ * `ktck init`: writes a subject file with its script, or an adapter for a library or a client, into the
+ * current folder.
  *
  * Errors  `CommandError` 64 if the file exists already.
  */

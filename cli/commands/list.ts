@@ -1,4 +1,7 @@
-/** `ktck list [cases|library|client|requirements|features|mutants]`: lists the cases that a selection would run on a broker, a library or a client, or the requirements, features or mutants. */
+/**
+ * `ktck list [cases|library|client|requirements|features|mutants]`: lists the cases that a selection would
+ * run on a broker, a library or a client, or the requirements, features or mutants.
+ */
 import { Argument, Command } from 'commander';
 import { nameOfCapability } from '../../conformance/driver/subject/capability-names.ts';
 import { caseIndex, type OperationsOutline } from '../../conformance/runner/case-index.ts';

@@ -1,4 +1,7 @@
-/** `ktck merge <report>…`: joins the reports of all shards of a run, or writes one whole report again, with other formats or another baseline. */
+/**
+ * `ktck merge <report>…`: joins the reports of all shards of a run, or writes one whole report again, with
+ * other formats or another baseline.
+ */
 
 import { resolve } from 'node:path';
 import { Command } from 'commander';

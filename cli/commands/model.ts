@@ -1,4 +1,7 @@
-/** `ktck model`: searches all states that the replication rules can reach, and tells the shortest way to a lost record. */
+/**
+ * `ktck model`: searches all states that the replication rules can reach, and tells the shortest way to a
+ * lost record.
+ */
 import { Command, InvalidArgumentError } from 'commander';
 import { checkDurability, defaultBounds } from '../../conformance/model/durability/model.ts';
 import { boundsText, logLines, stepText } from '../../conformance/model/durability/sentences.ts';

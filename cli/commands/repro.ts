@@ -1,7 +1,8 @@
 /**
  * `ktck repro <case>`: runs one case and tells what happened.
  *
- * Shape   a terminal gets the requests and responses that decide the checks. A pipe gets every frame, decoded, beside its bytes.
+ * Shape   a terminal gets the requests and responses that decide the checks. A pipe gets every frame,
+ *         decoded, beside its bytes.
  */
 
 import { Command } from 'commander';

@@ -1,4 +1,6 @@
-/** `ktck shell`: the metadata of a KRaft cluster as a tree of directories, read from the files of one node. */
+/**
+ * `ktck shell`: the metadata of a KRaft cluster as a tree of directories, read from the files of one node.
+ */
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { Command } from 'commander';

@@ -1,4 +1,6 @@
-/** `ktck sim`: runs the reference brokers in virtual time under faults, and checks replication all the time. */
+/**
+ * `ktck sim`: runs the reference brokers in virtual time under faults, and checks replication all the time.
+ */
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { asTyped, quoted } from '../../conformance/runner/command-line.ts';
 import { type Counts, noCounts } from '../../reference/simulation/counts.ts';

@@ -1,4 +1,7 @@
-/** `ktck soak <subject>`: kills, pauses and cuts off nodes under load, and checks that nothing that was acknowledged is lost. */
+/**
+ * `ktck soak <subject>`: kills, pauses and cuts off nodes under load, and checks that nothing that was
+ * acknowledged is lost.
+ */
 
 import { mkdirSync, openSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -34,7 +34,9 @@ const withoutDelays = {
   'controller.quorum.append.linger.ms': '0',
 };
 
-/** Without a second subject it is the reference, with the release, mode and number of brokers of the first. */
+/**
+ * Without a second subject it is the reference, with the release, mode and number of brokers of the first.
+ */
 export async function withPair(
   first: string,
   second: string | undefined,

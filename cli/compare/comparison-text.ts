@@ -13,7 +13,10 @@ const generalErrors = ['INVALID_REQUEST', 'INVALID_CONFIG', 'UNKNOWN_SERVER_ERRO
 const cut = (text: string, length: number): string =>
   harmless(text.length > length ? `${text.slice(0, length)}…` : text);
 
-/** A generated request meets no ACL, quota, remote tier or lost node, so these requirements are about other situations. */
+/**
+ * A generated request meets no ACL, quota, remote tier or lost node, so these requirements are about other
+ * situations.
+ */
 const isAboutOtherSituation = (id: RequirementId, api: string): boolean =>
   requirements[id].profile !== 'protocol' ||
   requirements[id].trigger === 'node-loss' ||

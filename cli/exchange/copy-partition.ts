@@ -1,8 +1,10 @@
 /**
- * Copies partition directories from one product to another, under the name and topic id of the reader's topic.
+ * Copies partition directories from one product to another, under the name and topic id of the reader's
+ * topic.
  *
- * Shape   `pack` reads a partition of a stopped node, `unpack` replaces the reader's empty directory by it. The partition's checkpoint
- *         offsets are copied too. If the writer was killed, the reader's marker of a clean stop is removed.
+ * Shape   `pack` reads a partition of a stopped node, `unpack` replaces the reader's empty directory by it.
+ *         The partition's checkpoint offsets are copied too. If the writer was killed, the reader's marker of
+ *         a clean stop is removed.
  * Errors  those of the disk operations.
  */
 import type { NodeDisk } from '../../conformance/driver/subject/cluster.ts';

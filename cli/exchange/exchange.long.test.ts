@@ -1,6 +1,6 @@
 /**
- * Tests the exchange of directories between simulated reference brokers, after a clean stop and after a kill, and the comparison with
- * changed contents. `npm run exchange` includes the other products.
+ * Tests the exchange of directories between simulated reference brokers, after a clean stop and after a kill,
+ * and the comparison with changed contents. `npm run exchange` includes the other products.
  */
 
 import { readFileSync } from 'node:fs';

@@ -1,9 +1,10 @@
 /**
- * Exchanges partition directories between products. Each product writes topics and is stopped cleanly or killed. Each reader opens a copy
- * of the directories, must return the same contents, and appends to them. Then the writer reads the result.
+ * Exchanges partition directories between products. Each product writes topics and is stopped cleanly or
+ * killed. Each reader opens a copy of the directories, must return the same contents, and appends to them.
+ * Then the writer reads the result.
  *
- * Shape   `new Exchange(options).run()` returns one `Cell` for each writer, reader and stop. A reader opens the directories of all writers
- *         in one start.
+ * Shape   `new Exchange(options).run()` returns one `Cell` for each writer, reader and stop. A reader opens
+ *         the directories of all writers in one start.
  * Errors  `SubjectUnavailable` if a toolchain is missing; all other errors are findings of their cell.
  */
 import { join } from 'node:path';
@@ -199,8 +200,8 @@ export class Exchange {
 }
 
 /**
- * Restarts the reader, while its topics are empty, until its leader epoch is not below those in the copied logs. Otherwise it would
- * discard their epochs.
+ * Restarts the reader, while its topics are empty, until its leader epoch is not below those in the copied
+ * logs. Otherwise it would discard their epochs.
  */
 async function raiseEpochs(
   partner: Partner,

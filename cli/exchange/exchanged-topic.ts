@@ -58,7 +58,10 @@ export async function writeAll(
   return written;
 }
 
-/** Compares the contents and continues the producer. Returns the new state of the load, or `undefined` if nothing can be read. */
+/**
+ * Compares the contents and continues the producer. Returns the new state of the load, or `undefined` if
+ * nothing can be read.
+ */
 export async function inspect(
   partner: Partner,
   topic: string,
@@ -92,7 +95,9 @@ async function trim({ client }: Partner, topic: string): Promise<void> {
   await client.request('DeleteRecords', range.max, { topics, timeoutMs: 15_000 });
 }
 
-/** Continues the producer: a repeated batch must be recognised, a gap rejected, and the next batch appended. */
+/**
+ * Continues the producer: a repeated batch must be recognised, a gap rejected, and the next batch appended.
+ */
 async function goOn({ client }: Partner, topic: string, load: Load, end: bigint): Promise<string[]> {
   const found: string[] = [];
   if (load.isNumbered) {

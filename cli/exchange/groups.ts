@@ -1,5 +1,6 @@
 /**
- * Groups in an exchanged directory: the reader must know the offsets that were committed at the writer, and the members of both protocols.
+ * Groups in an exchanged directory: the reader must know the offsets that were committed at the writer, and
+ * the members of both protocols.
  *
  * Shape   `writeGroups` before the writer stops, `inspectGroups` at the reader.
  * Errors  what differs is a finding; a coordinator that never answers throws.

@@ -5,10 +5,11 @@ export interface OpenTransaction {
 }
 
 /**
- * The records of the exchange: every codec, keys, null values, headers, idempotent producers, decreasing timestamps, several segments, a
- * raised log start offset, and LogAppendTime.
+ * The records of the exchange: every codec, keys, null values, headers, idempotent producers, decreasing
+ * timestamps, several segments, a raised log start offset, and LogAppendTime.
  *
- * Shape   a `Load` writes its topic through one client and can continue through another, with the same producer and its next sequences.
+ * Shape   a `Load` writes its topic through one client and can continue through another, with the same
+ *         producer and its next sequences.
  * Units   timestamps are milliseconds since 1970; sequences count records.
  * Errors  a rejected Produce request throws an error with topic and code.
  */
@@ -35,7 +36,10 @@ const configsOf: Readonly<Record<Kind, Readonly<Record<string, string>>>> = {
   transactional: shared,
 };
 
-/** Creates a topic for the exchange of whole directories. Its segments roll when their indexes are full, because releases differ in segment.bytes. */
+/**
+ * Creates a topic for the exchange of whole directories. Its segments roll when their indexes are full,
+ * because releases differ in segment.bytes.
+ */
 export async function createPortable(client: KafkaClient, kind: Kind, topic: string): Promise<void> {
   await client.createTopic(topic, { configs: { ...configsOf[kind], 'segment.index.bytes': '64' } });
 }

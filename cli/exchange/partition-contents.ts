@@ -1,7 +1,8 @@
 /**
  * Reads everything that a client can see of a partition, and compares it between writer and reader.
  *
- * Shape   `readContents(client, topic)`; `differences(before, after)` returns messages, none if both are equal.
+ * Shape   `readContents(client, topic)`; `differences(before, after)` returns messages, none if both are
+ *         equal.
  * Units   offsets and timestamps are bigint.
  */
 import type { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
@@ -18,7 +19,10 @@ export type ProducerRow = readonly [
   transactionStart: bigint,
 ];
 
-/** The special timestamp for the record with the largest timestamp (KIP-734). Earlier releases treat it as an ordinary one. */
+/**
+ * The special timestamp for the record with the largest timestamp (KIP-734). Earlier releases treat it as an
+ * ordinary one.
+ */
 const [largestTime, firstWithLargestTime] = [-3n, 7];
 
 /** The contents of one partition. */
@@ -103,8 +107,8 @@ export const looks = ({ batches, byTime, epochEnds }: PartitionContents): number
   batches.length + byTime.size + epochEnds.size + 4;
 
 /**
- * The reader's contents without records before the writer's log start offset. If the writer was killed, the raised offset may not have
- * been written to its checkpoint, so the reader may still have these records.
+ * The reader's contents without records before the writer's log start offset. If the writer was killed, the
+ * raised offset may not have been written to its checkpoint, so the reader may still have these records.
  */
 export function withoutTrimmed(writer: PartitionContents, reader: PartitionContents): PartitionContents {
   if (reader.earliest >= writer.earliest) return reader;
@@ -117,7 +121,10 @@ export function withoutTrimmed(writer: PartitionContents, reader: PartitionConte
   return { ...reader, earliest: writer.earliest, batches, byTime };
 }
 
-/** The differences between writer and reader. After a kill the reader may have more batches at the end, which were in flight. */
+/**
+ * The differences between writer and reader. After a kill the reader may have more batches at the end, which
+ * were in flight.
+ */
 export function differences(writer: PartitionContents, reader: PartitionContents): string[] {
   const found: string[] = [];
   const hasGrown = reader.end > writer.end;
@@ -150,7 +157,10 @@ export function differences(writer: PartitionContents, reader: PartitionContents
   return found;
 }
 
-/** The differences in a compacted topic: only the last value of each key and the log end offset are compared, because older records may be cleaned. */
+/**
+ * The differences in a compacted topic: only the last value of each key and the log end offset are compared,
+ * because older records may be cleaned.
+ */
 export function compactedDifferences(writer: PartitionContents, reader: PartitionContents): string[] {
   const [before, after] = [lastByKey(writer), lastByKey(reader)];
   const found = [...before.entries()]

@@ -1,7 +1,8 @@
 /**
  * One product in the exchange: its node, which is started and stopped as needed, and its files.
  *
- * Shape   `Partner.open(address)`; between `down` and `up` its files may be read and written; `client` belongs to the last `up`.
+ * Shape   `Partner.open(address)`; between `down` and `up` its files may be read and written; `client`
+ *         belongs to the last `up`.
  * Units   epochs are numbers, offsets bigint.
  * Errors  `SubjectUnavailable` if a toolchain is missing; `OperationFailed` if an operation fails.
  */

@@ -1,8 +1,9 @@
 /**
- * The transactions in the exchange: one committed, two aborted and one open. With read_committed the reader must return the same records,
- * and it must be able to end the open transaction.
+ * The transactions in the exchange: one committed, two aborted and one open. With read_committed the reader
+ * must return the same records, and it must be able to end the open transaction.
  *
- * Shape   `writeTransactions` needs no coordinator; `endTransaction` writes the marker that a coordinator would send.
+ * Shape   `writeTransactions` needs no coordinator; `endTransaction` writes the marker that a coordinator
+ *         would send.
  * Errors  a rejected batch or marker throws an error.
  */
 import type { CaseContext } from '../../conformance/case.ts';

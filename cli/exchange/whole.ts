@@ -1,10 +1,11 @@
 /**
- * Exchanges whole log directories between products: meta.properties, metadata log, checkpoints and partitions.
+ * Exchanges whole log directories between products: meta.properties, metadata log, checkpoints and
+ * partitions.
  *
- * Shape   `exchangeWhole(options)` returns one `Cell` for each writer, reader and stop. The reader's directory is replaced by the writer's,
- *         which has snapshots of the metadata.
- * Errors  a refused start is a finding. Readers of an older release than the writer are left out, because Kafka does not support such
- *         downgrades.
+ * Shape   `exchangeWhole(options)` returns one `Cell` for each writer, reader and stop. The reader's
+ *         directory is replaced by the writer's, which has snapshots of the metadata.
+ * Errors  a refused start is a finding. Readers of an older release than the writer are left out, because
+ *         Kafka does not support such downgrades.
  */
 import { join } from 'node:path';
 import type { NodeDisk } from '../../conformance/driver/subject/cluster.ts';

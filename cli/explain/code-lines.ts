@@ -23,7 +23,9 @@ export function marksOfRequirement(id: string): Mark[] {
 
 export const placeOf = ({ path, line }: Mark): string => `${shownPath(path)}:${line}`;
 
-/** The place of a mark, and below it the code: its own line, or the first one after the comment that has it. */
+/**
+ * The place of a mark, and below it the code: its own line, or the first one after the comment that has it.
+ */
 export function codeLines(mark: Mark): string[] {
   const code = linesOf(packageFolder, mark.path)
     .slice(mark.line - 1)

@@ -1,4 +1,7 @@
-/** Explains a setting of Kafka: its type and default in the newest release that has it, and the requirements that name it. */
+/**
+ * Explains a setting of Kafka: its type and default in the newest release that has it, and the requirements
+ * that name it.
+ */
 import { type ConfigDefinition, configDefinitions } from '../../spec/protocol/configs.ts';
 import { requirementIds, requirements } from '../../spec/requirements/index.ts';
 import { section } from './layout.ts';

@@ -1,4 +1,7 @@
-/** Explains a word such as `ISR` or `compaction`: its meaning in the glossary, its chapter, and the code of that chapter. */
+/**
+ * Explains a word such as `ISR` or `compaction`: its meaning in the glossary, its chapter, and the code of
+ * that chapter.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CaseOutline } from '../../conformance/case.ts';

@@ -2,7 +2,8 @@
  * The services of a Compose file, as `docker compose config` resolves them. That needs no Docker engine.
  *
  * Shape   without Docker Compose a file is read here, unless it uses something that only Compose can resolve.
- * Errors  `CommandError` 65 for a file that cannot be read, or with volumes, networks or containers that other projects can have too.
+ * Errors  `CommandError` 65 for a file that cannot be read, or with volumes, networks or containers that
+ *         other projects can have too.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -102,7 +103,10 @@ export interface ComposeProject {
 
 const usualNames = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
 
-/** Without a path Compose chooses the files, which may include an override file. `names` may be of inactive services. */
+/**
+ * Without a path Compose chooses the files, which may include an override file. `names` may be of inactive
+ * services.
+ */
 export function readComposeProject(
   path: string | undefined,
   project: string,

@@ -1,8 +1,9 @@
 /**
  * The files of `ktck init compose`, made from the user's Compose file.
  *
- * Shape   the tests run in a Compose project of their own, because they delete its volumes. Each service starts with
- *         --no-deps, so that none starts a broker that a case has stopped. The script waits for `depends_on` itself.
+ * Shape   the tests run in a Compose project of their own, because they delete its volumes. Each service
+ *         starts with --no-deps, so that none starts a broker that a case has stopped. The script waits for
+ *         `depends_on` itself.
  */
 import { basename, dirname, resolve } from 'node:path';
 import { quoted } from '../../conformance/runner/command-line.ts';

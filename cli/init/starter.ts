@@ -1,4 +1,7 @@
-/** The files of `ktck init broker`, `cluster`, `shared-storage` and `proxy`. They start the reference or an example until the user edits them. */
+/**
+ * The files of `ktck init broker`, `cluster`, `shared-storage` and `proxy`. They start the reference or an
+ * example until the user edits them.
+ */
 
 /** A subject file with its script, and what to tell the user. */
 export interface Starter {

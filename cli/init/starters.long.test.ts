@@ -1,4 +1,7 @@
-/** Tests that the files of `ktck init` are valid, and how a Compose file is read. cli/daily-loop.long.test.ts runs them. */
+/**
+ * Tests that the files of `ktck init` are valid, and how a Compose file is read. cli/daily-loop.long.test.ts
+ * runs them.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

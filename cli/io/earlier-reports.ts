@@ -1,5 +1,6 @@
 /**
- * Converts the report of an earlier release of ktck when it is read, so that no other code needs to know these forms.
+ * Converts the report of an earlier release of ktck when it is read, so that no other code needs to know
+ * these forms.
  *
  * Shape   pure functions. The file stays as it is.
  */
@@ -26,7 +27,10 @@ export function upgraded(report: Report): Report {
   return { ...report, cases, summary: { ...report.summary, requirements } };
 }
 
-/** A result did not say how many parameters its case has, so only a run that cannot have left out any is trusted. */
+/**
+ * A result did not say how many parameters its case has, so only a run that cannot have left out any is
+ * trusted.
+ */
 function mayLackParameters(result: CaseResult, { header, summary, footer }: Report): boolean {
   const { caseId, axes, parameterSets, verdict } = result;
   if (parameterSets !== undefined || Object.keys(axes).length === 0 || verdict === 'inapplicable')
@@ -36,7 +40,10 @@ function mayLackParameters(result: CaseResult, { header, summary, footer }: Repo
   return isNarrowed || !footer.complete || (summary.leftOut?.partly.includes(caseId) ?? false);
 }
 
-/** A missing response was charged to the next requirement of its case. The verdict of the case stays, and with it the exit code. */
+/**
+ * A missing response was charged to the next requirement of its case. The verdict of the case stays, and with
+ * it the exit code.
+ */
 const lacksResponse =
   ({ surface }: CaseResult) =>
   (check: CheckResult): boolean =>

@@ -1,13 +1,17 @@
 /**
  * Makes a fast-check property that fails in a user's case a failure of that case.
  *
- * Shape   the violated requirement is that of the expectation that stopped the property, or else the first in the case's `checks`.
+ * Shape   the violated requirement is that of the expectation that stopped the property, or else the first in
+ *         the case's `checks`.
  */
 import type { CaseFacts } from '../../conformance/case.ts';
 import { CaseEnded, OperationFailed } from '../../conformance/driver/endings.ts';
 import { AdapterFault } from '../../conformance/driver/library/subject.ts';
 
-/** fast-check throws a plain `Error`, and the user may have another copy of the library, so only its text identifies it. */
+/**
+ * fast-check throws a plain `Error`, and the user may have another copy of the library, so only its text
+ * identifies it.
+ */
 const report =
   /^Property failed after \d+ tests\n\{ (seed: -?\d+).*\n(Counterexample: .*?)\nShrunk \d+ time/s;
 

@@ -1,5 +1,6 @@
 /**
- * Goal    reports are compared by `ktck diff`, and a folder or file that holds none is refused with a sentence that names it.
+ * Goal    reports are compared by `ktck diff`, and a folder or file that holds none is refused with a
+ *         sentence that names it.
  * Method  a real run of one case; its report is damaged as an interrupted copy or another version would be.
  */
 import { spawnSync } from 'node:child_process';

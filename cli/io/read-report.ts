@@ -54,7 +54,10 @@ export function hasReportSoFar(folder: string): boolean {
     : readUnendedRun(events) !== undefined;
 }
 
-/** Whether the parser came to the end of the text. A text that is cut behind an inner object also ends with a brace. */
+/**
+ * Whether the parser came to the end of the text. A text that is cut behind an inner object also ends with a
+ * brace.
+ */
 const isCutOff = (text: string, why: string): boolean =>
   text.startsWith('{') &&
   (!text.trimEnd().endsWith('}') || Number(/position (\d+)/.exec(why)?.[1]) >= text.trimEnd().length);
@@ -86,8 +89,8 @@ function jsonIn(file: string): unknown {
 }
 
 /**
- * The frames of a report by their path in its folder. Files that were not copied with it are left out; a file whose digest is another one
- * is refused.
+ * The frames of a report by their path in its folder. Files that were not copied with it are left out; a file
+ * whose digest is another one is refused.
  */
 export function readEvidence(
   path: string,

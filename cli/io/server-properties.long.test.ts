@@ -1,4 +1,7 @@
-/** Goal: the files that come with Apache Kafka give the node that they describe, and one that cannot be honoured is refused. */
+/**
+ * Goal: the files that come with Apache Kafka give the node that they describe, and one that cannot be
+ * honoured is refused.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

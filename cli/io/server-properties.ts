@@ -1,9 +1,11 @@
 /**
  * Kafka's `server.properties` as options of `ktck reference`.
  *
- * Shape   settings that say where a node stands become options; all others stay settings, the listeners among them.
+ * Shape   settings that say where a node stands become options; all others stay settings, the listeners among
+ *         them.
  * Errors  `CommandError` (64) or `StartRefused` for a file that cannot be read or honoured.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/Kafka.scala#getPropsFromArgs, server/KafkaConfig.scala#listeners
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/Kafka.scala#getPropsFromArgs,
+ *         server/KafkaConfig.scala#listeners
  */
 import { VoterSet } from '../../reference/cluster/quorum/voter-set.ts';
 import { brokerDefinition } from '../../reference/core/config/definitions.ts';
@@ -159,7 +161,8 @@ function quorumOf(
   if (servers.length === 0) refuse(`The file needs controller.quorum.voters or ${BOOTSTRAP_SERVERS}.`);
   if (!isController) return {};
   if (listener === undefined) refuse(lacksListener);
-  // A controller that knows only its own address is the first voter, as after `kafka-storage format --standalone`.
+  // A controller that knows only its own address is the first voter, as after
+  // `kafka-storage format --standalone`.
   const standalone = servers.every((server) =>
     [listener.host, ...LOCAL_HOSTS].some((host) => server === `${host}:${listener.port}`),
   );

@@ -1,8 +1,10 @@
 /**
  * Reads text that a user wrote: subject files, pattern files, and the input of `decode` and `encode`.
  *
- * Shape   UTF-8, with or without a byte-order mark, and UTF-16 with one. `textOf` takes whole content, `textLines` a stream.
- * Errors  `CommandError` 65 that names the encoding, or the line with bytes that are not UTF-8. In a stream such a line carries U+FFFD.
+ * Shape   UTF-8, with or without a byte-order mark, and UTF-16 with one. `textOf` takes whole content,
+ *         `textLines` a stream.
+ * Errors  `CommandError` 65 that names the encoding, or the line with bytes that are not UTF-8. In a stream
+ *         such a line carries U+FFFD.
  */
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
@@ -63,7 +65,10 @@ async function* decoded(input: AsyncIterable<Uint8Array>, name: string): AsyncGe
   yield decoder === undefined ? new TextDecoder(encodingOf(head, name)).decode(head) : decoder.decode();
 }
 
-/** What the first bytes say. Text has no zero bytes: where one is near the start, each character takes two bytes or four. */
+/**
+ * What the first bytes say. Text has no zero bytes: where one is near the start, each character takes two
+ * bytes or four.
+ */
 function encodingOf(bytes: Uint8Array, name: string): 'utf-8' | 'utf-16le' | 'utf-16be' {
   const [a, b, c, d] = bytes;
   const isUtf32 = (a === 0xff && b === 0xfe && c === 0 && d === 0) || (a === 0 && b === 0 && c === 0xfe);

@@ -1,5 +1,6 @@
 /**
- * Goal    `ktck run --format` writes each file, refuses values that it cannot use before the run, and leaves no result of an earlier run.
+ * Goal    `ktck run --format` writes each file, refuses values that it cannot use before the run, and leaves
+ *         no result of an earlier run.
  * Method  real processes and a broker that fails one case.
  */
 import { spawnSync } from 'node:child_process';

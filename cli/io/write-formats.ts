@@ -1,7 +1,8 @@
 /**
  * The flag `--format NAME=FILE`: writes the results of a run for other tools.
  *
- * Shape   `prepareTargets` runs before the first case: it removes files of earlier runs, so that no run is judged by the results of another.
+ * Shape   `prepareTargets` runs before the first case: it removes files of earlier runs, so that no run is
+ *         judged by the results of another.
  * Errors  `InvalidArgumentError` for a malformed value, `CommandError` 64 for a file that cannot be written.
  */
 

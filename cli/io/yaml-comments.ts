@@ -1,4 +1,7 @@
-/** Carries the comments of a YAML file over to the document that replaces it. A comment is removed with its item. */
+/**
+ * Carries the comments of a YAML file over to the document that replaces it. A comment is removed with its
+ * item.
+ */
 import { type Document, isMap, isNode, isSeq, type Node } from 'yaml';
 
 /** `identityKeys` are the keys by which a map in a list is recognised. */

@@ -1,4 +1,7 @@
-/** The OAUTHBEARER settings of a client configuration: a token from an endpoint (KIP-768) or a file, or an unsecured one (KIP-255). */
+/**
+ * The OAUTHBEARER settings of a client configuration: a token from an endpoint (KIP-768) or a file, or an
+ * unsecured one (KIP-255).
+ */
 import { readFileSync } from 'node:fs';
 import type { ConnectionOptions } from 'node:tls';
 import { fileURLToPath } from 'node:url';

@@ -1,8 +1,9 @@
 /**
  * Reads the file of `--command-config`: settings of Kafka's Java client or of librdkafka.
  *
- * Shape   a file of the Java client is Latin-1, and a backslash escapes. One with names that only librdkafka knows is UTF-8, without
- *         escapes. Values are trimmed, and the variables of config providers are replaced.
+ * Shape   a file of the Java client is Latin-1, and a backslash escapes. One with names that only librdkafka
+ *         knows is UTF-8, without escapes. Values are trimmed, and the variables of config providers are
+ *         replaced.
  * Errors  `CommandError` 65 or `InvalidSetting`. No message shows a value that may be secret.
  */
 import { isUtf8 } from 'node:buffer';
@@ -65,7 +66,10 @@ export class ClientSettings {
     return word ?? this.refuse(`${name} must be one of ${words.join(', ')}, without quotes or a comment`);
   }
 
-  /** The path that a setting names. A relative one begins at the working directory, as for Kafka's tools, or else beside this file. */
+  /**
+   * The path that a setting names. A relative one begins at the working directory, as for Kafka's tools, or
+   * else beside this file.
+   */
   location(name: string): string | undefined {
     const named = this.get(name);
     if (!named) return undefined;

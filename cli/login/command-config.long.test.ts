@@ -1,4 +1,7 @@
-/** Tests that client configurations are read as Kafka's tools and librdkafka read them, in the forms in which people save them. */
+/**
+ * Tests that client configurations are read as Kafka's tools and librdkafka read them, in the forms in which
+ * people save them.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

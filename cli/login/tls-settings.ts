@@ -1,4 +1,7 @@
-/** The TLS settings of a client configuration as options of Node.js. Certificate and host name are verified unless the file says otherwise. */
+/**
+ * The TLS settings of a client configuration as options of Node.js. Certificate and host name are verified
+ * unless the file says otherwise.
+ */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';

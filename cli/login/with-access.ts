@@ -1,4 +1,7 @@
-/** Gives an adapter the login of `--command-config` or of the subject file. The code that reads it is loaded only then. */
+/**
+ * Gives an adapter the login of `--command-config` or of the subject file. The code that reads it is loaded
+ * only then.
+ */
 import { Option } from 'commander';
 import type { Adapter } from '../../conformance/driver/subject/operations.ts';
 import { CommandError, exitCodes } from '../exit.ts';

@@ -1,15 +1,18 @@
 /**
  * Runs the application of one feature with a real library, and checks its result.
  *
- * Shape   each program in programs/ does the same. It prints the value of each record that it reads, with `+h` if it has its header.
+ * Shape   each program in programs/ does the same. It prints the value of each record that it reads, with
+ *         `+h` if it has its header.
  *         connect       lists the topics.
- *         produce       writes 62 keyed records of up to 200 kB in four rounds, and then 300 single ones with acks=0.
+ *         produce       writes 62 keyed records of up to 200 kB in four rounds, and then 300 single ones with
+ *                       acks=0.
  *         compression   writes the 62 records with each codec.
  *         idempotence   writes the 62 records with an idempotent producer.
  *         consume       reads three records.
  *         groups        reads as a member until the value `end`, commits and leaves. It runs twice at once.
- *         transactions  commits `a`, aborts `x` and leaves `y` open. A second producer with the same id writes `b` for
- *                       the `a` that a consumer has read, and commits its offset in that transaction. See also `readsOffsetFirst`.
+ *         transactions  commits `a`, aborts `x` and leaves `y` open. A second producer with the same id
+ *                       writes `b` for the `a` that a consumer has read, and commits its offset in that
+ *                       transaction. See also `readsOffsetFirst`.
  *         admin         creates, describes, extends and deletes topics, and describes settings and a group.
  * Errors  `Broken` if the application fails, does not end in time, or has a wrong result.
  */
@@ -119,7 +122,10 @@ class ApplicationRun {
     await this.#until('the application does not end', () => program.ending !== undefined);
   }
 
-  /** The values in the topic, once it has all of these or the time is up. Without a working Fetch none count as lost. */
+  /**
+   * The values in the topic, once it has all of these or the time is up. Without a working Fetch none count
+   * as lost.
+   */
   async #compareLog(written: readonly string[]): Promise<{ stored: readonly string[]; lost: number }> {
     const compare = async () => {
       const stored = (await storedValues(this.#client, this.#application.topic))?.flat() ?? written;

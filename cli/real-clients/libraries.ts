@@ -1,5 +1,6 @@
 /**
- * The real libraries of the known clients: how each is installed into the cache, and the command of its applications.
+ * The real libraries of the known clients: how each is installed into the cache, and the command of its
+ * applications.
  *
  * Errors  a missing toolchain is `SubjectUnavailable`, in a sentence that says what to install.
  */
@@ -27,7 +28,10 @@ function need(what: string, tool: string, ...args: readonly string[]): void {
   if (spawnSync(tool, args).status !== 0) throw new SubjectUnavailable(`it needs ${what}`);
 }
 
-/** Installs into the cache, and makes sure that the program starts: with the argument `check` it only loads its libraries. */
+/**
+ * Installs into the cache, and makes sure that the program starts: with the argument `check` it only loads
+ * its libraries.
+ */
 function installed(
   name: string,
   files: readonly string[],

@@ -1,7 +1,9 @@
 /**
- * The cases of the table of clients, with the real library in place of each emulated client that can be installed.
+ * The cases of the table of clients, with the real library in place of each emulated client that can be
+ * installed.
  *
- * Shape   if a real application fails, the emulated one runs too: it can name a missing version or the request that fails.
+ * Shape   if a real application fails, the emulated one runs too: it can name a missing version or the
+ *         request that fails.
  */
 import type { CaseContext, CaseDefinition } from '../../conformance/case.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
@@ -63,7 +65,8 @@ async function runReal(
     throw real;
   }
   if (feature !== 'groups') return;
-  // Between real members a race decides whose SyncGroup is first, so they have shown only one of the two orders.
+  // Between real members a race decides whose SyncGroup is first, so they have shown only one of the two
+  // orders.
   await play(player, feature, topicName('emulated')).catch((emulated: unknown) => {
     if (!(emulated instanceof Broken) || emulated.requirement === 'GRP-015') throw emulated;
   });

@@ -1,8 +1,8 @@
 /**
  * Programs of other projects, installed or compiled once into `$XDG_CACHE_HOME/kafka-tck/clients`.
  *
- * Shape   each installation fills a folder of its own, and then points a link to it. So two of them can run at once, and a Python
- *         environment, which cannot be renamed, stays where it was made.
+ * Shape   each installation fills a folder of its own, and then points a link to it. So two of them can run
+ *         at once, and a Python environment, which cannot be renamed, stays where it was made.
  * Errors  a missing tool is `SubjectUnavailable`.
  */
 import { spawnSync } from 'node:child_process';
@@ -72,7 +72,10 @@ function install(link: string, fill: Step, verify: Step): string {
   return folder;
 }
 
-/** A folder whose content depends on these files alone. `fill` writes it once, and again if `verify` throws for the cached one. */
+/**
+ * A folder whose content depends on these files alone. `fill` writes it once, and again if `verify` throws
+ * for the cached one.
+ */
 export function cached(
   name: string,
   files: readonly string[],

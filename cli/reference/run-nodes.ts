@@ -1,7 +1,8 @@
 /**
  * Runs the nodes that the flags of `ktck reference` ask for, until they are stopped.
  *
- * Shape   each way to run is loaded when it is needed, so that one broker does not wait for the code of clusters.
+ * Shape   each way to run is loaded when it is needed, so that one broker does not wait for the code of
+ *         clusters.
  * Errors  `StartRefused`.
  */
 
@@ -17,7 +18,10 @@ import type { ReleaseName } from '../../spec/protocol/api-keys.ts';
 import { joins, type ReferenceFlags } from './flags.ts';
 
 const NEWEST: ReleaseName = '4.3.1';
-/** When a whole cluster stops, nobody can take over from the last broker. By Kafka's default it would ask three times in 10 seconds. */
+/**
+ * When a whole cluster stops, nobody can take over from the last broker. By Kafka's default it would ask
+ * three times in 10 seconds.
+ */
 const QUICK_STOP = { 'controlled.shutdown.retry.backoff.ms': '200' };
 const INTERNAL_REPLICAS = 'offsets.topic.replication.factor';
 const ONE_REPLICA =

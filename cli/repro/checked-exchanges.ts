@@ -1,8 +1,8 @@
 /**
  * The checks of one attempt, each with the exchange that it has examined.
  *
- * Shape   a failed check names its exchange. One that has passed does not, so it gets the last response before it, or a slightly
- *         earlier one that has the error it has seen.
+ * Shape   a failed check names its exchange. One that has passed does not, so it gets the last response
+ *         before it, or a slightly earlier one that has the error it has seen.
  */
 
 import { checkedFrames } from '../../conformance/checks/checked-field.ts';
@@ -40,7 +40,10 @@ const searchedResponses = 12;
 /** Bounds the decoding for a case with thousands of checks. */
 const mostCandidates = 200;
 
-/** Keeps the checks of every attempt as evidence, so that a result leads to those of the attempt that it shows. */
+/**
+ * Keeps the checks of every attempt as evidence, so that a result leads to those of the attempt that it
+ * shows.
+ */
 export class CheckedAttempts {
   readonly #byPath = new Map<string, CheckedAttempt>();
 
@@ -109,8 +112,8 @@ function exchangesOf(
 }
 
 /**
- * At most `count` entries, in their order. First come failures, then one check of each requirement, then the refusals that the case
- * has asked for, then the others. A check that repeats an earlier one is left out.
+ * At most `count` entries, in their order. First come failures, then one check of each requirement, then the
+ * refusals that the case has asked for, then the others. A check that repeats an earlier one is left out.
  */
 function mostTelling<Entry>(
   entries: readonly Entry[],

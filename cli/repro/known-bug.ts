@@ -25,7 +25,10 @@ const contents = `| file | contents |
 | \`output/\` | the log of each node that ktck has started; for \`apache-kafka@RELEASE\` at the level INFO |
 | \`nodes/\` | for \`apache-kafka@RELEASE\`: \`server.properties\` and the data of each node at the failure, unless \`--keep-data\` names another folder |`;
 
-/** Removes the steps and nodes of an earlier reproduction. Refuses a folder in which these names are the user's. */
+/**
+ * Removes the steps and nodes of an earlier reproduction. Refuses a folder in which these names are the
+ * user's.
+ */
 function clearEarlierRun(out: string): void {
   const mark = join(out, '.ktck-repro');
   const existing = ['nodes', 'README.md'].map((name) => join(out, name)).filter(existsSync);

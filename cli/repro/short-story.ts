@@ -1,4 +1,7 @@
-/** What happened in one run of a case, on about one screen: its timeline, the exchanges that decide its checks, and its requirements. */
+/**
+ * What happened in one run of a case, on about one screen: its timeline, the exchanges that decide its
+ * checks, and its requirements.
+ */
 
 import { grouped } from '../../conformance/driver/grouped.ts';
 import { accountLines } from '../../conformance/reports/account-text.ts';
@@ -88,7 +91,9 @@ const logLines = ({ evidence }: CaseResult, frames: Story['frames'], screen: Scr
       return [`${title}:`, ...lines.slice(-shownLogLines)].flatMap((line) => fitted(line, screen));
     });
 
-/** Each requirement that has not passed, and those of the shown checks, each with its line in the reference. */
+/**
+ * Each requirement that has not passed, and those of the shown checks, each with its line in the reference.
+ */
 function requirementLines({ checks }: CaseResult, shown: readonly ShownCheck[], screen: Screen): string[] {
   const byRequirement = [...grouped(checks, ({ req }) => req)].map(([id, own]) => ({
     id,

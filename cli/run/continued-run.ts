@@ -1,11 +1,11 @@
 /**
- * Continues an earlier run: the cases that its report lacks, that have changed since, or that did not pass run now, and one report has the
- * results of both.
+ * Continues an earlier run: the cases that its report lacks, that have changed since, or that did not pass
+ * run now, and one report has the results of both.
  *
- * Shape   the rest has a folder of its own, below the output folder, until both are joined. So a process that is killed leaves the
- *         earlier report as it was.
- * Errors  `CommandError` 65 for the report of one shard, or of a subject file that has changed. Also for one of another subject; the folder
- *         of the rest then stays.
+ * Shape   the rest has a folder of its own, below the output folder, until both are joined. So a process that
+ *         is killed leaves the earlier report as it was.
+ * Errors  `CommandError` 65 for the report of one shard, or of a subject file that has changed. Also for one
+ *         of another subject; the folder of the rest then stays.
  */
 
 import { join } from 'node:path';
@@ -126,7 +126,10 @@ export async function continuedRun(
 
 const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 
-/** After the cases that have not run come those that ran in part, and last those that were tried. `undefined` if all are alike. */
+/**
+ * After the cases that have not run come those that ran in part, and last those that were tried. `undefined`
+ * if all are alike.
+ */
 function stepsOf(
   { summary }: Report,
   begun: readonly CaseResult[],
@@ -179,7 +182,10 @@ function withLeftOut(
   return lacking.length === 0 ? rest : { ...rest, leftOut: joined };
 }
 
-/** The judge gets the earlier attempts of a case, as within a run. Only a case that has changed since begins anew. */
+/**
+ * The judge gets the earlier attempts of a case, as within a run. Only a case that has changed since begins
+ * anew.
+ */
 function withEarlier(now: readonly CaseResult[], unsettled: readonly CaseResult[]): CaseResult[] {
   const results = new Map(now.map((result) => [nameOf(result), result]));
   for (const earlier of unsettled) {
@@ -198,7 +204,10 @@ function quickest({ cases }: Report, among: ReadonlySet<string>): string {
   return (ran.length > 0 ? ran : cases).reduce((a, b) => (a.durationMs <= b.durationMs ? a : b)).caseId;
 }
 
-/** The report with these cases only, compared with today's known failures, and without a word about the cases that it lacks. */
+/**
+ * The report with these cases only, compared with today's known failures, and without a word about the cases
+ * that it lacks.
+ */
 function resultsOf(report: Report, kept: ReadonlySet<string>, baseline: Baseline | undefined): Report {
   const { header, summary, footer } = report;
   const cases = report.cases.filter(({ caseId }) => kept.has(caseId));
@@ -229,7 +238,10 @@ function isSettled(
   );
 }
 
-/** An interrupted run may have ended within a case. Which versions a broker has is not known here: a case with an axis of versions runs again. */
+/**
+ * An interrupted run may have ended within a case. Which versions a broker has is not known here: a case with
+ * an axis of versions runs again.
+ */
 function hasEveryAxis({ axes = {} }: AnyCase, results: readonly CaseResult[]): boolean {
   const sizes = Object.values(axes).map((axis) => ('api' in axis ? Number.NaN : axis.length));
   return results.length === sizes.reduce((product, size) => product * size, 1);

@@ -1,7 +1,8 @@
 /**
  * `--keep-data` and `--hold`: copies the data directories of a cluster, and keeps it running for a debugger.
  *
- * Errors  `CommandError` 64 for a subject whose processes ktck does not start, and for a folder that cannot be made.
+ * Errors  `CommandError` 64 for a subject whose processes ktck does not start, and for a folder that cannot
+ *         be made.
  */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readdirSync, statSync } from 'node:fs';

@@ -1,8 +1,8 @@
 /**
  * `--keep-data` and `--hold` in a run of cases.
  *
- * Shape   data is copied for the first failure of each requirement. With `--hold` one case runs at a time, and
- *         ends at its first failed check; the run then writes its report without touching the cluster.
+ * Shape   data is copied for the first failure of each requirement. With `--hold` one case runs at a time,
+ *         and ends at its first failed check; the run then writes its report without touching the cluster.
  */
 
 import type { Subject } from '../../conformance/driver/subject/operations.ts';

@@ -1,8 +1,9 @@
 /**
  * Runs the same cases again and again, each round with another seed, until one fails or the time is up.
  *
- * Shape   the first round always runs to its end, so that every case has run once. A later one is cut off when the time is up
- *         and the cases that were running then have their verdicts: one of them may be shrinking a failure.
+ * Shape   the first round always runs to its end, so that every case has run once. A later one is cut off
+ *         when the time is up and the cases that were running then have their verdicts: one of them may be
+ *         shrinking a failure.
  * Units   real milliseconds.
  */
 

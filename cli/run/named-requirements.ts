@@ -21,7 +21,9 @@ export function requirementsNamed(word: string): RequirementId[] {
 const demandsOf = ({ needs = [], apis: used = {}, config, controllers, isDrawn }: CaseOutline): number =>
   needs.length + Object.keys(used).length + 5 * [config, controllers, isDrawn].filter(Boolean).length;
 
-/** The cases that check one of the requirements: first those that need least of a broker, then the quickest. */
+/**
+ * The cases that check one of the requirements: first those that need least of a broker, then the quickest.
+ */
 export const simplestCases = (suite: readonly CaseOutline[], ids: readonly string[]): CaseOutline[] =>
   suite
     .filter(({ checks }) => checks.some((id) => ids.includes(id)))

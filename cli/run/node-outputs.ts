@@ -1,7 +1,9 @@
 /**
- * The folder `output` beside a report, with a file for the whole output of each node and service that ktck starts.
+ * The folder `output` beside a report, with a file for the whole output of each node and service that ktck
+ * starts.
  *
- * Shape   the first file of a run removes those of the run before it. They are recognised by their first line.
+ * Shape   the first file of a run removes those of the run before it. They are recognised by their first
+ *         line.
  * Errors  none: a run whose folder cannot be written has no such files.
  */
 import { closeSync, existsSync, openSync, readdirSync, readSync, rmSync, writeFileSync } from 'node:fs';

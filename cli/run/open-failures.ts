@@ -1,5 +1,6 @@
 /**
- * Keeps the failures of earlier runs in a report folder until a later run has decided them, for `ktck verify`.
+ * Keeps the failures of earlier runs in a report folder until a later run has decided them, for
+ * `ktck verify`.
  *
  * Shape   a list of reports, the newest first, each with only its open failures.
  * Errors  `CommandError` 64 if the file cannot be written, and 65 if `readOpenFailures` finds it damaged.
@@ -64,7 +65,10 @@ const openAfter = (last: Report, earlier: readonly Report[]): Report[] =>
 const follows = (later: Report, { header, footer }: Report): boolean =>
   later.header.startedAt > footer.finishedAt && isSameSubject(later.header.subject, header.subject);
 
-/** Not by `readReport`: a damaged report must not prevent a run, nor add the requirements of its own cases to it. */
+/**
+ * Not by `readReport`: a damaged report must not prevent a run, nor add the requirements of its own cases to
+ * it.
+ */
 function storedIn(file: string): Report[] {
   try {
     const reports = [JSON.parse(readFileSync(file, 'utf8'))].flat() as Report[];

@@ -1,10 +1,12 @@
 /**
  * Decides by the CPU and memory of the run's own processes whether more work may start.
  *
- * Shape   the own processes are this one and its descendants. Nodes in containers are none, so whatever load the machine has gained
- *         since the start also counts as the run's. Under a CPU quota, only the load within that quota counts.
+ * Shape   the own processes are this one and its descendants. Nodes in containers are none, so whatever load
+ *         the machine has gained since the start also counts as the run's. Under a CPU quota, only the load
+ *         within that quota counts.
  * Units   loads are numbers of busy processors; times are real milliseconds.
- * Source  proc(5): /proc/PID/stat has the parent in field 4, CPU times in ticks of 10 ms in 14 to 17, and resident pages in 24.
+ * Source  proc(5): /proc/PID/stat has the parent in field 4, CPU times in ticks of 10 ms in 14 to 17, and
+ *         resident pages in 24.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { cpus, loadavg } from 'node:os';
@@ -32,8 +34,9 @@ export interface Load {
 }
 
 /**
- * The share of its processors that the run uses. It may take those that others leave, or half of them. On an overloaded machine nodes
- * get little CPU time however much they need, so there the run may take as much as one thread on each processor gets.
+ * The share of its processors that the run uses. It may take those that others leave, or half of them. On an
+ * overloaded machine nodes get little CPU time however much they need, so there the run may take as much as
+ * one thread on each processor gets.
  */
 export const busyShareOf = ({ cores, own, others, thread, runnable }: Load): number =>
   Math.max(thread, own / Math.max(cores / Math.max(2, runnable), cores - others));

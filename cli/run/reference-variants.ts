@@ -1,8 +1,9 @@
 /**
- * The reference broker has both modes and two releases. `builtin:reference` without a release runs each case in the first of them that
- * the case applies to.
+ * The reference broker has both modes and two releases. `builtin:reference` without a release runs each case
+ * in the first of them that the case applies to.
  *
- * Shape   the runs of all variants go into one report, whose header describes the first; the other results have `testedAs`.
+ * Shape   the runs of all variants go into one report, whose header describes the first; the other results
+ *         have `testedAs`.
  */
 import { capabilitiesOf, referenceAdapter } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
@@ -30,7 +31,10 @@ const variants: readonly Variant[] = [
 
 type Share = Variant & { readonly cases: readonly CaseDefinition[] };
 
-/** Runs the variants one after the other. `options.subject` is the first; `forRelease` may leave out axis values. */
+/**
+ * Runs the variants one after the other. `options.subject` is the first; `forRelease` may leave out axis
+ * values.
+ */
 export async function runInVariants(
   options: RunOptions,
   opening: AdapterOptions,

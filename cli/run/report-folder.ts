@@ -1,5 +1,6 @@
 /**
- * Opens the folder of a report before the first case runs, so that a folder that cannot be written is reported at once.
+ * Opens the folder of a report before the first case runs, so that a folder that cannot be written is
+ * reported at once.
  *
  * Shape   a process keeps its folders locked until it exits, because it may write several reports to one.
  * Errors  `CommandError` 64, because the folder comes from a flag.
@@ -90,7 +91,10 @@ function opening<Result>(path: string, open: () => Result): Result {
   }
 }
 
-/** As `mkdir -p`. Node's own recursive call never returns where a parent is there and refuses with ENOENT, as /proc does. */
+/**
+ * As `mkdir -p`. Node's own recursive call never returns where a parent is there and refuses with ENOENT, as
+ * /proc does.
+ */
 export function makeDirectories(path: string): void {
   if (existsSync(path)) {
     readdirSync(path); // A file is no directory.

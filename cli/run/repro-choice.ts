@@ -1,4 +1,7 @@
-/** The case that `ktck repro` runs for a requirement or an API: one that has failed, or else the simplest ones. */
+/**
+ * The case that `ktck repro` runs for a requirement or an API: one that has failed, or else the simplest
+ * ones.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isViolation } from '../../conformance/checks/checks.ts';

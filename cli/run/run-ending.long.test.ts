@@ -1,4 +1,6 @@
-/** Tests what `ktck run` prints, and to which stream. The simulator makes the output the same in every run. */
+/**
+ * Tests what `ktck run` prints, and to which stream. The simulator makes the output the same in every run.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,7 +1,9 @@
 /**
- * `ktck run 'client:COMMAND'`: starts the brokers, runs the cases for client libraries, and writes the report.
+ * `ktck run 'client:COMMAND'`: starts the brokers, runs the cases for client libraries, and writes the
+ * report.
  *
- * Errors  `SubjectUnavailable` if the adapter does not answer or the brokers do not start; `CommandError` 64 without a command.
+ * Errors  `SubjectUnavailable` if the adapter does not answer or the brokers do not start; `CommandError` 64
+ *         without a command.
  */
 
 import { openClient } from '../../adapters/client/client-adapter.ts';

@@ -1,5 +1,6 @@
 /**
- * Writes the report of a run while it goes on: the folder, the progress on the terminal, and the comparison with known failures.
+ * Writes the report of a run while it goes on: the folder, the progress on the terminal, and the comparison
+ * with known failures.
  *
  * Shape   `opened` once, `judged` for each result, `finish` at the end.
  */
@@ -32,7 +33,9 @@ export interface ReportRequest extends CaseRequest {
   readonly address: string;
   readonly subjectFile?: NonNullable<Header['subject']['file']>;
   readonly out?: string;
-  /** It is one of several runs from which a command makes its report, and writes nothing outside its folder. */
+  /**
+   * It is one of several runs from which a command makes its report, and writes nothing outside its folder.
+   */
   readonly isPart?: boolean;
   readonly strict?: boolean;
   readonly timeoutScale?: number;

@@ -1,9 +1,11 @@
 /**
- * Runs the cases on the subject at an address and writes the report; used by `ktck run`, `npm start` and the external tests.
+ * Runs the cases on the subject at an address and writes the report; used by `ktck run`, `npm start` and the
+ * external tests.
  *
- * Shape   `runSubject(request)` opens the subject, runs the selection, writes the folder, stops the subject, returns the report. A broker
- *         gets the suite, a library and a client their own cases.
- * Errors  a subject that cannot be opened is thrown as `SubjectUnavailable`; an interrupted run still has its footer.
+ * Shape   `runSubject(request)` opens the subject, runs the selection, writes the folder, stops the subject,
+ *         returns the report. A broker gets the suite, a library and a client their own cases.
+ * Errors  a subject that cannot be opened is thrown as `SubjectUnavailable`; an interrupted run still has its
+ *         footer.
  */
 
 import { parseApacheAddress } from '../../adapters/apache-kafka/address.ts';
@@ -59,8 +61,8 @@ export type { RunRequest };
 type WatchedRequest = RunRequest & { readonly machine: MachineWatch };
 
 /**
- * The default profiles: `protocol` for brokers, all for the reference, Apache Kafka and directories. Only the opened `subject` shows the mode
- * of a subject file or an adapter.
+ * The default profiles: `protocol` for brokers, all for the reference, Apache Kafka and directories. Only the
+ * opened `subject` shows the mode of a subject file or an adapter.
  */
 export function claimsOf(
   request: Pick<RunRequest, 'address' | 'profiles' | 'release' | 'features'>,

@@ -1,7 +1,9 @@
 /**
- * Shrinks a saved scenario whose failure may have damaged the whole cluster, so that new topics do not give a new attempt.
+ * Shrinks a saved scenario whose failure may have damaged the whole cluster, so that new topics do not give a
+ * new attempt.
  *
- * Shape   each attempt is a run of its own, as with `--cases`. A shorter scenario is saved at once, so an interruption keeps it.
+ * Shape   each attempt is a run of its own, as with `--cases`. A shorter scenario is saved at once, so an
+ *         interruption keeps it.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { shrinkSteps } from '../../conformance/properties/scenarios/draw.ts';

@@ -63,7 +63,10 @@ let interruptibleWork = 0;
 /** Whether `whileInterruptible` will handle the next signal. */
 export const isInterruptible = (): boolean => interruptibleWork > 0;
 
-/** The first signal asks the work to end. The second ends the process at once; what the work has started is then killed. */
+/**
+ * The first signal asks the work to end. The second ends the process at once; what the work has started is
+ * then killed.
+ */
 export async function whileInterruptible<Result>(
   work: (signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {

@@ -1,7 +1,8 @@
 /**
  * Finds the reports of a subject, whichever command has written them, and however it has spelled the subject.
  *
- * Shape   it looks two levels below the working directory. A run that writes elsewhere notes its folder in `.ktck`, if that exists.
+ * Shape   it looks two levels below the working directory. A run that writes elsewhere notes its folder in
+ *         `.ktck`, if that exists.
  * Errors  none: what cannot be read is passed over.
  */
 import { closeSync, openSync, readdirSync, readFileSync, readSync, writeFileSync } from 'node:fs';

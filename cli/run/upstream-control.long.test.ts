@@ -1,4 +1,7 @@
-/** Tests that a proxy fails only by what the cluster behind it does not fail, and that the files of `ktck init proxy` work. */
+/**
+ * Tests that a proxy fails only by what the cluster behind it does not fail, and that the files of
+ * `ktck init proxy` work.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,7 +1,9 @@
 /**
- * Repeats the cases that fail through a proxy on a cluster without it. A failure that this cluster has too is not the proxy's.
+ * Repeats the cases that fail through a proxy on a cluster without it. A failure that this cluster has too is
+ * not the proxy's.
  *
- * Shape   the repetitions run beside the other cases, on one cluster at a time. The listener gets the failed results at the end.
+ * Shape   the repetitions run beside the other cases, on one cluster at a time. The listener gets the failed
+ *         results at the end.
  */
 
 import { hasFailed, isGone } from '../../conformance/attempts.ts';
@@ -83,7 +85,8 @@ class Control {
     const select = failed.map(nameOf);
     listener.note(`Failed through the proxy, and retried without it: ${someOf(select)}.`);
     const { call, diagnostics, stop } = await subject.openUpstream!();
-    // With the same capabilities, each case runs in the same form. The proxy's own cluster may have stopped by now.
+    // With the same capabilities, each case runs in the same form. The proxy's own cluster may have stopped
+    // by now.
     const { openAnother: _, hiddenBrokers: _hidden, describeNodes: _nodes, ...facts } = subject;
     const direct: Subject = { ...facts, stopsAllNodes: false, call, diagnostics, stop, outputs: () => [] };
     try {

@@ -1,5 +1,6 @@
 /**
- * The entries that the arguments of `ktck verify` name, in the reports of a subject and among the open failures of earlier runs.
+ * The entries that the arguments of `ktck verify` name, in the reports of a subject and among the open
+ * failures of earlier runs.
  *
  * Errors  `CommandError` 64 for a name without an entry, and 65 if the subject has no report.
  */

@@ -1,8 +1,9 @@
 /**
- * `ktck sim --replay FILE --over tcp`: the faults of a saved simulation on reference brokers as processes, with real sockets and files.
+ * `ktck sim --replay FILE --over tcp`: the faults of a saved simulation on reference brokers as processes,
+ * with real sockets and files.
  *
- * Shape   the faults come at the same times, and the clients are those of `ktck soak`. The messages take other ways than in the simulation, so
- *         that a violation may need several attempts.
+ * Shape   the faults come at the same times, and the clients are those of `ktck soak`. The messages take
+ *         other ways than in the simulation, so that a violation may need several attempts.
  */
 
 import type { ScriptedFault } from '../../conformance/campaigns/soak/scripted-faults.ts';

@@ -1,4 +1,7 @@
-/** Goal: `ktck sim` gives the same runs on threads, and repeats saved ones. Method: short simulations without faults. */
+/**
+ * Goal: `ktck sim` gives the same runs on threads, and repeats saved ones. Method: short simulations without
+ * faults.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

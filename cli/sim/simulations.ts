@@ -30,7 +30,9 @@ export interface Simulations {
   readonly ended: (plan: RunPlan, result: SimulationResult) => boolean;
 }
 
-/** Takes each plan when its turn has come. Returns how often each transition of the state tables was taken. */
+/**
+ * Takes each plan when its turn has come. Returns how often each transition of the state tables was taken.
+ */
 export async function runAll(plans: Iterable<RunPlan>, options: Simulations): Promise<StateCoverage> {
   const { jobs, progress, ended } = options;
   if (jobs > 1) return await runOnThreads(plans[Symbol.iterator](), options);

@@ -1,8 +1,8 @@
 /**
  * What a user can add to a subject file, and how many more requirements then get a verdict.
  *
- * Shape   pure functions. Each step takes the cheapest addition that gains something after the steps before it; of equally cheap ones that
- *         which gains most. Those that find lost records come first.
+ * Shape   pure functions. Each step takes the cheapest addition that gains something after the steps before
+ *         it; of equally cheap ones that which gains most. Those that find lost records come first.
  */
 
 import type { CaseDefinition } from '../../conformance/case.ts';

@@ -1,7 +1,8 @@
 /**
  * The adapter that the flags `--adapter` and `--subject` choose for an address.
  *
- * Shape   the command line wins over the subject file; a note names the settings of the file that it leaves without effect.
+ * Shape   the command line wins over the subject file; a note names the settings of the file that it leaves
+ *         without effect.
  * Errors  `BadAdapter` for a file that is no adapter; `CommandError` 64 if nothing names the subject.
  */
 import { execAdapter } from '../../adapters/exec/exec-adapter.ts';
@@ -39,7 +40,10 @@ interface Chosen {
   readonly adapter: Adapter<AnySubject>;
 }
 
-/** The adapter with the address that it opens. A plug-in needs none, nor does a subject file that starts the broker. */
+/**
+ * The adapter with the address that it opens. A plug-in needs none, nor does a subject file that starts the
+ * broker.
+ */
 export async function chosenAdapter(choice: Choice): Promise<Chosen> {
   const { described } = choice;
   const { address, adapter: plain, unused } = await plainAdapter(choice);

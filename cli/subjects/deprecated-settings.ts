@@ -1,4 +1,7 @@
-/** Settings that subject files of earlier releases may have, and that `ktck` cannot honour. Such a file still works, and each one is named. */
+/**
+ * Settings that subject files of earlier releases may have, and that `ktck` cannot honour. Such a file still
+ * works, and each one is named.
+ */
 import { featureNamed, features } from '../../spec/features/index.ts';
 import { didYouMean } from '../../spec/protocol/similar-name.ts';
 import { unknownRelease } from './releases.ts';

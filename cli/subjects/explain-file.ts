@@ -1,4 +1,6 @@
-/** `ktck explain FILE`: what a subject file lets the runner test, as far as that is known without starting it. */
+/**
+ * `ktck explain FILE`: what a subject file lets the runner test, as far as that is known without starting it.
+ */
 import { subjectOf } from '../../adapters/common/subject.ts';
 import { capabilitiesOf, hasSeveralNodes, topologyOf } from '../../adapters/launch/cluster-handlers.ts';
 import { configFault } from '../../adapters/launch/config-names.ts';

@@ -1,4 +1,7 @@
-/** The kinds of subjects for which `--cases` has added cases. Only an opened adapter shows whether it is a broker or a library. */
+/**
+ * The kinds of subjects for which `--cases` has added cases. Only an opened adapter shows whether it is a
+ * broker or a library.
+ */
 import { CommandError, exitCodes } from '../exit.ts';
 
 const subjects = { brokers: 'a broker', libraries: 'a library', clients: 'client:COMMAND' };

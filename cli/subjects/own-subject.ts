@@ -1,7 +1,9 @@
 /**
- * Opens a subject for a command that runs no cases, and stops it and removes its files afterwards, also after a signal.
+ * Opens a subject for a command that runs no cases, and stops it and removes its files afterwards, also after
+ * a signal.
  *
- * Errors  those of the adapter; a case ending that reaches the command becomes `SubjectUnavailable` with its reason.
+ * Errors  those of the adapter; a case ending that reaches the command becomes `SubjectUnavailable` with its
+ *         reason.
  */
 
 import { CaseEnded } from '../../conformance/driver/endings.ts';

@@ -15,10 +15,16 @@ const minorVersions: readonly (readonly [first: number, last: number])[] = [
   [0, 4],
 ];
 
-/** The newest release that the specification covers. Subjects are tested as this release unless they name another. */
+/**
+ * The newest release that the specification covers. Subjects are tested as this release unless they name
+ * another.
+ */
 export const newestRelease = '4.3.1';
 
-/** The last release with ZooKeeper mode. Subjects in that mode are tested as this release unless they name another. */
+/**
+ * The last release with ZooKeeper mode. Subjects in that mode are tested as this release unless they name
+ * another.
+ */
 export const lastZooKeeperRelease = '3.9.2';
 
 /** Why this is not a release of Kafka, with the next step. */

@@ -1,4 +1,7 @@
-/** Adds what a subject file states about a broker to the subject, whichever adapter opens it: waiting times, limits, cluster sizes and its remote tier. */
+/**
+ * Adds what a subject file states about a broker to the subject, whichever adapter opens it: waiting times,
+ * limits, cluster sizes and its remote tier.
+ */
 import { withLimits } from '../../adapters/common/limits.ts';
 import { withRemoteTier } from '../../adapters/common/stated-remote-tier.ts';
 import { sizeFor } from '../../adapters/launch/launch-options.ts';

@@ -5,7 +5,9 @@ import type { NodeDescription, Subject } from '../../conformance/driver/subject/
 
 const isService = ({ name }: NodeDescription): boolean => name.startsWith('service-');
 
-/** The nodes and services that are processes of the runner. Those of `commands` keep their files elsewhere. */
+/**
+ * The nodes and services that are processes of the runner. Those of `commands` keep their files elsewhere.
+ */
 const processesOf = (subject: Subject): NodeDescription[] =>
   (subject.describeNodes?.() ?? []).filter(({ pid }) => pid !== undefined);
 
@@ -17,7 +19,9 @@ export function seemsToShareStorage(subject: Subject): boolean {
   return subject.hasSharedStorage ?? (hasServices && nodes.length > 0 && !hasFiles);
 }
 
-/** Returns sentences about the faults that the subject does not get, each with the reason or the next step. */
+/**
+ * Returns sentences about the faults that the subject does not get, each with the reason or the next step.
+ */
 export function faultAdvice(subject: Subject): string[] {
   const { offeredFaults, faultLimits = [], hasSharedStorage } = subject;
   if (offeredFaults === undefined) return [];

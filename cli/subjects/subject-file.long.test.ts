@@ -1,5 +1,6 @@
 /**
- * Goal    a subject file that cannot be used is refused with file and line; a launch command runs in the folder of its file.
+ * Goal    a subject file that cannot be used is refused with file and line; a launch command runs in the
+ *         folder of its file.
  * Method  invalid aliases, aliases that would fill the memory, unknown values and releases.
  */
 import { expect, test } from 'vitest';

@@ -1,5 +1,6 @@
 /**
- * Reads `ktck.subject.yaml`, which describes a subject and the command that starts it. An unknown key is an error with its line.
+ * Reads `ktck.subject.yaml`, which describes a subject and the command that starts it. An unknown key is an
+ * error with its line.
  *
  * Errors  `CommandError` 65 with file, line and reason.
  * Source  spec/schemas/subject.schema.json
@@ -56,7 +57,10 @@ export function parseSubjectFile(
   return withResolvedDirectory(path, withDefaultRelease(file));
 }
 
-/** The default release has no ZooKeeper mode, so that the requirements of that mode would not apply. A proxy has the release behind it. */
+/**
+ * The default release has no ZooKeeper mode, so that the requirements of that mode would not apply. A proxy
+ * has the release behind it.
+ */
 function withDefaultRelease(file: SubjectFile): SubjectFile {
   const release = file.zookeeper === undefined ? upstreamRelease(file) : lastZooKeeperRelease;
   if (release === undefined) return file;

@@ -1,4 +1,7 @@
-/** The argument and flags with which `ktck doctor`, `ktck smoke` and `ktck soak` name a subject, as `ktck run` does. */
+/**
+ * The argument and flags with which `ktck doctor`, `ktck smoke` and `ktck soak` name a subject, as `ktck run`
+ * does.
+ */
 import { statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { Command } from 'commander';
@@ -32,7 +35,10 @@ export const addSubjectFlags = (command: Command): Command =>
 
 export const usualName = 'ktck.subject.yaml';
 
-/** The subject that the command line names. Its file may also be named by the address, or lie beside the program. */
+/**
+ * The subject that the command line names. Its file may also be named by the address, or lie beside the
+ * program.
+ */
 export function choiceOf(
   address: string | undefined,
   { adapter, subject, commandConfig }: Pick<SubjectFlags, 'adapter' | 'subject' | 'commandConfig'>,
@@ -52,7 +58,10 @@ export function choiceOf(
   };
 }
 
-/** Without an address the working directory; for `exec:` the folder of the program, which may follow an interpreter. */
+/**
+ * Without an address the working directory; for `exec:` the folder of the program, which may follow an
+ * interpreter.
+ */
 function usualPlaces(address: string | undefined): string[] {
   if (address === undefined) return [usualName];
   if (!address.startsWith('exec:')) return [];

@@ -1,4 +1,7 @@
-/** What the settings of a subject file mean: those that cannot be honoured, and how the others start the nodes. */
+/**
+ * What the settings of a subject file mean: those that cannot be honoured, and how the others start the
+ * nodes.
+ */
 import { dirname, resolve } from 'node:path';
 import type { ExecOptions } from '../../adapters/exec/exec-adapter.ts';
 import {

@@ -2,7 +2,8 @@
  * The addresses of subjects, and the adapter for each.
  *
  * Shape   `addressForms` lists them.
- * Errors  `CommandError` 64 for an unknown or malformed address, before anything is started. Adapters are loaded when they are needed.
+ * Errors  `CommandError` 64 for an unknown or malformed address, before anything is started. Adapters are
+ *         loaded when they are needed.
  */
 
 import { parseApacheAddress } from '../../adapters/apache-kafka/address.ts';
@@ -76,7 +77,10 @@ const loaders: readonly [RegExp, () => Promise<Adapter>][] = [
   ],
 ];
 
-/** The broker with which the runner tells a bug of a case from wrong answers. On the reference itself a case must not throw at all. */
+/**
+ * The broker with which the runner tells a bug of a case from wrong answers. On the reference itself a case
+ * must not throw at all.
+ */
 export const referenceFor = (address: string): OpenReference | undefined =>
   /^(builtin:reference|reference-process)/.test(address)
     ? undefined

@@ -1,6 +1,6 @@
 /**
- * The checker below all cases: what the cluster has acknowledged to one case and must still have, and the responses
- * that violate this.
+ * The checker below all cases: what the cluster has acknowledged to one case and must still have, and the
+ * responses that violate this.
  *
  * Shape   a view of the journal, which it does not change.
  */

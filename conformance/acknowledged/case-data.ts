@@ -21,7 +21,9 @@ import { mayBeElection, type Unreadable } from './unreadable.ts';
 export interface ReadBack {
   readonly found: number;
   readonly lost: number;
-  /** They are neither lost nor have they survived. A topic or a group that could not be read counts as one. */
+  /**
+   * They are neither lost nor have they survived. A topic or a group that could not be read counts as one.
+   */
   readonly unread: number;
   /** For example `kill` and `pause`. */
   readonly faults: readonly string[];
@@ -71,7 +73,10 @@ export class CaseData {
     return acknowledgedData(this.journal, this.#session, this.#demands);
   }
 
-  /** Ends the faults, starts the node that has crashed, and reads the data back. It waits for a recovery only if all nodes run. It does nothing if no topic is acknowledged. */
+  /**
+   * Ends the faults, starts the node that has crashed, and reads the data back. It waits for a recovery only
+   * if all nodes run. It does nothing if no topic is acknowledged.
+   */
   async readAfterFaults(crashed: number | undefined): Promise<void> {
     if (this.acknowledged.topics.length === 0) return;
     const refusal = await endFaults(
@@ -95,7 +100,11 @@ export class CaseData {
     });
   }
 
-  /** Reads the data back after a case without faults, and sets `isAvailable` and `whyUnread`, but not `readBack`. Unless a leader or coordinator has moved, data that the cluster has never served gets no time for a recovery, and may stay unread. */
+  /**
+   * Reads the data back after a case without faults, and sets `isAvailable` and `whyUnread`, but not
+   * `readBack`. Unless a leader or coordinator has moved, data that the cluster has never served gets no time
+   * for a recovery, and may stay unread.
+   */
   async readWithoutFault(): Promise<void> {
     await this.#withRead(async (read) => {
       const { hasMoved } = this;
@@ -156,7 +165,10 @@ export class CaseData {
     });
   }
 
-  /** Asks each broker once more for the leaders and coordinators of the case, so that a move shows. It does nothing after a fault, or on a single broker. */
+  /**
+   * Asks each broker once more for the leaders and coordinators of the case, so that a move shows. It does
+   * nothing after a fault, or on a single broker.
+   */
   async askForRoles(): Promise<void> {
     if (this.journal.calls.length > 0 || this.#session.nodes.length === 1) return;
     const { coordinated } = this.journal.scopes();
@@ -170,7 +182,10 @@ export class CaseData {
     await reader.client.dispose().catch(withoutResult);
   }
 
-  /** The signs of stalls and elections that the case has not caused itself. Those in a topic of another case, or in one that only this broker has, are left out. There are none if the case has impersonated a node. */
+  /**
+   * The signs of stalls and elections that the case has not caused itself. Those in a topic of another case,
+   * or in one that only this broker has, are left out. There are none if the case has impersonated a node.
+   */
   get disturbances(): Sign[] {
     const { disturbances, hasPlayedNode } = this.journal.scopes();
     const brokers = this.#session.nodes.map(({ id }) => id);
@@ -208,7 +223,11 @@ export class CaseData {
     return Math.max(waitMs, deadlines.scaled(waitMs));
   }
 
-  /** Reads until all data is decided, the deadline passes or a node has ended, and sets `unreadable` if a leader keeps refusing Fetch, or a partition stays without a leader. With the deadline 0 no recovery is expected. */
+  /**
+   * Reads until all data is decided, the deadline passes or a node has ended, and sets `unreadable` if a
+   * leader keeps refusing Fetch, or a partition stays without a leader. With the deadline 0 no recovery is
+   * expected.
+   */
   async #awaitRecovery(read: FinalRead, deadlineMs: number): Promise<void> {
     let mayRecover = deadlineMs > 0;
     let endLateWait: (() => void) | undefined;
@@ -228,7 +247,9 @@ export class CaseData {
     endLateWait?.();
   }
 
-  /** Whether the adapter knows that a process has ended. A node that only does not listen may still return. */
+  /**
+   * Whether the adapter knows that a process has ended. A node that only does not listen may still return.
+   */
   async #hasNodeEnded(): Promise<boolean> {
     const { subject, nodes } = this.#session;
     return (await Promise.all(nodes.map(({ id }) => hasEnded(subject, id)))).includes(true);
@@ -251,7 +272,10 @@ export class CaseData {
     });
   }
 
-  /** Runs `work` with a new `FinalRead` and its own client, which it closes afterwards. Failures of the subject are ignored. The first call sets `hasReadAll`. */
+  /**
+   * Runs `work` with a new `FinalRead` and its own client, which it closes afterwards. Failures of the
+   * subject are ignored. The first call sets `hasReadAll`.
+   */
   async #withRead(work: (read: FinalRead) => Promise<void>): Promise<void> {
     const reader = new Reader(this.#session);
     this.#controlNames.push(this.#controlName(this.#controlNames.length));
@@ -261,7 +285,10 @@ export class CaseData {
     await reader.client.dispose().catch(withoutResult);
   }
 
-  /** Sets `readBack`, `isAvailable` and `whyUnread` from the records that the read has found, lost or not read. If a fault could not be performed, the found records count as unread. */
+  /**
+   * Sets `readBack`, `isAvailable` and `whyUnread` from the records that the read has found, lost or not
+   * read. If a fault could not be performed, the found records count as unread.
+   */
   #recordReadBack(read: FinalRead): void {
     const { topics, groups } = read.open;
     const counts = { found: 0, lost: 0, unread: this.#unserved + topics.size + groups.size };

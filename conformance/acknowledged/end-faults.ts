@@ -11,7 +11,11 @@ import { withoutResult } from './reader.ts';
 import type { ClusterWatch, ControlCall } from './state/cluster-watch.ts';
 import { lastingFaults } from './state/faults.ts';
 
-/** Repairs the lasting faults, except a failed disk, and starts the stopped nodes, also those in `mayHaveEnded` whose process has ended. Returns why a node has not started, if one has not. Cases that have shared their faults may call it at the same time. */
+/**
+ * Repairs the lasting faults, except a failed disk, and starts the stopped nodes, also those in
+ * `mayHaveEnded` whose process has ended. Returns why a node has not started, if one has not. Cases that have
+ * shared their faults may call it at the same time.
+ */
 export const endFaults = async (
   watch: ClusterWatch,
   session: Session,

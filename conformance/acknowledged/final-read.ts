@@ -1,10 +1,10 @@
 /**
  * Reads back what the cluster has acknowledged to one case, once its faults have ended.
  *
- * Shape   what is absent may only be late, or the broker may never return such data. So it counts as lost only after a
- *         control: a new record, commit or topic that the same node does return. A committed offset that is still wrong at the
- *         deadline is lost too. Records whose leader keeps refusing Fetch are unreadable, and whatever else
- *         remains is undecided.
+ * Shape   what is absent may only be late, or the broker may never return such data. So it counts as lost
+ *         only after a control: a new record, commit or topic that the same node does return. A committed
+ *         offset that is still wrong at the deadline is lost too. Records whose leader keeps refusing Fetch
+ *         are unreadable, and whatever else remains is undecided.
  * Units   milliseconds of the journal.
  */
 import { thresholds } from '../driver/thresholds.ts';
@@ -129,7 +129,11 @@ export class FinalRead {
     return others.length === 0 ? first! : `${first} and ${others.length} more`;
   }
 
-  /** After the deadline, returns a partition that has stayed without a leader, or whose leader has kept refusing Fetch although that works otherwise. An election may have begun only just before this read, so after such errors it goes on reading for up to `recoveryMs`. */
+  /**
+   * After the deadline, returns a partition that has stayed without a leader, or whose leader has kept
+   * refusing Fetch although that works otherwise. An election may have begun only just before this read, so
+   * after such errors it goes on reading for up to `recoveryMs`.
+   */
   async findUnreadable(recoveryMs: number): Promise<Unreadable | undefined> {
     const elections = this.refusals.filter(mayBeElection);
     if (elections.length > 0)
@@ -144,7 +148,10 @@ export class FinalRead {
     return this.#leaderless.findStalled(this.open.partitions, recoveryMs / 2);
   }
 
-  /** Reads in passes until all data is found or shown to be lost, the deadline passes, or `afterPass` returns `false`. Even with a deadline in the past there is time for a control. */
+  /**
+   * Reads in passes until all data is found or shown to be lost, the deadline passes, or `afterPass` returns
+   * `false`. Even with a deadline in the past there is time for a control.
+   */
   async until(deadlineMs: number): Promise<void> {
     let mayRecover = true;
     const endMs = (): number => Math.max(mayRecover ? deadlineMs : 0, this.beganMs + 2 * this.#settleMs);
@@ -173,7 +180,10 @@ export class FinalRead {
     });
   }
 
-  /** Writes a record to each partition that is not marked as unreadable, and commits a further offset for each group. It retries a refused write once, and reports no failure. */
+  /**
+   * Writes a record to each partition that is not marked as unreadable, and commits a further offset for each
+   * group. It retries a refused write once, and reports no failure.
+   */
   async writeEverywhere(value: string): Promise<void> {
     const { topics } = this.#journal.scopes();
     if (this.#passes === 0) await this.#describeTopics();
@@ -328,7 +338,11 @@ export class FinalRead {
     return true;
   }
 
-  /** Returns whether the node has described the control topic before this time. If it has not described the topic at all, nor answered since then, this asks the node for it, and then creates it if necessary. Only a later call sees the result. */
+  /**
+   * Returns whether the node has described the control topic before this time. If it has not described the
+   * topic at all, nor answered since then, this asks the node for it, and then creates it if necessary. Only
+   * a later call sees the result.
+   */
   async #knowsNewerTopic(node: number, beforeMs: number): Promise<boolean> {
     const view = this.#journal.scopes().topics.states.get(this.#controlName)?.views.get(node);
     if (view && (view.count > 0 || view.event.atMs > beforeMs)) return view.event.atMs < beforeMs;
@@ -339,7 +353,10 @@ export class FinalRead {
     return false;
   }
 
-  /** Whether the cluster has served a Fetch of the case. If not, it creates the control topic, and returns whether any broker serves that within the settling time. */
+  /**
+   * Whether the cluster has served a Fetch of the case. If not, it creates the control topic, and returns
+   * whether any broker serves that within the settling time.
+   */
   async #servesFetch(node: number): Promise<boolean> {
     if (this.#data.partitions.some(({ lastRead }) => lastRead)) return true;
 
@@ -395,7 +412,11 @@ export class FinalRead {
     return true;
   }
 
-  /** Reports the absent records as missing once the leader serves the newer control record. Returns whether the partition is decided, which it also is if it serves no written record at all. It is then marked as unreadable. */
+  /**
+   * Reports the absent records as missing once the leader serves the newer control record. Returns whether
+   * the partition is decided, which it also is if it serves no written record at all. It is then marked as
+   * unreadable.
+   */
   async #decideByControl(
     leader: number,
     scope: PartitionScope,
@@ -466,7 +487,11 @@ export class FinalRead {
     return { isStable, wrong: due.filter(({ fetched }) => fetched!.contradiction) };
   }
 
-  /** Fetches the offsets of a group, and returns whether they are decided. An offset that stays wrong is recorded as a violation, and is no longer required. If the broker ignores a new commit too, the group is marked as unreadable instead. */
+  /**
+   * Fetches the offsets of a group, and returns whether they are decided. An offset that stays wrong is
+   * recorded as a violation, and is no longer required. If the broker ignores a new commit too, the group is
+   * marked as unreadable instead.
+   */
   async #decideCommits({ group, offsets }: Group, isLast: boolean): Promise<boolean> {
     const { isStable, wrong } = await this.#fetchCommits({ group, offsets });
     if (wrong === undefined) return false;
@@ -483,7 +508,10 @@ export class FinalRead {
     return true;
   }
 
-  /** Commits an offset for the control group, and returns whether the broker acknowledges it but then returns another one. */
+  /**
+   * Commits an offset for the control group, and returns whether the broker acknowledges it but then returns
+   * another one.
+   */
   async #ignoresCommit(like: CommittedOffset): Promise<boolean> {
     if (!(await this.#reader.commit(this.#controlName, like, 1))) return false;
     const control = this.#journal

@@ -1,6 +1,6 @@
 /**
- * Decides when a partition that stays without a leader in a final read has stalled. As in the rounds of faults,
- * that takes ten times the longest failover, during which all nodes answer promptly.
+ * Decides when a partition that stays without a leader in a final read has stalled. As in the rounds of
+ * faults, that takes ten times the longest failover, during which all nodes answer promptly.
  *
  * Units   milliseconds of the journal.
  */
@@ -19,7 +19,10 @@ export class Leaderless {
     this.#journal = journal;
   }
 
-  /** Tracks since when every broker names no leader for each partition, from the Metadata of one pass. Any other response, or a slow pass, resets that time. */
+  /**
+   * Tracks since when every broker names no leader for each partition, from the Metadata of one pass. Any
+   * other response, or a slow pass, resets that time.
+   */
   note(
     scopes: Iterable<PartitionScope>,
     responses: readonly (ResponseOf<'Metadata'> | undefined)[],
@@ -36,7 +39,10 @@ export class Leaderless {
     }
   }
 
-  /** Returns one of these partitions that has had no leader for longer than both `leastMs` and `failoversPerStall` times its longest failover. */
+  /**
+   * Returns one of these partitions that has had no leader for longer than both `leastMs` and
+   * `failoversPerStall` times its longest failover.
+   */
   findStalled(scopes: ReadonlySet<PartitionScope>, leastMs: number): Unreadable | undefined {
     for (const [scope, sinceMs] of this.#sinceMs) {
       const lastedMs = this.#lastMs - sinceMs;
@@ -47,7 +53,10 @@ export class Leaderless {
     return undefined;
   }
 
-  /** Returns the longest time from a fault or repair to the first write after it, or 0. Only writes before the next fault or repair count. */
+  /**
+   * Returns the longest time from a fault or repair to the first write after it, or 0. Only writes before the
+   * next fault or repair count.
+   */
   #longestFailoverMs({ events }: PartitionScope): number {
     const { calls } = this.#journal;
     const writesMs = events

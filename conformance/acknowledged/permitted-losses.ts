@@ -1,6 +1,6 @@
 /**
- * Which data a cluster need not keep after what the runner has done to it. Deletion, retention and compaction are in
- * partition-log.ts.
+ * Which data a cluster need not keep after what the runner has done to it. Deletion, retention and compaction
+ * are in partition-log.ts.
  *
  * Shape   pure functions of the faults, the requests and the broker settings of one case.
  */

@@ -103,7 +103,10 @@ export class Reader extends FailoverClient {
     }));
   }
 
-  /** Fetches from this offset to the end. Returns whether the node has answered as the leader, and otherwise sets `failedFetch`. Only the journal gets the records. */
+  /**
+   * Fetches from this offset to the end. Returns whether the node has answered as the leader, and otherwise
+   * sets `failedFetch`. Only the journal gets the records.
+   */
   async scan(node: number, scope: PartitionScope, from: number, isolationLevel = 0): Promise<boolean> {
     this.failedFetch = undefined;
     for (let offset = from; ; ) {

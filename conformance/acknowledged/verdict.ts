@@ -1,5 +1,6 @@
 /**
- * The verdict on the acknowledged data of one attempt: kept, violated or unread. No excuse and no other attempt changes it.
+ * The verdict on the acknowledged data of one attempt: kept, violated or unread. No excuse and no other
+ * attempt changes it.
  *
  * Shape   pure functions.
  */
@@ -13,7 +14,10 @@ import { type Unreadable, unreadableKey } from './unreadable.ts';
 
 export interface DataVerdict {
   readonly outcome: 'kept' | 'violated' | 'unread';
-  /** A failed one for each kind of finding, and one that held for each other kind of data that has survived a fault. */
+  /**
+   * A failed one for each kind of finding, and one that held for each other kind of data that has survived a
+   * fault.
+   */
   readonly observations: readonly Observation[];
 }
 

@@ -1,7 +1,9 @@
 /**
- * The name by which a check is recognized in another run of its case, such as `TXN-009 error code of EndTxn v3`.
+ * The name by which a check is recognized in another run of its case, such as
+ * `TXN-009 error code of EndTxn v3`.
  *
- * Shape   its requirement and its label, without the numbers and the topic prefix, which may differ in every run.
+ * Shape   its requirement and its label, without the numbers and the topic prefix, which may differ in every
+ *         run.
  */
 
 import { withoutSecrets } from '../driver/security/secrets.ts';

@@ -143,7 +143,9 @@ export function triggerIn({ trigger, isDrawn }: CaseFacts, id: RequirementId, is
   return isAfterFault ? 'node-loss' : own;
 }
 
-/** Wrong data after a restart is shown with that condition, also under a rule that other faults can violate. */
+/**
+ * Wrong data after a restart is shown with that condition, also under a rule that other faults can violate.
+ */
 function triggerOfFailure(definition: CaseFacts, observation: Observation): Trigger {
   const { requirement, isAfterFault } = observation;
   const trigger = triggerIn(definition, requirement, isAfterFault);
@@ -170,7 +172,10 @@ const heldCheck = (checked: Checked, id: RequirementId, held: readonly Observati
   specUrl: specUrlOf(id),
 });
 
-/** A valid request gets a readable response. Every case relies on this requirement, whatever the subject claims. */
+/**
+ * A valid request gets a readable response. Every case relies on this requirement, whatever the subject
+ * claims.
+ */
 export const readableResponse: RequirementId = 'PIPE-011';
 
 export const withoutResponse: readonly string[] = [
@@ -197,7 +202,8 @@ const withoutSuccess: readonly Cause[] = [
 
 /**
  * A valid request that fails violates PIPE-011, whatever the level of the next check.
- * Invalid requests, missing data and the calls of libraries are about the next requirement that the case was going to check.
+ * Invalid requests, missing data and the calls of libraries are about the next requirement that the case was
+ * going to check.
  */
 export function requirementOf(
   { definition, observations, enforces }: Omit<Checked, 'ending'>,
@@ -250,7 +256,10 @@ export const specUrlOf = (id: string): string => `#/requirements/${id}`;
 
 export const isViolation = ({ verdict }: CheckResult): boolean => verdict === 'fail' || verdict === 'warn';
 
-/** Whether the case ended for want of a usable response, whichever requirement it was about to check. Then `diag` is the cause. */
+/**
+ * Whether the case ended for want of a usable response, whichever requirement it was about to check. Then
+ * `diag` is the cause.
+ */
 export const isCutShort = ({ checkId }: Pick<CheckResult, 'checkId'>): boolean =>
   checkId.endsWith('#unexpected');
 

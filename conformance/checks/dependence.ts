@@ -1,7 +1,8 @@
 /**
  * Says whether a later request of a case can depend on an earlier response.
  *
- * Shape   pure functions of frames. A request depends on a value that it carries, and on one that cases use to prepare its API.
+ * Shape   pure functions of frames. A request depends on a value that it carries, and on one that cases use
+ *         to prepare its API.
  */
 
 import type { TranscriptFrame } from '../driver/client/transcript.ts';
@@ -18,7 +19,9 @@ export const ofLogs: readonly string[] = [
   'DescribeProducers',
 ];
 
-/** For the API of a wrong response, the other APIs whose requests or expected responses cases derive from it. */
+/**
+ * For the API of a wrong response, the other APIs whose requests or expected responses cases derive from it.
+ */
 const derived: Readonly<Record<string, readonly string[]>> = {
   ...Object.fromEntries(ofLogs.map((api) => [api, ofLogs])),
   ...Object.fromEntries(['InitProducerId', 'AddPartitionsToTxn', 'EndTxn'].map((api) => [api, ofLogs])),
@@ -51,7 +54,9 @@ export function dependsOn(
   return carries(later, field, actual);
 }
 
-/** Whether the frames have this value in such a field. Requests have longer names: generationIdOrMemberEpoch. */
+/**
+ * Whether the frames have this value in such a field. Requests have longer names: generationIdOrMemberEpoch.
+ */
 const carries = (frames: readonly TranscriptFrame[], field: string, value: unknown): boolean =>
   field !== 'correlationId' &&
   frames
@@ -65,7 +70,9 @@ const resourcesIn = (frames: readonly TranscriptFrame[]): unknown[] =>
     .flatMap(allFieldsOf)
     .flatMap((node) => (node.value && resourceFields.test(nameOf(node)) ? [node.value] : []));
 
-/** Whether two exchanges name the same topic, group or transactional id. Without any name, their API decides. */
+/**
+ * Whether two exchanges name the same topic, group or transactional id. Without any name, their API decides.
+ */
 export function shareResource(
   earlier: readonly TranscriptFrame[],
   later: readonly TranscriptFrame[],

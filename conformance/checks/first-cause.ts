@@ -1,8 +1,9 @@
 /**
  * Finds, within one run of a case, the earlier wrong response or failed check from which a failure follows.
  *
- * Shape   pure functions. A wrong response that the checks below the case have found counts if the case goes wrong at a
- *         request that depends on it, if the case is about its requirement, or if it shows a wrong log. Other cases keep their verdicts.
+ * Shape   pure functions. A wrong response that the checks below the case have found counts if the case goes
+ *         wrong at a request that depends on it, if the case is about its requirement, or if it shows a wrong
+ *         log. Other cases keep their verdicts.
  */
 
 import { errorName } from '../../spec/protocol/errors.ts';
@@ -61,7 +62,8 @@ export function causesIn(attempt: Checked): Causes {
     .map((each) => ({ ...each, observation: observationOf(each) }))
     .filter(({ observation }) => enforces(observation.requirement));
   const failed = observations.filter((each) => !each.passed && !each.excusedBy && enforces(each.requirement));
-  // The steps of a drawn case are played several times, and a preparation that reports a fault goes on without harm.
+  // The steps of a drawn case are played several times, and a preparation that reports a fault goes on
+  // without harm.
   const steps = definition.isDrawn
     ? []
     : failed.filter((each) => definition.checks.includes(each.requirement));
@@ -118,7 +120,10 @@ export const refusalsBefore = (refusals: readonly Refusal[] = [], after?: Recent
 const isSameResponse = (one: TranscriptFrame | undefined, other: TranscriptFrame): boolean =>
   same(one?.bytes.subarray(4), other.bytes.subarray(4));
 
-/** If the response should have had an error, its error code is wrong, and not the values that go with an error. */
+/**
+ * If the response should have had an error, its error code is wrong, and not the values that go with an
+ * error.
+ */
 const lacksError = ({ exchange, actual }: WrongResponse, failed: Observation): boolean =>
   (actual === -1n || actual === -1 || actual === '' || actual === null) &&
   failed.difference?.kind === 'error' &&
@@ -128,7 +133,10 @@ const lacksError = ({ exchange, actual }: WrongResponse, failed: Observation): b
 const isStuck = (ending: Ending): boolean =>
   ending.kind === 'unexpected' || (ending.kind === 'inconclusive' && stuck.includes(ending.cause));
 
-/** A case whose wait times out may lack any earlier state. A closed connection or an unreadable response has its own request. */
+/**
+ * A case whose wait times out may lack any earlier state. A closed connection or an unreadable response has
+ * its own request.
+ */
 const brokenExchange = (ending: Ending): readonly TranscriptFrame[] =>
   ending.kind === 'unexpected' && ['closed', 'undecodable'].includes(ending.diagnosis)
     ? (ending.after?.[0] ?? [])
@@ -162,7 +170,10 @@ function explainsCheck(wrong: WrongResponse, later: Observation): boolean {
   );
 }
 
-/** Also after a fault. A wrong log explains no request that should have been refused, and no detail outside its records; changed bytes no other number of records. */
+/**
+ * Also after a fault. A wrong log explains no request that should have been refused, and no detail outside
+ * its records; changed bytes no other number of records.
+ */
 function followsWrongLog(wrong: WrongResponse, later: Observation): boolean {
   const consequence = consequenceOfObservation(later);
   const { records } = later.difference ?? {};

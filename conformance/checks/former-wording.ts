@@ -1,6 +1,6 @@
 /**
- * Baselines and reports recognize a check, and a skipped part of a case, by its words. Whoever rewords one adds a row here, so that a
- * known failure does not become a new one.
+ * Baselines and reports recognize a check, and a skipped part of a case, by its words. Whoever rewords one
+ * adds a row here, so that a known failure does not become a new one.
  */
 
 /** Today's phrase, which no other label may contain, and the phrase under which it is stored. */

@@ -22,7 +22,10 @@ export interface CheckProgress {
 
 const rankOf = (consequence: Consequence): number => consequences.indexOf(consequence);
 
-/** The case ended for want of a usable response. That is no failed check of the requirement against which it is counted. */
+/**
+ * The case ended for want of a usable response. That is no failed check of the requirement against which it
+ * is counted.
+ */
 export const isEarlyEnd = (check: CheckResult): boolean => isCutShort(check) && check.path === undefined;
 
 export const nameOfCheck = ({ isDrawn }: CaseResult, check: CheckResult): string =>
@@ -54,7 +57,10 @@ export function changedChecks(
 export const ofRequirement = (checks: FailedChecks, id: string): FailedChecks =>
   Object.fromEntries(Object.entries(checks).filter(([name]) => requirementIn(name) === id));
 
-/** The runner also notes parts of its own, such as the restart after a case. A pass has `held` only if the case itself left something out. */
+/**
+ * The runner also notes parts of its own, such as the restart after a case. A pass has `held` only if the
+ * case itself left something out.
+ */
 export const hasLeftOutChecks = ({ verdict, leftOut, held }: CaseResult): boolean =>
   leftOut !== undefined && (verdict !== 'pass' || held !== undefined);
 
@@ -110,7 +116,9 @@ export function harmsRecordsAnew(before: readonly Consequence[], now: FailedChec
   );
 }
 
-/** Whether a check harms applications more than it did. One with a new name is compared with all earlier ones. */
+/**
+ * Whether a check harms applications more than it did. One with a new name is compared with all earlier ones.
+ */
 export function hasWorsened(before: FailedChecks, now: FailedChecks): boolean {
   return Object.entries(now).some(([name, found]) => {
     const earlier = name in before ? [before[name]!] : Object.values(before);
@@ -118,7 +126,10 @@ export function hasWorsened(before: FailedChecks, now: FailedChecks): boolean {
   });
 }
 
-/** Whether another diagnosis is part of a fix: the checks had failed before, and others hold now or these harm no application. */
+/**
+ * Whether another diagnosis is part of a fix: the checks had failed before, and others hold now or these harm
+ * no application.
+ */
 export function isPartOfFix(before: FailedChecks, now: FailedChecks, { hold }: CheckProgress): boolean {
   const names = Object.keys(now);
   if (names.length === 0 || !names.every((name) => name in before)) return false;

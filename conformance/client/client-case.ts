@@ -1,8 +1,10 @@
 /**
- * The definition of a case for a client library. It tells the client to produce or consume, and changes answers of the brokers.
+ * The definition of a case for a client library. It tells the client to produce or consume, and changes
+ * answers of the brokers.
  *
- * Rules   each changed answer is one that Apache Kafka can give. A case has a verdict only if the client has received
- *         its situations: each fault that is not optional, and each answer that it names with `proxy.situation`.
+ * Rules   each changed answer is one that Apache Kafka can give. A case has a verdict only if the client has
+ *         received its situations: each fault that is not optional, and each answer that it names with
+ *         `proxy.situation`.
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { OwnRequirementId } from '../../spec/requirements/own.ts';

@@ -1,4 +1,6 @@
-/** The client under test as a consumer in a group of its own, and the checks that most of its cases end with. */
+/**
+ * The client under test as a consumer in a group of its own, and the checks that most of its cases end with.
+ */
 
 import type { Expect } from '../driver/checks/expect.ts';
 import type { ClientArgs } from '../driver/subject/client-adapter.ts';
@@ -125,7 +127,10 @@ export class Consumer {
     return Number(rowsOf(rowsOf(topics)[0]?.partitions)[0]?.committedOffset ?? -1);
   }
 
-  /** Waits for the records of the topic. Returns what was wrong about those that came, and why others did not come. */
+  /**
+   * Waits for the records of the topic. Returns what was wrong about those that came, and why others did not
+   * come.
+   */
   async outcome(): Promise<{
     readonly wrong: string[];
     readonly violations: Violation[];

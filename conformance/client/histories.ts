@@ -31,7 +31,10 @@ export function misplacedRecords(client: RunningClient, stored: readonly TopicRe
   return [{ consequence: 'offset', message, focus: focusOn(client, wrong) }];
 }
 
-/** A record whose send failed may be in the log: its answer may have been lost. Order and single copies hold for an idempotent producer. */
+/**
+ * A record whose send failed may be in the log: its answer may have been lost. Order and single copies hold
+ * for an idempotent producer.
+ */
 export function faultsOfWrites(
   client: RunningClient,
   sent: readonly NewRecord[],

@@ -1,6 +1,6 @@
 /**
- * Uses a client without any fault. An error meets most MUSTs, and so does silence where a rule forbids something. Neither says anything
- * about a client that fails here too.
+ * Uses a client without any fault. An error meets most MUSTs, and so does silence where a rule forbids
+ * something. Neither says anything about a client that fails here too.
  *
  * Errors  the case ends as inconclusive, with what the client has done instead.
  */

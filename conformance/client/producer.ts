@@ -48,7 +48,10 @@ export class Producer {
     return producer;
   }
 
-  /** Sends a new value to each of these partitions, by default one to partition 0, and returns the values. For `undefined` the library chooses, if it can. */
+  /**
+   * Sends a new value to each of these partitions, by default one to partition 0, and returns the values. For
+   * `undefined` the library chooses, if it can.
+   */
   async send(...partitions: readonly (number | undefined)[]): Promise<string[]> {
     const canChoose = this.#context.subject.features.has('partitioner');
     const records = (partitions.length === 0 ? [0] : partitions).map((partition) => ({

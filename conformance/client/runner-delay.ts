@@ -1,5 +1,6 @@
 /**
- * Measures how long the runner keeps a client waiting: while its own event loop is late, or a broker is late with an answer.
+ * Measures how long the runner keeps a client waiting: while its own event loop is late, or a broker is late
+ * with an answer.
  *
  * Units   real milliseconds.
  */

@@ -23,9 +23,15 @@ import type { Exchange } from './proxy/proxy-connection.ts';
 
 /** Asking for events costs CPU time on both sides, so a long wait asks less often. */
 const pauseMsAfter = (looks: number): number => (looks < 10 ? 50 : 200);
-/** A client that has not done what is awaited after this time has stalled. The longest pause of a tested library is 10 s. */
+/**
+ * A client that has not done what is awaited after this time has stalled. The longest pause of a tested
+ * library is 10 s.
+ */
 const patienceMs = 20_000;
-/** After an error, which already decides a MUST, or after very many equal requests of a consumer, the client gets this long. */
+/**
+ * After an error, which already decides a MUST, or after very many equal requests of a consumer, the client
+ * gets this long.
+ */
 const shortPatienceMs = 6_000;
 /** A wait ends after this time, however much of it the runner has taken itself. */
 const longestWaitMs = 3 * patienceMs;
@@ -60,7 +66,10 @@ export class RunningClient {
   readonly foci: { readonly requirement: string; readonly consequence: string; readonly focus: Focus }[] = [];
   readonly process: AdapterProcess;
   readonly features: ReadonlySet<string>;
-  /** Set once a wait has ended by its deadline, or was cut short because the runner took most of the time itself. */
+  /**
+   * Set once a wait has ended by its deadline, or was cut short because the runner took most of the time
+   * itself.
+   */
   deadline: 'passed' | 'cut short' | undefined;
   adapterFailure: 'silent' | 'crashed' | undefined;
   /** Its process has ended without being killed. */
@@ -150,15 +159,18 @@ export class RunningClient {
     return this.#errors.map(({ message }) => message);
   }
 
-  /** Those that it has reported after it received the situations of the case. Only they can meet a requirement. */
+  /**
+   * Those that it has reported after it received the situations of the case. Only they can meet a
+   * requirement.
+   */
   get errors(): string[] {
     const sinceMs = this.#situationMs;
     return this.#errors.filter(({ seenMs }) => seenMs >= sinceMs).map(({ message }) => message);
   }
 
   /**
-   * Waits for a condition. Returns `undefined` when it holds, and otherwise what the client has done instead. The time in which the
-   * runner has kept the client waiting does not count.
+   * Waits for a condition. Returns `undefined` when it holds, and otherwise what the client has done instead.
+   * The time in which the runner has kept the client waiting does not count.
    */
   async until(isDone: () => boolean | Promise<boolean>): Promise<string | undefined> {
     const { delay, exchanges } = this.proxy;
@@ -225,7 +237,9 @@ export class RunningClient {
       });
   }
 
-  /** Why the case has no verdict, if the client has not received all its situations, or had given up before. */
+  /**
+   * Why the case has no verdict, if the client has not received all its situations, or had given up before.
+   */
   get unreached(): Ending | undefined {
     const { exchanges, situations } = this.proxy;
     const missed = situations.find(({ isReceived }) => !isReceived)?.facts;

@@ -3,7 +3,10 @@ import type { LibrarySettings } from '../driver/subject/client-adapter.ts';
 import type { ClientContext } from './client-case.ts';
 import type { Topic } from './topic.ts';
 
-/** Unless its age is drawn, Metadata does not grow old within a case, so that a client has to ask for it by itself after an error. */
+/**
+ * Unless its age is drawn, Metadata does not grow old within a case, so that a client has to ask for it by
+ * itself after an error.
+ */
 export function commonSettings(
   { proxy, variation }: ClientContext,
   topic: Topic,

@@ -1,5 +1,6 @@
 /**
- * The requests of a client, the calls and events of its application, and the changes of the cluster, in one order.
+ * The requests of a client, the calls and events of its application, and the changes of the cluster, in one
+ * order.
  *
  * Units   milliseconds since the first line. An event has the time at which the runner collected it.
  */

@@ -1,4 +1,7 @@
-/** The topic of a case, as the runner writes, reads and moves it behind the proxy. At first one broker leads all partitions. */
+/**
+ * The topic of a case, as the runner writes, reads and moves it behind the proxy. At first one broker leads
+ * all partitions.
+ */
 
 import { CaseEnded } from '../driver/endings.ts';
 import type { ClientEvent } from '../driver/subject/client-adapter.ts';

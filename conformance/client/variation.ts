@@ -1,10 +1,16 @@
-/** The settings and the workload that a sweep draws for its clients. The seed and the name of the case decide them. */
+/**
+ * The settings and the workload that a sweep draws for its clients. The seed and the name of the case decide
+ * them.
+ */
 import type { Arbitrary } from 'fast-check';
 import type { LibrarySettings, OfferedSettings } from '../driver/subject/client-adapter.ts';
 import type { FastCheck } from '../properties/scenarios/fields.ts';
 import type { ClientContext, Variation } from './client-case.ts';
 
-/** With a short age, a client can miss that it has to ask for Metadata after an error. So the long one is drawn most often. */
+/**
+ * With a short age, a client can miss that it has to ask for Metadata after an error. So the long one is
+ * drawn most often.
+ */
 export const metadataAges = (fc: FastCheck): Arbitrary<number> =>
   fc.constantFrom(300_000, 300_000, 5_000, 1_000);
 

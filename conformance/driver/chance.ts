@@ -9,7 +9,10 @@ import { createHash } from 'node:crypto';
 export const digest = (content: string | Uint8Array): string =>
   createHash('sha256').update(content).digest('hex');
 
-/** A random number generator for one owner. Each owner has its own sequence, so its draws do not change those of others. */
+/**
+ * A random number generator for one owner. Each owner has its own sequence, so its draws do not change those
+ * of others.
+ */
 export function chanceOf(seed: number, owner: string): (bound: number) => number {
   let state = Number.parseInt(digest(`${seed}/${owner}`).slice(0, 8), 16);
   return (bound) => {

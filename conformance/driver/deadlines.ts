@@ -1,7 +1,9 @@
 /**
- * Timeouts of the runner. A missing response fails a requirement if the broker still answers other requests; otherwise the verdict is `timeout`.
+ * Timeouts of the runner. A missing response fails a requirement if the broker still answers other requests;
+ * otherwise the verdict is `timeout`.
  *
- * Units   milliseconds of the subject's clock. With a real clock they are multiplied by `--timeout-scale`, and four round trips are added.
+ * Units   milliseconds of the subject's clock. With a real clock they are multiplied by `--timeout-scale`,
+ *         and four round trips are added.
  * Source  OURS: a slow machine must not fail a correct broker.
  */
 

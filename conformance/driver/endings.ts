@@ -84,7 +84,10 @@ export type UntestableCause = Cause<'untestable'>;
 export type Ending =
   /** An expectation with `.orStop()` failed; its check is already recorded. */
   | { readonly kind: 'stopped'; readonly requirement?: RequirementId }
-  /** The subject closed the connection, did not answer, or sent an invalid response, where the case expected a response. */
+  /**
+   * The subject closed the connection, did not answer, or sent an invalid response, where the case expected a
+   * response.
+   */
   | ({
       readonly kind: 'unexpected';
       readonly diagnosis: Cause<'unexpected'>;
@@ -109,14 +112,19 @@ export type Ending =
     }
   /** `lacks`: the APIs or versions that the subject would have to advertise, for example `Fetch v4`. */
   | { readonly kind: 'inapplicable'; readonly reason: string; readonly lacks?: readonly string[] }
-  /** `refusedTopic`: the subject did not create this topic, and any empty topic with one partition would do. */
+  /**
+   * `refusedTopic`: the subject did not create this topic, and any empty topic with one partition would do.
+   */
   | {
       readonly kind: 'inconclusive';
       readonly cause: Cause<'inconclusive'>;
       readonly reason: string;
       readonly refusedTopic?: string;
     }
-  /** A broker is not running, or does not answer on new connections either. `node` is absent where it failed to start. */
+  /**
+   * A broker is not running, or does not answer on new connections either. `node` is absent where it failed
+   * to start.
+   */
   | {
       readonly kind: 'gone';
       readonly how: 'crash' | 'timeout';
@@ -175,8 +183,9 @@ export function unexpected(
 }
 
 /**
- * Awaits the response to a request that no correct client sends. If it is missing or unreadable, this requirement fails instead of
- * PIPE-011. Requests of other APIs, such as the search for a leader, still count as valid.
+ * Awaits the response to a request that no correct client sends. If it is missing or unreadable, this
+ * requirement fails instead of PIPE-011. Requests of other APIs, such as the search for a leader, still count
+ * as valid.
  */
 export async function invalidRequest<Result>(
   requirement: RequirementId,
@@ -194,7 +203,8 @@ export async function invalidRequest<Result>(
 /** The ending that an exception stands for, unless it is an error of the case or of the adapter. */
 export function endingOf(error: unknown): Ending | undefined {
   if (error instanceof CaseEnded) return error.ending;
-  // An error with a byte offset comes from decoding the subject's bytes; one without comes from encoding in the case.
+  // An error with a byte offset comes from decoding the subject's bytes; one without comes from encoding in
+  // the case.
   if (!(error instanceof WireError) || error.offset < 0) return undefined;
   const message = `bytes from the subject cannot be decoded: ${error.message}`;
   return { kind: 'unexpected', diagnosis: 'undecodable', message };
@@ -209,7 +219,10 @@ export function untestable(cause: UntestableCause, reason: string): never {
   throw new CaseEnded({ kind: 'untestable', cause, reason });
 }
 
-/** Ends the case because the subject does not offer what it tests. Unlike after `untestable`, its other parameters can meet its requirements. */
+/**
+ * Ends the case because the subject does not offer what it tests. Unlike after `untestable`, its other
+ * parameters can meet its requirements.
+ */
 export function inapplicable(reason: string): never {
   throw new CaseEnded({ kind: 'inapplicable', reason });
 }

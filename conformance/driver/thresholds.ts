@@ -1,27 +1,48 @@
 /**
- * The numbers of the runner that can change a verdict, each with its reason. A case states the limits of its own requirements itself.
+ * The numbers of the runner that can change a verdict, each with its reason. A case states the limits of its
+ * own requirements itself.
  *
  * Units   milliseconds of the subject's clock. On a real one `--timeout-scale` makes the deadlines longer.
  */
 export const thresholds = {
-  /** For a response. Half of a client's `request.timeout.ms`; it is awaited twice if the broker still answers other requests. */
+  /**
+   * For a response. Half of a client's `request.timeout.ms`; it is awaited twice if the broker still answers
+   * other requests.
+   */
   responseMs: 15_000,
   /** For the question whether a node is alive. No broker has a reason to hold ApiVersions back. */
   probeMs: 10_000,
-  /** A node that is silent or closes the connection is asked this many times before it counts as gone: a long pause is no crash. */
+  /**
+   * A node that is silent or closes the connection is asked this many times before it counts as gone: a long
+   * pause is no crash.
+   */
   probes: 3,
   /** After a closed probe. A listener that is being reopened, or a proxy that reconnects, needs a moment. */
   betweenProbesMs: 500,
-  /** For a plain request with a timeout of 5 s. A broker that is only slow returns REQUEST_TIMED_OUT long before. */
+  /**
+   * For a plain request with a timeout of 5 s. A broker that is only slow returns REQUEST_TIMED_OUT long
+   * before.
+   */
   stoppedServingMs: 45_000,
-  /** A response that needs no other node and takes so long shows a stall. Sessions and leases expire after a few seconds. */
+  /**
+   * A response that needs no other node and takes so long shows a stall. Sessions and leases expire after a
+   * few seconds.
+   */
   stallMs: 2_000,
 
-  /** For a state, if the case names no time. It covers two periods of Kafka's slower timers, such as `replica.lag.time.max.ms`. */
+  /**
+   * For a state, if the case names no time. It covers two periods of Kafka's slower timers, such as
+   * `replica.lag.time.max.ms`.
+   */
   stateMs: 90_000,
-  /** A wait counts its pauses, so slow reads extend it. With this limit it still ends within the time of its case. */
+  /**
+   * A wait counts its pauses, so slow reads extend it. With this limit it still ends within the time of its
+   * case.
+   */
   slowReadsMs: 45_000,
-  /** For a leader, a coordinator, and the return of data after the last repair: "eventually" in chapter 39. */
+  /**
+   * For a leader, a coordinator, and the return of data after the last repair: "eventually" in chapter 39.
+   */
   recoveryMs: 60_000,
   /** The default of `waits.failoverMs`. Apache Kafka fences a broker after 9 s. */
   failoverMs: 15_000,
@@ -29,13 +50,21 @@ export const thresholds = {
   failoversPerStall: 10,
   /** Until every broker knows a new topic. The case goes on afterwards, because it may have cut one off. */
   metadataMs: 10_000,
-  /** The least wait for the state of a requirement that a full wait has failed. It can fail no other requirement. */
+  /**
+   * The least wait for the state of a requirement that a full wait has failed. It can fail no other
+   * requirement.
+   */
   overdueMs: 15_000,
-  /** For further states in a case that has already failed after a timeout. It only leaves out further checks. */
+  /**
+   * For further states in a case that has already failed after a timeout. It only leaves out further checks.
+   */
   afterFailureMs: 10_000,
   /** For further responses after an example has timed out. It too only leaves out further checks. */
   afterTimeoutMs: 2_000,
-  /** A case ends after so many examples that have timed out. With the two limits above it ends within its time. */
+  /**
+   * A case ends after so many examples that have timed out. With the two limits above it ends within its
+   * time.
+   */
   timedOutExamples: 5,
   /** For a state whose absence the case has already reported, and without which it goes on. */
   reportedMs: 1_000,
@@ -46,11 +75,20 @@ export const thresholds = {
   statedWaitsPerCase: 12,
   statedFailoversPerCase: 6,
 
-  /** For so long a wrong response must last before a control decides, because the high watermark of a new leader lags. */
+  /**
+   * For so long a wrong response must last before a control decides, because the high watermark of a new
+   * leader lags.
+   */
   settleMs: 5_000,
-  /** For a feature that a case can do without, while the subject returns retriable errors. Two such waits leave time for a fault. */
+  /**
+   * For a feature that a case can do without, while the subject returns retriable errors. Two such waits
+   * leave time for a fault.
+   */
   firstUseMs: 25_000,
-  /** A case with more keeps no topics for the restart of its cluster, because they would slow down the cases after it. */
+  /**
+   * A case with more keeps no topics for the restart of its cluster, because they would slow down the cases
+   * after it.
+   */
   keptPartitions: 32,
   keptBytes: 256 * 1024,
 
@@ -58,7 +96,10 @@ export const thresholds = {
   returnMs: 10_000,
   /** So many broken answers end the run on a library, because each may take a new process. */
   adapterFaults: 10,
-  /** If the runner is blocked for so long, timeouts of its members and of a tested client can expire. The shortest is 3 s. */
+  /**
+   * If the runner is blocked for so long, timeouts of its members and of a tested client can expire. The
+   * shortest is 3 s.
+   */
   blockedMs: 2_000,
   /** A shorter block does not explain a long wait. */
   blockedShareOfCase: 1 / 3,

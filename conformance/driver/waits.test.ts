@@ -1,5 +1,6 @@
 /**
- * Goal    on a real clock slow reads and repeated timeouts end before the time limit of a case, and a slow subject still gets its time.
+ * Goal    on a real clock slow reads and repeated timeouts end before the time limit of a case, and a slow
+ *         subject still gets its time.
  * Method  a clock that each read advances.
  */
 import { expect, test } from 'vitest';

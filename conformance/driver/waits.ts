@@ -1,10 +1,10 @@
 /**
  * Waiting for a state of the subject, on the subject's clock. Each wait says what its timeout means.
  *
- * Units   milliseconds. A wait counts its pauses, not the time that its requests take, so that a busy machine gets more time: on a real
- *         clock up to 45 seconds more.
- * Errors  a promised state that does not come fails its requirement, unless the subject has stopped answering; a preparation that does not
- *         finish makes the case inconclusive.
+ * Units   milliseconds. A wait counts its pauses, not the time that its requests take, so that a busy machine
+ *         gets more time: on a real clock up to 45 seconds more.
+ * Errors  a promised state that does not come fails its requirement, unless the subject has stopped
+ *         answering; a preparation that does not finish makes the case inconclusive.
  */
 
 import type { RequirementId } from '../../spec/requirements/index.ts';
@@ -43,17 +43,25 @@ export const preparation = (what: string): Awaited => ({ what });
 export interface WaitLimits {
   /** By default 90 seconds. */
   readonly timeoutMs?: number;
-  /** The pause between two reads, by default 100 ms. A function gets the number and the sum of the earlier pauses. */
+  /**
+   * The pause between two reads, by default 100 ms. A function gets the number and the sum of the earlier
+   * pauses.
+   */
   readonly intervalMs?: number | ((pauses: number, pausedMs: number) => number);
   /** A running total of other time that counts, such as that of unanswered requests. */
   readonly spentMs?: () => number;
-  /** Replaces the sleep between two reads and counts as `intervalMs`. A fake peer serves its requests here. */
+  /**
+   * Replaces the sleep between two reads and counts as `intervalMs`. A fake peer serves its requests here.
+   */
   readonly pause?: (ms: number) => Promise<unknown>;
 }
 
 /** The limits of a wait whose last value the case checks. */
 export interface CheckedWait extends WaitLimits {
-  /** Only the check of this requirement needs the state. If it does not apply to the subject, the first value is returned. */
+  /**
+   * Only the check of this requirement needs the state. If it does not apply to the subject, the first value
+   * is returned.
+   */
   readonly onlyFor?: RequirementId;
 }
 
@@ -67,14 +75,20 @@ export interface Dispensable<Value> extends WaitLimits {
 }
 
 export interface Waiter {
-  /** Reads until there is a value that `isDone` accepts, by default any but `undefined`. A timeout ends the case as `awaited` says. */
+  /**
+   * Reads until there is a value that `isDone` accepts, by default any but `undefined`. A timeout ends the
+   * case as `awaited` says.
+   */
   waitFor<Value>(
     awaited: Awaited,
     read: Read<Value | undefined>,
     isDone?: (value: Value) => boolean,
     limits?: WaitLimits,
   ): Promise<Value>;
-  /** Like `waitFor`, but a timeout only fails the requirement, once in a case. Returns the last value, with which the case goes on. A missing value, or one that `isEnough` rejects, still ends the case. */
+  /**
+   * Like `waitFor`, but a timeout only fails the requirement, once in a case. Returns the last value, with
+   * which the case goes on. A missing value, or one that `isEnough` rejects, still ends the case.
+   */
   waitOrReport<Value>(
     awaited: Awaited,
     read: Read<Value | undefined>,
@@ -283,7 +297,10 @@ export class CaseWaits implements Waiter {
     return limits.length > 0 ? Math.max(...limits) : Number.POSITIVE_INFINITY;
   }
 
-  /** Wraps `isDone` so that each call updates `describeOpen`, and tells the watcher when the wait becomes late. */
+  /**
+   * Wraps `isDone` so that each call updates `describeOpen`, and tells the watcher when the wait becomes
+   * late.
+   */
   #watched<Value>(
     isDone: (value: Value) => boolean,
     elapsedMs: () => number,
@@ -303,7 +320,11 @@ export class CaseWaits implements Waiter {
     };
   }
 
-  /** Polls within the scaled or shortened limit, and records how the wait ended. Returns the last value, and after a timeout a text that describes it. On a real clock it ends a case early that has already failed and had a timeout of `eventually`. */
+  /**
+   * Polls within the scaled or shortened limit, and records how the wait ended. Returns the last value, and
+   * after a timeout a text that describes it. On a real clock it ends a case early that has already failed
+   * and had a timeout of `eventually`.
+   */
   async #poll<Value>(
     read: Read<Value>,
     isDone: (value: Value) => boolean,
@@ -361,7 +382,10 @@ interface RealTimeLimits {
   readonly intervalMs?: number;
 }
 
-/** Like `poll` in real time, for what is outside a subject's clock: processes, tests and benchmarks. The time of the reads counts. */
+/**
+ * Like `poll` in real time, for what is outside a subject's clock: processes, tests and benchmarks. The time
+ * of the reads counts.
+ */
 export function pollInRealTime<Value>(
   read: () => Value | Promise<Value>,
   isDone: (value: Value) => boolean,

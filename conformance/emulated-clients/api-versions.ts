@@ -1,5 +1,6 @@
 /**
- * How an emulated client begins a connection: ApiVersions in its newest version, and after UNSUPPORTED_VERSION in an older one.
+ * How an emulated client begins a connection: ApiVersions in its newest version, and after
+ * UNSUPPORTED_VERSION in an older one.
  *
  * Errors  `Broken`; see player.ts.
  */
@@ -40,7 +41,10 @@ function requestOf(version: number, clusterId: string | null = null, nodeId = -1
   ]);
 }
 
-/** The connection to a broker that Metadata has named. It begins with version 5 even if the first one was refused. */
+/**
+ * The connection to a broker that Metadata has named. It begins with version 5 even if the first one was
+ * refused.
+ */
 export async function connectAgain(player: Player): Promise<void> {
   if (!versionsOf(versionsOfClient(player.facts, api)).includes(newestKnown + 1)) return;
   const { clusterId, brokers } = await metadata(player, 'brokers');
@@ -100,7 +104,10 @@ function unlessUnreadable<Result>(read: () => Result): Result | undefined {
   }
 }
 
-/** Walks the response as librdkafka 2.0.2 does, which skips one byte too few of each tagged field (src/rdkafka_buf.h). */
+/**
+ * Walks the response as librdkafka 2.0.2 does, which skips one byte too few of each tagged field
+ * (src/rdkafka_buf.h).
+ */
 function skipTagsWrongly(frame: Uint8Array): true {
   const reader = new Reader(frame, 6);
   const skipTags = (): void => {

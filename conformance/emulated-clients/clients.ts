@@ -1,7 +1,9 @@
 /**
- * The clients that the runner plays: the versions that each can send, and what it does with its default settings.
+ * The clients that the runner plays: the versions that each can send, and what it does with its default
+ * settings.
  *
- * Source  the files named at each client, and spec/protocol/client-usage.json for the highest versions on the wire.
+ * Source  the files named at each client, and spec/protocol/client-usage.json for the highest versions on the
+ *         wire.
  */
 import type { VersionRange } from '../driver/subject/ranges.ts';
 import type { Codec } from '../wire/compression.ts';
@@ -29,7 +31,9 @@ export interface PlayedClient {
   readonly name: string;
   /** It sends its highest version even if the range of the broker begins above it. */
   readonly ignoresMinVersion?: boolean;
-  /** It turns a feature off unless the broker advertises these versions, although it then sends newer ones. */
+  /**
+   * It turns a feature off unless the broker advertises these versions, although it then sends newer ones.
+   */
   readonly detects?: Readonly<
     Partial<Record<'format 1' | 'format 2' | 'coordinators' | 'compression', Detection>>
   >;
@@ -144,7 +148,8 @@ export const playedClients: readonly PlayedClient[] = [
     hasTransactionsV2: true,
   },
   {
-    // broker.go, api_versions.go, encoder_decoder.go, and the versions that its requests take for the default release 2.8
+    // broker.go, api_versions.go, encoder_decoder.go, and the versions that its requests take for the default
+    // release 2.8
     key: 'sarama',
     name: 'sarama 1.62',
     ignoresMinVersion: true,
@@ -154,7 +159,8 @@ export const playedClients: readonly PlayedClient[] = [
     retriesApiVersions: true,
   },
   {
-    // kafka/producer/kafka.py, sender.py and transaction_manager.py, consumer/fetcher.py, coordinator/base.py and consumer.py
+    // kafka/producer/kafka.py, sender.py and transaction_manager.py, consumer/fetcher.py, coordinator/base.py
+    // and consumer.py
     key: 'kafka-python',
     name: 'kafka-python 3.0',
     producerId: 'required',

@@ -1,7 +1,8 @@
 /**
  * Makes the case of one column: it plays the application of a feature as each known client.
  *
- * Shape   a client that cannot go on fails the case. One that only lacks an API or version makes it inapplicable.
+ * Shape   a client that cannot go on fails the case. One that only lacks an API or version makes it
+ *         inapplicable.
  */
 import { splitClause } from '../../spec/requirements/clauses.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
@@ -32,7 +33,9 @@ export function columnCase(feature: ClientFeature): CaseDefinition {
   });
 }
 
-/** Checks that the work ends without `Broken`. That violates `own`, unless it names another MUST that counts. */
+/**
+ * Checks that the work ends without `Broken`. That violates `own`, unless it names another MUST that counts.
+ */
 export async function reporting(
   { expect, enforces, evidence }: CaseContext,
   own: RequirementId,

@@ -1,7 +1,8 @@
 /**
  * What an application does with each feature of a client, on a new topic.
  *
- * Errors  `Broken` where the application would get an error, wrong data or no result. Other errors come from the preparation.
+ * Errors  `Broken` where the application would get an error, wrong data or no result. Other errors come from
+ *         the preparation.
  */
 import type { Tree } from '../wire/tree.ts';
 import { administer } from './administration.ts';

@@ -1,8 +1,10 @@
 /**
- * The forms of a request: its version with the kind of value in each field, as in `Produce v7 topicData.partitionData=several`.
+ * The forms of a request: its version with the kind of value in each field, as in
+ * `Produce v7 topicData.partitionData=several`.
  *
- * Shape   pure functions. A number is zero, positive, the maximum, or its negative value; a flag, an enumeration and `acks` count
- *         by their values. A batch counts by its header, by its size in powers of ten, and by the flags of its compressed frame.
+ * Shape   pure functions. A number is zero, positive, the maximum, or its negative value; a flag, an
+ *         enumeration and `acks` count by their values. A batch counts by its header, by its size in powers
+ *         of ten, and by the flags of its compressed frame.
  */
 import { zeroTopicId } from '../driver/topics/topics.ts';
 import { headerBytes, type ParsedBatch, parseBatches } from '../wire/batch.ts';

@@ -101,7 +101,10 @@ export class Member {
     this.#requireLeadership(this.joined);
   }
 
-  /** The other member joins the group of this one, which has to join again. Returns both, the leader first. Neither has sent SyncGroup. */
+  /**
+   * The other member joins the group of this one, which has to join again. Returns both, the leader first.
+   * Neither has sent SyncGroup.
+   */
   async admit(other: Member): Promise<readonly [leader: Member, follower: Member]> {
     const player = this.#player;
     other.#coordinator = this.#coordinator;
@@ -184,7 +187,9 @@ export class Member {
       });
   }
 
-  /** A real client also sends heartbeats while it reads, so a slow broker would not have ended its session. */
+  /**
+   * A real client also sends heartbeats while it reads, so a slow broker would not have ended its session.
+   */
   async heartbeat(): Promise<void> {
     const { client, sends } = this.#player;
     const isLate = (await client.now()).monotonicMs - this.#joinedMs > sends.join.sessionTimeoutMs / 2;
@@ -310,7 +315,8 @@ export class Member {
         'GRP-003.1',
       );
     }
-    // A coordinator may delete the empty group between the two requests. Clients then request a new member id.
+    // A coordinator may delete the empty group between the two requests. Clients then request a new member
+    // id.
     if (errorCode === errorCodes.UNKNOWN_MEMBER_ID) this.identity = { ...this.identity, memberId: '' };
     if (errorCode !== errorCodes.NONE) return refused(`JoinGroup v${version}`, errorCode);
     this.identity = { ...this.identity, memberId, generationId };

@@ -1,5 +1,6 @@
 /**
- * Sends requests as one client would: in the version that it negotiates, and again after the errors that it retries.
+ * Sends requests as one client would: in the version that it negotiates, and again after the errors that it
+ * retries.
  *
  * Shape   a body has the fields of all versions; those that the negotiated version lacks are left out.
  * Errors  `Broken` where the client would fail or wait for ever.
@@ -48,7 +49,10 @@ export const unserved = (diagnosis: Cause<'unexpected'>, cause: string): Broken 
   new Broken(cause, undefined, { diagnosis });
 
 const longestRetryMs = 500;
-/** For one step with its repetitions, on the subject's clock. A broker may be starting, or a coordinator waiting for members. */
+/**
+ * For one step with its repetitions, on the subject's clock. A broker may be starting, or a coordinator
+ * waiting for members.
+ */
 export const patienceMs = 20_000;
 
 export const refused = (request: string, errorCode: number): Broken =>
@@ -115,7 +119,10 @@ export class Player {
     if (this.version(api)! < least) throw this.#lacking([[api, String(least)]]);
   }
 
-  /** The same failure with those of these lowest versions that the broker lacks too, so that one report names them all. */
+  /**
+   * The same failure with those of these lowest versions that the broker lacks too, so that one report names
+   * them all.
+   */
   alsoLacking(broken: Broken, lowest: Readonly<Partial<Record<PlayedApi, number>>>): Broken {
     const { lacks = [] } = broken.facts;
     const further = (Object.entries(lowest) as [PlayedApi, number][])

@@ -1,4 +1,7 @@
-/** What the runner does for an application, emulated or real: it prepares the topic, and reads what has been stored. */
+/**
+ * What the runner does for an application, emulated or real: it prepares the topic, and reads what has been
+ * stored.
+ */
 import type { Client } from '../driver/client/client.ts';
 import { CaseEnded, hasCause } from '../driver/endings.ts';
 import { contents } from '../testkit/records/batches.ts';
@@ -30,7 +33,10 @@ export async function createTopic(client: Client, topic: string, partitions: num
 /** A request of the runner has ended the case, which says nothing about the client. */
 export class Unprepared extends CaseEnded {}
 
-/** Creates the topic that the feature needs, with its records. For `admin` a group of the same name commits an offset. */
+/**
+ * Creates the topic that the feature needs, with its records. For `admin` a group of the same name commits an
+ * offset.
+ */
 export async function prepareTopic(client: Client, feature: ClientFeature, topic: string): Promise<void> {
   await createWithRecords(client, feature, topic).catch((error: unknown) => {
     throw error instanceof CaseEnded ? new Unprepared(error.ending) : error;

@@ -1,5 +1,6 @@
 /**
- * An emulated client as a producer: it numbers the batches of each partition, and remembers what it has written.
+ * An emulated client as a producer: it numbers the batches of each partition, and remembers what it has
+ * written.
  *
  * Errors  `Broken`; see player.ts.
  */
@@ -56,7 +57,10 @@ export class Producer {
     this.#writing = writing;
   }
 
-  /** Sends one request, with `isRepeated` twice, as after a lost response. Returns the base offset of each entry. */
+  /**
+   * Sends one request, with `isRepeated` twice, as after a lost response. Returns the base offset of each
+   * entry.
+   */
   async send(entries: readonly Entry[], isRepeated = false): Promise<(bigint | undefined)[]> {
     const player = this.#player;
     const atMost = this.#versionLimit();

@@ -17,7 +17,10 @@ import { decoded, recordings } from './recorded.ts';
 import { renewed } from './records.ts';
 import { findTopic, type Topic } from './topics.ts';
 
-/** The values for the first, second and third partition. So the partitions of one request have different sequence numbers. */
+/**
+ * The values for the first, second and third partition. So the partitions of one request have different
+ * sequence numbers.
+ */
 const rounds: readonly (readonly (readonly string[])[])[] = [
   [['a', 'b']],
   [['c'], ['d', 'e'], ['f']],
@@ -36,7 +39,10 @@ async function openProducer(player: Player, topic: Topic, isIdempotent: boolean)
   });
 }
 
-/** Sends the entries in one request. A wrong offset is kept in `wrong`, because only the log shows whether records are lost. */
+/**
+ * Sends the entries in one request. A wrong offset is kept in `wrong`, because only the log shows whether
+ * records are lost.
+ */
 async function send(
   producer: Producer,
   entries: readonly Entry[],
@@ -59,7 +65,10 @@ async function send(
       );
 }
 
-/** Compares the partitions with what was written. Lost records are worse than repeated ones, and these than a wrong offset. */
+/**
+ * Compares the partitions with what was written. Lost records are worse than repeated ones, and these than a
+ * wrong offset.
+ */
 async function requireStored(
   player: Player,
   { name }: Topic,
@@ -123,7 +132,8 @@ export async function produce(player: Player, name: string): Promise<void> {
     await producer.sendWithoutAcks(connection, 0, values);
     await requireStored(player, topic, producer.written, { lost: 'PRD-001.3', isUnacknowledged: true });
   });
-  // A client that closes its connection with unread responses resets it, and the broker drops the requests that it has not read.
+  // A client that closes its connection with unread responses resets it, and the broker drops the requests
+  // that it has not read.
   if (player.failsOn('a response to acks=0') && (await connection.receiveFrame(1)).kind === 'frame')
     throw new Broken(
       'a Produce with acks=0 is answered, so the client stalls or loses its last records',

@@ -1,4 +1,7 @@
-/** Makes the case that sends the recorded requests of one column: together they have each form that a known client has sent. */
+/**
+ * Makes the case that sends the recorded requests of one column: together they have each form that a known
+ * client has sent.
+ */
 import { type CaseDefinition, defineCase } from '../case.ts';
 import { CaseEnded } from '../driver/endings.ts';
 import { zeroTopicId } from '../driver/topics/topics.ts';

@@ -45,7 +45,10 @@ export function encoded(
   return buildBatch({ ...batch, ...(payload && { payload }), ...producer, records });
 }
 
-/** A recorded batch for the present time and another producer. Its records keep their bytes, also their compressed frame. */
+/**
+ * A recorded batch for the present time and another producer. Its records keep their bytes, also their
+ * compressed frame.
+ */
 export function renewed(batch: ParsedBatch, timestamp: bigint, producer: ProducerFields): Uint8Array {
   const { attributes, partitionLeaderEpoch, lastOffsetDelta, recordsCount, baseTimestamp, maxTimestamp } =
     batch;

@@ -1,7 +1,9 @@
 /**
- * Sends a recorded request to the subject, in a state in which the client could have sent it, and checks its effect.
+ * Sends a recorded request to the subject, in a state in which the client could have sent it, and checks its
+ * effect.
  *
- * Shape   names, ids and epochs are replaced by those of that state. Every other value stays, and so does each form (forms.ts).
+ * Shape   names, ids and epochs are replaced by those of that state. Every other value stays, and so does
+ *         each form (forms.ts).
  * Errors  `Broken`; see player.ts.
  */
 import { errorCodes } from '../../spec/protocol/errors.ts';
@@ -180,7 +182,10 @@ async function requireCommitted({ player, request }: Scene, member: Member): Pro
     });
 }
 
-/** Writes as many records as the client had written before this batch, so that its sequence number is the next one. */
+/**
+ * Writes as many records as the client had written before this batch, so that its sequence number is the next
+ * one.
+ */
 async function fillSequence(
   { player, topic, id }: Scene,
   partition: number,

@@ -65,7 +65,9 @@ export async function findTopic(player: Player, purpose: Purpose, name: string):
   });
 }
 
-/** Ends the play unless these entries of a response have the topic, and the partition if they list partitions. */
+/**
+ * Ends the play unless these entries of a response have the topic, and the partition if they list partitions.
+ */
 export function requireEntry(
   player: Player,
   api: PlayedApi,

@@ -95,7 +95,10 @@ export class TransactionalProducer {
     this.#producer = new Producer(this.#player, this.#topic, writing);
   }
 
-  /** Only the newer versions add their partition or group to the transaction. A proxy may pass on the feature without them. */
+  /**
+   * Only the newer versions add their partition or group to the transaction. A proxy may pass on the feature
+   * without them.
+   */
   async #withCauseOfV2(api: 'Produce' | 'TxnOffsetCommit', request: Promise<unknown>): Promise<void> {
     const last = lastOfV1[api]!;
     await request.catch((error: unknown) => {
@@ -133,8 +136,8 @@ async function readCommitted(consumer: Consumer, wanted: string): Promise<void> 
 }
 
 /**
- * Commits `a`, aborts `x`, and ends in the middle of `y`. A second process of the producer reads `a` as a member of a group, writes `b` for
- * it, and commits the offset in that transaction.
+ * Commits `a`, aborts `x`, and ends in the middle of `y`. A second process of the producer reads `a` as a
+ * member of a group, writes `b` for it, and commits the offset in that transaction.
  */
 export async function transact(player: Player, name: string, apiVersions: Tree): Promise<void> {
   const { facts, client } = player;

@@ -1,7 +1,8 @@
 /**
  * What a correct broker never lets clients see.
  *
- * Source  Jepsen's workload for Kafka (jepsen/tests/kafka.clj), in our words, and invariants of this project. Names in brackets are Jepsen's.
+ * Source  Jepsen's workload for Kafka (jepsen/tests/kafka.clj), in our words, and invariants of this project.
+ *         Names in brackets are Jepsen's.
  */
 export const anomalies = {
   'lost-record': 'an acknowledged record is missing although a process has read past it (lost-write, unseen)',

@@ -5,7 +5,8 @@
  *     for (const operation of operations) checker.take(operation);
  *     const { anomalies, counts } = checker.end();
  *
- * Shape   time and memory grow with the length of the history. Of each kind the first anomalies are kept, and all are counted.
+ * Shape   time and memory grow with the length of the history. Of each kind the first anomalies are kept, and
+ *         all are counted.
  */
 import type { Anomaly, AnomalyKind } from './anomalies.ts';
 import { Groups } from './groups.ts';

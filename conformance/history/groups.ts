@@ -5,7 +5,9 @@ import { type Commit, type Committed, type Own, placeOf } from './operations.ts'
 interface Commits {
   readonly process: string;
   acknowledged?: number;
-  /** The offsets of commits without a response. Each may take effect at any time, also after a later commit. */
+  /**
+   * The offsets of commits without a response. Each may take effect at any time, also after a later commit.
+   */
   readonly unknown: Set<number>;
   /** Several processes commit: their order is not known. */
   isShared: boolean;

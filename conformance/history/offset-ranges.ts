@@ -4,7 +4,10 @@ export interface OffsetRange {
   readonly to: number;
 }
 
-/** Returns a test of whether the ranges together have every offset of another range. It takes logarithmic time. */
+/**
+ * Returns a test of whether the ranges together have every offset of another range. It takes logarithmic
+ * time.
+ */
 export function coverageOf(ranges: readonly OffsetRange[]): (from: number, to: number) => boolean {
   const joined: { from: number; to: number }[] = [];
   for (const { from, to } of ranges.toSorted((one, other) => one.from - other.from)) {

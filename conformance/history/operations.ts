@@ -1,8 +1,8 @@
 /**
  * What clients of a broker did and saw: one operation a line, in the order in which the operations ended.
  *
- * Shape   a process does one operation at a time. Within a partition every value is sent once; topics are not compacted.
- *         `spec/schemas/history.schema.json` describes the same as JSON.
+ * Shape   a process does one operation at a time. Within a partition every value is sent once; topics are not
+ *         compacted. `spec/schemas/history.schema.json` describes the same as JSON.
  * Units   offsets count records; ends are exclusive.
  */
 interface Place {

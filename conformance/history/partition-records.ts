@@ -1,7 +1,8 @@
 /**
  * The records of one partition, as all processes have sent and read them together.
  *
- * Shape   takes every operation once, and finds at the end what needs the whole history. Time and memory grow with the number of records.
+ * Shape   takes every operation once, and finds at the end what needs the whole history. Time and memory grow
+ *         with the number of records.
  */
 import type { Report } from './anomalies.ts';
 import { coverageOf, type OffsetRange } from './offset-ranges.ts';

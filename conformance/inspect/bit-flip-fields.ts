@@ -1,8 +1,9 @@
 /**
- * The fields of every file type, their positions in valid directories, and why some flipped bits cannot be found.
+ * The fields of every file type, their positions in valid directories, and why some flipped bits cannot be
+ * found.
  *
- * Shape   a field is a range of bytes in a file of an image; `blind` is the reason why some of its flipped bits
- *         are not found.
+ * Shape   a field is a range of bytes in a file of an image; `blind` is the reason why some of its flipped
+ *         bits are not found.
  * Units   spans are bytes [start, end).
  */
 

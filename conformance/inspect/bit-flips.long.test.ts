@@ -1,6 +1,6 @@
 /**
- * Tests that the inspector finds a flipped bit in every field of every file type, or that the field has a reason
- * why not, and that the generated page shows these results.
+ * Tests that the inspector finds a flipped bit in every field of every file type, or that the field has a
+ * reason why not, and that the generated page shows these results.
  */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';

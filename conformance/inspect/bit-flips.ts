@@ -2,8 +2,8 @@
  * Measures which single flipped bits the inspector finds, for every field of every file type in a valid
  * directory.
  *
- * Shape   `npx node conformance/inspect/bit-flips.ts` writes docs/generated/bit-flips.md, with `--print` only shows
- *         it, with `--check` exits with code 1 if it is out of date.
+ * Shape   `npx node conformance/inspect/bit-flips.ts` writes docs/generated/bit-flips.md, with `--print` only
+ *         shows it, with `--check` exits with code 1 if it is out of date.
  * Units   a field of many bytes is tried at every bit, one of more than `longBits` bits at evenly spaced
  *         ones.
  */

@@ -1,7 +1,8 @@
 /**
  * Checks whether the metadata log assigns the partitions of a log directory to this node.
  *
- * Shape   findings only. The next start renames directories of other partitions to `…-stray` and does not serve them.
+ * Shape   findings only. The next start renames directories of other partitions to `…-stray` and does not
+ *         serve them.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#isStrayKraftReplica.
  */
 import type { Identity } from './check-identity.ts';

@@ -1,8 +1,8 @@
 /**
  * Checks the four offset checkpoints of a log directory: their format, and their offsets against the logs.
  *
- * Shape   `readCheckpoints` runs before the partitions are checked, `judgeCheckpoints` afterwards, when the start
- *         and end of each log are known.
+ * Shape   `readCheckpoints` runs before the partitions are checked, `judgeCheckpoints` afterwards, when the
+ *         start and end of each log are known.
  * Units   offsets are bigint.
  * Source  kafka@1eb7644:storage/…/internals/checkpoint/OffsetCheckpointFile.java; chapter 12 of the
  *         specification.

@@ -1,5 +1,6 @@
 /**
- * Checks a data directory: a `log.dirs` entry, several of them, or one partition directory; and a remote directory, with or without them.
+ * Checks a data directory: a `log.dirs` entry, several of them, or one partition directory; and a remote
+ * directory, with or without them.
  *
  * Shape   `inspectDirectory(tree)` returns findings and the number of checked partitions. It never writes.
  * Errors  `NotKafka` if the directory has no files of Kafka; `Unreadable` if it cannot be listed.
@@ -36,7 +37,10 @@ export interface InspectOptions {
   readonly name?: string;
   /** How the broker stopped, for a partition directory without its log directory. */
   readonly stop?: Stop;
-  /** The path of the remote directory in the tree. Without it, one is looked for below the inspected directory. */
+  /**
+   * The path of the remote directory in the tree. Without it, one is looked for below the inspected
+   * directory.
+   */
   readonly remote?: string;
 }
 
@@ -132,7 +136,10 @@ function looksLikePartition(tree: DirectoryTree, entries: readonly TreeEntry[]):
   );
 }
 
-/** The directory itself or the log directories below it, even if their names look like partitions, such as `disk-1`. */
+/**
+ * The directory itself or the log directories below it, even if their names look like partitions, such as
+ * `disk-1`.
+ */
 function logDirectories(
   tree: DirectoryTree,
   path: string,
@@ -149,7 +156,9 @@ function logDirectories(
     });
 }
 
-/** The directories, first the one with the metadata log, because it describes the partitions in the others. */
+/**
+ * The directories, first the one with the metadata log, because it describes the partitions in the others.
+ */
 function withMetadataFirst(tree: DirectoryTree, paths: readonly string[]): string[] {
   const holdsIt = (path: string): boolean =>
     listOrNothing(tree, path).some(({ name }) => partitionName(name)?.topic === metadataTopic);
@@ -176,7 +185,10 @@ function findDuplicates(findings: Findings, partitions: readonly { path: string;
   }
 }
 
-/** Checks that all log directories of the node have the same node id and cluster id, and different directory ids. */
+/**
+ * Checks that all log directories of the node have the same node id and cluster id, and different directory
+ * ids.
+ */
 function compareIdentities(findings: Findings, identities: readonly Identity[]): void {
   for (const [at, identity] of identities.entries()) {
     const first = identities.slice(0, at).find((other) => parentOf(other.path) === parentOf(identity.path));

@@ -1,8 +1,8 @@
 /**
  * Compares `leader-epoch-checkpoint` with the leader epochs in the batches.
  *
- * Shape   the file has one entry for each epoch, with the offset of its first batch. The first entry can have the
- *         log start offset instead.
+ * Shape   the file has one entry for each epoch, with the offset of its first batch. The first entry can have
+ *         the log start offset instead.
  * Source  kafka@1eb7644:storage/…/internals/epoch/LeaderEpochFileCache.java; KIP-101, KIP-279.
  */
 
@@ -121,11 +121,12 @@ export class EpochFollower implements LogVisitor {
   }
 
   /**
-   * When the log start offset moves, the epochs are truncated at once, but the offset is written to its checkpoint
-   * later. After a kill in between, the old log start offset returns without its epochs.
+   * When the log start offset moves, the epochs are truncated at once, but the offset is written to its
+   * checkpoint later. After a kill in between, the old log start offset returns without its epochs.
    */
   #forgottenStart(entry: EpochEntry, expected: bigint): void {
-    if (this.#partition.stop !== 'clean' || this.#isForgottenTold) return; // Only after a clean stop is the log start offset certain.
+    // Only after a clean stop is the log start offset certain.
+    if (this.#partition.stop !== 'clean' || this.#isForgottenTold) return;
     this.#isForgottenTold = true;
     const message = `Batches precede the first entry, of epoch ${entry.epoch}: a crash lost the log start that DeleteRecords had set`;
     this.#partition.findings.add('CKP-006', 'note', this.#file, message, spanOf(entry), {

@@ -1,9 +1,10 @@
 /**
- * Checks the file names in a partition directory: files that crashes and interrupted work leave, and names with
- * which Apache Kafka refuses to start.
+ * Checks the file names in a partition directory: files that crashes and interrupted work leave, and names
+ * with which Apache Kafka refuses to start.
  *
  * Shape   findings only; other modules check the contents.
- * Source  kafka@1eb7644:storage/…/internals/log/LogLoader.java#removeTempFilesAndCollectSwapFiles, LogFileUtils.java.
+ * Source  kafka@1eb7644:storage/…/internals/log/LogLoader.java#removeTempFilesAndCollectSwapFiles,
+ *         LogFileUtils.java.
  */
 import type { PartitionFile } from './names.ts';
 import { startMakesOf } from './ordinary-states.ts';

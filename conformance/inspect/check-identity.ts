@@ -2,8 +2,8 @@
  * Checks `meta.properties`: the cluster and node of a log directory, and its own id.
  *
  * Shape   `checkIdentity` reports everything that Kafka rejects or never writes.
- * Source  kafka@1eb7644:metadata/…/metadata/properties/MetaProperties.java#Builder, PropertiesUtils.java#loadRequiredIntProp,
- *         MetaPropertiesEnsemble.java#verify; KIP-631, KIP-858.
+ * Source  kafka@1eb7644:metadata/…/metadata/properties/MetaProperties.java#Builder,
+ *         PropertiesUtils.java#loadRequiredIntProp, MetaPropertiesEnsemble.java#verify; KIP-631, KIP-858.
  */
 import { capital, type Findings, type Severity, type Span } from './finding.ts';
 import { javaInteger, type Property, readProperties, shown, spanOf } from './java-text.ts';

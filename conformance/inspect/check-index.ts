@@ -3,8 +3,8 @@
  *
  * Shape   each index is read entry by entry, so neither the index nor the segment is in memory as a whole.
  * Units   positions are bytes of the `.log`, spans bytes of the index.
- * Source  spec/text/13-index.md. OURS: an entry whose offset is not the end of an append, or whose timestamp is not
- *         the largest so far, is a warning, because lookups still work but Kafka never writes it.
+ * Source  spec/text/13-index.md. OURS: an entry whose offset is not the end of an append, or whose timestamp
+ *         is not the largest so far, is a warning, because lookups still work but Kafka never writes it.
  */
 
 import type { RequirementId } from '../../spec/requirements/index.ts';
@@ -225,7 +225,8 @@ export class TimeIndexFollower extends IndexFollower<TimeEntry> {
     if (entry === undefined || segment.base + BigInt(entry.relative) > upTo) return false;
     const { timestamp, relative } = entry;
     this.#ascends(entry);
-    // A batch that ends after the offset may have a later timestamp, because older releases index the record, not the batch.
+    // A batch that ends after the offset may have a later timestamp, because older releases index the record,
+    // not the batch.
     const bound = segment.base + BigInt(relative) < this.#last ? this.#largestBefore : this.#largest;
     if (timestamp < bound)
       this.wrongEntry(`time ${timestamp} is earlier than ${bound}, which is at or before its offset`, [0, 8]);

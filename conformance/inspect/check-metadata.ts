@@ -16,8 +16,8 @@ import { type DirectoryTree, readSmall, Window, withFile } from './source.ts';
 import { isUuidText, readJsonObject, spanOfKey } from './text-files.ts';
 
 /**
- * Checks a snapshot: batches from offset 0 on, with a header and a footer record, and the leader epoch of the file
- * name (0 for `bootstrap.checkpoint`).
+ * Checks a snapshot: batches from offset 0 on, with a header and a footer record, and the leader epoch of the
+ * file name (0 for `bootstrap.checkpoint`).
  */
 export function checkSnapshotFile(
   tree: DirectoryTree,

@@ -188,7 +188,10 @@ interface Beside {
   readonly aborted: ReadonlySet<bigint>;
 }
 
-/** The visitors for the pass over the log. Snapshots come before the producer table, because they are compared with its earlier state. */
+/**
+ * The visitors for the pass over the log. Snapshots come before the producer table, because they are compared
+ * with its earlier state.
+ */
 function visitors(
   partition: Partition,
   files: readonly Listed[],
@@ -228,7 +231,10 @@ function epochs(partition: Partition, files: readonly Listed[]): LogVisitor[] {
   return bytes === undefined ? [] : [new EpochFollower(partition, file, bytes)];
 }
 
-/** Reports a missing `leader-epoch-checkpoint` once a batch has an epoch; logs in old formats do not have this file. */
+/**
+ * Reports a missing `leader-epoch-checkpoint` once a batch has an epoch; logs in old formats do not have this
+ * file.
+ */
 function missingEpochs(partition: Partition): LogVisitor {
   let isTold = false;
   return {

@@ -1,5 +1,6 @@
 /**
- * Checks the objects of one remote segment: that all are there, that the log has its recorded size, and their contents as those of local files.
+ * Checks the objects of one remote segment: that all are there, that the log has its recorded size, and their
+ * contents as those of local files.
  *
  * Shape   no start repairs an object, so all damage is an error.
  * Units   offsets are bigint, ends exclusive.
@@ -34,7 +35,10 @@ export const objectStem = ({ path }: RemoteFolder, { base, id }: StoredSegment):
 export const missingKinds = ({ sizes }: StoredSegment): ObjectKind[] =>
   objectKinds.filter((kind) => kind !== 'txnindex' && !sizes.has(kind));
 
-/** Adds findings; returns what the log has, if it can be read. `producers` has the transactions that are open before the segment. */
+/**
+ * Adds findings; returns what the log has, if it can be read. `producers` has the transactions that are open
+ * before the segment.
+ */
 export function checkRemoteSegment(
   place: RemotePlace,
   segment: RemoteSegment,
@@ -131,7 +135,10 @@ function walkObjects(view: Partition, segment: RemoteSegment, producers: Produce
   }
 }
 
-/** An epoch can begin after the last batch, in offsets that compaction removed, so the end of the log is not compared. */
+/**
+ * An epoch can begin after the last batch, in offsets that compaction removed, so the end of the log is not
+ * compared.
+ */
 function epochVisitors(view: Partition): LogVisitor[] {
   const file = `${view.path}.leader_epoch_checkpoint`;
   const bytes = readSmall(view.tree, file);

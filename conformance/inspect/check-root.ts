@@ -1,8 +1,8 @@
 /**
  * Checks one log directory: `meta.properties`, the marker of a clean stop, its partitions and checkpoints.
  *
- * Shape   `checkRoot` reads the checkpoints, checks each partition with its offsets from them, and then compares the
- *         checkpoints with the logs.
+ * Shape   `checkRoot` reads the checkpoints, checks each partition with its offsets from them, and then
+ *         compares the checkpoints with the logs.
  * Source  chapters 12 and 18 of the specification.
  */
 
@@ -60,7 +60,10 @@ export interface RootResult {
   readonly image?: ClusterImage;
 }
 
-/** Checks one log directory, and adds its logs to `tiers`; `known` are the topics from a metadata log in another directory of the node. */
+/**
+ * Checks one log directory, and adds its logs to `tiers`; `known` are the topics from a metadata log in
+ * another directory of the node.
+ */
 export function checkRoot(
   tree: DirectoryTree,
   findings: Findings,

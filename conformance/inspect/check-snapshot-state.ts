@@ -1,7 +1,8 @@
 /**
  * Compares snapshots of the metadata with the log before them.
  *
- * Shape   a visitor of the pass over the log. A log that does not begin at offset 0 begins with the state of its oldest snapshot.
+ * Shape   a visitor of the pass over the log. A log that does not begin at offset 0 begins with the state of
+ *         its oldest snapshot.
  * Units   offsets are bigint, ends exclusive.
  * Source  KIP-630; kafka@1eb7644:core/src/main/scala/kafka/raft/KafkaMetadataLog.scala#createNewSnapshot
  */
@@ -57,7 +58,8 @@ export class SnapshotStates implements LogVisitor {
 
   batch({ batch }: WalkedBatch): void {
     if (batch.baseOffset < this.#next) return; // In the snapshot with which the log begins.
-    if (batch.baseOffset > this.#next) this.#ahead.length = 0; // Records are missing: nothing can be compared.
+    // Records are missing: nothing can be compared.
+    if (batch.baseOffset > this.#next) this.#ahead.length = 0;
     this.#compare(batch.baseOffset);
     if (this.#state !== undefined) applyBatch(this.#state, batch);
     this.#next = lastOffset(batch) + 1n;

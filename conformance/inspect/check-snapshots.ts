@@ -1,8 +1,8 @@
 /**
  * Checks producer snapshots: their format, and their content against the log.
  *
- * Shape   when the pass over the log reaches the offset of a snapshot, the snapshot is compared with the producer
- *         table.
+ * Shape   when the pass over the log reaches the offset of a snapshot, the snapshot is compared with the
+ *         producer table.
  * Units   a snapshot has the state before its offset: a header of 10 bytes, and entries of 46 bytes.
  * Source  kafka@1eb7644:storage/…/internals/log/ProducerStateManager.java#readSnapshot.
  */

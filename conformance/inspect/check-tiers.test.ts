@@ -1,6 +1,6 @@
 /**
- * Tests the inspector with a data directory and a remote directory that Apache Kafka 4.3.1 wrote: undamaged they have no finding, and each
- * kind of damage is reported at its object.
+ * Tests the inspector with a data directory and a remote directory that Apache Kafka 4.3.1 wrote: undamaged
+ * they have no finding, and each kind of damage is reported at its object.
  */
 import { describe, expect, test } from 'vitest';
 import { imageFacts, tieredFiles } from './archive.ts';

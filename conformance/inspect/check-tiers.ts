@@ -1,8 +1,9 @@
 /**
- * Compares the tiers: every offset from the log start offset to the first local segment must be in the remote tier.
+ * Compares the tiers: every offset from the log start offset to the first local segment must be in the remote
+ * tier.
  *
- * Shape   the records of `__remote_log_metadata` say what the remote tier should have. A node of a cluster may lack those of a partition;
- *         then the objects alone count.
+ * Shape   the records of `__remote_log_metadata` say what the remote tier should have. A node of a cluster
+ *         may lack those of a partition; then the objects alone count.
  * Units   offsets are bigint, ends exclusive.
  * Source  chapter 45 of the specification.
  */
@@ -110,7 +111,9 @@ function checkBoundary(
   }
 }
 
-/** The epochs of the log. A broker finds a remote segment by them, so they must begin at the log start offset. */
+/**
+ * The epochs of the log. A broker finds a remote segment by them, so they must begin at the log start offset.
+ */
 function checkedEpochs({ tree, findings }: Inspected, log: TieredLog, logStart: bigint): EpochStart[] {
   const file = joinPath(log.path, partitionFiles.epochs);
   if (findings.has(file)) return []; // It is missing or wrong, which has been reported.

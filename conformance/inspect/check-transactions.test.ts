@@ -1,7 +1,7 @@
 /**
  * Goal    a transaction index is complete as long as batches of its transactions are in the log (MARK-016).
- * Method  one compacted segment with an ABORT marker, with and without a batch before it, and no index. Apache
- *         Kafka 4.3.1 leaves the first state after the second cleaning.
+ * Method  one compacted segment with an ABORT marker, with and without a batch before it, and no index.
+ *         Apache Kafka 4.3.1 leaves the first state after the second cleaning.
  */
 import { expect, test } from 'vitest';
 import { type BatchSpec, buildBatch } from '../wire/batch.ts';

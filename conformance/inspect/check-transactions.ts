@@ -1,7 +1,8 @@
 /**
  * Compares `.txnindex` with the markers in the log: it must have one entry for each aborted transaction.
  *
- * Shape   the entries of a segment (34 bytes each, up to a limit) are held in memory during the pass over the log.
+ * Shape   the entries of a segment (34 bytes each, up to a limit) are held in memory during the pass over the
+ *         log.
  * Units   offsets are bigint.
  * Source  kafka@1eb7644:storage/…/internals/log/TransactionIndex.java#sanityCheck,
  *         ProducerStateManager.java#lastStableOffset; KAFKA-5415 for what a cleaner keeps.

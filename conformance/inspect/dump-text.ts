@@ -1,8 +1,8 @@
 /**
  * Formats the items of a dump as text, with the names that kafka-dump-log uses.
  *
- * Units   timestamps are shown in milliseconds and as a date in UTC. Bytes that are no text are hexadecimal with
- *         the prefix 0x.
+ * Units   timestamps are shown in milliseconds and as a date in UTC. Bytes that are no text are hexadecimal
+ *         with the prefix 0x.
  */
 
 import { fromBase64, toHex } from '../wire/bytes.ts';

@@ -1,8 +1,8 @@
 /**
  * Reads a file of a data directory as a sequence of items: batches, records, index entries or lines.
  *
- * Shape   `dumpFile` is a generator, so that files of any size can be shown. `dump-text.ts` formats the items as
- *         text; `--json` prints them as they are.
+ * Shape   `dumpFile` is a generator, so that files of any size can be shown. `dump-text.ts` formats the items
+ *         as text; `--json` prints them as they are.
  * Units   positions are bytes of the file; int64 are decimal texts, bytes base64.
  * Errors  damaged bytes become an item; `Unreadable` for a file that cannot be opened.
  */
@@ -99,7 +99,10 @@ export function* dumpFile(
   }
 }
 
-/** The type of a file by its name. Suffixes such as `.deleted` are ignored, and copies can have any name before the extension. */
+/**
+ * The type of a file by its name. Suffixes such as `.deleted` are ignored, and copies can have any name
+ * before the extension.
+ */
 function kindOf(name: string): PartitionFile {
   if (name === rootFiles.bootstrap) return { kind: 'checkpoint', base: 0n, epoch: 0 };
   const remote = remoteObjectName(name) ?? cachedIndexName(name);

@@ -1,9 +1,10 @@
 /**
  * Findings of `ktck check`: one sentence about one place in one file, under one requirement.
  *
- * Shape   `error` a requirement is violated, and recovery at the next start would lose data, or there is no start;
- *         `warning` no requirement is violated, but neither a running broker nor a crash leaves this state;
- *         `note` an ordinary state worth knowing: a stop that was not clean, a torn tail, a file left behind.
+ * Shape   `error` a requirement is violated, and recovery at the next start would lose data, or there is no
+ *         start; `warning` no requirement is violated, but neither a running broker nor a crash leaves this
+ *         state; `note` an ordinary state worth knowing: a stop that was not clean, a torn tail, a file left
+ *         behind.
  * Units   byte ranges are [start, end) in the file; without them the whole file is meant.
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
@@ -46,7 +47,9 @@ export interface Compared extends Pick<Finding, 'follows'> {
 const perFile = 100;
 const altogether = 20_000;
 
-/** Collects findings. The number for each file is limited, so that one damaged file does not hide the others. */
+/**
+ * Collects findings. The number for each file is limited, so that one damaged file does not hide the others.
+ */
 export class Findings {
   readonly #list: Finding[] = [];
   readonly #counts = new Map<string, number>();
@@ -111,7 +114,9 @@ export class Findings {
 /** The text with a capital first letter. */
 export const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
-/** Adds the errors in a checkpoint file. Kafka stops reading at the first one, so the others follow from it. */
+/**
+ * Adds the errors in a checkpoint file. Kafka stops reading at the first one, so the others follow from it.
+ */
 export function addFlaws(findings: Findings, file: string, flaws: readonly Flaw[]): void {
   for (const [at, { message, span }] of flaws.entries())
     findings.add('CKP-001', 'error', file, capital(message), span, at === 0 ? {} : { follows: file });

@@ -59,8 +59,8 @@ export function abortedEntry(bytes: Uint8Array): AbortedEntry {
 }
 
 /**
- * The number of complete entries before the zeros at the end. The only entry of a time index counts even if it is
- * zero, because a record can have the timestamp 0.
+ * The number of complete entries before the zeros at the end. The only entry of a time index counts even if
+ * it is zero, because a record can have the timestamp 0.
  */
 export function usedEntries(window: Window, entryBytes: number): number {
   if (entryBytes === timeEntryBytes && window.sizeBytes === entryBytes) return 1;

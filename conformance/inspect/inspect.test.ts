@@ -1,7 +1,7 @@
 /**
- * Tests the inspector with eight directories that Apache Kafka 3.9.2 and 4.3.1 wrote. Undamaged ones have no errors.
- * In damaged copies it reports the file, the bytes and the requirement, and damage that the next start repairs is
- * only a note.
+ * Tests the inspector with eight directories that Apache Kafka 3.9.2 and 4.3.1 wrote. Undamaged ones have no
+ * errors. In damaged copies it reports the file, the bytes and the requirement, and damage that the next
+ * start repairs is only a note.
  */
 import { describe, expect, test } from 'vitest';
 import { joinBytes } from '../wire/bytes.ts';

@@ -32,14 +32,20 @@ export function linesOf(bytes: Uint8Array): Line[] {
   return lines;
 }
 
-/** The words of a line as Java's `split("\\s+")` returns them: blanks before the first word give an empty word, those after the last do not. */
+/**
+ * The words of a line as Java's `split("\\s+")` returns them: blanks before the first word give an empty
+ * word, those after the last do not.
+ */
 export function wordsOf(text: string): string[] {
   const words = text.split(/[ \t\v\f]+/);
   if (words.at(-1) === '') words.pop();
   return words;
 }
 
-/** The number in a text if Java parses it with this many bits. A sign and leading zeros are allowed, blanks are not. */
+/**
+ * The number in a text if Java parses it with this many bits. A sign and leading zeros are allowed, blanks
+ * are not.
+ */
 export function javaInteger(text: string, bits: 32 | 64): bigint | undefined {
   if (!/^[+-]?\d{1,40}$/.test(text)) return undefined;
   const value = BigInt(text.replace('+', ''));
@@ -52,8 +58,8 @@ export interface Property extends Span {
 }
 
 /**
- * The properties of a file. Blanks before a key and around the separator are ignored; those after a value belong to
- * it. If a key appears twice, the last line counts.
+ * The properties of a file. Blanks before a key and around the separator are ignored; those after a value
+ * belong to it. If a key appears twice, the last line counts.
  */
 export function readProperties(bytes: Uint8Array): { properties: Map<string, Property>; flaws: Flaw[] } {
   const properties = new Map<string, Property>();

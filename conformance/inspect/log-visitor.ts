@@ -1,5 +1,6 @@
 /**
- * The interface of checks that take part in the one pass over a log: indexes, epochs, producers, transactions.
+ * The interface of checks that take part in the one pass over a log: indexes, epochs, producers,
+ * transactions.
  *
  * Shape   a visitor gets the start and end of each segment, and each valid batch.
  * Units   offsets are bigint, ends exclusive.

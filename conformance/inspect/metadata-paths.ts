@@ -1,8 +1,8 @@
 /**
  * Finds entries in a tree of metadata by their paths.
  *
- * Shape   `*` and `?` stand for parts of one name. `image`, `byName` and `byId` of kafka-metadata-shell are left out, since topics are named
- *         and ACLs numbered anyway; a topic can also be named by its id.
+ * Shape   `*` and `?` stand for parts of one name. `image`, `byName` and `byId` of kafka-metadata-shell are
+ *         left out, since topics are named and ACLs numbered anyway; a topic can also be named by its id.
  * Errors  none: a path that leads nowhere finds nothing.
  * Source  kafka@1eb7644:shell/src/main/java/org/apache/kafka/shell/glob/GlobVisitor.java
  */

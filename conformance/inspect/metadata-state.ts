@@ -1,8 +1,8 @@
 /**
  * The state of a cluster, as the records of its metadata log or of a snapshot make it.
  *
- * Shape   `apply` takes one record after the other; `tree` returns everything in directories. Their names are those of
- *         kafka-metadata-shell, the fields those of the records.
+ * Shape   `apply` takes one record after the other; `tree` returns everything in directories. Their names are
+ *         those of kafka-metadata-shell, the fields those of the records.
  * Units   int64 are decimal texts, uuids have 22 characters.
  * Errors  none: a record about something unknown changes nothing.
  * Source  kafka@1eb7644:metadata/…/image/*Delta.java; 4.x: TopicDelta.java#maybeClearElr; KIP-868
@@ -14,7 +14,10 @@ import { Directory } from './metadata-directory.ts';
 export type Fields = { readonly [name: string]: Json };
 type Table = Map<string, Fields | Json>;
 
-/** The directory of a record that is kept whole, what names it there, and the fields that are already in the name. */
+/**
+ * The directory of a record that is kept whole, what names it there, and the fields that are already in the
+ * name.
+ */
 interface Whole {
   readonly directory: string;
   readonly name: (value: Fields) => string;
@@ -38,7 +41,8 @@ const wholes: Readonly<Record<string, Whole>> = {
   UserScramCredentialRecord: {
     directory: 'scram',
     name: credential,
-    without: ['mechanism', 'name', 'salt', 'storedKey', 'serverKey'], // Nobody should copy these into a ticket.
+    // Nobody should copy these into a ticket.
+    without: ['mechanism', 'name', 'salt', 'storedKey', 'serverKey'],
   },
 };
 
@@ -212,7 +216,10 @@ function registrationChange({ fenced, inControlledShutdown, logDirs, cordonedLog
   };
 }
 
-/** Fields that are left out do not change. Every change increases the partition epoch, a change of leader the leader epoch too. */
+/**
+ * Fields that are left out do not change. Every change increases the partition epoch, a change of leader the
+ * leader epoch too.
+ */
 function changed(before: Fields, change: Fields): Fields {
   const { partitionId: _, topicId: __, leader, leaderRecoveryState, ...lists } = change;
   const isElected = leader !== undefined && leader !== -2;

@@ -1,5 +1,6 @@
 /**
- * Reads a directory of the file system for the inspector. It never writes, and follows links, as a broker does.
+ * Reads a directory of the file system for the inspector. It never writes, and follows links, as a broker
+ * does.
  *
  * Errors  `Unreadable`, with the operating system's reason.
  */
@@ -37,7 +38,8 @@ function entryOf(root: string, path: string, entry: Dirent): TreeEntry {
     const kind = found.isFile() ? 'file' : found.isDirectory() ? 'directory' : 'other';
     return { name, kind, sizeBytes: kind === 'file' ? found.size : 0 };
   } catch {
-    return { name, kind: entry.isFile() ? 'file' : 'other', sizeBytes: 0 }; // Removed since the listing; opening it reports the error.
+    // Removed since the listing; opening it reports the error.
+    return { name, kind: entry.isFile() ? 'file' : 'other', sizeBytes: 0 };
   }
 }
 

@@ -40,8 +40,8 @@ const common = (one: OffsetRange, other: OffsetRange): OffsetRange => ({
 });
 
 /**
- * The offsets that the segments hold for a log with these epochs. After an unclean election the remote tier also has records of another log
- * (TIR-047). Before its first epoch the log accepts any segment.
+ * The offsets that the segments hold for a log with these epochs. After an unclean election the remote tier
+ * also has records of another log (TIR-047). Before its first epoch the log accepts any segment.
  */
 export function heldFor(
   segments: readonly RecordedSegment[],

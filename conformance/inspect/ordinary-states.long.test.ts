@@ -1,7 +1,8 @@
 /**
- * Goal    every state that Apache Kafka itself leaves is sound, and what its next start refuses or sets aside is not.
- * Method  small directories made here, and images of real ones with one thing changed. All states were seen with
- *         Apache Kafka 4.3.1.
+ * Goal    every state that Apache Kafka itself leaves is sound, and what its next start refuses or sets aside
+ *         is not.
+ * Method  small directories made here, and images of real ones with one thing changed. All states were seen
+ *         with Apache Kafka 4.3.1.
  */
 import { expect, test } from 'vitest';
 import { type BatchSpec, buildBatch } from '../wire/batch.ts';

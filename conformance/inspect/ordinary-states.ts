@@ -1,12 +1,14 @@
 /**
- * What Apache Kafka itself leaves on disk, and what its next start makes of it: every rule by which `ktck check`
- * tells an ordinary state from damage.
+ * What Apache Kafka itself leaves on disk, and what its next start makes of it: every rule by which
+ * `ktck check` tells an ordinary state from damage.
  *
- * Shape   pure functions, one a rule. A state that looks wrong and is ordinary gets its rule here, with its cause.
+ * Shape   pure functions, one a rule. A state that looks wrong and is ordinary gets its rule here, with its
+ *         cause.
  * Units   offsets are bigint, ends exclusive.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#loadLogs,
  *         storage/…/internals/log/LogLoader.java, ProducerStateManager.java, ProducerAppendInfo.java,
- *         storage/…/internals/epoch/LeaderEpochFileCache.java, core/src/main/scala/kafka/raft/KafkaMetadataLog.scala.
+ *         storage/…/internals/epoch/LeaderEpochFileCache.java,
+ *         core/src/main/scala/kafka/raft/KafkaMetadataLog.scala.
  */
 import type { ClusterImage } from './cluster-image.ts';
 import { javaInteger } from './java-text.ts';
@@ -21,8 +23,9 @@ import type { TreeEntry } from './source.ts';
 export const stopOf = (topic: string, stop: Stop): Stop => (topic === metadataTopic ? 'unclean' : stop);
 
 /**
- * Whether the next start checks the segment that ends there and makes its indexes anew; `undefined` is the end of
- * the last segment. After an unclean stop that is the segment of the recovery point and every one behind it.
+ * Whether the next start checks the segment that ends there and makes its indexes anew; `undefined` is the
+ * end of the last segment. After an unclean stop that is the segment of the recovery point and every one
+ * behind it.
  */
 export function isMended(partition: Partition, segmentEnd: bigint | undefined): boolean {
   if (partition.stop !== 'unclean') return false;
@@ -34,7 +37,8 @@ export function isMended(partition: Partition, segmentEnd: bigint | undefined): 
 
 /**
  * Only brokers look at every directory in an entry of log.dirs. A node that is a controller alone, or a
- * metadata.log.dir of its own, has a metadata log and none of the checkpoints that every broker makes as it starts.
+ * metadata.log.dir of its own, has a metadata log and none of the checkpoints that every broker makes as it
+ * starts.
  */
 export function isControllersOwn(entries: readonly TreeEntry[]): boolean {
   const partitions = entries.flatMap(({ name, kind }) =>
@@ -50,13 +54,16 @@ export function isControllersOwn(entries: readonly TreeEntry[]): boolean {
 
 // ---- Names
 
-/** Kafka takes the number before the first dot of such a name for an offset, in all that it does to the file. */
+/**
+ * Kafka takes the number before the first dot of such a name for an offset, in all that it does to the file.
+ */
 const isNumbered = /\.(log|index|timeindex|txnindex|snapshot|cleaned|swap)$/;
 
 /**
- * What the next start makes of a file in a partition directory by its name: it `ends` there when the name should have
- * a number and has none, as `._00000000000000000000.log` has, which archives made on a Mac bring; for `7.log` it makes
- * an empty segment at offset 7, behind which the records of the segment before are not found.
+ * What the next start makes of a file in a partition directory by its name: it `ends` there when the name
+ * should have a number and has none, as `._00000000000000000000.log` has, which archives made on a Mac bring;
+ * for `7.log` it makes an empty segment at offset 7, behind which the records of the segment before are not
+ * found.
  */
 export function startMakesOf(name: string, logs: ReadonlySet<bigint>): 'ends' | 'empty segment' | undefined {
   if (!isNumbered.test(name)) return undefined;
@@ -68,9 +75,9 @@ export function startMakesOf(name: string, logs: ReadonlySet<bigint>): 'ends' | 
 // ---- The start of a log
 
 /**
- * Batches before this offset need no leader epoch. DeleteRecords moves the log start and cuts the epochs at once,
- * while the segment keeps its batches. The start of the metadata log is written down nowhere: it lies at most at its
- * newest snapshot.
+ * Batches before this offset need no leader epoch. DeleteRecords moves the log start and cuts the epochs at
+ * once, while the segment keeps its batches. The start of the metadata log is written down nowhere: it lies
+ * at most at its newest snapshot.
  */
 export const epochsNeededFrom = ({ topic, newestSnapshot, logStart }: Partition): bigint =>
   (topic === metadataTopic ? newestSnapshot : logStart?.offset) ?? 0n;
@@ -89,9 +96,10 @@ export const isTiered = (
     : image.configOf(topic, 'remote.storage.enable') === 'true';
 
 /**
- * Whether the first remote offsets may be gone although the checkpoint of the log start offset includes them. That checkpoint is written
- * late, so after a kill it can be stale. A follower learns the offset after its leader has begun to delete segments; `isDeleted` is
- * what the remote metadata says of that, if it is available.
+ * Whether the first remote offsets may be gone although the checkpoint of the log start offset includes them.
+ * That checkpoint is written late, so after a kill it can be stale. A follower learns the offset after its
+ * leader has begun to delete segments; `isDeleted` is what the remote metadata says of that, if it is
+ * available.
  */
 export const mayHaveStaleStart = (
   { stop, mayBeFollower }: { readonly stop: Stop; readonly mayBeFollower: boolean },
@@ -111,9 +119,9 @@ export interface CleanerTraces {
 const alwaysCompacted = /^__(consumer_offsets|transaction_state|share_group_state)$/;
 
 /**
- * Whether offsets may be missing from the log because a cleaner took their records out: `unknown` where nothing tells.
- * A replica that was copied from a compacted leader has the gaps of that one, and no row in the cleaner's
- * checkpoint before its own first cleaning.
+ * Whether offsets may be missing from the log because a cleaner took their records out: `unknown` where
+ * nothing tells. A replica that was copied from a compacted leader has the gaps of that one, and no row in
+ * the cleaner's checkpoint before its own first cleaning.
  */
 export function mayLackOffsets(partition: Partition, traces: CleanerTraces): boolean | 'unknown' {
   const { topic, cleaner, image, stop } = partition;
@@ -132,9 +140,9 @@ const ofBatch: readonly ProducerField[] = ['lastSequence', 'lastOffset', 'offset
 /**
  * The fields of a producer's snapshot entry that cannot have come from the log before it.
  *
- * A producer that was idle for producer.id.expiration.ms is forgotten, unless its transaction is open; when it comes
- * back, its entry begins anew. A cleaner takes records, batches and markers out that the entry still speaks of,
- * and a recovery does not see what the cleaner took out: both are ordinary.
+ * A producer that was idle for producer.id.expiration.ms is forgotten, unless its transaction is open; when
+ * it comes back, its entry begins anew. A cleaner takes records, batches and markers out that the entry still
+ * speaks of, and a recovery does not see what the cleaner took out: both are ordinary.
  */
 export function wrongProducerFields(
   entry: ProducerState,

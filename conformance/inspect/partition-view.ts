@@ -18,12 +18,16 @@ export interface Place {
   readonly segmentEnd?: bigint;
 }
 
-/** The severity of an error in a derived file or at the end of the log: a note if the next start repairs it. */
+/**
+ * The severity of an error in a derived file or at the end of the log: a note if the next start repairs it.
+ */
 function weigh(partition: Partition, segmentEnd: bigint | undefined): Severity {
   return isMended(partition, segmentEnd) ? 'note' : 'error';
 }
 
-/** Adds a finding that recovery may repair. If the log is damaged, the finding is marked as caused by that. */
+/**
+ * Adds a finding that recovery may repair. If the log is damaged, the finding is marked as caused by that.
+ */
 export function addWeighed(
   partition: Partition,
   requirement: RequirementId,

@@ -28,7 +28,9 @@ export interface TrackedProducer extends ProducerState {
   endsWithMarker: boolean;
   /** Whether no transaction was open before its latest marker, so that the earlier state may have expired. */
   wasIdleBeforeMarker: boolean;
-  /** Whether compaction removed records from its latest batch, possibly the one with the largest timestamp. */
+  /**
+   * Whether compaction removed records from its latest batch, possibly the one with the largest timestamp.
+   */
   hasLostRecords: boolean;
   /** Whether compaction emptied one of its markers. */
   hasEmptiedMarker: boolean;

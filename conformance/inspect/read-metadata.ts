@@ -1,5 +1,6 @@
 /**
- * Reads the latest state of a cluster from files: the newest snapshot of the metadata log, and the log behind it.
+ * Reads the latest state of a cluster from files: the newest snapshot of the metadata log, and the log behind
+ * it.
  *
  * Shape   a log directory, the directory of the metadata log, a snapshot or a segment. Nothing is written.
  * Units   offsets are bigint, ends exclusive.

@@ -1,7 +1,9 @@
 /**
- * Finds and lists a remote tier that is a directory: `kafka-tiered-storage/<topic>-<partition>-<topic id>/<base offset>-<segment id>.<kind>`.
+ * Finds and lists a remote tier that is a directory: `kafka-tiered-storage/<topic>-<partition>-<topic
+ * id>/<base offset>-<segment id>.<kind>`.
  *
- * Shape   these are the names of the reference, and of the plug-in LocalTieredStorage of Apache Kafka. Other plug-ins choose other names.
+ * Shape   these are the names of the reference, and of the plug-in LocalTieredStorage of Apache Kafka. Other
+ *         plug-ins choose other names.
  */
 import { guarded } from './check-partition.ts';
 import { listOrNothing } from './check-root.ts';

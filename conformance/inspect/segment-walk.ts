@@ -1,5 +1,6 @@
 /**
- * Reads the batches of a file of any size, one at a time. After damaged bytes it continues at the next valid batch.
+ * Reads the batches of a file of any size, one at a time. After damaged bytes it continues at the next valid
+ * batch.
  *
  * Shape   a generator of steps: a batch, or a range of bytes that is no batch.
  * Units   positions are bytes of the file.
@@ -43,7 +44,10 @@ const wholeLimitBytes = 64 * 1024 * 1024;
 /** The largest number of records in a batch that are decoded. */
 const mostRecords = 300_000;
 const smallBytes = 1024 * 1024;
-/** The range after damaged bytes in which a valid batch is searched, and the limit of bytes for checksums during the search. */
+/**
+ * The range after damaged bytes in which a valid batch is searched, and the limit of bytes for checksums
+ * during the search.
+ */
 const searchBytes = 16 * 1024 * 1024;
 const searchSumBytes = 128 * 1024 * 1024;
 /** The largest position that an index entry can contain. */
@@ -136,7 +140,10 @@ function isSoundFar(window: Window, at: number, end: number, head: Uint8Array): 
   return new DataView(head.buffer, head.byteOffset).getUint32(17) === crc;
 }
 
-/** Whether a batch or the end of the file follows, which shows that the length of the previous batch was correct. */
+/**
+ * Whether a batch or the end of the file follows, which shows that the length of the previous batch was
+ * correct.
+ */
 const stands = (window: Window, at: number, end: number): boolean =>
   at === end || typeof headAt(window, at, end) !== 'string';
 

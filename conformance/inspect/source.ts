@@ -2,8 +2,8 @@
  * The read-only interface to files that the inspector uses: on a disk, in an archive or in memory.
  *
  * Shape   `DirectoryTree` lists and opens; a `Window` reads a file of any size through one small buffer.
- * Units   positions and lengths are bytes. The size is determined at opening; bytes that are appended later are
- *         ignored.
+ * Units   positions and lengths are bytes. The size is determined at opening; bytes that are appended later
+ *         are ignored.
  * Errors  `Unreadable` if a path cannot be listed, opened or read; the inspector turns it into a finding.
  */
 

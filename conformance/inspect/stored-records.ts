@@ -2,7 +2,8 @@
  * Decodes records that Kafka writes for itself: control records, the metadata log, committed offsets,
  * transactions, share groups and remote segments.
  *
- * Shape   `readStored` returns key and value as named trees, or `undefined` for a record of an ordinary topic.
+ * Shape   `readStored` returns key and value as named trees, or `undefined` for a record of an ordinary
+ *         topic.
  * Errors  none: data that cannot be decoded becomes a `flaw`.
  * Source  kafka@1eb7644:clients/…/common/record/ControlRecordType.java, EndTransactionMarker.java,
  *         ControlRecordUtils.java; kafka@1eb7644:group-coordinator/…, transaction-coordinator/…,

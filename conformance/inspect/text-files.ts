@@ -1,6 +1,6 @@
 /**
- * Parses the text files of a data directory: checkpoints, meta.properties, partition.metadata, quorum-state and
- * the marker of a clean stop.
+ * Parses the text files of a data directory: checkpoints, meta.properties, partition.metadata, quorum-state
+ * and the marker of a clean stop.
  *
  * Shape   each function returns the parsed values with their byte ranges, and the errors in the rest.
  * Units   spans are bytes of the file; offsets are bigint.
@@ -51,7 +51,10 @@ export const isUuidText = (text: string): boolean => /^[A-Za-z0-9_-]{21}[AQgw]$/
 /** The two reserved topic ids: the zero id and that of the metadata log. */
 export const isReservedTopicId = (text: string): boolean => /^A{21}[AQ]$/.test(text);
 
-/** Whether a directory id is reserved: its upper half is 0, and its lower half, as a signed number, is below 100. */
+/**
+ * Whether a directory id is reserved: its upper half is 0, and its lower half, as a signed number, is
+ * below 100.
+ */
 export function isReservedDirectoryId(text: string): boolean {
   const bytes = uuidBytes(text);
   if (bytes === undefined) return false;

@@ -1,5 +1,6 @@
 /**
- * What the log directories of a node say about the remote tier: the local part of each tiered log, and the remote metadata.
+ * What the log directories of a node say about the remote tier: the local part of each tiered log, and the
+ * remote metadata.
  *
  * Units   offsets are bigint.
  */

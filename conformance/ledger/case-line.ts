@@ -1,12 +1,13 @@
 /**
- * What each case has contributed to the committed verdicts of a product, so that a run of the changed cases can renew them.
+ * What each case has contributed to the committed verdicts of a product, so that a run of the changed cases
+ * can renew them.
  *
  * Shape   one line for each case: its digest, the day and commit of its run, the counts of its verdicts, and
  *         its requirements with their states unless `covered-pass`. For example
  *         `3fa81c07d2e4 2026-12-26 0123abcd pass=7 warn=1; PRD-001 PRD-002=covered-warn`.
- *         The digest `-` says that the case has to run again. A third part has `partial` for a case that did not run in full,
- *         `codes` for one that has failed only on wrong error codes, and
- *         `detail` for a first test that violates its requirement although the feature works.
+ *         The digest `-` says that the case has to run again. A third part has `partial` for a case that did
+ *         not run in full, `codes` for one that has failed only on wrong error codes, and `detail` for a
+ *         first test that violates its requirement although the feature works.
  */
 import { features } from '../../spec/features/index.ts';
 import { type Assessment, assess } from '../verdict/assessment.ts';

@@ -1,5 +1,6 @@
 /**
- * Goal    a chapter shows title and text of each requirement, from a bare marker as well as from a block that was filled before.
+ * Goal    a chapter shows title and text of each requirement, from a bare marker as well as from a block that
+ *         was filled before.
  * Method  small chapters, filled once and again.
  */
 import { describe, expect, it } from 'vitest';

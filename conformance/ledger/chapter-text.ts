@@ -1,5 +1,6 @@
 /**
- * Requirements inside the chapters. An author writes `{{PRD-001}}` on a line of its own; `npm run update` puts title, text and reason there:
+ * Requirements inside the chapters. An author writes `{{PRD-001}}` on a line of its own; `npm run update`
+ * puts title, text and reason there:
  *
  *     <!-- {{PRD-001}} -->
  *     > <a id="PRD-001"></a>**PRD-001 · title** · MUST, profile `protocol`
@@ -9,7 +10,8 @@
  *     > *Reason:* why
  *     <!-- end -->
  *
- * Shape   the marker stands once in both forms, so a chapter can be filled again at any time. Everything between the comments is overwritten.
+ * Shape   the marker stands once in both forms, so a chapter can be filled again at any time. Everything
+ *         between the comments is overwritten.
  * Errors  a marker within a line, or a block without its `<!-- end -->`, throws with path and line.
  */
 import type { Requirement } from '../../spec/requirements/define.ts';
@@ -63,7 +65,10 @@ export function requirementBlock(id: string, { title, text, why, level, profile 
   return [`<!-- {{${id}}} -->`, ...quoted, end].join('\n');
 }
 
-/** The chapters with their links to code and cases, and with title and text under each id. An unknown id keeps its bare marker: a gate reports it. */
+/**
+ * The chapters with their links to code and cases, and with title and text under each id. An unknown id keeps
+ * its bare marker: a gate reports it.
+ */
 export function chapterPages(ledger: Ledger): Page[] {
   return ledger.chapters.map((chapter) => {
     const { path } = chapter;

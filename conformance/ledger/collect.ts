@@ -1,6 +1,6 @@
 /**
- * Reads the ledger from the clone: requirements, chapters, marks in the reference's code, cases, mutants, exemptions, lock and
- * verdicts. Files only; nothing is run.
+ * Reads the ledger from the clone: requirements, chapters, marks in the reference's code, cases, mutants,
+ * exemptions, lock and verdicts. Files only; nothing is run.
  *
  * Errors  a file that cannot be read or imported throws.
  */

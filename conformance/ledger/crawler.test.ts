@@ -1,7 +1,9 @@
 /**
- * Goal    each requirement's page links to its chapter, code, cases, mutants and verdicts, and no page of the project has a dead link.
- * Method  renders the pages, reads the committed ones, and follows every relative link to its file, and to its line where it names one.
- *         Pages that are broken on purpose show that each kind of dead link is found.
+ * Goal    each requirement's page links to its chapter, code, cases, mutants and verdicts, and no page of the
+ *         project has a dead link.
+ * Method  renders the pages, reads the committed ones, and follows every relative link to its file, and to
+ *         its line where it names one. Pages that are broken on purpose show that each kind of dead link is
+ *         found.
  */
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, normalize } from 'node:path';

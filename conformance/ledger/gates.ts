@@ -1,6 +1,6 @@
 /**
- * Checks of the ledger, for example that every MUST has code, a case and a mutant. Each check is a pure function from the ledger to findings;
- * `gates.test.ts` has a defect for each.
+ * Checks of the ledger, for example that every MUST has code, a case and a mutant. Each check is a pure
+ * function from the ledger to findings; `gates.test.ts` has a defect for each.
  *
  * Source  The rules follow those of duvet: resolve ids, hash texts, and report outdated exemptions.
  */
@@ -113,7 +113,9 @@ const mustHasEvidence: Gate = (ledger) => {
   return findings;
 };
 
-/** A file names a requirement either at the lines that decide or, if no single line does, at the declaration. */
+/**
+ * A file names a requirement either at the lines that decide or, if no single line does, at the declaration.
+ */
 const markedOnce: Gate = (ledger) => {
   const lines = new Map(
     ledger.marks.filter(({ kind }) => kind === 'line').map((mark) => [`${mark.id} ${mark.path}`, mark.line]),
@@ -146,7 +148,10 @@ const staleExemption: Gate = (ledger) => {
   return findings;
 };
 
-/** The text of a requirement matches the lock. After a change its code and cases are read again, then `npm run update -- --relock ID`. */
+/**
+ * The text of a requirement matches the lock. After a change its code and cases are read again, then
+ * `npm run update -- --relock ID`.
+ */
 const lockedSentences: Gate = (ledger) => {
   const findings: Finding[] = [];
   for (const [id, requirement] of ledger.requirements) {
@@ -167,7 +172,10 @@ const lockedSentences: Gate = (ledger) => {
   return findings;
 };
 
-/** The `from` of a mutant occurs exactly once in its file and differs from `to`, and its case checks its requirement. */
+/**
+ * The `from` of a mutant occurs exactly once in its file and differs from `to`, and its case checks its
+ * requirement.
+ */
 const soundMutants: Gate = (ledger) => {
   const findings: Finding[] = [];
   const killers = new Map([

@@ -1,4 +1,7 @@
-/** The lock: id → hash of its text. New ids are added automatically; a changed text only on request, after its code and cases were read. */
+/**
+ * The lock: id → hash of its text. New ids are added automatically; a changed text only on request, after its
+ * code and cases were read.
+ */
 import type { Requirement } from '../../spec/requirements/define.ts';
 import { sentenceHash } from './gates.ts';
 

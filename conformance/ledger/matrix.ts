@@ -3,7 +3,8 @@
  * table of requirements for each feature.
  * `npm run verdicts` writes the page.
  *
- * Shape   pure functions that return Markdown for a page in `docs/generated`. A requirement that a run left out is never counted as checked.
+ * Shape   pure functions that return Markdown for a page in `docs/generated`. A requirement that a run left
+ *         out is never counted as checked.
  */
 import type { Feature } from '../../spec/features/index.ts';
 import { type Claims, isEnforced } from '../claims.ts';
@@ -40,7 +41,9 @@ export const symbolOf = (state = ''): string => symbol[state] ?? state;
 export const legend = `✓ met; ✗ a MUST is violated; K a [known bug](faults.md) of the release; ! a SHOULD is violated;
 ? undecided, for the reason on the page of the product; ○ not testable on this product; \`·\` does not apply, or has no case for brokers; *${NOT_RUN}*: the run left it out, used a weaker form of its case, or is older than the case.`;
 
-/** The matrix once had a section for each chapter. Links to it now lead to the first feature of that chapter. */
+/**
+ * The matrix once had a section for each chapter. Links to it now lead to the first feature of that chapter.
+ */
 export const formerChapters = ({ chapters }: Ledger, feature: Feature): Chapter[] =>
   chapters.filter(({ slug }) => brokerFeatures.find((each) => each.chapters.includes(slug)) === feature);
 
@@ -134,7 +137,9 @@ function runTable(ledger: Ledger): string {
   ].join('\n');
 }
 
-/** Lists the requirements whose cases have no verdict from any release of Apache Kafka, each with the reason. */
+/**
+ * Lists the requirements whose cases have no verdict from any release of Apache Kafka, each with the reason.
+ */
 function apacheCoverage(ledger: Ledger): string {
   const releases = ledger.products.filter(isApacheKafka);
   const casesOf = (id: string): CaseEntry[] => ledger.cases.filter(({ checks }) => checks.includes(id));

@@ -1,5 +1,6 @@
 /**
- * The commit that a page of measurements describes. Such a page takes brokers or hours, so it is older than the code around it.
+ * The commit that a page of measurements describes. Such a page takes brokers or hours, so it is older than
+ * the code around it.
  *
  * Shape   the last line of the page is `Measured at commit 0123abcd.`
  */

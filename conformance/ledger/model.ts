@@ -1,6 +1,6 @@
 /**
- * The ledger: for each requirement its text, chapter, code, cases, mutants and last verdicts. `collect.ts` reads it from files, `gates.ts`
- * checks it, `render.ts` writes its pages.
+ * The ledger: for each requirement its text, chapter, code, cases, mutants and last verdicts. `collect.ts`
+ * reads it from files, `gates.ts` checks it, `render.ts` writes its pages.
  */
 import type { Requirement } from '../../spec/requirements/define.ts';
 import type { Exemption } from '../../spec/requirements/exemptions.ts';

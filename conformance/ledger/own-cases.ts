@@ -1,4 +1,6 @@
-/** Separates the cases that were written for a requirement from those that check it along with many others. */
+/**
+ * Separates the cases that were written for a requirement from those that check it along with many others.
+ */
 import type { Mutant } from '../mutants/source/format.ts';
 
 /** `own` are those that kill one of its mutants. In both lists, cases with fewer requirements come first. */

@@ -1,6 +1,6 @@
 /**
- * The order in which to read the chapters, and other names under which readers look for them. The numbers of their files are the order in
- * which they were written, and stay, because they are part of their addresses.
+ * The order in which to read the chapters, and other names under which readers look for them. The numbers of
+ * their files are the order in which they were written, and stay, because they are part of their addresses.
  */
 import { basename } from 'node:path';
 import type { Chapter } from './model.ts';

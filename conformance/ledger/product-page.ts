@@ -1,5 +1,6 @@
 /**
- * A page for each tested product: what works and what does not, by feature. Pure: committed verdicts in, Markdown out.
+ * A page for each tested product: what works and what does not, by feature. Pure: committed verdicts in,
+ * Markdown out.
  *
  * Shape   failures with the same remedy have one cause and stand together, each cause with one example.
  */

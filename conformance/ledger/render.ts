@@ -1,6 +1,7 @@
 /**
- * The ledger as Markdown pages: a table of all requirements, and a page for each with its code, cases, mutants and verdicts. These are built
- * with the site (`npm run docs`). Pure: ledger in, files out; links are relative to their file.
+ * The ledger as Markdown pages: a table of all requirements, and a page for each with its code, cases,
+ * mutants and verdicts. These are built with the site (`npm run docs`). Pure: ledger in, files out; links are
+ * relative to their file.
  */
 import type { Requirement } from '../../spec/requirements/define.ts';
 import type { CaseEntry, Chapter, Ledger } from './model.ts';

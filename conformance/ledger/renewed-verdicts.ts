@@ -1,4 +1,7 @@
-/** Renews committed verdicts in part: says which cases have to run, and joins their results with those of the others. Pure functions. */
+/**
+ * Renews committed verdicts in part: says which cases have to run, and joins their results with those of the
+ * others. Pure functions.
+ */
 import { grouped } from '../driver/grouped.ts';
 import { parseCaseLine, requirementsOfLines } from './case-line.ts';
 import type { CommittedFailure, CommittedVerdicts } from './verdict-file.ts';
@@ -29,7 +32,10 @@ export function runsOf({ cases = {} }: CommittedVerdicts): MeasuredRun[] {
     .sort((a, b) => b.cases - a.cases);
 }
 
-/** The cases to run first: those with another digest, and for a failure that loses its example one more that shows it. */
+/**
+ * The cases to run first: those with another digest, and for a failure that loses its example one more that
+ * shows it.
+ */
 export function staleCases(
   committed: CommittedVerdicts | undefined,
   digests: ReadonlyMap<string, string>,
@@ -43,7 +49,10 @@ export function staleCases(
   return [...digests.keys()].filter((id) => !isCurrent(id) || forExamples.includes(id));
 }
 
-/** The deciding cases of a requirement may have changed since the run. Verdicts without cases stay as they are. */
+/**
+ * The deciding cases of a requirement may have changed since the run. Verdicts without cases stay as they
+ * are.
+ */
 export function reassessed(verdicts: CommittedVerdicts): CommittedVerdicts {
   if (verdicts.cases === undefined) return verdicts;
   const states = Object.fromEntries(requirementsOfLines(verdicts.cases).map(({ id, state }) => [id, state]));

@@ -36,7 +36,9 @@ export const readChapters = (root: string): Chapter[] =>
     .filter((path) => /^spec\/text\/\d[^/]*\.md$/.test(path))
     .map((path) => readChapter(root, path));
 
-/** Marks of one source file: ids after `@requirement` up to the end of the line, and ids in a `//` comment. */
+/**
+ * Marks of one source file: ids after `@requirement` up to the end of the line, and ids in a `//` comment.
+ */
 export function marksOf(path: string, text: readonly string[]): Mark[] {
   return text.flatMap((line, index) => {
     const declared = /@requirement\s+(.*)$/.exec(line)?.[1];

@@ -1,4 +1,7 @@
-/** Tests that the tours of the core mechanisms say what the code and the cases do, and that the README leads to each. */
+/**
+ * Tests that the tours of the core mechanisms say what the code and the cases do, and that the README leads
+ * to each.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

@@ -1,4 +1,7 @@
-/** The tours of the core mechanisms in "Read the reference broker", as data for `ktck explain` and for their check. */
+/**
+ * The tours of the core mechanisms in "Read the reference broker", as data for `ktck explain` and for their
+ * check.
+ */
 import { anchorOf, plainText } from './glossary.ts';
 
 export const toursPath = 'docs/guides/read-the-reference.md';

@@ -1,8 +1,9 @@
 /**
- * The results of one product as they are committed in `docs/generated/verdicts`: without times, ports and names of topics, so that a repeated
- * run changes a file only where a verdict changed.
+ * The results of one product as they are committed in `docs/generated/verdicts`: without times, ports and
+ * names of topics, so that a repeated run changes a file only where a verdict changed.
  *
- * Shape   one failure for each requirement and kind of verdict, with one example: what was expected and found, and the exchange.
+ * Shape   one failure for each requirement and kind of verdict, with one example: what was expected and
+ *         found, and the exchange.
  */
 
 import { isFollowUp, isGone } from '../attempts.ts';
@@ -81,7 +82,10 @@ export interface CommittedVerdicts {
 
 type Apis = Readonly<Record<string, ApiFacts>>;
 
-/** Takes from a report what does not change from run to run. With `originOf` the verdicts can be renewed in part. */
+/**
+ * Takes from a report what does not change from run to run. With `originOf` the verdicts can be renewed in
+ * part.
+ */
 export function committedVerdicts(
   { header, summary, cases }: Report,
   apis: Apis = {},
@@ -191,7 +195,10 @@ const withoutNames = (text: string): string => text.replace(/ktck-[0-9a-f]{8}-[0
 const shapeOf = (text: string): string =>
   text.replace(/[\w-]*\d[\w-]*/g, (word) => (word.length > 4 ? '#' : word));
 
-/** The found verdicts, with the committed text and example of each failure that is still the same, and what repeated runs have shown. */
+/**
+ * The found verdicts, with the committed text and example of each failure that is still the same, and what
+ * repeated runs have shown.
+ */
 export function withKnownFacts(found: CommittedVerdicts, committed: CommittedVerdicts): CommittedVerdicts {
   const keyOf = (failure: CommittedFailure): string => {
     const { requirement, verdict, cases, action, example, knownFault } = failure;

@@ -1,8 +1,9 @@
 /**
  * Finds out whether an adapter accepts large offsets and broker ids in the decisions of replicas.
  *
- * Shape   an adapter that does not name the feature may rely on a log that begins at offset 0, or on the brokers 1 to 3. The probes
- *         cross no boundary, so a narrow type or a comparison as text passes them, and then fails an example.
+ * Shape   an adapter that does not name the feature may rely on a log that begins at offset 0, or on the
+ *         brokers 1 to 3. The probes cross no boundary, so a narrow type or a comparison as text passes them,
+ *         and then fails an example.
  * Errors  no answer to a probe counts against the library or its adapter.
  */
 import { makeExpect } from '../driver/checks/expectations.ts';
@@ -62,8 +63,9 @@ async function answerMs(context: ModelContext, vector: DecisionVector, enoughMs:
 }
 
 /**
- * An adapter that fills its log from offset 0 gives correct answers, until it runs out of time or memory. The log start offset
- * doubles, so that this shows while it is harmless. One that only reserves the memory throws or exits at the last request.
+ * An adapter that fills its log from offset 0 gives correct answers, until it runs out of time or memory. The
+ * log start offset doubles, so that this shows while it is harmless. One that only reserves the memory throws
+ * or exits at the last request.
  */
 async function fillsFromZero(context: ModelContext, vector: DecisionVector): Promise<boolean> {
   const limitMs = 3 * (await answerMs(context, vector, 1)) + 15;

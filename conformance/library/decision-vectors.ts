@@ -1,7 +1,8 @@
 /**
  * Reads the vectors of spec/vectors/decisions, and compares an answer with one.
  *
- * Shape   a vector names the parts of the answer that its requirements determine, as JSON Pointers. All other parts are free.
+ * Shape   a vector names the parts of the answer that its requirements determine, as JSON Pointers. All other
+ *         parts are free.
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { Expect } from '../driver/checks/expect.ts';

@@ -1,4 +1,7 @@
-/** Finds and changes the offsets, epochs, ids and timestamps of an example, also those in its record batches. Negative numbers mean "none", and stay. */
+/**
+ * Finds and changes the offsets, epochs, ids and timestamps of an example, also those in its record batches.
+ * Negative numbers mean "none", and stay.
+ */
 import { batchFields, type LibraryOperationName } from '../driver/library/operations.ts';
 import { lastOffset, type ParsedBatch, parseBatches } from '../wire/batch.ts';
 import { crc32, crc32c } from '../wire/crc32c.ts';
@@ -32,7 +35,10 @@ function kindOf(operation: LibraryOperationName, field: string, value: unknown):
   return /offsets?$|^highWatermark$/i.test(field) ? 'offset' : undefined;
 }
 
-/** The records follow the header, because they hold differences from it. Those in a compressed message of format 0 or 1 would not. */
+/**
+ * The records follow the header, because they hold differences from it. Those in a compressed message of
+ * format 0 or 1 would not.
+ */
 function changedBatch(batch: ParsedBatch, change: Change): Buffer {
   const bytes = Buffer.from(batch.bytes);
   const baseOffset = change(batch.baseOffset, 'offset', 'baseOffset');

@@ -1,7 +1,9 @@
 /**
- * Gives large offsets to a log that does not offer `log.restartAt`: it opens a directory in which ktck has written the first batch.
+ * Gives large offsets to a log that does not offer `log.restartAt`: it opens a directory in which ktck has
+ * written the first batch.
  *
- * Shape   no requirement says that a library reads the files of others, so it first has to handle a log that begins at offset 100.
+ * Shape   no requirement says that a library reads the files of others, so it first has to handle a log that
+ *         begins at offset 100.
  * Errors  no answer to that probe counts against the library or its adapter.
  */
 import { deepStrictEqual } from 'node:assert';
@@ -79,7 +81,10 @@ async function useLogAt(context: ModelContext, file: string, startOffset: bigint
   await open(log);
 }
 
-/** `undefined` if the library does not open a given log. No log that begins at offset 0 outgrows floating-point numbers, so these are allowed. */
+/**
+ * `undefined` if the library does not open a given log. No log that begins at offset 0 outgrows
+ * floating-point numbers, so these are allowed.
+ */
 export const givenLogOf = async (
   context: ModelContext,
 ): Promise<{ file: string; hasInt64: boolean } | undefined> =>

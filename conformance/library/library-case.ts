@@ -30,8 +30,8 @@ export interface LibraryCase extends CaseFacts {
 
 export interface LibraryContext extends LibraryCalls {
   /**
-   * Runs one example, and returns whether it has not failed. An `error` or unreadable bytes violate the requirement, and `unsupported`
-   * skips the example. Neither ends the case.
+   * Runs one example, and returns whether it has not failed. An `error` or unreadable bytes violate the
+   * requirement, and `unsupported` skips the example. Neither ends the case.
    */
   example(requirement: RequirementId, title: string, work: () => Promise<void>): Promise<boolean>;
   /** An example that performs one operation and compares its whole answer. */
@@ -51,7 +51,9 @@ export interface ModelContext
     Pick<CaseContext, 'random' | 'enforces' | 'keepScenario' | 'leaveOut'> {
   offers(operation: LibraryOperationName): boolean;
   hasFeature(feature: LibraryFeature): boolean;
-  /** Does the work only in the first case that names this key. Later cases on the same library get its result. */
+  /**
+   * Does the work only in the first case that names this key. Later cases on the same library get its result.
+   */
   once<Value>(key: string, work: () => Promise<Value>): Promise<Value>;
   /** The returned function makes the last request so far the evidence of the next failed check. */
   markExchange(): () => void;

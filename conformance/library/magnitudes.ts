@@ -1,8 +1,8 @@
 /**
  * Repeats an example with numbers of other magnitudes.
  *
- * Shape   all numbers of one kind, in the request and in the expected answer, move by the same amount, which changes no decision.
- *         The amount puts a boundary between two neighbouring numbers of the example.
+ * Shape   all numbers of one kind, in the request and in the expected answer, move by the same amount, which
+ *         changes no decision. The amount puts a boundary between two neighbouring numbers of the example.
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import {
@@ -104,11 +104,16 @@ function lowestOf(operation: LibraryOperationName, kind: Kind): bigint | undefin
 
 interface Choice {
   readonly limits?: Limits;
-  /** The pairs of fields that earlier examples have separated. Only the middle place, and those that add a pair, are then used. */
+  /**
+   * The pairs of fields that earlier examples have separated. Only the middle place, and those that add a
+   * pair, are then used.
+   */
   readonly separated?: Set<string>;
 }
 
-/** The example itself, and then with each boundary in each gap, with the lowest and with the largest numbers. */
+/**
+ * The example itself, and then with each boundary in each gap, with the lowest and with the largest numbers.
+ */
 export function* atAllMagnitudes<Example extends object>(
   operation: LibraryOperationName,
   example: Example,
@@ -136,7 +141,10 @@ export function* atAllMagnitudes<Example extends object>(
 /** Of a longer list, evenly spaced examples are repeated. */
 const mostRepeated = 90;
 
-/** Runs each example at all magnitudes until one fails. `suffix` ends the title of an example with other numbers. */
+/**
+ * Runs each example at all magnitudes until one fails. `suffix` ends the title of an example with other
+ * numbers.
+ */
 export async function forAllMagnitudes<Example extends object>(
   operation: LibraryOperationName,
   examples: readonly Example[],

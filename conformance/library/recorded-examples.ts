@@ -1,7 +1,8 @@
 /**
  * The requests of cases for libraries with the expected answers, for runners in other languages.
  *
- * Shape   only requests that stand alone, with one correct answer. Cases that keep a log, and messages, which have fixtures, are left out.
+ * Shape   only requests that stand alone, with one correct answer. Cases that keep a log, and messages, which
+ *         have fixtures, are left out.
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { Expectation } from '../driver/checks/expect.ts';

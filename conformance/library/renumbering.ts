@@ -1,7 +1,8 @@
 /**
  * Gives the requests of a model numbers of another magnitude, and moves those of the answers back.
  *
- * Shape   each request stands alone, so each gets the amounts that put the boundary between two of its own numbers.
+ * Shape   each request stands alone, so each gets the amounts that put the boundary between two of its own
+ *         numbers.
  */
 import type { LibraryArgs, LibraryOk, LibraryOperationName } from '../driver/library/operations.ts';
 import type { Partition } from '../properties/library/cluster/elections.ts';
@@ -31,7 +32,10 @@ function hasEmptyLog(operation: LibraryOperationName, args: object): boolean {
   return config.epochs.length === 0 || [input].flat().some(isOfEmptyLog);
 }
 
-/** Apache Kafka keeps eligible leader replicas in the order of a hash table, and takes another order for a change. */
+/**
+ * Apache Kafka keeps eligible leader replicas in the order of a hash table, and takes another order for a
+ * change.
+ */
 const dependsOnIds = ({ state }: { state?: { partition?: Partition } }): boolean =>
   (state?.partition?.eligibleLeaderReplicas.length ?? 0) > 1;
 

@@ -1,8 +1,9 @@
 /**
  * Breadth-first search through all states of a model, with the shortest way to each broken invariant.
  *
- * Shape   a state is kept as the words that its layout gives it, with the number of its predecessor. States that a layout packs alike
- *         are one state, so a counterexample is found again from the initial state, with the names that it has there.
+ * Shape   a state is kept as the words that its layout gives it, with the number of its predecessor. States
+ *         that a layout packs alike are one state, so a counterexample is found again from the initial state,
+ *         with the names that it has there.
  */
 
 /** Emits each state that the rule can lead to; `by` is what took part. */

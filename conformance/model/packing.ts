@@ -1,7 +1,9 @@
 /**
- * Numbers of known size, packed into 32-bit words, so that a state of a model is a few words of a large table.
+ * Numbers of known size, packed into 32-bit words, so that a state of a model is a few words of a large
+ * table.
  *
- * Shape   `put` and `take` are called with the same sizes in the same order. A number never lies in two words.
+ * Shape   `put` and `take` are called with the same sizes in the same order. A number never lies in two
+ *         words.
  * Errors  a number that is not below its size throws: the model has left its bounds.
  */
 const bitsOf = (size: number): number => 32 - Math.clz32(size - 1);

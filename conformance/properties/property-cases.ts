@@ -1,4 +1,7 @@
-/** The cases `properties/*` for brokers. Each model has a case without faults, and another with faults if it defines any. */
+/**
+ * The cases `properties/*` for brokers. Each model has a case without faults, and another with faults if it
+ * defines any.
+ */
 import type { CaseDefinition } from '../case.ts';
 import { fixedAdministration } from './fixed-administration.ts';
 import { compaction } from './models/compaction.ts';

@@ -24,7 +24,9 @@ export function attemptText(attempt: Attempt): string {
   return why === undefined ? word : `${word} (${why}${meanwhile})`;
 }
 
-/** One line for each attempt that does not count, and one for a failure of the run that this one continues. */
+/**
+ * One line for each attempt that does not count, and one for a failure of the run that this one continues.
+ */
 export const otherAttemptLines = ({ otherAttempts = [], replaces }: CaseResult): string[] => [
   ...(replaces ? [`Before --continue: ${attemptText(replaces)}`] : []),
   ...otherAttempts.filter(isNoteworthy).map((each) => `Attempt ${each.attempt}: ${attemptText(each)}`),

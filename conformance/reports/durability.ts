@@ -1,4 +1,7 @@
-/** Whether acknowledged records have survived in a run, in one line. Only a final read shows that. A known failure is still a loss. */
+/**
+ * Whether acknowledged records have survived in a run, in one line. Only a final read shows that. A known
+ * failure is still a loss.
+ */
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import { totalReadBack } from '../attempts.ts';

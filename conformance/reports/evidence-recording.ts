@@ -4,7 +4,9 @@ import type { Evidence } from '../result.ts';
 import type { FrameStore } from '../runner/execution/evidence.ts';
 import type { JudgedRun } from '../runner/execution/run-options.ts';
 
-/** For a case that did not pass, or for each if `everything` is set; none if the record would be too large. */
+/**
+ * For a case that did not pass, or for each if `everything` is set; none if the record would be too large.
+ */
 export function recordingEvidence(
   { judgement, recorder }: JudgedRun,
   store: FrameStore,

@@ -1,5 +1,6 @@
 /**
- * The failures of a run, each with its trigger and its consequence: those of the cases, and those of the emulated clients.
+ * The failures of a run, each with its trigger and its consequence: those of the cases, and those of the
+ * emulated clients.
  *
  * Shape   one for each requirement that a result violates, with the worst of its checks. Failures with the
  *         same `key` have one cause. Labels and reasons are only shown: nothing here reads them.
@@ -266,7 +267,10 @@ function failureOf(result: CaseResult, checks: readonly CheckResult[]): Failure 
   };
 }
 
-/** One wrong response needs only its exchange. What a client does, and what follows a fault or contradicts an earlier response, needs more. */
+/**
+ * One wrong response needs only its exchange. What a client does, and what follows a fault or contradicts an
+ * earlier response, needs more.
+ */
 function timelineOf(
   result: CaseResult,
   { req, symptom, exchange, isAfterFault, diag }: CheckResult,
@@ -330,7 +334,9 @@ export const isWrongData = (failure: Rated & Pick<Failure, 'requirement'>): bool
     failure.consequence === 'records' ||
     (isAboutData(failure.consequence) && ofAcknowledgedData.some((id) => id === failure.requirement)));
 
-/** Whether acknowledged data is lost, unreadable or replaced, or is served wrongly after the loss of a node. */
+/**
+ * Whether acknowledged data is lost, unreadable or replaced, or is served wrongly after the loss of a node.
+ */
 export function harmsAcknowledged(failure: Failure): boolean {
   const { requirement, alsoViolates = [], verdict, trigger, consequence, followUpOf, isAfterFault } = failure;
   if (isLoss(failure)) return true;

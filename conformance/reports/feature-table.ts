@@ -1,4 +1,7 @@
-/** The features of a run on a terminal: a line for each one with a result, and one line for each kind of skipped ones. */
+/**
+ * The features of a run on a terminal: a line for each one with a result, and one line for each kind of
+ * skipped ones.
+ */
 
 import type { FeatureId } from '../../spec/features/index.ts';
 import { grouped } from '../driver/grouped.ts';

@@ -1,4 +1,7 @@
-/** A failure in words, the same in every format. It has only what was observed, and what the specification says. */
+/**
+ * A failure in words, the same in every format. It has only what was observed, and what the specification
+ * says.
+ */
 
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { topicPrefix } from '../checks/check-names.ts';

@@ -1,6 +1,6 @@
 /**
- * Goal    the list of what is wrong shows one entry for each cause, ranked by trigger and consequence, and each failure comes with a command
- *         that repeats it where ktck runs.
+ * Goal    the list of what is wrong shows one entry for each cause, ranked by trigger and consequence, and
+ *         each failure comes with a command that repeats it where ktck runs.
  * Method  results made here, with the checks that young brokers have failed.
  */
 

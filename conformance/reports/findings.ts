@@ -45,7 +45,9 @@ export interface Finding
   readonly title: string;
   /** The number of failed tests. */
   readonly failures: number;
-  /** That of the example first, then by their failures. Each has the axis values of a result that shows it. */
+  /**
+   * That of the example first, then by their failures. Each has the axis values of a result that shows it.
+   */
   readonly cases: readonly {
     readonly id: string;
     readonly axes: CaseResult['axes'];
@@ -140,7 +142,10 @@ function worstFirst(broken: readonly Feature[]): (a: Unranked, b: Unranked) => n
   return (a, b) => keys.map((key) => Number(key(a)) - Number(key(b))).find(Boolean) ?? 0;
 }
 
-/** A refusal or a missing response that only the cases of one requirement have met is a violation of this requirement. An unreadable response is not. */
+/**
+ * A refusal or a missing response that only the cases of one requirement have met is a violation of this
+ * requirement. An unreadable response is not.
+ */
 function underOwnRules(failures: readonly Failure[]): Failure[] {
   const rules = new Map<string, Set<string | undefined>>();
   for (const { key, requirement } of failures.filter(({ followUpOf }) => !followUpOf))
@@ -226,7 +231,10 @@ const simplerFirst = (a: Failure, b: Failure): number =>
   isIncidental(a) - isIncidental(b) ||
   (a.result?.reqs.length ?? 0) - (b.result?.reqs.length ?? 0);
 
-/** The simplest of the worst failures. Only wrong data is more telling than a response whose wrong field is known. */
+/**
+ * The simplest of the worst failures. Only wrong data is more telling than a response whose wrong field is
+ * known.
+ */
 function exampleOf(failures: readonly Failure[]): Failure {
   const violations = failures.filter(({ verdict }) => verdict !== 'warn');
   const sorted = (violations.length > 0 ? violations : failures).toSorted(

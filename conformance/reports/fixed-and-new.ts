@@ -1,4 +1,7 @@
-/** The first lines of a comparison with a baseline or an earlier report: the requirements that are fixed, new and undecided. */
+/**
+ * The first lines of a comparison with a baseline or an earlier report: the requirements that are fixed, new
+ * and undecided.
+ */
 
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { isViolation } from '../checks/checks.ts';

@@ -1,9 +1,10 @@
 /**
- * Lists a failure under the failure that explains it: the first one of its case, one with the same contradiction, a refusal that came before it,
- * the violation of a more basic requirement, or a worse failure with the same wrong value in the same field.
+ * Lists a failure under the failure that explains it: the first one of its case, one with the same
+ * contradiction, a refusal that came before it, the violation of a more basic requirement, or a worse failure
+ * with the same wrong value in the same field.
  *
- * Shape   a requirement explains another only if it was violated in the run, and neither ranks lower nor has a milder
- *         consequence for records. A failure that the baseline lists explains no new one.
+ * Shape   a requirement explains another only if it was violated in the run, and neither ranks lower nor has
+ *         a milder consequence for records. A failure that the baseline lists explains no new one.
  */
 
 import { type Feature, type FeatureId, featureOf, withPrerequisites } from '../../spec/features/index.ts';
@@ -14,7 +15,10 @@ import { featureOfResult } from '../verdict/first-tests.ts';
 import { type Failure, isLoss, isWrongData, severityOf } from './failures.ts';
 import { representativesIn } from './same-contradiction.ts';
 
-/** Cases also provoke errors on purpose, so a refusal explains other failures only if this many cases or cells have met it. */
+/**
+ * Cases also provoke errors on purpose, so a refusal explains other failures only if this many cases or cells
+ * have met it.
+ */
 const commonRefusal = 2;
 
 /** The failures by the key of their entry. */
@@ -72,7 +76,9 @@ const harmOf = (failure: Failure): number => Number(isWrongData(failure)) + Numb
 /** Their entries would hide every other bug of the broker. */
 const neededByAll: readonly FeatureId[] = ['protocol', 'records'];
 
-/** The entry of a failed first test takes the entries from cases that need its feature. A crash keeps its own. */
+/**
+ * The entry of a failed first test takes the entries from cases that need its feature. A crash keeps its own.
+ */
 export function underFirstTests(
   byCause: ReadonlyMap<string, Failure[]>,
   broken: readonly Feature[],

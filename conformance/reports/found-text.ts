@@ -1,4 +1,6 @@
-/** What a failed check has found, in one line. It names a field where it can, and never a position in a tuple. */
+/**
+ * What a failed check has found, in one line. It names a field where it can, and never a position in a tuple.
+ */
 
 import { statementOfQuestion } from '../checks/check-names.ts';
 import { faultOfTheClient } from '../client/expect-none.ts';

@@ -1,5 +1,6 @@
 /**
- * Goal    a known bug excuses its own failure on its own releases of Apache Kafka and nothing else, and every format shows it.
+ * Goal    a known bug excuses its own failure on its own releases of Apache Kafka and nothing else, and every
+ *         format shows it.
  * Method  each recorded fault, with results that are made from its record as the runner makes them.
  */
 

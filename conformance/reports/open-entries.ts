@@ -1,7 +1,8 @@
 /**
  * The failures of a report that a later one leaves open, and that `ktck verify` therefore still offers.
  *
- * Shape   pure functions. A failure is settled if it is fixed, if the later report has an entry for it, or if the subject no longer has its feature.
+ * Shape   pure functions. A failure is settled if it is fixed, if the later report has an entry for it, or if
+ *         the subject no longer has its feature.
  */
 
 import { featureOf } from '../../spec/features/index.ts';
@@ -22,7 +23,10 @@ import { type Failure, failuresOf } from './failures.ts';
 import { fixesOf } from './fixed-and-new.ts';
 import { isSameCell, nameOf } from './verification.ts';
 
-/** The report with only its open failures; nothing if there is none. With `fixes` the entries of the later one replace none. */
+/**
+ * The report with only its open failures; nothing if there is none. With `fixes` the entries of the later one
+ * replace none.
+ */
 export function openIn(report: Report, later?: Report, settling: 'fixes' | 'all' = 'all'): Report[] {
   const isSettled = later ? settledBy(later, report, settling === 'all') : () => false;
   const closing: readonly ClientCell['state'][] =

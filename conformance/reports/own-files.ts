@@ -58,7 +58,10 @@ export function removeIfEmpty(folder: string): void {
   }
 }
 
-/** Writes a file whose name ktck has chosen, and returns its path. If another file has this name, a number is added. */
+/**
+ * Writes a file whose name ktck has chosen, and returns its path. If another file has this name, a number is
+ * added.
+ */
 export function saveFile(
   path: string,
   text: string,

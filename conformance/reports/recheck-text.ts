@@ -6,7 +6,10 @@ import { caseName } from '../result.ts';
 const shownChanges = 20;
 const shownCases = 3;
 
-/** The changed verdicts, and by reason the cases that could not be judged. `left` has the reasons by the name of the case. */
+/**
+ * The changed verdicts, and by reason the cases that could not be judged. `left` has the reasons by the name
+ * of the case.
+ */
 export function recheckText(results: readonly CaseResult[], left: ReadonlyMap<string, string>): string {
   const judged = results.filter(({ caseId, axes }) => !left.has(caseName(caseId, axes)));
   const changed = judged.filter(({ verdict, verdictBefore }) => verdict !== verdictBefore);

@@ -1,8 +1,9 @@
 /**
- * The folder of one run: `events.ndjson` written while it runs, `report.json` and `report.html` at its end, frames under `evidence/`,
- * and the steps of failed models under `scenarios/`.
+ * The folder of one run: `events.ndjson` written while it runs, `report.json` and `report.html` at its end,
+ * frames under `evidence/`, and the steps of failed models under `scenarios/`.
  *
- * Shape   header first, footer last; a stream without a footer was cut off. Frames are stored once, by their digest.
+ * Shape   header first, footer last; a stream without a footer was cut off. Frames are stored once, by their
+ *         digest.
  * Errors  a folder that cannot be written is the system's error, passed on.
  */
 

@@ -1,4 +1,7 @@
-/** A case and the checker of acknowledged data may both report one loss. Each has its verdict, and reports show them as one failure. */
+/**
+ * A case and the checker of acknowledged data may both report one loss. Each has its verdict, and reports
+ * show them as one failure.
+ */
 import { showsWrongData } from '../checks/checks.ts';
 import type { CaseResult, CheckResult } from '../result.ts';
 import { isOfChecker } from '../verdict/data.ts';

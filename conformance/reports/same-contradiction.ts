@@ -1,8 +1,8 @@
 /**
  * Failures with the same first contradiction share one entry.
  *
- * Shape   pure functions. A failure has the first contradiction of its test that can cause its difference, so another bug in the same
- *         test keeps its own entry.
+ * Shape   pure functions. A failure has the first contradiction of its test that can cause its difference, so
+ *         another bug in the same test keeps its own entry.
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import { ofLogs } from '../checks/dependence.ts';

@@ -1,4 +1,6 @@
-/** Tests the compatibility statement, and the rows of a baseline that stand for a whole requirement or API. */
+/**
+ * Tests the compatibility statement, and the rows of a baseline that stand for a whole requirement or API.
+ */
 import { marked as markdown } from 'marked';
 import { expect, test } from 'vitest';
 import { summarise } from '../runner/summary.ts';

@@ -1,8 +1,9 @@
 /**
- * The compatibility statement of a report, arranged for all formats: what conforms, what differs on purpose, the known bugs, other
- * violations, and what was not tested, by feature and by client.
+ * The compatibility statement of a report, arranged for all formats: what conforms, what differs on purpose,
+ * the known bugs, other violations, and what was not tested, by feature and by client.
  *
- * Shape   pure functions. It counts the requirements of the claimed profiles and release. The reasons come from the baseline.
+ * Shape   pure functions. It counts the requirements of the claimed profiles and release. The reasons come
+ *         from the baseline.
  */
 import { featureOf } from '../../spec/features/index.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';

@@ -1,8 +1,8 @@
 /**
  * How far a run is: its results so far, those that are to come, and the cases that are running.
  *
- * Shape   a case is planned with an estimate of its results, until its parameters are known, so no total is shown.
- *         The percentage counts the recorded times of the cases, and is left out where there are none.
+ * Shape   a case is planned with an estimate of its results, until its parameters are known, so no total is
+ *         shown. The percentage counts the recorded times of the cases, and is left out where there are none.
  * Units   real milliseconds.
  */
 

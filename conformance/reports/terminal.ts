@@ -1,7 +1,8 @@
 /**
  * Text on a terminal, and the progress of a run.
  *
- * Shape   on a terminal the progress is one line that is rewritten and cleared; elsewhere a line is printed every 15 seconds.
+ * Shape   on a terminal the progress is one line that is rewritten and cleared; elsewhere a line is printed
+ *         every 15 seconds.
  */
 
 import { failedChecks } from '../attempts.ts';

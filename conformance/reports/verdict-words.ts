@@ -1,4 +1,7 @@
-/** Verdicts and totals in the words of a test runner. A test is a case with one value for each of its parameters. */
+/**
+ * Verdicts and totals in the words of a test runner. A test is a case with one value for each of its
+ * parameters.
+ */
 import { hasFailed, isNoteworthy } from '../attempts.ts';
 import { isOwnCase } from '../case.ts';
 import type { CaseResult, Verdict } from '../result.ts';

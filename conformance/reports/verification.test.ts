@@ -1,4 +1,7 @@
-/** Tests what a maker is told after a change: whether an entry or a requirement is fixed, and whether records survived. */
+/**
+ * Tests what a maker is told after a change: whether an entry or a requirement is fixed, and whether records
+ * survived.
+ */
 import { expect, test } from 'vitest';
 import { verifyCommandOf } from '../runner/command-line.ts';
 import { checked, ended } from '../runner/testing/made-results.ts';

@@ -46,7 +46,9 @@ const negligibleMs = 1_000;
 
 const usualBudgetMs = 60_000;
 
-/** The first entry always fits: it matters most, and a case that waited for a timeout is quick after the fix. */
+/**
+ * The first entry always fits: it matters most, and a case that waited for a timeout is quick after the fix.
+ */
 export function defaultBudgetMs([first]: readonly Finding[]): number {
   const firstMs = first?.sample?.result.durationMs ?? 0;
   return usualBudgetMs + (firstMs > usualBudgetMs ? firstMs : 0);
@@ -95,7 +97,10 @@ type Sample = NonNullable<Finding['sample']>;
 export const caseOf = ({ result }: Sample): string =>
   replacedCases.get(result.caseId)?.cell ?? nameOf(result);
 
-/** One failure from each further case of the entry that has shown the same, and no less. The quickest comes first. */
+/**
+ * One failure from each further case of the entry that has shown the same, and no less. The quickest comes
+ * first.
+ */
 export function otherSamplesOf({ sample, cases }: Finding, results: readonly CaseResult[]): Sample[] {
   if (sample === undefined) return [];
   const isAlike = (other: Sample): boolean => {
@@ -127,7 +132,10 @@ function ofFirstThatDecides(samples: readonly Sample[], results: readonly CaseRe
   return hasRun ? deciding : { ...deciding, detail: all[0]!.detail };
 }
 
-/** Several requests can end a process in the same way, so each case of a crash must pass, and each suspect runs. */
+/**
+ * Several requests can end a process in the same way, so each case of a crash must pass, and each suspect
+ * runs.
+ */
 function ofCrashes(samples: readonly Sample[], results: readonly CaseResult[]): Verification {
   const suspects = samples.flatMap(({ result }) => result.ending?.suspects ?? []);
   const names = [...samples.map(caseOf), ...suspects];

@@ -1,6 +1,6 @@
 /**
- * Retention, compaction and tiering run in the background of a broker. A case that waits for them gets broker settings that make them
- * frequent, or waits as long as the subject states.
+ * Retention, compaction and tiering run in the background of a broker. A case that waits for them gets broker
+ * settings that make them frequent, or waits as long as the subject states.
  *
  * Units   milliseconds of the subject's clock.
  */

@@ -1,4 +1,7 @@
-/** JSON as the reports write it: keys sorted, LF, int64 as decimal strings, bytes as base64. The same value gives the same bytes. */
+/**
+ * JSON as the reports write it: keys sorted, LF, int64 as decimal strings, bytes as base64. The same value
+ * gives the same bytes.
+ */
 
 /** One line of canonical JSON, without the line feed. */
 export const canonical = (value: unknown): string => JSON.stringify(sorted(value));

@@ -1,6 +1,6 @@
 /**
- * The files of the built-in cases. A clone reads the folders; in the package the build replaces this module with one that contains the cases
- * (tools/bundle-cases.ts).
+ * The files of the built-in cases. A clone reads the folders; in the package the build replaces this module
+ * with one that contains the cases (tools/bundle-cases.ts).
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

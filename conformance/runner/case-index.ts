@@ -1,5 +1,6 @@
 /**
- * The cases without their code. Commands select, list and explain cases by this index, and load only those that run.
+ * The cases without their code. Commands select, list and explain cases by this index, and load only those
+ * that run.
  *
  * Shape   `npm run update` writes `case-index.json` (tools/case-index.ts).
  */

@@ -1,8 +1,8 @@
 /**
  * Compares what a case needs with what its subject offers.
  *
- * Shape   pure functions. A reason names the key of the subject file that removes it. That ktck has not started the broker is the reason
- *         only if nothing else is lacking.
+ * Shape   pure functions. A reason names the key of the subject file that removes it. That ktck has not
+ *         started the broker is the reason only if nothing else is lacking.
  */
 
 import { features } from '../../spec/features/index.ts';
@@ -72,7 +72,8 @@ function offers({ capabilities, linksCarryMetadata }: Subject, need: Capability)
 const lackOfCapabilities: Lack = ({ needs = [], config = {} }, subject) => {
   const wanted = new Set<Capability>(Object.keys(config).length > 0 ? [...needs, 'config'] : needs);
   const lacking = [...wanted].filter((need) => !offers(subject, need));
-  const named = lacking.map((need) => nameOfCapability(need === 'isolate' ? 'links' : need)); // Either will do.
+  // Either will do.
+  const named = lacking.map((need) => nameOfCapability(need === 'isolate' ? 'links' : need));
   const hint = named.includes('partition') ? ' (under control, partition cuts the network)' : '';
   return lacking.length > 0 ? `the subject does not support ${named.join(', ')}${hint}` : undefined;
 };
@@ -109,7 +110,10 @@ const originals = new WeakMap<CaseFacts, CaseFacts>();
 /** The case as its file defines it. */
 export const originalOf = (form: CaseFacts): CaseFacts => originals.get(form) ?? form;
 
-/** Returns the case as it runs on the subject: its fallback if it has one and the subject lacks something, and otherwise the case itself. */
+/**
+ * Returns the case as it runs on the subject: its fallback if it has one and the subject lacks something, and
+ * otherwise the case itself.
+ */
 export function formFor(definition: CaseDefinition, subject: Subject): CaseDefinition {
   const { id, why, since, until, checks, fallback } = definition;
   const lack = fallback && lackOf(definition, subject);

@@ -32,7 +32,10 @@ export interface RunFacts {
   readonly subject: { readonly address: string; readonly knownAs?: string };
 }
 
-/** Builds the result of one attempt from its judgement, without secrets. A failure that a known bug explains is marked as expected. */
+/**
+ * Builds the result of one attempt from its judgement, without secrets. A failure that a known bug explains
+ * is marked as expected.
+ */
 export function caseResult({
   definition,
   axis,

@@ -1,5 +1,6 @@
 /**
- * Disagreements with verdicts, as they are filed in spec/challenges.json. A report shows those about its failures.
+ * Disagreements with verdicts, as they are filed in spec/challenges.json. A report shows those about its
+ * failures.
  *
  * Source  spec/schemas/challenge.schema.json
  */

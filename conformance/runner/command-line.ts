@@ -1,5 +1,6 @@
 /**
- * Commands as a reader can type them: `npm run ktck -- …` in a clone, `npx ktck …` where the package is installed.
+ * Commands as a reader can type them: `npm run ktck -- …` in a clone, `npx ktck …` where the package is
+ * installed.
  *
  * Shape   pure functions of the command line that started the run.
  */
@@ -70,7 +71,10 @@ const longestName = 100;
 export const defaultFolder = (address: string): string =>
   `.ktck/${address.replace(/[^A-Za-z0-9.-]+/g, '-').slice(0, longestName)}`;
 
-/** The command that checks one entry of a report again, or all, without the words that it assumes anyway. Returns `undefined` if the run names no report folder, or its command is not in `carrying`. */
+/**
+ * The command that checks one entry of a report again, or all, without the words that it assumes anyway.
+ * Returns `undefined` if the run names no report folder, or its command is not in `carrying`.
+ */
 export function verifyCommandOf(
   entry: string | undefined,
   address = '',

@@ -26,7 +26,10 @@ export function durationsIn(table: Readonly<Record<string, number>>): Durations 
 
 export const recordedDurations: Durations = durationsIn(recorded);
 
-/** On Apache Kafka, starting and stopping a node takes as much processor time as the cases of this many milliseconds. */
+/**
+ * On Apache Kafka, starting and stopping a node takes as much processor time as the cases of this many
+ * milliseconds.
+ */
 const apacheNodeMs = 15_000;
 
 /** The duration of a case, with the start of its nodes if it has a cluster of its own. */

@@ -1,4 +1,7 @@
-/** The mechanisms in the order of the chapters. Chapter, reference folder and suite of a mechanism have the same slug. */
+/**
+ * The mechanisms in the order of the chapters. Chapter, reference folder and suite of a mechanism have the
+ * same slug.
+ */
 const mechanisms = [
   { slug: 'protocol', areas: ['WIRE', 'RSP'] },
   { slug: 'requests', areas: ['PIPE'] },

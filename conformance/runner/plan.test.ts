@@ -1,5 +1,6 @@
 /**
- * Tests the selection of cases with properties over random lists of patterns and with examples, and the grouping by configuration.
+ * Tests the selection of cases with properties over random lists of patterns and with examples, and the
+ * grouping by configuration.
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';

@@ -1,5 +1,6 @@
 /**
- * Plans a run: selects cases, groups those that can share a cluster, and expands their axes. Cases that cannot run get a verdict and a reason.
+ * Plans a run: selects cases, groups those that can share a cluster, and expands their axes. Cases that
+ * cannot run get a verdict and a reason.
  *
  * Shape   `expandAxes` needs a session, because an axis can be the common versions of an API.
  * Errors  a pattern that matches no case throws `BadSelection` (exit code 64).
@@ -34,7 +35,10 @@ export class BadSelection extends Error {
   override readonly name = 'BadSelection';
 }
 
-/** The selection options. Patterns are case ids with `*`, optionally followed by `[axis=value,…]`. `select` also takes features. */
+/**
+ * The selection options. Patterns are case ids with `*`, optionally followed by `[axis=value,…]`. `select`
+ * also takes features.
+ */
 export interface Selection {
   readonly select: readonly string[];
   readonly skip: readonly string[];
@@ -50,7 +54,9 @@ export interface Pattern {
   readonly feature?: Feature | undefined;
 }
 
-/** Parses a pattern such as `produce/*[version=9,codec=gzip]`. It throws `BadSelection` for a malformed one. */
+/**
+ * Parses a pattern such as `produce/*[version=9,codec=gzip]`. It throws `BadSelection` for a malformed one.
+ */
 export function parsePattern(text: string): Pattern {
   const match = /^([^[\]]+)(?:\[([^\]]*)\])?$/.exec(text.trim());
   if (!match)
@@ -98,7 +104,10 @@ export function wantsAxis(patterns: readonly Pattern[], id: string, axis: AxisVa
   );
 }
 
-/** Whether a pattern names the feature of the case. Replication also has the cases on a cluster that mix it with other features. */
+/**
+ * Whether a pattern names the feature of the case. Replication also has the cases on a cluster that mix it
+ * with other features.
+ */
 export function wantsFeature(
   patterns: readonly Pattern[],
   { checks, nodes = 1 }: Pick<CaseDefinition, 'checks' | 'nodes'>,
@@ -109,7 +118,10 @@ export function wantsFeature(
   return patterns.some(({ feature }) => feature !== undefined && isAbout(feature));
 }
 
-/** The values that the patterns select, each with the optional axes that its pattern names. Without patterns, or with one for the case's feature, all values are selected. */
+/**
+ * The values that the patterns select, each with the optional axes that its pattern names. Without patterns,
+ * or with one for the case's feature, all values are selected.
+ */
 export function selectedAxes(
   patterns: readonly Pattern[],
   definition: CaseDefinition,
@@ -131,7 +143,9 @@ export function selectedAxes(
 
 type Patterns = Pick<Selection, 'select' | 'skip'>;
 
-/** Whether an earlier selection has restricted the axis values of a case, and the present one differs from it. */
+/**
+ * Whether an earlier selection has restricted the axis values of a case, and the present one differs from it.
+ */
 export function mayLackValues(caseId: string, earlier: Patterns, present: Patterns): boolean {
   const textOf = ({ select, skip }: Patterns): string => JSON.stringify([select, skip]);
   const restricting = parsePatterns([...earlier.select, ...earlier.skip]).filter(({ axes }) => axes.size > 0);
@@ -256,7 +270,9 @@ export interface Group {
   /** The number of brokers. */
   readonly nodes: number;
   readonly controllers?: number;
-  /** Its cases run one at a time, because they share accounts, and some ACLs and quotas apply to all of them. */
+  /**
+   * Its cases run one at a time, because they share accounts, and some ACLs and quotas apply to all of them.
+   */
   readonly secured?: true;
   readonly cases: readonly CaseDefinition[];
   /** Whether the cases may run at the same time. */
@@ -296,7 +312,12 @@ export function clusterKeyOf(definition: CaseDefinition, subject = takesAnyConfi
   return `${JSON.stringify(Object.entries(config).sort())}${size}${isSecured(definition) ? 'secured' : ''}`;
 }
 
-/** Divides the cases into groups that each run on one cluster. Cases with the default configuration come first, then those with other configurations, then destructive ones, each on its own cluster unless they share faults. This order holds among clusters of one size, and smaller clusters come first. Groups whose only risk is `mayDamage` come last. */
+/**
+ * Divides the cases into groups that each run on one cluster. Cases with the default configuration come
+ * first, then those with other configurations, then destructive ones, each on its own cluster unless they
+ * share faults. This order holds among clusters of one size, and smaller clusters come first. Groups whose
+ * only risk is `mayDamage` come last.
+ */
 export function groupCases(
   cases: readonly CaseDefinition[],
   subject = takesAnyConfig,

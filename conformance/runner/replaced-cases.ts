@@ -1,4 +1,7 @@
-/** Cases that another case or a cell of `situations/*` has replaced. Their ids still work in selections and baselines. */
+/**
+ * Cases that another case or a cell of `situations/*` has replaced. Their ids still work in selections and
+ * baselines.
+ */
 
 interface Replacement {
   readonly caseId: string;

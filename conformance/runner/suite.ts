@@ -44,7 +44,9 @@ export async function outlineSuite(): Promise<CaseOutline[]> {
   return [...ofFiles, ...caseIndex.brokers.filter(({ id }) => isProperty(id)), ...ownCases].sort(byId);
 }
 
-/** Loads the cases with these ids, in this order. It throws `BrokenSuite` for an unknown id or a broken file. */
+/**
+ * Loads the cases with these ids, in this order. It throws `BrokenSuite` for an unknown id or a broken file.
+ */
 export async function loadCases(ids: readonly string[]): Promise<CaseDefinition[]> {
   const withoutFile = [...ownCases, ...(ids.some(isProperty) ? await loadProperties() : [])];
   return await Promise.all(

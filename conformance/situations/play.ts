@@ -1,7 +1,8 @@
 /**
  * The driver: makes a situation or a pair, and asks the questions before, during and after it.
  *
- * Shape   afterwards the questions go to the current leaders, and again with the disturbed broker as the leader.
+ * Shape   afterwards the questions go to the current leaders, and again with the disturbed broker as the
+ *         leader.
  * Errors  a part that would end the case is noted in `workload.endings`; see `throwFirstEnding`.
  */
 
@@ -80,7 +81,11 @@ function doWithoutIsr({ logs, judge }: Workload): void {
   );
 }
 
-/** Asks the questions before the fault, so that their failures are not blamed on it. It asks about the simplest partition and about the one with the most features. After an ending only the first state is kept. It clears `hasLostRecords` of all logs but the first, so that the fault still happens. */
+/**
+ * Asks the questions before the fault, so that their failures are not blamed on it. It asks about the
+ * simplest partition and about the one with the most features. After an ending only the first state is kept.
+ * It clears `hasLostRecords` of all logs but the first, so that the fault still happens.
+ */
 async function askBefore(scene: Scene): Promise<void> {
   const { workload } = scene;
   const [simplest, ...others] = workload.intact;
@@ -108,7 +113,10 @@ export function throwFirstEnding({ endings }: Workload): void {
   if (first) throw first;
 }
 
-/** Waits until the partitions and the coordinators are replicated, so that a failover may be expected. It first repeats unacknowledged batches, and at the end sets `scene.coordinatorsFailOver`. */
+/**
+ * Waits until the partitions and the coordinators are replicated, so that a failover may be expected. It
+ * first repeats unacknowledged batches, and at the end sets `scene.coordinatorsFailOver`.
+ */
 async function prepareForFailover(scene: Scene): Promise<void> {
   const { workload, brokers } = scene;
   for (const log of workload.intact) for (const writer of workload.idempotent) await writer.settle(log);

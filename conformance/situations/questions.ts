@@ -1,8 +1,8 @@
 /**
  * The questions and operations. The records of each partition are always checked (questions/audit.ts).
  *
- * Shape   a row says at which moments it is asked, and knows nothing of the situation. Its expected answers come
- *         from the history of the clients, or from what an undisturbed broker has answered.
+ * Shape   a row says at which moments it is asked, and knows nothing of the situation. Its expected answers
+ *         come from the history of the clients, or from what an undisturbed broker has answered.
  */
 
 import type { RequirementId } from '../../spec/requirements/index.ts';

@@ -210,7 +210,11 @@ export class Scene {
     }
   }
 
-  /** Reads until each log in the result has the expected value, and reports the outcome under the requirement. A missing answer may take as long as a failover. It does not even read if the requirement is not enforced or already violated, and it reports only the first wrong log. */
+  /**
+   * Reads until each log in the result has the expected value, and reports the outcome under the requirement.
+   * A missing answer may take as long as a failover. It does not even read if the requirement is not enforced
+   * or already violated, and it reports only the first wrong log.
+   */
   async expectSoon(
     named: WithClause<RequirementId>,
     what: string,

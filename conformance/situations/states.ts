@@ -93,7 +93,9 @@ export const states: readonly State[] = [
   state('two-of-two', { replicas: 2, minimum: 2, producers: 'plain' }),
 ];
 
-/** The state for a subject without failover. Its cleaner gets small segments, which it cannot merge into one. */
+/**
+ * The state for a subject without failover. Its cleaner gets small segments, which it cannot merge into one.
+ */
 export const onOneBroker = (wanted: State, configs: Configs = flushed): State => ({
   ...wanted,
   replicas: 1,

@@ -100,7 +100,11 @@ export async function runCells(context: CaseContext, names: readonly SituationNa
   await playCells(context, rows, states);
 }
 
-/** Fills partitions in the selected states, and plays the situation or pair with the selected questions. It then throws the most important ending, or else deletes all topics but the first unless a check has failed. A single situation that was missed makes the case untestable. */
+/**
+ * Fills partitions in the selected states, and plays the situation or pair with the selected questions. It
+ * then throws the most important ending, or else deletes all topics but the first unless a check has failed.
+ * A single situation that was missed makes the case untestable.
+ */
 export async function playCells(
   context: CaseContext,
   rows: readonly Situation[],
@@ -148,7 +152,10 @@ function reportUnanswered({ questions: asked, answered, judge }: Scene): void {
     judge.leaveOut(`these checks, because there was no response to compare: ${names.join(', ')}`);
 }
 
-/** Creates the topics, and writes to one partition of each that a broker leads, and to one that it follows. Returns that broker as `victim`, and a second one as `other`. It drops partitions if writes are slow. */
+/**
+ * Creates the topics, and writes to one partition of each that a broker leads, and to one that it follows.
+ * Returns that broker as `victim`, and a second one as `other`. It drops partitions if writes are slow.
+ */
 export async function fillStates(
   workload: Workload,
   wanted: readonly State[],

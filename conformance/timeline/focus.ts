@@ -86,8 +86,8 @@ export function focusOf(journal: Journal, suspicion: Suspicion): Focus {
 }
 
 /**
- * Of the partitions in the last responses to Metadata, one of the case's own that lacks a running leader, or else an in-sync replica.
- * None if another request came last.
+ * Of the partitions in the last responses to Metadata, one of the case's own that lacks a running leader, or
+ * else an in-sync replica. None if another request came last.
  */
 function awaitedPartition(journal: Journal, readings: readonly (Reading | undefined)[]): string | undefined {
   const other = readings.findIndex((each) => each?.api !== 'Metadata');

@@ -1,7 +1,8 @@
 /**
  * What the nodes have printed during a case, and which of them have ended by themselves.
  *
- * Shape   a stored line is its time, two spaces and its text. Of too many lines, those next to the events stay.
+ * Shape   a stored line is its time, two spaces and its text. Of too many lines, those next to the events
+ *         stay.
  * Units   milliseconds since the case began.
  */
 

@@ -1,5 +1,6 @@
 /**
- * The data from which a report draws the timeline of a failure. It is stored as JSON, as evidence of the kind `plot`.
+ * The data from which a report draws the timeline of a failure. It is stored as JSON, as evidence of the kind
+ * `plot`.
  *
  * Units   milliseconds since the case began.
  */

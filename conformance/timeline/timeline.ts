@@ -98,7 +98,9 @@ function nodeName({ controllers = [], zookeeper }: Observed['session'], node: Ti
   return `${controllers.includes(node) ? 'controller' : 'node'} ${node}`;
 }
 
-/** Those that a violated requirement names, and the one that decides whether a power loss may take records. */
+/**
+ * Those that a violated requirement names, and the one that decides whether a power loss may take records.
+ */
 function relevantSettings({ scope }: Focus, reqs: readonly string[]): string[] {
   const texts = ['flush.messages', ...reqs.map((id) => requirements[id as RequirementId]?.text ?? '')];
   return [...(scope instanceof PartitionScope ? scope.topic.createdWith : [])]

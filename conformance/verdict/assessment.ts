@@ -1,6 +1,6 @@
 /**
- * Turns a report into the states of requirements and features, the next stage and the exit code. Every command and format asks here;
- * an import rule keeps the folder `run` private.
+ * Turns a report into the states of requirements and features, the next stage and the exit code. Every
+ * command and format asks here; an import rule keeps the folder `run` private.
  */
 import { requirementIds, requirements } from '../../spec/requirements/index.ts';
 import type { RequirementState, Summary } from '../result.ts';

@@ -1,8 +1,9 @@
 /**
- * Turns the observations of one attempt into its verdict. Before that, preconditions.ts marks the checks that do not count;
- * afterwards result-of.ts decides between attempts.
+ * Turns the observations of one attempt into its verdict. Before that, preconditions.ts marks the checks that
+ * do not count; afterwards result-of.ts decides between attempts.
  *
- * Shape   pure functions. A violated requirement counts only under a claimed profile and for a release that it applies to.
+ * Shape   pure functions. A violated requirement counts only under a claimed profile and for a release that
+ *         it applies to.
  * Errors  a declared requirement that a complete case never checked is a `kit-fault`.
  */
 
@@ -148,7 +149,8 @@ function verdictOfEnding(
     }
     case 'gone': {
       const { how, cause = 'node-gone', message, exit } = ending;
-      // The least common request of the case is the most likely cause, unless the case is about lost nodes and has lost one.
+      // The least common request of the case is the most likely cause, unless the case is about lost nodes
+      // and has lost one.
       const own = definition.checks.map((id) => triggerIn(definition, id, isAfterFault));
       const isOfLoss =
         isAfterFault && definition.checks.some((id) => requirements[id].trigger === 'node-loss');

@@ -1,4 +1,7 @@
-/** What a case has shown with all its parameters. The published results of a product keep this much of each case. */
+/**
+ * What a case has shown with all its parameters. The published results of a product keep this much of each
+ * case.
+ */
 
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { failedChecks, isFollowUp } from '../attempts.ts';
@@ -56,7 +59,10 @@ export function checkedState(id: string, results: readonly CaseResult[], claims?
   return mine.every((result) => result.verdict === 'inapplicable') ? 'excluded' : 'untestable';
 }
 
-/** Whether the case has run in full, and each failed check is one error code in place of another. It is `false` for a drawn case. */
+/**
+ * Whether the case has run in full, and each failed check is one error code in place of another. It is
+ * `false` for a drawn case.
+ */
 function failsOnlyOnCodes(result: CaseResult): boolean {
   const { endedEarly, isDrawn, vacuity } = result;
   if (endedEarly || isDrawn || failedChecks(result).some(({ consequence }) => consequence !== 'code'))

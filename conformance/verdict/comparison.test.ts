@@ -1,4 +1,7 @@
-/** Tests that `verify`, `diff`, a baseline, `prune` and the open entries agree on what is fixed, new and undecided. */
+/**
+ * Tests that `verify`, `diff`, a baseline, `prune` and the open entries agree on what is fixed, new and
+ * undecided.
+ */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { marked } from '../reports/baseline/baseline.ts';

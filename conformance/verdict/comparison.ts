@@ -1,8 +1,9 @@
 /**
- * Compares a failure of one run with the same case in another run. `verify`, `diff` and baselines all decide by it.
+ * Compares a failure of one run with the same case in another run. `verify`, `diff` and baselines all decide
+ * by it.
  *
- * Shape   pure functions. A failure is fixed if a later run has made its checks again, under the same faults, and they held.
- *         It is new if the same is true of an earlier run.
+ * Shape   pure functions. A failure is fixed if a later run has made its checks again, under the same faults,
+ *         and they held. It is new if the same is true of an earlier run.
  */
 
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
@@ -58,7 +59,10 @@ function timesMade(result: CaseResult, name: string): number {
 /** Whether the broker has crashed or hung after the loss of a node. */
 const endsAfterFault = ({ ending }: CaseResult): boolean => ending?.trigger === 'node-loss';
 
-/** How many rounds of faults the case has begun. Its counter has the completed ones, so a first round counts as none. */
+/**
+ * How many rounds of faults the case has begun. Its counter has the completed ones, so a first round counts
+ * as none.
+ */
 export const roundsBegun = ({ isDrawn, vacuity }: CaseResult): number =>
   isDrawn && vacuity.got.rounds ? vacuity.got.rounds + 1 : 0;
 
@@ -104,7 +108,10 @@ export function whyUndecided(seen: SeenFailure, result: CaseResult): string | un
     : (result.reason ?? 'a check of it failed');
 }
 
-/** Why the case has not made the checks of the failure under the same conditions; `undefined` if it has, whatever came of them. */
+/**
+ * Why the case has not made the checks of the failure under the same conditions; `undefined` if it has,
+ * whatever came of them.
+ */
 export function whyNotRepeated(seen: SeenFailure, result: CaseResult): string | undefined {
   const { reason = 'the check was not reached', leftOut = [], readBack } = result;
   // A crash may come from the change that was meant as the fix.
@@ -205,7 +212,10 @@ export const losesRecords = (requirement: string, { checks }: CaseResult): boole
     (check) => check.req === requirement && check.verdict === 'fail' && consequenceOfCheck(check) === 'lost',
   );
 
-/** How often the case must pass before its failure is fixed. A run does not repeat wrong data, so that may always be a race. */
+/**
+ * How often the case must pass before its failure is fixed. A run does not repeat wrong data, so that may
+ * always be a race.
+ */
 export function passesNeeded(requirement: string, failed: CaseResult): number {
   const hasWrongData = failed.checks.some((check) => check.req === requirement && showsWrongData(check));
   const mayBeRace = dependsOnChance(failed) || hasWrongData || endsAfterFault(failed);
@@ -215,7 +225,10 @@ export function passesNeeded(requirement: string, failed: CaseResult): number {
   return Math.min(Math.max(passes, fewestPasses), mostPasses);
 }
 
-/** Counts the attempts in which the requirement holds. The result itself always counts, so the caller must have checked it. */
+/**
+ * Counts the attempts in which the requirement holds. The result itself always counts, so the caller must
+ * have checked it.
+ */
 export function passesIn(requirement: string, { otherAttempts = [] }: CaseResult): number {
   const holds = ({ verdict, checks }: Attempt): boolean =>
     verdict === 'pass' || checks.some((check) => check.req === requirement && check.verdict === 'pass');

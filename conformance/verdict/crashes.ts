@@ -33,7 +33,9 @@ const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 /** Whether the case has ended because the cluster stopped serving. */
 export const isOutage = ({ ending }: CaseResult): boolean => ending?.cause === 'stopped-serving';
 
-/** Rates a case as the cause: 2 for an unanswered invalid request, 1 for one of a new kind, and otherwise 0. */
+/**
+ * Rates a case as the cause: 2 for an unanswered invalid request, 1 for one of a new kind, and otherwise 0.
+ */
 export function suspicionOf({ askedNewKind, result }: Suspected): number {
   if (!askedNewKind) return 0;
   return result.ending?.trigger === 'invalid' ? 2 : 1;
@@ -59,7 +61,11 @@ export const sharedEndOf = (
   repetition,
 });
 
-/** Adjusts the result of a case that was running when the subject ended. Only the most likely case keeps its verdict, and none does if a repetition has ended the subject again. The others become inconclusive, or fail on an earlier wrong answer. */
+/**
+ * Adjusts the result of a case that was running when the subject ended. Only the most likely case keeps its
+ * verdict, and none does if a repetition has ended the subject again. The others become inconclusive, or fail
+ * on an earlier wrong answer.
+ */
 export function afterSharedEnd(result: CaseResult, { cases, likeliest, repetition }: SharedEnd): CaseResult {
   if (repetition === 'ended' || nameOf(result) !== likeliest) return besideCrash(result);
   if (repetition === 'needless') return withLastRequest(result);

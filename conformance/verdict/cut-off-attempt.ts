@@ -31,7 +31,11 @@ export function hasSeenAnything(trace: Trace): boolean {
   );
 }
 
-/** Returns the result of an attempt that was cut off. A failure stays, and so does a result that is inconclusive for another reason. With completed rounds of faults or a warning it passes or warns, but meets no requirement; without them, or if a round was late, it is inconclusive. */
+/**
+ * Returns the result of an attempt that was cut off. A failure stays, and so does a result that is
+ * inconclusive for another reason. With completed rounds of faults or a warning it passes or warns, but meets
+ * no requirement; without them, or if a round was late, it is inconclusive.
+ */
 export function resultAtCutOff(result: CaseResult, { awaited, isLate }: CutOffFacts): CaseResult {
   const { verdict, checks, reqs, vacuity, leftOut = [] } = result;
   const { ending, reason: _reason, exchange: _exchange, ...unended } = result;

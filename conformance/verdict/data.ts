@@ -67,7 +67,11 @@ const asWrongOffset = (check: CheckResult): CheckResult =>
     ? { ...check, consequence: 'offset' }
     : check;
 
-/** Merges the checks and evidence about acknowledged data into the result of a case. Wrong data makes it a failure, a node that does not restart a crash, unread data inconclusive, and a fault without effect untestable. For a user's own case, unread data and a failed restart do not change the verdict. */
+/**
+ * Merges the checks and evidence about acknowledged data into the result of a case. Wrong data makes it a
+ * failure, a node that does not restart a crash, unread data inconclusive, and a fault without effect
+ * untestable. For a user's own case, unread data and a failed restart do not change the verdict.
+ */
 export function withData(own: CaseResult, data: DataFacts | undefined): CaseResult {
   if (data === undefined) return own;
   const { evidence, readBack, whyUnread, noEffect, refusal, isPending } = data;

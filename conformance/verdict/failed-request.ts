@@ -1,7 +1,9 @@
 /**
- * Finds the valid request whose error is the cause of a failed check or wait, so that the case's own requirement is not blamed.
+ * Finds the valid request whose error is the cause of a failed check or wait, so that the case's own
+ * requirement is not blamed.
  *
- * Shape   cases also provoke errors, and do without APIs that they have not declared. Neither explains a failure.
+ * Shape   cases also provoke errors, and do without APIs that they have not declared. Neither explains a
+ *         failure.
  */
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import type { CaseDefinition } from '../case.ts';
@@ -87,7 +89,10 @@ function isCause(state: CaseState, failure: Failure, frames: readonly Transcript
   return isRefusedChange && !definition.checks.some(mayProvoke);
 }
 
-/** Whether a refusal can be the wrong decision that the requirement is about. Those for known clients are about every error. */
+/**
+ * Whether a refusal can be the wrong decision that the requirement is about. Those for known clients are
+ * about every error.
+ */
 function mayBeDecision(definition: CaseDefinition, id: RequirementId, error: string): boolean {
   const { level, text } = requirements[id];
   return (

@@ -2,7 +2,8 @@
  * The first test of a feature shows that the feature exists. If it shows that the mechanism is absent or
  * ignored, the other checks of that feature prove nothing.
  *
- * Shape   pure functions of finished results, so they also apply to stored reports. No verdict of a case changes.
+ * Shape   pure functions of finished results, so they also apply to stored reports. No verdict of a case
+ *         changes.
  */
 
 import { type Feature, featureOfCase, features } from '../../spec/features/index.ts';
@@ -31,7 +32,10 @@ export const isSkipped = ({ verdict }: CaseResult): boolean =>
 export const firstResultsOf = ({ firstTest }: Feature, results: readonly CaseResult[]): CaseResult[] =>
   results.filter(({ caseId }) => caseId === firstTest?.case);
 
-/** Whether a failed check of a first test does not show that the mechanism is absent: it is a detail, has another cause or clause, or finds records changed but all present. */
+/**
+ * Whether a failed check of a first test does not show that the mechanism is absent: it is a detail, has
+ * another cause or clause, or finds records changed but all present.
+ */
 function isSideIssue(check: CheckResult, clause = check.clause): boolean {
   const { consequence, followUpOf = check.req, difference } = check;
   // Under a requirement without harm, every difference is a detail.
@@ -42,7 +46,10 @@ function isSideIssue(check: CheckResult, clause = check.clause): boolean {
   return check.isSideIssue === true || isDetail || hasOtherCause || hasAllRecords;
 }
 
-/** Whether a first test violates its requirement with all parameters that were not skipped, by more than a side issue. One wrong version is an ordinary bug. */
+/**
+ * Whether a first test violates its requirement with all parameters that were not skipped, by more than a
+ * side issue. One wrong version is an ordinary bug.
+ */
 export function failsFirstTest(results: readonly CaseResult[]): boolean {
   const decided = results.filter((result) => !isSkipped(result));
   const test = features.find(({ firstTest }) => firstTest?.case === decided[0]?.caseId)?.firstTest;

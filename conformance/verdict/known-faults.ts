@@ -1,5 +1,6 @@
 /**
- * Recorded faults of releases of Apache Kafka. A failure that such a fault explains keeps its verdict, but does not count for the exit code.
+ * Recorded faults of releases of Apache Kafka. A failure that such a fault explains keeps its verdict, but
+ * does not count for the exit code.
  *
  * Shape   pure functions. Only Apache Kafka itself has known bugs, whatever release another subject claims.
  * Source  spec/known-faults.json

@@ -1,5 +1,6 @@
 /**
- * A working machine is a precondition of every case. Its trouble explains missing answers, and a full disk also crashes and refused writes.
+ * A working machine is a precondition of every case. Its trouble explains missing answers, and a full disk
+ * also crashes and refused writes.
  *
  * Shape   pure functions.
  */
@@ -23,7 +24,11 @@ const ofFullDisk: readonly string[] = ['crash', 'not-acknowledged', 'not-created
 export const explains = ({ kind }: Trouble, ending: string): boolean =>
   ending === 'timeout' || silences.includes(ending) || (kind === 'disk' && ofFullDisk.includes(ending));
 
-/** Makes a failure inconclusive if the machine's trouble explains all of it, and drops its recording from the evidence. Any other failed or inconclusive result only gets the trouble added to its reason. A known bug stays as it is. */
+/**
+ * Makes a failure inconclusive if the machine's trouble explains all of it, and drops its recording from the
+ * evidence. Any other failed or inconclusive result only gets the trouble added to its reason. A known bug
+ * stays as it is.
+ */
 export function resultDuring(trouble: Trouble | undefined, result: CaseResult): CaseResult {
   const { verdict, evidence, knownFault } = result;
   if (!trouble || knownFault || !(hasFailed(result) || verdict === 'inconclusive')) return result;

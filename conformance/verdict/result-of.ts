@@ -1,8 +1,9 @@
 /**
  * Turns the attempts of a case into its result, within a run and across `--continue`.
  *
- * Shape   pure functions. A failure counts at once unless rule.ts calls it transient. A transient one is cleared by a pass, counts
- *         when a retry repeats it, and is inconclusive until then. Nothing clears data that could not be read back.
+ * Shape   pure functions. A failure counts at once unless rule.ts calls it transient. A transient one is
+ *         cleared by a pass, counts when a retry repeats it, and is inconclusive until then. Nothing clears
+ *         data that could not be read back.
  */
 
 import { attemptOf, attemptsOf, failedChecks, hasFailed, isGone, totalReadBack } from '../attempts.ts';
@@ -63,7 +64,10 @@ export function resultOf(attempts: readonly AttemptFacts[]): CaseResult {
   return combineAttempts(results, (each) => attempts[results.indexOf(each)]!.mayDiffer === true);
 }
 
-/** The result of a case that has run again in a later run on the same subject. A failure that has counted stays. */
+/**
+ * The result of a case that has run again in a later run on the same subject. A failure that has counted
+ * stays.
+ */
 export function resultAcrossRuns(earlier: CaseResult, later: CaseResult): CaseResult {
   const count = attemptsOf(earlier).at(-1)!.attempt;
   const renumbered = <Any extends Attempt>(each: Any): Any => ({ ...each, attempt: count + each.attempt });
@@ -112,7 +116,11 @@ const staysUndecided = ({ verdict, ending, exchange, whyUnread }: CaseResult): b
 const failureKeysOf = (result: CaseResult): string[] =>
   failedChecks(result).map((check) => (classifyResponse(check) === 'missing' ? 'no answer' : check.req));
 
-/** Chooses the attempt that stands for the case, and attaches the others. That is the worst failure that counts, else an attempt that no pass can clear, else the last. The failure of `settled` always counts. A chosen failure that does not count becomes inconclusive. */
+/**
+ * Chooses the attempt that stands for the case, and attaches the others. That is the worst failure that
+ * counts, else an attempt that no pass can clear, else the last. The failure of `settled` always counts. A
+ * chosen failure that does not count becomes inconclusive.
+ */
 function combineAttempts(
   attempts: readonly CaseResult[],
   mayDiffer: (attempt: CaseResult) => boolean,
@@ -147,7 +155,10 @@ function combineAttempts(
   return { ...result, ...(readBack && { readBack }), otherAttempts };
 }
 
-/** Makes a failed result inconclusive, with the reason that no retry has confirmed it. Other results stay as they are. */
+/**
+ * Makes a failed result inconclusive, with the reason that no retry has confirmed it. Other results stay as
+ * they are.
+ */
 function withoutFailure(result: CaseResult): CaseResult {
   if (!hasFailed(result)) return result;
   const open = undecided(
@@ -168,7 +179,9 @@ function rankOf(result: CaseResult): number {
   return result.checks.some(showsWrongData) ? 2 : 3;
 }
 
-/** Adds the failed checks that only other attempts have, and removes the passed checks of their requirements. */
+/**
+ * Adds the failed checks that only other attempts have, and removes the passed checks of their requirements.
+ */
 function withFailuresOf(shown: CaseResult, others: readonly CaseResult[]): CaseResult {
   const keyOf = (check: CaseResult['checks'][number]): string => `${check.req} ${consequenceOfCheck(check)}`;
   const own = new Set(failedChecks(shown).map(keyOf));

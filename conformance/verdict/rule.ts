@@ -1,7 +1,8 @@
 /**
  * The rule for retries: which failed checks a successful retry clears. docs/verdicts.md shows it as a table.
  *
- * Shape   pure functions of the response that was checked, and of what the check says that it compares. The lists below are closed.
+ * Shape   pure functions of the response that was checked, and of what the check says that it compares. The
+ *         lists below are closed.
  */
 import { isAboutData } from '../driver/checks/consequences.ts';
 import { isRetriableName } from '../driver/client/retriable-errors.ts';
@@ -15,7 +16,9 @@ export type ResponseClass = 'missing' | 'cluster-state' | 'less-data' | 'wrong';
 export interface Observed {
   /** Responses have shown an election or a stall that the case had not caused. */
   readonly isDisturbed: boolean;
-  /** The runner has kept the case waiting: for a fault that it shares with others, or because it was blocked. */
+  /**
+   * The runner has kept the case waiting: for a fault that it shares with others, or because it was blocked.
+   */
   readonly isHeldUp: boolean;
   /** The log was read afterwards, and no acknowledged data was found to be missing. */
   readonly isLogChecked: boolean;
@@ -69,7 +72,8 @@ export function classifyResponse(failure: Failure): ResponseClass {
   const { kind, actual, errors = [], isAbove, records } = difference ?? {};
   if (isCorrupt(failure) || isWronglyAccepted(failure) || records?.extra) return 'wrong';
 
-  // A case may compare the empty values of a response that has failed, so the response is asked for its error.
+  // A case may compare the empty values of a response that has failed, so the response is asked for its
+  // error.
   const error = kind === 'error' ? actual : exchange?.error;
   if (unknownTopicErrors.has(error)) return 'less-data';
   if (mayMeanLoss(error)) return 'wrong';
@@ -92,7 +96,10 @@ export function classifyResponse(failure: Failure): ResponseClass {
   return kind === 'cluster-state' ? kind : 'wrong';
 }
 
-/** Marks the failed checks that a successful retry clears. One that follows from another failure shares its fate. */
+/**
+ * Marks the failed checks that a successful retry clears. One that follows from another failure shares its
+ * fate.
+ */
 export function withTransient(checks: readonly CheckResult[], observed: Observed): CheckResult[] {
   const { isDisturbed, isHeldUp, isLogChecked } = observed;
   const clears: Readonly<Record<ResponseClass, boolean>> = {
@@ -113,7 +120,8 @@ export function withTransient(checks: readonly CheckResult[], observed: Observed
     return follows || clears[classifyResponse(check)];
   };
 
-  // The case may have taken its expected value from an error response, or relied on a change that was refused.
+  // The case may have taken its expected value from an error response, or relied on a change that was
+  // refused.
   const lacksResult = (check: CheckResult): boolean =>
     check.unsettledError !== undefined &&
     (check.verdict === 'fail' || check.verdict === 'warn') &&
@@ -127,7 +135,10 @@ export function withTransient(checks: readonly CheckResult[], observed: Observed
   );
 }
 
-/** Whether a delay explains all violations that do not follow from others. No delay explains a closed connection. It is `true` if there is no violation. */
+/**
+ * Whether a delay explains all violations that do not follow from others. No delay explains a closed
+ * connection. It is `true` if there is no violation.
+ */
 export const areLateOrExpired = (checks: readonly CheckResult[]): boolean =>
   checks
     .filter(({ verdict, followUpOf }) => (verdict === 'fail' || verdict === 'warn') && !followUpOf)

@@ -1,6 +1,6 @@
 /**
- * Goal    the runner reads every golden batch as Kafka does, builds the uncompressed ones again byte for byte,
- *         and of damaged bytes sees the same batches and stops at the same place.
+ * Goal    the runner reads every golden batch as Kafka does, builds the uncompressed ones again byte for
+ *         byte, and of damaged bytes sees the same batches and stops at the same place.
  * Method  spec/fixtures/batches, made by Kafka's own classes; a value above 64 bytes is there as length and
  *         SHA-256.
  */

@@ -1,6 +1,6 @@
 /**
- * `ktck decode` and `ktck encode` without options and files, which cli/ reads: converts any request, response,
- * stored record or batch between hex or base64 and a field tree or JSON.
+ * `ktck decode` and `ktck encode` without options and files, which cli/ reads: converts any request,
+ * response, stored record or batch between hex or base64 and a field tree or JSON.
  *
  * Shape   `what` is `request` (its header says which), `batch`, `metadata`, `group-key`, `transaction-key`,
  *         `share-key` (they say themselves which), or the name of a message with a version. JSON is the form
@@ -44,8 +44,8 @@ export interface Target {
 export type TextForm = 'hex' | 'base64';
 
 /**
- * Bytes from a text: hex where it can be hex, else base64, unless `form` says which. Hex may have `0x` before it or before each byte, and
- * blanks, colons or commas between bytes.
+ * Bytes from a text: hex where it can be hex, else base64, unless `form` says which. Hex may have `0x` before
+ * it or before each byte, and blanks, colons or commas between bytes.
  */
 export function bytesFromText(text: string, form?: TextForm): Uint8Array {
   const digits = text.replace(/0x(?=[0-9a-f])|[\s:,]/gi, '');
@@ -85,7 +85,10 @@ function requestOf(payload: Uint8Array): { api: string; version: number } {
   return { api, version: reader.int16() };
 }
 
-/** The sentence for a message that cannot be decoded without its version, or nothing where the target needs none. */
+/**
+ * The sentence for a message that cannot be decoded without its version, or nothing where the target needs
+ * none.
+ */
 export function missingVersion(target: Target): string | undefined {
   const { what, version, stored } = target;
   if (version !== undefined || stored === true || namesItself(what)) return undefined;

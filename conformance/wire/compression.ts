@@ -3,8 +3,8 @@
  *
  * Shape   `compress(codec, bytes)` and `decompress(codec, bytes)`; the number in the batch's attributes is
  *         `codecNames.indexOf`.
- * Units   `limitBytes` bounds what comes out, 256 MiB unless said otherwise: a batch that unfolds into more is
- *         refused, not unfolded.
+ * Units   `limitBytes` bounds what comes out, 256 MiB unless said otherwise: a batch that unfolds into more
+ *         is refused, not unfolded.
  * Errors  `CompressionError`. `decompressPartly` gives what came out before the error.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/CompressionType.java; snappy is
  *         in xerial's framing, lz4 in frames of independent blocks (KIP-110, KAFKA-3160).
@@ -25,7 +25,9 @@ import { packZstd, unpackZstd } from './zstd.ts';
 export const codecNames = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 export type Codec = (typeof codecNames)[number];
 
-/** Above what producers send: a record batch of 1 MB that unfolds into 100 MB is usual for repetitive text. */
+/**
+ * Above what producers send: a record batch of 1 MB that unfolds into 100 MB is usual for repetitive text.
+ */
 const defaultLimitBytes = 256 * 1024 * 1024;
 
 const xerialHeader = Uint8Array.of(0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00, 0, 0, 0, 1, 0, 0, 0, 1);

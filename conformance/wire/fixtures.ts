@@ -1,5 +1,6 @@
 /**
- * Reads the golden vectors of spec/fixtures and spec/vectors. The published package has copies beside the bundle.
+ * Reads the golden vectors of spec/fixtures and spec/vectors. The published package has copies beside the
+ * bundle.
  *
  * Shape   one row per line of a compressed NDJSON file; what the fields mean is told in
  *         spec/fixtures/README.md.

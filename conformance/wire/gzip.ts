@@ -1,9 +1,9 @@
 /**
- * Reads gzip as Kafka does: members one after another are one stream, and bytes that begin no further member are
- * ignored.
+ * Reads gzip as Kafka does: members one after another are one stream, and bytes that begin no further member
+ * are ignored.
  *
- * Errors  `CompressionError`: no member at all, a wrong checksum or size; `zlib` throws for damaged data, a cut,
- *         and more output than `limitBytes`.
+ * Errors  `CompressionError`: no member at all, a wrong checksum or size; `zlib` throws for damaged data, a
+ *         cut, and more output than `limitBytes`.
  * Source  RFC 1952; OpenJDK's GZIPInputStream, which Kafka reads with
  */
 import { inflateRawSync, type ZlibOptions } from 'node:zlib';

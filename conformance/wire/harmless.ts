@@ -1,5 +1,6 @@
 /**
- * Removes control characters from text that comes from outside, such as names of topics and hosts, before it reaches a terminal.
+ * Removes control characters from text that comes from outside, such as names of topics and hosts, before it
+ * reaches a terminal.
  *
  * Shape   pure functions.
  */
@@ -7,7 +8,10 @@
 /** Characters that end a line, steer a terminal or reverse the direction of writing. */
 const controls = /[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu;
 
-/** The first character of a command for GitHub Actions (`::name::`, `##[name]`), Azure Pipelines or TeamCity, which read them from a log. */
+/**
+ * The first character of a command for GitHub Actions (`::name::`, `##[name]`), Azure Pipelines or TeamCity,
+ * which read them from a log.
+ */
 const logCommands = /^([^\S\n]*):(?=:[a-z][\w-]*(?: .*)?::)|#(?=#(?:vso|teamcity)?\[)/gim;
 
 /** One line without control characters, which no CI server takes for a command. */
@@ -19,7 +23,9 @@ const escaped = (character: string): string => `\\u${character.charCodeAt(0).toS
 export const withEscapes = (text: string): string =>
   text.replace(controls, (character) => ('\t\n'.includes(character) ? character : escaped(character)));
 
-/** Also escapes commands for CI servers. The escapes are those of JSON, so a JSON document keeps its value. */
+/**
+ * Also escapes commands for CI servers. The escapes are those of JSON, so a JSON document keeps its value.
+ */
 export const asText = (text: string): string =>
   withEscapes(text).replace(logCommands, (start) => `${start.slice(0, -1)}${escaped(start.slice(-1))}`);
 

@@ -1,7 +1,8 @@
 /**
  * The keys, values and header values of cases: a readable label, followed by bytes that are not text.
  *
- * Shape   `v0` is sent as `76 30 ff 00`. No UTF-8 text contains ff, and 00 ends a string in C. An empty label stays empty.
+ * Shape   `v0` is sent as `76 30 ff 00`. No UTF-8 text contains ff, and 00 ends a string in C. An empty label
+ *         stays empty.
  */
 import { Buffer } from 'node:buffer';
 import type { RecordSpec } from './build-batch.ts';
@@ -28,7 +29,9 @@ export function labelOf(bytes: Uint8Array): string {
 const bytesOf = (field: RecordSpec['value'] = null): Uint8Array | null =>
   typeof field === 'string' ? labelled(field) : field;
 
-/** The record with each string taken as a label. The key of a header is text in the protocol, and stays so. */
+/**
+ * The record with each string taken as a label. The key of a header is text in the protocol, and stays so.
+ */
 export const labelledRecord = <Spec extends RecordSpec>(record: Spec): Spec => ({
   ...record,
   key: bytesOf(record.key),

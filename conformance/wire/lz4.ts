@@ -1,7 +1,7 @@
 /**
- * Reads LZ4 frames as Kafka does: independent blocks, checksums of header and blocks, and neither size nor checksum
- * of the content (KAFKA-20528). Only the first frame counts. Own code, so that the output is bounded block by block
- * and so that the wrong header checksum of v0 messages can be read.
+ * Reads LZ4 frames as Kafka does: independent blocks, checksums of header and blocks, and neither size nor
+ * checksum of the content (KAFKA-20528). Only the first frame counts. Own code, so that the output is bounded
+ * block by block and so that the wrong header checksum of v0 messages can be read.
  *
  * Errors  `CompressionError`: a bad magic number, dependent blocks, a wrong checksum, a block that does not
  *         decode, too much output.
@@ -83,8 +83,9 @@ function readHeader(bytes: Uint8Array, view: DataView, anyChecksum: boolean): Fr
 }
 
 /**
- * The content of the first frame, at most `limitBytes`. `anyChecksum`: the frame is the value of a v0 message, whose
- * writers hashed the magic number too, so that Kafka does not compare the header checksum there (KAFKA-3160).
+ * The content of the first frame, at most `limitBytes`. `anyChecksum`: the frame is the value of a v0
+ * message, whose writers hashed the magic number too, so that Kafka does not compare the header checksum
+ * there (KAFKA-3160).
  */
 export function unpackLz4(bytes: Uint8Array, limitBytes: number, anyChecksum = false): Uint8Array {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);

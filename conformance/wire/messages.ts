@@ -1,7 +1,9 @@
 /**
- * Typed requests and responses. The types are generated from spec/protocol, and each of them is also a `Tree`.
+ * Typed requests and responses. The types are generated from spec/protocol, and each of them is also a
+ * `Tree`.
  *
- * Shape   `ResponseOf<'Fetch'>` is a decoded response; `RequestOf<'Fetch'>` is a request whose omitted fields take their defaults.
+ * Shape   `ResponseOf<'Fetch'>` is a decoded response; `RequestOf<'Fetch'>` is a request whose omitted fields
+ *         take their defaults.
  */
 import type { Requests, Responses } from '../../spec/protocol/generated/message-types.ts';
 

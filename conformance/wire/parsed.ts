@@ -1,6 +1,6 @@
 /**
- * A batch and a record as the runner reads them. Apart from `batch.ts`, because readers of old formats and builders
- * need the shape alone.
+ * A batch and a record as the runner reads them. Apart from `batch.ts`, because readers of old formats and
+ * builders need the shape alone.
  *
  * Units   timestamps are milliseconds since 1970; positions and lengths are bytes.
  */

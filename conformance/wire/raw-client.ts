@@ -1,7 +1,8 @@
 /**
  * One connection that speaks the runner's codec, for reading back what another client has stored.
  *
- * Shape   `call` sends a request and waits for its answer; one at a time. `fetchAll` gives every batch of a partition.
+ * Shape   `call` sends a request and waits for its answer; one at a time. `fetchAll` gives every batch of a
+ *         partition.
  * Units   offsets are bigint; timeouts are real milliseconds.
  * Errors  a closed connection, silence and an unexpected error code are errors with a sentence.
  */
@@ -66,7 +67,9 @@ export class RawClient {
     for (let partition = 0; partition < numPartitions; partition += 1) await this.endOffset(name, partition);
   }
 
-  /** The end offset of a partition. Right after a creation or a restart nobody leads it: that is waited for. */
+  /**
+   * The end offset of a partition. Right after a creation or a restart nobody leads it: that is waited for.
+   */
   async endOffset(topic: string, partition = 0): Promise<bigint> {
     const deadline = performance.now() + answerTimeoutMs;
     for (;;) {

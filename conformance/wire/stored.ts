@@ -1,8 +1,9 @@
 /**
  * Records of internal topics: the type and version that lead their keys and values.
  *
- * Shape   a family is a log: `metadata`, `remote-log` (value: frame version 1, type, version as unsigned varints), `group`,
- *         `transaction`, `share` (key: int16 type; value: int16 version, its type told by the key).
+ * Shape   a family is a log: `metadata`, `remote-log` (value: frame version 1, type, version as unsigned
+ *         varints), `group`, `transaction`, `share` (key: int16 type; value: int16 version, its type told by
+ *         the key).
  * Errors  `WireError` for a frame version or a type that is not known.
  * Source  kafka@1eb7644:server-common/…/server/common/serialization/AbstractApiMessageSerde.java,
  *         kafka@1eb7644:group-coordinator/…/coordinator/group/GroupCoordinatorRecordSerde.java. 3.9 numbers

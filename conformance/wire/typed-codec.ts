@@ -1,7 +1,8 @@
 /**
  * The runner's codec as the package exports it: typed, and for one whole message.
  *
- * Errors  `RangeError` for an unknown message or version; `WireError` with the field for a wrong value or wrong bytes.
+ * Errors  `RangeError` for an unknown message or version; `WireError` with the field for a wrong value or
+ *         wrong bytes.
  */
 import type { Messages } from '../../spec/protocol/generated/message-types.ts';
 import { messageNames, messageSchema } from '../../spec/protocol/messages.ts';
@@ -23,8 +24,9 @@ import { WireError } from './wire-error.ts';
 export type MessageName = keyof Messages;
 
 /**
- * The fields of a message, in camelCase. An int64 is a `bigint`, bytes are a `Uint8Array`, and a UUID is its 22 characters.
- * A field that some versions lack is optional. `unknownTags` has the tagged fields that Kafka does not define.
+ * The fields of a message, in camelCase. An int64 is a `bigint`, bytes are a `Uint8Array`, and a UUID is its
+ * 22 characters. A field that some versions lack is optional. `unknownTags` has the tagged fields that Kafka
+ * does not define.
  *
  * @example
  * ```ts
@@ -48,7 +50,8 @@ export function knownMessage(name: string, version?: number): Message {
 }
 
 /**
- * Encodes a message, without a header or frame length. Omitted fields get their defaults, and a wrong value throws an error that names its field.
+ * Encodes a message, without a header or frame length. Omitted fields get their defaults, and a wrong value
+ * throws an error that names its field.
  *
  * @example
  * ```ts
@@ -65,7 +68,8 @@ export function encode<Name extends MessageName>(
 }
 
 /**
- * Decodes a message, without a header or frame length. Absent tagged fields get their defaults. It throws unless the bytes are exactly one message.
+ * Decodes a message, without a header or frame length. Absent tagged fields get their defaults. It throws
+ * unless the bytes are exactly one message.
  *
  * @example
  * ```ts

@@ -1,7 +1,8 @@
 /**
  * The messages of spec/fixtures/wire as the package exports them.
  *
- * Shape   the files are read on the first call. `value` is decoded from the bytes; wire.test.ts shows that this gives Kafka's values.
+ * Shape   the files are read on the first call. `value` is decoded from the bytes; wire.test.ts shows that
+ *         this gives Kafka's values.
  */
 import { fromHex } from './bytes.ts';
 import { specJson, type WireRow, wireRows } from './fixtures.ts';
@@ -24,7 +25,10 @@ export interface Fixture<Name extends MessageName = MessageName> {
   readonly bytes: Uint8Array;
   /** The fields, as `decode` returns them and `encode` takes them. */
   readonly value: MessageValue<Name>;
-  /** The fields as JSON: an int64 or uint32 is a decimal string, bytes are base64, and tagged fields with their default are absent. */
+  /**
+   * The fields as JSON: an int64 or uint32 is a decimal string, bytes are base64, and tagged fields with
+   * their default are absent.
+   */
   readonly json: Readonly<Record<string, unknown>>;
   /** The JSON Schema of `json` for this message and version. It refers to no other schema. */
   readonly schema: Readonly<Record<string, unknown>>;

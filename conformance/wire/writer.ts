@@ -8,7 +8,10 @@
 import { Buffer } from 'node:buffer';
 
 export class Writer {
-  /** From the pool of Node.js, because a new ArrayBuffer costs more than most messages. Only written bytes are returned. */
+  /**
+   * From the pool of Node.js, because a new ArrayBuffer costs more than most messages. Only written bytes are
+   * returned.
+   */
   #bytes: Uint8Array = Buffer.allocUnsafe(256);
   #view = new DataView(this.#bytes.buffer, this.#bytes.byteOffset, this.#bytes.length);
   #length = 0;

@@ -1,4 +1,7 @@
-/** Goal: the codec writes and reads what ZooKeeper understands. Method: a conversation recorded with ZooKeeper 3.8.4. */
+/**
+ * Goal: the codec writes and reads what ZooKeeper understands. Method: a conversation recorded with ZooKeeper
+ * 3.8.4.
+ */
 import { expect, test } from 'vitest';
 import {
   decodeConnected,

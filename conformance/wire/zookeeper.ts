@@ -1,10 +1,12 @@
 /**
- * ZooKeeper's protocol, as far as Kafka's brokers speak it: requests, replies and events, without the four bytes of length before them.
+ * ZooKeeper's protocol, as far as Kafka's brokers speak it: requests, replies and events, without the four
+ * bytes of length before them.
  *
- * Shape   `encodeZkRequest(xid, request)`, `decodeZkRequest(payload)`, `decodeZkReply(op, payload)`. Fields have the names of zookeeper.jute;
- *         data is a Uint8Array, or null.
+ * Shape   `encodeZkRequest(xid, request)`, `decodeZkRequest(payload)`, `decodeZkReply(op, payload)`. Fields
+ *         have the names of zookeeper.jute; data is a Uint8Array, or null.
  * Errors  `WireError` for bytes that cannot be read; an error code of ZooKeeper is a value.
- * Source  zookeeper@release-3.8.4:zookeeper-jute/src/main/resources/zookeeper.jute, ZooDefs.OpCode, MultiOperationRecord.
+ * Source  zookeeper@release-3.8.4:zookeeper-jute/src/main/resources/zookeeper.jute, ZooDefs.OpCode,
+ *         MultiOperationRecord.
  */
 import { Reader } from './reader.ts';
 import type { Tree } from './tree.ts';

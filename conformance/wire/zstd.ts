@@ -1,6 +1,6 @@
 /**
- * zstd both ways, by `node:zlib` or, where Node is older than 22.15 and has none, by a WebAssembly build of the
- * original library. That one needs its `init()` first; the command line sees to it.
+ * zstd both ways, by `node:zlib` or, where Node is older than 22.15 and has none, by a WebAssembly build of
+ * the original library. That one needs its `init()` first; the command line sees to it.
  *
  * Errors  `CompressionError`, and whatever the libraries throw.
  * Source  RFC 8878: frames one after another are one stream, and skippable frames have no content.
@@ -43,8 +43,8 @@ export function unpackZstd(bytes: Uint8Array, limitBytes: number): Uint8Array {
 }
 
 /**
- * The library allocates what the first frame claims. An empty frame without a claim, put before the others, makes
- * it take the size that it is given instead.
+ * The library allocates what the first frame claims. An empty frame without a claim, put before the others,
+ * makes it take the size that it is given instead.
  */
 const frameWithoutSize = Uint8Array.of(0x28, 0xb5, 0x2f, 0xfd, 0, 0x58, 1, 0, 0);
 const maxWindowCode = 17; // 128 MiB, as Kafka allows.

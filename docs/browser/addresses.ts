@@ -6,7 +6,10 @@ export const requirementUrl = (id: string): string => siteUrl(`requirements/${id
 
 const loaded = new Map<string, Promise<unknown>>();
 
-/** The value that the script `assets/<folder><name>.js` stores. Unlike `fetch`, this also works in a page that was opened from the disk. */
+/**
+ * The value that the script `assets/<folder><name>.js` stores. Unlike `fetch`, this also works in a page that
+ * was opened from the disk.
+ */
 export function loadAsset<Value>(folder: string, name: string): Promise<Value> {
   const loading =
     loaded.get(name) ??

@@ -1,4 +1,6 @@
-/** Lets the reader choose a version of an API, and hides the fields and remarks that belong to other versions. */
+/**
+ * Lets the reader choose a version of an API, and hides the fields and remarks that belong to other versions.
+ */
 import { render } from 'preact';
 import { h } from '../../conformance/reports/html/element.ts';
 

@@ -1,5 +1,6 @@
 /**
- * The search in the toolbar. A page whose id or name is the query comes first; the sections that match it follow.
+ * The search in the toolbar. A page whose id or name is the query comes first; the sections that match it
+ * follow.
  *
  * Errors  Pagefind needs a server. From the disk only names are found, and the list says so.
  */

@@ -1,5 +1,6 @@
 /**
- * Writes what runs in the reader's browser: the script of all pages, the reference for the scenarios, and the index of the search.
+ * Writes what runs in the reader's browser: the script of all pages, the reference for the scenarios, and the
+ * index of the search.
  *
  * Errors  throws if a bundle or the index cannot be made.
  */

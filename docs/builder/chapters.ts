@@ -1,5 +1,6 @@
 /**
- * The chapters as pages of the site: in their parts, with their scenarios, and with links to the previous and the next one.
+ * The chapters as pages of the site: in their parts, with their scenarios, and with links to the previous and
+ * the next one.
  *
  * Shape   a scenario stands before the section that has the first requirement.
  */

@@ -1,4 +1,7 @@
-/** Completes a page that TypeDoc has written: its description, its breadcrumb, and the script and style that all pages share. */
+/**
+ * Completes a page that TypeDoc has written: its description, its breadcrumb, and the script and style that
+ * all pages share.
+ */
 import { dirname, relative } from 'node:path';
 import { plainText } from '../../conformance/ledger/glossary.ts';
 import { escaped } from './listing.ts';
@@ -29,7 +32,10 @@ const withBreadcrumb = (html: string, part: string): string =>
     `$1<li>${part}</li>$2`,
   );
 
-/** TypeDoc's own search is replaced, a heading that folds has no link inside it, and neither names nor ids are broken across lines. */
+/**
+ * TypeDoc's own search is replaced, a heading that folds has no link inside it, and neither names nor ids are
+ * broken across lines.
+ */
 const withSiteConventions = (html: string): string =>
   html
     .replace(/ async src="[^"]*assets\/search\.js"|<wbr\/>/g, '')

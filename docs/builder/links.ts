@@ -1,10 +1,11 @@
 /**
  * Converts links of Markdown files in the clone to links on the site.
  *
- * Shape   in Markdown, a link to a page or a picture stays as it is, one to a requirement in a chapter becomes `page:` (TypeDoc knows only the
- *         anchors of headings), and a link to any other file of the clone becomes `source:path#Lnn`.
- *         In finished HTML, `source:` becomes the address of a listing, `symbol:` that of a documented declaration (or nothing), `page:` that of a
- *         page by its slug. Addresses in HTML are relative, so that the site works from any folder and from the disk.
+ * Shape   in Markdown, a link to a page or a picture stays as it is, one to a requirement in a chapter
+ *         becomes `page:` (TypeDoc knows only the anchors of headings), and a link to any other file of the
+ *         clone becomes `source:path#Lnn`. In finished HTML, `source:` becomes the address of a listing,
+ *         `symbol:` that of a documented declaration (or nothing), `page:` that of a page by its slug.
+ *         Addresses in HTML are relative, so that the site works from any folder and from the disk.
  * Errors  a link to a file that does not exist is kept as it is: TypeDoc and the crawler report it.
  */
 import { existsSync, statSync } from 'node:fs';
@@ -54,7 +55,10 @@ function linkIds(text: string, ids: ReadonlySet<string>): string {
   );
 }
 
-/** On the site chapters have titles, not numbers: `[chapter 10](10-fetch.md)` becomes `the chapter [Fetch](10-fetch.md)`. */
+/**
+ * On the site chapters have titles, not numbers: `[chapter 10](10-fetch.md)` becomes
+ * `the chapter [Fetch](10-fetch.md)`.
+ */
 export const withChapterTitles = (text: string, titles: ReadonlyMap<string, string>): string =>
   text.replace(
     /\[(?:([Cc])hapter )?\d+\]\(((?:[^)#]*\/)?(\d\d-[\w-]+\.md)[^)]*)\)/g,

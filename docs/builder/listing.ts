@@ -1,5 +1,6 @@
 /**
- * Shows a source file as a page with an anchor for each line, links for requirement ids, and simple syntax colours.
+ * Shows a source file as a page with an anchor for each line, links for requirement ids, and simple syntax
+ * colours.
  *
  * Shape   `listingPage(path, text, ids)` returns HTML; the page of a folder lists its files.
  */

@@ -1,7 +1,8 @@
 /**
  * The matrix on the site: the overview, and a page for the requirements of each feature, both in colour.
  *
- * Shape   a product has an anchor on the page of a feature; the filter in the browser then shows only its column.
+ * Shape   a product has an anchor on the page of a feature; the filter in the browser then shows only its
+ *         column.
  */
 import {
   anchorsOf,

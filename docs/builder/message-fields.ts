@@ -1,7 +1,8 @@
 /**
  * The fields of a request or response as a table, each with its meaning from `meanings/apis.yaml`.
  *
- * Shape   `data-versions` lists the versions in which a field or a remark applies; the browser hides the others.
+ * Shape   `data-versions` lists the versions in which a field or a remark applies; the browser hides the
+ *         others.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -23,11 +23,17 @@ function insert(top: NavigationElement[], folders: readonly string[], element: N
   level.push(element);
 }
 
-/** An element is a link or a folder, never both, because a screen reader cannot tell the two apart. A page links to those below it. */
+/**
+ * An element is a link or a folder, never both, because a screen reader cannot tell the two apart. A page
+ * links to those below it.
+ */
 const asLinkOrFolder = ({ children, ...element }: NavigationElement): NavigationElement =>
   element.path === undefined && children ? { ...element, children: children.map(asLinkOrFolder) } : element;
 
-/** Pages and folders keep the order of `pages`. An empty entry is left out, as the API is in a site without code. */
+/**
+ * Pages and folders keep the order of `pages`. An empty entry is left out, as the API is in a site without
+ * code.
+ */
 export function sidebar(pages: readonly SitePage[], { exports, modules }: Code): NavigationElement[] {
   const top: NavigationElement[] = entries.map((text) => ({ text, children: [] }));
   const below = new Set(pages.flatMap(({ children }) => children));

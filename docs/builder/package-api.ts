@@ -47,7 +47,10 @@ function putInGroup(reflection: Reflection, group: string): void {
   reflection.comment.blockTags.push(new CommentTag('@group', [{ kind: 'text', text: group }]));
 }
 
-/** TypeDoc documents an export in the module that declares it, and links to it from `index.ts`. This turns the link around. */
+/**
+ * TypeDoc documents an export in the module that declares it, and links to it from `index.ts`. This turns the
+ * link around.
+ */
 function movedToPackage(link: ReferenceReflection, entry: DeclarationReflection): Redirect[] {
   const target = link.getTargetReflectionDeep() as DeclarationReflection;
   const home = target.parent as DeclarationReflection;
@@ -63,7 +66,10 @@ function movedToPackage(link: ReferenceReflection, entry: DeclarationReflection)
   return [move];
 }
 
-/** Call it when the code has been read and the modules have their comments. `introduction` is the opening comment of `index.ts`. */
+/**
+ * Call it when the code has been read and the modules have their comments. `introduction` is the opening
+ * comment of `index.ts`.
+ */
 export function documentPackage(context: Context, introduction: string): Redirect[] {
   const entry = context.project.getChildByName(['index']) as DeclarationReflection;
   entry.name = packageName;

@@ -1,5 +1,6 @@
 /**
- * What the search finds by name, before any text: requirements by id, chapters by their mechanism, APIs, errors, settings, terms and declarations.
+ * What the search finds by name, before any text: requirements by id, chapters by their mechanism, APIs,
+ * errors, settings, terms and declarations.
  *
  * Shape   pure functions; the page runs them too.
  */
@@ -21,7 +22,10 @@ const plain = (name: string): string =>
     .replace(/[^a-z0-9]/g, '')
     .replace(/(?<=\D)0+(?=\d)|s$/g, '');
 
-/** The pages of this name, in the order of the list. Case, punctuation, a plural, leading zeros and the value of a setting do not count. */
+/**
+ * The pages of this name, in the order of the list. Case, punctuation, a plural, leading zeros and the value
+ * of a setting do not count.
+ */
 export function pagesNamed(query: string, pages: readonly NamedPage[]): NamedPage[] {
   const found = [query, query.split('=')[0]!]
     .map(plain)
@@ -29,13 +33,19 @@ export function pagesNamed(query: string, pages: readonly NamedPage[]): NamedPag
   return [...new Set(found)];
 }
 
-/** Like `pagesNamed`. A question about one name, such as "what is a tombstone", gets the first page of this name. */
+/**
+ * Like `pagesNamed`. A question about one name, such as "what is a tombstone", gets the first page of this
+ * name.
+ */
 export function pagesAskedFor(query: string, pages: readonly NamedPage[]): NamedPage[] {
   const named = pagesNamed(query, pages);
   return named.length > 0 ? named : pagesNamed(keywordsOf(query).join(' '), pages).slice(0, 1);
 }
 
-/** The name that a misspelt query was meant to be. A similar id or number is another one, so they are not corrected. */
+/**
+ * The name that a misspelt query was meant to be. A similar id or number is another one, so they are not
+ * corrected.
+ */
 export const correctedName = (query: string, pages: readonly NamedPage[]): string | undefined =>
   /\d/.test(query)
     ? undefined

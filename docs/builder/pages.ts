@@ -1,7 +1,8 @@
 /**
  * The pages of the site: their Markdown files, navigation headings and addresses.
  *
- * Shape   a page keeps its path in the clone, so that its relative links remain valid; `slug` is its address on the site.
+ * Shape   a page keeps its path in the clone, so that its relative links remain valid; `slug` is its address
+ *         on the site.
  * Errors  a page without its file throws, because the site would be incomplete.
  */
 import { globSync, readFileSync } from 'node:fs';
@@ -124,7 +125,9 @@ function guidesByTask(reader: PageReader, landing: string): SitePage[] {
   );
 }
 
-/** Every page, in the order of its entry in the sidebar. A page that is named twice stays in its first place. */
+/**
+ * Every page, in the order of its entry in the sidebar. A page that is named twice stays in its first place.
+ */
 export async function sitePages(root: string, ledger: Ledger): Promise<SitePage[]> {
   const reader = new PageReader(root);
   const landing = withFigures(reader.page(landingPath, 'Start'), ledger);

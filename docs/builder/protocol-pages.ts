@@ -1,7 +1,9 @@
 /**
- * A page for each API and for each error code, from the message definitions, the fixtures and the requirements.
+ * A page for each API and for each error code, from the message definitions, the fixtures and the
+ * requirements.
  *
- * Shape   an API and an error belong together where one requirement names both, or where the handler of the API in the reference names the error.
+ * Shape   an API and an error belong together where one requirement names both, or where the handler of the
+ *         API in the reference names the error.
  */
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

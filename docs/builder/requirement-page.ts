@@ -1,5 +1,6 @@
 /**
- * The page of a requirement, as the site shows it: its code links also to the documentation of the declaration, its verdicts to the matrix.
+ * The page of a requirement, as the site shows it: its code links also to the documentation of the
+ * declaration, its verdicts to the matrix.
  *
  * Shape   Markdown in, Markdown out; any other page passes unchanged.
  */

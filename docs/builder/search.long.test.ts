@@ -1,4 +1,7 @@
-/** Goal: a question finds the section that answers it. `tests/site/searches.ts` asks the real index in a browser. */
+/**
+ * Goal: a question finds the section that answers it. `tests/site/searches.ts` asks the real index in a
+ * browser.
+ */
 import { expect, test } from 'vitest';
 import { keywordsOf } from './keywords.ts';
 import { pagesAskedFor } from './page-names.ts';

@@ -1,12 +1,15 @@
 /**
  * Finds the sections that answer a query. The page runs this.
  *
- * Shape   Pagefind returns only texts with all words of a query, which a question seldom has. So each keyword is a search of its
- *         own, and the scores are added.
+ * Shape   Pagefind returns only texts with all words of a query, which a question seldom has. So each keyword
+ *         is a search of its own, and the scores are added.
  */
 import { keywordsOf, resemblance, synonymsOf } from './keywords.ts';
 
-/** A section that explains a mechanism comes before a list of rules or a guide, and those before a single requirement. */
+/**
+ * A section that explains a mechanism comes before a list of rules or a guide, and those before a single
+ * requirement.
+ */
 const weights = {
   overview: 1.15,
   explanation: 1,
@@ -92,8 +95,8 @@ export async function sectionSearch(pagefind: Pagefind): Promise<SectionSearch> 
 }
 
 /**
- * By section: the best match of the keyword or of a synonym. Pagefind favours rare words, but "dies" says no more than "fails",
- * so each word counts as if it were as frequent as the most frequent of them.
+ * By section: the best match of the keyword or of a synonym. Pagefind favours rare words, but "dies" says no
+ * more than "fails", so each word counts as if it were as frequent as the most frequent of them.
  */
 async function matchesOf(pagefind: Pagefind, keyword: string, sections: number): Promise<Map<string, Match>> {
   const words = [...new Set([keyword, ...synonymsOf(keyword)])];

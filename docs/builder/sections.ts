@@ -17,13 +17,19 @@ export interface Section {
   readonly summary: string;
 }
 
-/** A longer list of rules would match almost every query, so only their titles count. Each rule is also found by itself. */
+/**
+ * A longer list of rules would match almost every query, so only their titles count. Each rule is also found
+ * by itself.
+ */
 const MOST_QUOTED_RULES = 3;
 /** With fewer characters beside its rules, a section only lists them. */
 const LEAST_PROSE_LENGTH = 120;
 
 const explanations = new Set(['why-no-record-is-lost', 'kafka-in-ten-minutes']);
-/** They apply the terms of all other chapters to one situation. A query about that situation names it, and still finds them. */
+/**
+ * They apply the terms of all other chapters to one situation. A query about that situation names it, and
+ * still finds them.
+ */
 const specialChapters = /-(directories|legacy|migration|tiered)$/;
 const overviews = new Set(['purpose', 'an-example', 'design']);
 const rule = /<div class="requirement">.*?<\/div>/gs;

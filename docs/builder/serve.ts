@@ -1,4 +1,6 @@
-/** Serves the built site on 127.0.0.1. The search needs a server; everything else also works from the disk. */
+/**
+ * Serves the built site on 127.0.0.1. The search needs a server; everything else also works from the disk.
+ */
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -1,5 +1,6 @@
 /**
- * A page for each setting in `meanings/settings.yaml`: its meaning, its definition in Apache Kafka, and the requirements and chapters that name it.
+ * A page for each setting in `meanings/settings.yaml`: its meaning, its definition in Apache Kafka, and the
+ * requirements and chapters that name it.
  *
  * Shape   the broker setting that gives a topic setting its default shares the page of that setting.
  * Errors  throws for a setting that no release defines.

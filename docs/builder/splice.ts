@@ -1,7 +1,9 @@
 /**
- * A chapter for reading on the site: below each requirement are its reason, and links to its code, cases and verdicts.
+ * A chapter for reading on the site: below each requirement are its reason, and links to its code, cases and
+ * verdicts.
  *
- * Shape   chapter text in, Markdown out. Links are relative to the chapter, `source:` leads to a listing (see links.ts).
+ * Shape   chapter text in, Markdown out. Links are relative to the chapter, `source:` leads to a listing (see
+ *         links.ts).
  */
 import { dirname, relative } from 'node:path';
 import { fillMarkers } from '../../conformance/ledger/chapter-text.ts';

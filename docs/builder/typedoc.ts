@@ -1,5 +1,6 @@
 /**
- * TypeDoc with the conventions of this project: module comments with labels, `@requirement` as links, code pages by folder.
+ * TypeDoc with the conventions of this project: module comments with labels, `@requirement` as links, code
+ * pages by folder.
  *
  * Shape   `documentCode` converts, validates and renders; it answers where each declaration is documented.
  * Errors  any warning of TypeDoc (a dead link above all) throws after all of them were printed.
@@ -29,7 +30,10 @@ import { sidebar } from './navigation.ts';
 import { apiGroups, apiHeading, apiSlug, documentPackage, isOfPackage, orderExports } from './package-api.ts';
 import { entries, type SitePage } from './site-page.ts';
 
-/** Pages stand under their `slug`, the exports of the package under `api/`, and modules under `code/`, as their folders do. */
+/**
+ * Pages stand under their `slug`, the exports of the package under `api/`, and modules under `code/`, as
+ * their folders do.
+ */
 class SiteRouter extends StructureRouter {
   protected override getIdealBaseName(reflection: Reflection): string {
     if (reflection instanceof DocumentReflection)
@@ -61,7 +65,10 @@ export interface DocumentedPlace {
 
 const label = /^(Shape|Units|Errors|Source|Rules|OURS|Method|Goal|Why|Note)\s+(?=\S)/;
 
-/** The opening comment of a file as Markdown: its labelled lines become a list, and what is indented before them stays code. */
+/**
+ * The opening comment of a file as Markdown: its labelled lines become a list, and what is indented before
+ * them stays code.
+ */
 export function moduleComment(source: string): string | undefined {
   const body = /^(?:#![^\n]*\n)?\s*\/\*\*([\s\S]*?)\*\//.exec(source)?.[1];
   if (body === undefined) return undefined;

@@ -1,6 +1,7 @@
 /**
  * Goal    the examples in embed-the-broker.md work as they are printed.
- * Method  each is written into a folder of its own, beside links to the clients, and run with its test runner.
+ * Method  each is written into a folder of its own, beside links to the clients, and run with its test
+ *         runner.
  */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,7 @@
 /**
  * Goal    the shell lines of the CI snippets in run-in-ci.md work as they are printed.
- * Method  each snippet is read as YAML, and its lines run in a project whose `ktck` is this clone with one case selected.
+ * Method  each snippet is read as YAML, and its lines run in a project whose `ktck` is this clone with one
+ *         case selected.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

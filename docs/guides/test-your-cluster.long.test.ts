@@ -1,4 +1,7 @@
-/** Tests that cluster-setups.md shows the subject file of examples/cluster, that a run kills a node of it, and that its other forms are read or run. */
+/**
+ * Tests that cluster-setups.md shows the subject file of examples/cluster, that a run kills a node of it, and
+ * that its other forms are read or run.
+ */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

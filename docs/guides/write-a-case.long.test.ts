@@ -1,5 +1,6 @@
 /**
- * Goal    the examples in write-a-case.md work as they are printed, and a wrong file of cases is refused in a sentence.
+ * Goal    the examples in write-a-case.md work as they are printed, and a wrong file of cases is refused in a
+ *         sentence.
  * Method  they are written into a folder of their own, where `ktck` and vitest run them.
  */
 import { spawnSync } from 'node:child_process';

@@ -1,7 +1,8 @@
 /**
  * The pictures of the chapters. `npm run update` writes them to `spec/text/pictures`.
  *
- * Shape   `parts/` describes the pictures, in one file for each part of the site; `drawing/` turns a description into SVG.
+ * Shape   `parts/` describes the pictures, in one file for each part of the site; `drawing/` turns a
+ *         description into SVG.
  */
 import { svgOf } from './drawing/svg.ts';
 import { administration } from './parts/administration.ts';

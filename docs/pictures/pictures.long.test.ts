@@ -1,4 +1,7 @@
-/** Goal: each chapter shows a picture and an example before its rules, and the pictures on disk are those of the generator. */
+/**
+ * Goal: each chapter shows a picture and an example before its rules, and the pictures on disk are those of
+ * the generator.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { bytes } from './drawing/bytes.ts';

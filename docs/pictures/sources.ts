@@ -21,7 +21,10 @@ export function fixture(file: string, id: string): Buffer {
   return Buffer.from((JSON.parse(line) as { hex: string }).hex, 'hex');
 }
 
-/** The first step of a recording in ZooKeeper mode. A request that changes nothing because it repeats another is left out. */
+/**
+ * The first step of a recording in ZooKeeper mode. A request that changes nothing because it repeats another
+ * is left out.
+ */
 export function firstStepOf(recording: string): Drawing {
   const { apache } = JSON.parse(read(`${recordingsFolder}/zk/${recording}.json`).toString()) as Recorded;
   const [first] = apache;

@@ -1,7 +1,8 @@
 /**
  * Bundles the reference for a browser: as it is, or with the change of one mutant.
  *
- * Shape   the ports that need Node.js are replaced. No scenario compresses, logs in or sends a regular expression.
+ * Shape   the ports that need Node.js are replaced. No scenario compresses, logs in or sends a regular
+ *         expression.
  * Errors  throws if the mutant does not fit its file, or if anything else imports a module of Node.js.
  */
 import { readFileSync } from 'node:fs';
@@ -53,6 +54,8 @@ async function scriptOf(file: string, mutant: Mutant | undefined): Promise<strin
 
 export const workerScript = (mutant?: Mutant): Promise<string> => scriptOf('worker.ts', mutant);
 
-/** The class `Session` with a copy of the reference of its own, so that one process can run several mutants. */
+/**
+ * The class `Session` with a copy of the reference of its own, so that one process can run several mutants.
+ */
 export const sessionWith = async (mutant?: Mutant): Promise<typeof Session> =>
   new Function(`${await scriptOf('model/session.ts', mutant)}; return bundled.Session;`)();

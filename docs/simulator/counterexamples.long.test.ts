@@ -1,5 +1,6 @@
 /**
- * Goal    each counterexample loses a record only without its rule, needs all its actions, and is shown as it runs.
+ * Goal    each counterexample loses a record only without its rule, needs all its actions, and is shown as it
+ *         runs.
  * Method  the reference and each mutant in a bundle of their own. The pictures are snapshots, which
  *         `npm test -- docs/simulator/counterexamples.long.test.ts --update` writes.
  */

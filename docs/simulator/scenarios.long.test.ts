@@ -1,4 +1,7 @@
-/** Plays each scenario in the bundle that the page loads, with its rule and without, and repeats runs from their links. */
+/**
+ * Plays each scenario in the bundle that the page loads, with its rule and without, and repeats runs from
+ * their links.
+ */
 
 import { describe, expect, test } from 'vitest';
 import { readMutants } from '../../conformance/mutants/source/catalogue.ts';

@@ -1,5 +1,5 @@
-// Connects the Java client of Apache Kafka with ktck. Each line of standard input is one operation; no operation waits for a broker.
-// It needs kafka-clients and jackson-databind on the class path.
+// Connects the Java client of Apache Kafka with ktck. Each line of standard input is one operation; no
+// operation waits for a broker. It needs kafka-clients and jackson-databind on the class path.
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;

@@ -1,4 +1,5 @@
-// Connects @platformatic/kafka with ktck. Each line of standard input is one operation; no operation waits for a broker.
+// Connects @platformatic/kafka with ktck. Each line of standard input is one operation; no operation waits
+// for a broker.
 //
 //     npm install @platformatic/kafka
 import { readFileSync } from 'node:fs';

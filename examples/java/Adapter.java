@@ -3,9 +3,9 @@
  *
  *     npx ktck run 'stdio:java Adapter.java'
  *
- * Replace the first part by your library, and list in OPERATIONS what it has. ktck writes one JSON line for each
- * operation to standard input, and reads one line with the answer. int64 values are decimal strings, bytes are base64.
- * Log to standard error.
+ * Replace the first part by your library, and list in OPERATIONS what it has. ktck writes one JSON line for
+ * each operation to standard input, and reads one line with the answer. int64 values are decimal strings,
+ * bytes are base64. Log to standard error.
  */
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -36,7 +36,10 @@ class Adapter {
 
     static final String OPERATIONS = "[\"checksum.crc32c\",\"offsetIndex.lookup\",\"timeIndex.lookup\"]";
 
-    /** ktck writes no blanks, and the fields in the order of the schema. With a JSON library you need no patterns. */
+    /**
+     * ktck writes no blanks, and the fields in the order of the schema. With a JSON library you need no
+     * patterns.
+     */
     static final Pattern REQUEST = Pattern.compile("\\{\"id\":(\\d+),\"operation\":\"([^\"]+)\",\"args\":(.*)}");
     static final Pattern OFFSET_ENTRY = Pattern.compile("\\{\"offset\":\"(-?\\d+)\",\"position\":(\\d+)}");
     static final Pattern TIME_ENTRY = Pattern.compile("\\{\"timestamp\":\"(-?\\d+)\",\"offset\":\"(\\d+)\"}");

@@ -2,9 +2,9 @@
 //!
 //!     npx ktck run 'stdio:rustc -O adapter.rs && exec ./adapter'
 //!
-//! Replace the first part by your library, and list in OPERATIONS what it has. ktck writes one JSON line for each
-//! operation to standard input, and reads one line with the answer. int64 values are decimal strings, bytes are
-//! base64. Log to standard error.
+//! Replace the first part by your library, and list in OPERATIONS what it has. ktck writes one JSON line for
+//! each operation to standard input, and reads one line with the answer. int64 values are decimal strings,
+//! bytes are base64. Log to standard error.
 use std::io::{stdin, BufRead};
 
 // The library under test.
@@ -24,8 +24,8 @@ fn crc32c(bytes: &[u8]) -> u32 {
 
 const OPERATIONS: &str = r#"["checksum.crc32c","offsetIndex.lookup","timeIndex.lookup"]"#;
 
-/// All values of a field, in their order. ktck writes no blanks, and the fields in the order of the schema. With a
-/// JSON crate you do not need this.
+/// All values of a field, in their order. ktck writes no blanks, and the fields in the order of the schema.
+/// With a JSON crate you do not need this.
 fn values<'a>(line: &'a str, name: &str) -> Vec<&'a str> {
     let key = format!("\"{name}\":");
     let starts = line.match_indices(&key).map(|(at, _)| line[at + key.len()..].trim_start_matches('"'));

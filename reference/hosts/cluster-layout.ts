@@ -1,8 +1,9 @@
 /**
- * The nodes of a cluster as data. The simulator, `startCluster` and `ktck reference` all start what a layout says.
+ * The nodes of a cluster as data. The simulator, `startCluster` and `ktck reference` all start what a layout
+ * says.
  *
- * Shape   node ids count from 1: the brokers, then ZooKeeper, then the controllers. A broker without controllers and without ZooKeeper is
- *         the whole cluster.
+ * Shape   node ids count from 1: the brokers, then ZooKeeper, then the controllers. A broker without
+ *         controllers and without ZooKeeper is the whole cluster.
  */
 export interface ClusterSize {
   readonly brokers: number;

@@ -1,8 +1,8 @@
 /**
  * Brokers with their clients, in KRaft mode, in ZooKeeper mode, or on the way from one to the other.
  *
- * Shape   joins the members, the clients and the checks. Each change of the metadata is checked before anything follows from it, and the
- *         replicas are checked after each tick.
+ * Shape   joins the members, the clients and the checks. Each change of the metadata is checked before
+ *         anything follows from it, and the replicas are checked after each tick.
  * Errors  `Violation`.
  */
 import { type MetadataImage, MutableImage } from '../cluster/metadata/image.ts';

@@ -1,7 +1,8 @@
 /**
- * Goal:   voters come and go while nodes and links fail; an epoch has one leader, committed records stay, and the quorum goes on.
- * Method: five controllers in the simulator, of which three vote at first. Again and again the leader is asked to add or remove one that is
- *         drawn. A failure prints its seed.
+ * Goal:   voters come and go while nodes and links fail; an epoch has one leader, committed records stay, and
+ *         the quorum goes on.
+ * Method: five controllers in the simulator, of which three vote at first. Again and again the leader is
+ *         asked to add or remove one that is drawn. A failure prints its seed.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

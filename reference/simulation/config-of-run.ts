@@ -1,8 +1,8 @@
 /**
  * The broker configuration of one simulation.
  *
- * Shape   some settings are drawn, since each makes other states likely: followers that catch up in many small steps, logs whose last bytes are
- *         mostly flushed, and segments that are closed often.
+ * Shape   some settings are drawn, since each makes other states likely: followers that catch up in many
+ *         small steps, logs whose last bytes are mostly flushed, and segments that are closed often.
  * Units   those of Kafka's settings.
  */
 import type { Random } from '../core/ports/random.ts';
@@ -42,7 +42,10 @@ const IN_ZK_MODE = {
   'controlled.shutdown.retry.backoff.ms': '300',
 };
 
-/** A broker loses its power, and a controller of ZooKeeper mode would not learn that it has lost records (KIP-966). */
+/**
+ * A broker loses its power, and a controller of ZooKeeper mode would not learn that it has lost records
+ * (KIP-966).
+ */
 const IN_MIGRATION = { ...IN_ZK_MODE, 'log.flush.interval.messages': '1' };
 const OF_MODE = { kraft: IN_KRAFT_MODE, zk: IN_ZK_MODE, migration: IN_MIGRATION };
 

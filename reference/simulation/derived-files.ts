@@ -1,8 +1,9 @@
 /**
- * Loses or damages the files of a stopped broker that hold no records. The broker must rebuild them, or do without.
+ * Loses or damages the files of a stopped broker that hold no records. The broker must rebuild them, or do
+ * without.
  *
- * Shape   only damage that a start survives: a checkpoint with a wrong count takes its directory offline (CKP-020), and a missing
- *         transaction index cannot be told from a segment without aborts.
+ * Shape   only damage that a start survives: a checkpoint with a wrong count takes its directory offline
+ *         (CKP-020), and a missing transaction index cannot be told from a segment without aborts.
  */
 import type { Disk } from '../core/ports/disk.ts';
 import { readWholeFile } from '../core/ports/whole-file.ts';

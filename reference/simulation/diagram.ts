@@ -1,6 +1,6 @@
 /**
- * A space-time diagram as SVG: a line for each node, time from top to bottom, arrows for messages, and bars where a process stood still or was
- * away. Time without events is shortened.
+ * A space-time diagram as SVG: a line for each node, time from top to bottom, arrows for messages, and bars
+ * where a process stood still or was away. Time without events is shortened.
  *
  * Units   virtual milliseconds; pixels.
  */

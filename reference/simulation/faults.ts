@@ -1,14 +1,15 @@
 /**
- * Carries out the planned faults: processes end and start again, stand still, lose links, get slow ones or late messages, and get errors from
- * their disks or from the remote tier. Brokers also start late, and lose files.
+ * Carries out the planned faults: processes end and start again, stand still, lose links, get slow ones or
+ * late messages, and get errors from their disks or from the remote tier. Brokers also start late, and lose
+ * files.
  *
  *     const faults = new Faults({ cluster, plan, survivors, journal, counts });
  *     faults.start(1);    // every node is started here
  *     faults.turn();      // regularly: begins and ends faults that are due
  *     faults.repair();    // everything works again
  *
- * Shape   several faults can last at the same time, but only one of a process. One that cannot begin yet, because too many brokers would be
- *         away or because the process has another, waits until its own end.
+ * Shape   several faults can last at the same time, but only one of a process. One that cannot begin yet,
+ *         because too many brokers would be away or because the process has another, waits until its own end.
  * Units   virtual milliseconds.
  * Errors  `Violation` if a node ends by itself or does not start again.
  */
@@ -84,7 +85,10 @@ export class Faults {
     this.#waiting = plan.faults.filter(({ kind }) => kind !== 'start');
   }
 
-  /** Starts a node for the first time, with these settings beside those of the plan. False if it is to start later. */
+  /**
+   * Starts a node for the first time, with these settings beside those of the plan. False if it is to start
+   * later.
+   */
   start(node: number, settings: Settings = {}): boolean {
     const late = this.#plan.faults.find(
       (fault): fault is Of<'start'> => fault.kind === 'start' && fault.node === node,
@@ -98,7 +102,9 @@ export class Faults {
     return late === undefined;
   }
 
-  /** Stops a node in good order and starts it with other settings. False if that does not fit at this moment. */
+  /**
+   * Stops a node in good order and starts it with other settings. False if that does not fit at this moment.
+   */
   restart(node: number, settings: Settings): boolean {
     if (this.#isAffected(node) || !this.#context.survivors.mayEnd(node, false)) return false;
     this.#settings.set(node, { ...this.#plan.config, ...settings });
@@ -207,7 +213,10 @@ export class Faults {
     if (how === 'crash') counts.powerFailures++;
   }
 
-  /** A controller of ZooKeeper mode does not learn that a broker has lost records, and may make it the leader (KIP-966). */
+  /**
+   * A controller of ZooKeeper mode does not learn that a broker has lost records, and may make it the leader
+   * (KIP-966).
+   */
   #mayLoseBytes(node: number): boolean {
     const { mode, brokers } = this.#plan;
     return node > brokers || (mode === 'kraft' && this.#context.survivors.mayEnd(node, true));

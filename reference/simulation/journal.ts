@@ -1,5 +1,6 @@
 /**
- * The latest events of a simulation: faults, and changes of leaders and in-sync replicas. They are shown with a violation.
+ * The latest events of a simulation: faults, and changes of leaders and in-sync replicas. They are shown with
+ * a violation.
  *
  * Units   virtual milliseconds.
  */

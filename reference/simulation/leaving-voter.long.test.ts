@@ -1,4 +1,7 @@
-/** Goal: a voter that is about to stop does not become the leader again. Method: the quorum in the simulator; the process goes on. */
+/**
+ * Goal: a voter that is about to stop does not become the leader again. Method: the quorum in the simulator;
+ * the process goes on.
+ */
 import { expect, test } from 'vitest';
 import { simQuorum } from '../hosts/sim/sim-quorum.ts';
 import { QuorumHistory } from './checks/quorum-history.ts';

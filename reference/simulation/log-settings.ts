@@ -1,4 +1,6 @@
-/** The settings of logs that simulated administrators change, with values that delete and refuse no record. */
+/**
+ * The settings of logs that simulated administrators change, with values that delete and refuse no record.
+ */
 import type { LogConfig } from '../core/config/topic-config.ts';
 
 export interface LogSetting {

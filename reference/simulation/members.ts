@@ -1,8 +1,8 @@
 /**
  * The brokers, the controllers and ZooKeeper of a simulated cluster, as the simulation looks into them.
  *
- * Shape   the metadata are what ZooKeeper has, until they have been migrated; otherwise what the controllers have committed. Brokers of
- *         ZooKeeper mode open their logs some time after their start.
+ * Shape   the metadata are what ZooKeeper has, until they have been migrated; otherwise what the controllers
+ *         have committed. Brokers of ZooKeeper mode open their logs some time after their start.
  */
 import type { MetadataImage } from '../cluster/metadata/image.ts';
 import { migrationStateOf, migrationStates } from '../cluster/metadata/migration-state.ts';

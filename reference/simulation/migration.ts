@@ -1,8 +1,8 @@
 /**
  * The operator of a migration from ZooKeeper to KRaft, and the node that loses its power in one of its steps.
  *
- * Shape   the operator starts the controllers, restarts the brokers twice and the controllers once, and goes on as if nothing had failed.
- *         While both stores are written, they have to agree.
+ * Shape   the operator starts the controllers, restarts the brokers twice and the controllers once, and goes
+ *         on as if nothing had failed. While both stores are written, they have to agree.
  * Units   virtual milliseconds.
  * Errors  `Violation` if a step does not come to its end.
  */

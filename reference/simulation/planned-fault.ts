@@ -28,7 +28,10 @@ export type PlannedFault = Span &
     | { readonly kind: 'pause'; readonly node: number }
     | { readonly kind: 'cut'; readonly links: readonly LinkName[] }
     | { readonly kind: 'slow'; readonly links: readonly LinkName[]; readonly delayMs: number }
-    /** Each request and response of one API takes up to `delayMs` longer, so that those of other APIs overtake it. */
+    /**
+     * Each request and response of one API takes up to `delayMs` longer, so that those of other APIs overtake
+     * it.
+     */
     | {
         readonly kind: 'late';
         readonly links: readonly LinkName[];
@@ -51,7 +54,9 @@ export type PlannedFault = Span &
         readonly after: number;
         readonly times: number;
       }
-    /** One log directory of a running broker fails. At the end it is repaired, and the broker is restarted. */
+    /**
+     * One log directory of a running broker fails. At the end it is repaired, and the broker is restarted.
+     */
     | {
         readonly kind: 'directory';
         readonly node: number;
@@ -59,7 +64,9 @@ export type PlannedFault = Span &
         readonly after: number;
         readonly how: 'clean' | 'kill';
       }
-    /** The remote tier is slow, fails, or carries out a write or a removal after it has reported a failure. */
+    /**
+     * The remote tier is slow, fails, or carries out a write or a removal after it has reported a failure.
+     */
     | ({ readonly kind: 'remote' } & RemoteState)
     /** A broker ends, and starts again without these files or with damaged ones. */
     | {
@@ -113,7 +120,10 @@ const REMOTE_OPERATIONS = [['put', 'get', 'remove'], ['put', 'remove'], ['put'],
 /** Longer than a Fetch waits for the remote tier. */
 const MOST_REMOTE_DELAY_MS = 1_500;
 const REMOTE_FAIL_PERCENTS = [0, 10, 40, 100];
-/** Some runs begin no fault in the first part of each cycle: clients need a cluster that works to get into new states. */
+/**
+ * Some runs begin no fault in the first part of each cycle: clients need a cluster that works to get into new
+ * states.
+ */
 const CYCLE_MS = 20_000;
 const CALM_MS = [0, 5_000, 10_000];
 
@@ -147,7 +157,10 @@ export function planFaults(options: FaultOptions, random: Random): PlannedFault[
     .sort((one, other) => one.fromMs - other.fromMs);
 }
 
-/** The late and held APIs are those of brokers. A migration begins with all of its brokers. Directories fail in KRaft mode. */
+/**
+ * The late and held APIs are those of brokers. A migration begins with all of its brokers. Directories fail
+ * in KRaft mode.
+ */
 export const kindsIn = (mode: Mode, kinds: readonly FaultKind[]): readonly FaultKind[] =>
   kinds.filter(
     (kind) =>
@@ -180,8 +193,9 @@ function planOne(kind: Exclude<RepeatedKind, 'files'>, options: FaultOptions, dr
 }
 
 /**
- * One broker gets its messages in time, so that it is ahead of the others. Half of the faults delay the news about leaders: LeaderAndIsr of
- * whichever node is the controller in ZooKeeper mode, and otherwise what brokers fetch from controllers.
+ * One broker gets its messages in time, so that it is ahead of the others. Half of the faults delay the news
+ * about leaders: LeaderAndIsr of whichever node is the controller in ZooKeeper mode, and otherwise what
+ * brokers fetch from controllers.
  */
 function planLate({ brokers, controllers, zookeeper, nodes }: Layout, draw: Draw): object {
   const all = nodes.filter((node) => node !== zookeeper); // ZooKeeper has requests of its own.

@@ -1,6 +1,6 @@
 /**
- * Controllers without brokers: whoever leads writes records of its own. `QuorumHistory` has the rules; at the end a leader has to commit
- * again, and every controller has to know what was committed before.
+ * Controllers without brokers: whoever leads writes records of its own. `QuorumHistory` has the rules; at the
+ * end a leader has to commit again, and every controller has to know what was committed before.
  */
 import { MutableImage } from '../cluster/metadata/image.ts';
 import type { AnyNodeMaker } from '../hosts/sim/sim-node.ts';

@@ -1,6 +1,8 @@
 /**
- * Goal    a controller whose log ends before that of its leader begins loads a snapshot, and then knows what the others know.
- * Method  three voters in the simulator, with small limits for snapshots. One is killed until the others have deleted what it lacks.
+ * Goal    a controller whose log ends before that of its leader begins loads a snapshot, and then knows what
+ *         the others know.
+ * Method  three voters in the simulator, with small limits for snapshots. One is killed until the others have
+ *         deleted what it lacks.
  */
 import { expect, test } from 'vitest';
 import { MetadataLoader } from '../cluster/metadata/loader.ts';

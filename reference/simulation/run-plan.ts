@@ -1,9 +1,9 @@
 /**
  * A simulation as data: the same plan always gives the same run, on every machine.
  *
- * Shape   everything that is drawn during a run depends on the seed and on who draws it, so that a plan without one fault or client is
- *         still nearly the same run. Each seed has its own choice of clients, settings and paces of faults: a feature that is always
- *         there hides the bugs that need its absence.
+ * Shape   everything that is drawn during a run depends on the seed and on who draws it, so that a plan
+ *         without one fault or client is still nearly the same run. Each seed has its own choice of clients,
+ *         settings and paces of faults: a feature that is always there hides the bugs that need its absence.
  * Units   virtual milliseconds.
  * Source  Groce et al., Swarm Testing, 2012.
  */
@@ -40,7 +40,10 @@ export interface RunOptions extends Omit<Size, 'mode'> {
   readonly isSecured?: boolean;
 }
 
-/** With short timeouts, and faults that come as quickly, the elections of a quorum meet nodes that are still behind. */
+/**
+ * With short timeouts, and faults that come as quickly, the elections of a quorum meet nodes that are still
+ * behind.
+ */
 const QUORUM_TIME_SCALES = [1, 0.2, 0.05];
 
 /** Draws a plan. */

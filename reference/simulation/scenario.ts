@@ -1,4 +1,7 @@
-/** What differs between the modes of a simulation: the nodes, and the rules that they must keep. A broken rule is a `Violation`. */
+/**
+ * What differs between the modes of a simulation: the nodes, and the rules that they must keep. A broken rule
+ * is a `Violation`.
+ */
 import type { MetadataImage } from '../cluster/metadata/image.ts';
 import type { AnyNodeMaker } from '../hosts/sim/sim-node.ts';
 import type { FaultContext, Faults } from './faults.ts';

@@ -1,8 +1,9 @@
 /**
  * Finds the short run, and the few faults and clients, that a violation needs.
  *
- * Shape   first the end of the run is cut off, which changes nothing before it. Then delta debugging (ddmin): parts of a list are left out
- *         as long as the same rule is still broken, first all, then halves, and at last single entries; later ones before earlier ones.
+ * Shape   first the end of the run is cut off, which changes nothing before it. Then delta debugging (ddmin):
+ *         parts of a list are left out as long as the same rule is still broken, first all, then halves, and
+ *         at last single entries; later ones before earlier ones.
  * Source  Zeller and Hildebrandt, Simplifying and Isolating Failure-Inducing Input, 2002.
  */
 import type { RunPlan } from './run-plan.ts';

@@ -1,6 +1,8 @@
 /**
- * Goal:   a quorum keeps what is committed, a migration loses nothing whatever node fails in it, nor does tiered storage, and Kafka's own timeouts work, too.
- * Method: short simulations with few clients. KTCK_SEED tries another seed; `tests/replication` has the modes with all clients.
+ * Goal:   a quorum keeps what is committed, a migration loses nothing whatever node fails in it, nor does
+ *         tiered storage, and Kafka's own timeouts work, too.
+ * Method: short simulations with few clients. KTCK_SEED tries another seed; `tests/replication` has the modes
+ *         with all clients.
  */
 import { expect, test } from 'vitest';
 import { faultKinds, tieredFaultKinds } from './planned-fault.ts';

@@ -1,9 +1,9 @@
 /**
- * Which brokers still have every committed record, so that faults never take the last one: `min.insync.replicas=2` survives the loss of one
- * replica, not of two.
+ * Which brokers still have every committed record, so that faults never take the last one:
+ * `min.insync.replicas=2` survives the loss of one replica, not of two.
  *
- * Shape   a broker that has ended is no survivor until the controller has registered its next process: an unclean end removes it from the
- *         in-sync replicas and from the eligible leaders.
+ * Shape   a broker that has ended is no survivor until the controller has registered its next process: an
+ *         unclean end removes it from the in-sync replicas and from the eligible leaders.
  * Source  KIP-966
  */
 import type { MetadataImage } from '../cluster/metadata/image.ts';
@@ -49,7 +49,10 @@ export class Survivors {
     return !this.#isAway(node);
   }
 
-  /** Whether the broker may end now. At most one at a time loses records, and while it is away no other one ends. */
+  /**
+   * Whether the broker may end now. At most one at a time loses records, and while it is away no other one
+   * ends.
+   */
   mayEnd(node: number, losesRecords: boolean): boolean {
     const image = this.#image();
     if (!image.brokers.has(node)) return true;

@@ -1,5 +1,6 @@
 /**
- * What a simulation with tiered storage has in addition: the settings of its brokers, and topics with special roles.
+ * What a simulation with tiered storage has in addition: the settings of its brokers, and topics with special
+ * roles.
  *
  * Units   those of Kafka's settings.
  */
@@ -7,7 +8,10 @@ import type { Random } from '../core/ports/random.ts';
 
 type Settings = Readonly<Record<string, string>>;
 
-/** It has one in-sync replica at times, and unclean elections: it loses records, so that only its own client uses it. */
+/**
+ * It has one in-sync replica at times, and unclean elections: it loses records, so that only its own client
+ * uses it.
+ */
 export const UNCLEAN_TOPIC = 'clicks';
 
 export const hasRemoteTier = (config: Settings): boolean =>
@@ -46,7 +50,10 @@ export function tieredConfigOfRun(random: Random, isKRaft: boolean): Settings {
   return { ...FIXED, ...Object.fromEntries(drawn) };
 }
 
-/** Segments of a few batches, which leave the disk soon. Release 4.0 and later have another name for sizes like this. */
+/**
+ * Segments of a few batches, which leave the disk soon. Release 4.0 and later have another name for sizes
+ * like this.
+ */
 export const tieredTopicConfigs = (
   isZk: boolean,
   localBytes: number,

@@ -1,4 +1,7 @@
-/** A rule that was broken. The message says what was seen; details that differ from run to run follow in parentheses. */
+/**
+ * A rule that was broken. The message says what was seen; details that differ from run to run follow in
+ * parentheses.
+ */
 export class Violation extends Error {
   override readonly name = 'Violation';
 }

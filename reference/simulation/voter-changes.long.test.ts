@@ -1,4 +1,7 @@
-/** Goal: voters are added and removed while the quorum works. Method: requests to controllers in the simulator. */
+/**
+ * Goal: voters are added and removed while the quorum works. Method: requests to controllers in the
+ * simulator.
+ */
 import { expect, test } from 'vitest';
 import { errorCodes } from '../../spec/protocol/errors.ts';
 import type { SimCluster } from '../hosts/sim/sim-cluster.ts';

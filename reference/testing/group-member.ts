@@ -5,7 +5,8 @@
  *     member.beat();     // joins with the first heartbeat
  *     member.has();      // ['t-0', 't-1']
  *
- * Errors  the code of the last answer is in `errorCode`; after a fatal one the member begins anew, as clients do.
+ * Errors  the code of the last answer is in `errorCode`; after a fatal one the member begins anew, as clients
+ *         do.
  */
 import type { HeartbeatCommand } from '../coordinators/consumer-groups/heartbeat.ts';
 import type { GroupRig } from './group-rig.ts';

@@ -5,13 +5,15 @@
  *     const client = zookeeper.client('broker-1');    // a `ZooKeeper` and an actor
  *     client.listen(listener);
  *     client.ask({ op: 'exists', path: '/controller', watch: true }, (answer) => …);
- *     zookeeper.settle(now);                          // turns of all clients, until none has mail; answers and events come here
+ *     zookeeper.settle(now);                          // turns of all clients, until none has mail; answers
+ *                                                     and events come here
  *
  *     client.cut(1);       // the connection is lost; the server still carries out the first waiting request
  *     client.restore();    // the client may connect again, with the same session
  *     client.expire();     // the server ends the session now; the client learns it when it is connected
  *
- * Shape   a client without a connection keeps its requests until it has one. Every client gets its turns from `settle`, or as an actor.
+ * Shape   a client without a connection keeps its requests until it has one. Every client gets its turns from
+ *         `settle`, or as an actor.
  * Errors  as in the API.
  */
 import type { Now } from '../core/base/actor.ts';
@@ -95,7 +97,10 @@ export class MemoryClient implements ZkConnection {
     this.#closed = closed;
   }
 
-  /** Loses the connection, and with it the answers to all waiting requests. The server carries out the first `carriedOut` of them. */
+  /**
+   * Loses the connection, and with it the answers to all waiting requests. The server carries out the first
+   * `carriedOut` of them.
+   */
   cut(carriedOut = 0): void {
     this.#isReachable = false;
     if (this.#isConnected) this.#carriedOut = carriedOut;

@@ -1,6 +1,6 @@
 /**
- * Imitations of S3 and of WebHDFS on loopback, so that the tests need no server. They answer as rclone 1.73 and
- * Hadoop 3.4 do in the external tests. Of a signature only the access key id is checked.
+ * Imitations of S3 and of WebHDFS on loopback, so that the tests need no server. They answer as rclone 1.73
+ * and Hadoop 3.4 do in the external tests. Of a signature only the access key id is checked.
  */
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';

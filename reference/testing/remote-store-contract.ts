@@ -1,6 +1,6 @@
 /**
- * What every remote tier does. `npm run test:long` runs it on the simulator, a directory and imitations of S3 and HDFS;
- * `npm run test:external` on the real servers.
+ * What every remote tier does. `npm run test:long` runs it on the simulator, a directory and imitations of S3
+ * and HDFS; `npm run test:external` on the real servers.
  *
  * Errors  an assertion of node:assert.
  */

@@ -1,7 +1,9 @@
 /**
- * The receiving side of the controller's requests, as far as the controller sees it: which partitions a broker accepts.
+ * The receiving side of the controller's requests, as far as the controller sees it: which partitions a
+ * broker accepts.
  *
- * Shape   the port of an address is the id of the broker. Requests go through their codecs. One to a broker that is down waits until it is up.
+ * Shape   the port of an address is the id of the broker. Requests go through their codecs. One to a broker
+ *         that is down waits until it is up.
  */
 import type { ControlChannel, ControlChannels } from '../cluster/control-requests/control-channel.ts';
 import type { Now } from '../core/base/actor.ts';

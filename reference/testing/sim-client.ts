@@ -80,7 +80,10 @@ export function produce(
   return [errorCode, baseOffset === undefined ? undefined : Number(baseOffset)];
 }
 
-/** The records of a partition as its leader gives them, as texts at their offsets; `undefined` if it gives none now. */
+/**
+ * The records of a partition as its leader gives them, as texts at their offsets; `undefined` if it gives
+ * none now.
+ */
 export function readAll(cluster: SimCluster, node: number, name: string): string[] | undefined {
   const texts: string[] = [];
   for (;;) {

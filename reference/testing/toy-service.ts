@@ -1,7 +1,8 @@
 /**
  * A node for tests of connections: it answers FindCoordinator with the key that it was asked for.
  *
- * Shape   `toyPipeline` is the real pipeline with one API; for the key "wrong" it answers bytes that are no answer.
+ * Shape   `toyPipeline` is the real pipeline with one API; for the key "wrong" it answers bytes that are no
+ *         answer.
  */
 import type { Network } from '../core/ports/network.ts';
 import { ApiRegistry } from '../network/requests/api-registry.ts';

@@ -1,9 +1,11 @@
 /**
- * Counts the entries of maps and sets that some work walks over, to show that its cost does not grow with the cluster.
+ * Counts the entries of maps and sets that some work walks over, to show that its cost does not grow with the
+ * cluster.
  *
  *     expect(visitedEntries(() => controller.elected(epoch, now))).toBe(0);
  *
- * Shape   the iterators of Map and Set are replaced while the work runs, so copies made of a map count as well.
+ * Shape   the iterators of Map and Set are replaced while the work runs, so copies made of a map count as
+ *         well.
  */
 const iterators = [new Map().entries(), new Set().values()].map(
   (iterator) => Object.getPrototypeOf(iterator) as { next(): IteratorResult<unknown> },

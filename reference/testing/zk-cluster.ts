@@ -1,14 +1,16 @@
 /**
- * Brokers of ZooKeeper mode that consist of a controller only: ZooKeeper is in memory, and each broker answers the controller's requests as
- * Kafka's brokers do.
+ * Brokers of ZooKeeper mode that consist of a controller only: ZooKeeper is in memory, and each broker
+ * answers the controller's requests as Kafka's brokers do.
  *
  *     const cluster = new ZkCluster();
  *     cluster.start(1, 2, 3);
  *     cluster.createTopic('orders', [[1, 2, 3]]);
  *     cluster.kill(2);
- *     expect(cluster.events()).toEqual([…]);          // writes and requests since the last call, in their order
+ *     expect(cluster.events()).toEqual([…]);          // writes and requests since the last call, in their
+ *                                                     order
  *
- * Shape   every call returns when nobody has anything to do any more. Events are texts, of which equal ones for several brokers are one.
+ * Shape   every call returns when nobody has anything to do any more. Events are texts, of which equal ones
+ *         for several brokers are one.
  * Units   milliseconds; time stands still until `advance`.
  */
 
@@ -167,7 +169,10 @@ export class ZkCluster {
     this.settle();
   }
 
-  /** Turns of everybody until nobody has mail. Brokers answer faster than ZooKeeper, so that the events stand in the order of their causes. */
+  /**
+   * Turns of everybody until nobody has mail. Brokers answer faster than ZooKeeper, so that the events stand
+   * in the order of their causes.
+   */
   settle(): void {
     let isBusy = true;
     while (isBusy) {

@@ -1,4 +1,6 @@
-/** Questions about configurations that Apache Kafka's releases, or honest implementations, answer differently. */
+/**
+ * Questions about configurations that Apache Kafka's releases, or honest implementations, answer differently.
+ */
 import type { RequirementId } from '../requirements/index.ts';
 
 export const cfgAmbiguities = [

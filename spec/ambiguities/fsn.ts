@@ -1,4 +1,6 @@
-/** Where the requirements of fetch sessions permit several answers, or releases of Kafka differ. Append only. */
+/**
+ * Where the requirements of fetch sessions permit several answers, or releases of Kafka differ. Append only.
+ */
 import type { RequirementId } from '../requirements/index.ts';
 
 export const fsnAmbiguities = [

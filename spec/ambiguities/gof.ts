@@ -1,4 +1,7 @@
-/** Questions about committed offsets that Apache Kafka's releases, or honest implementations, answer differently. */
+/**
+ * Questions about committed offsets that Apache Kafka's releases, or honest implementations, answer
+ * differently.
+ */
 import type { RequirementId } from '../requirements/index.ts';
 
 export const gofAmbiguities = [

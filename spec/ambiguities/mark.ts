@@ -1,4 +1,7 @@
-/** Questions about transaction markers that Apache Kafka's releases, or honest implementations, answer differently. */
+/**
+ * Questions about transaction markers that Apache Kafka's releases, or honest implementations, answer
+ * differently.
+ */
 import type { RequirementId } from '../requirements/index.ts';
 
 export const markAmbiguities = [

@@ -1,4 +1,7 @@
-/** Where the requirements of ApiVersions and Metadata permit several answers, or releases of Kafka differ. Append only. */
+/**
+ * Where the requirements of ApiVersions and Metadata permit several answers, or releases of Kafka differ.
+ * Append only.
+ */
 import type { RequirementId } from '../requirements/index.ts';
 
 export const metaAmbiguities = [

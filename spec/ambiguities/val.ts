@@ -1,4 +1,7 @@
-/** Questions about record validation that Apache Kafka's releases, or honest implementations, answer differently. */
+/**
+ * Questions about record validation that Apache Kafka's releases, or honest implementations, answer
+ * differently.
+ */
 import type { RequirementId } from '../requirements/index.ts';
 
 export const valAmbiguities = [

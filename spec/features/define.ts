@@ -20,7 +20,10 @@ export interface FeatureText<Id extends string = string> {
   /** It has the requirements with these prefixes, except for those that another feature names in `also`. */
   readonly areas: readonly string[];
   readonly also?: readonly RequirementId[];
-  /** A short case, and its requirement that a broker cannot meet by accepting the requests and ignoring their meaning. With `clause`, its other sentences are details. */
+  /**
+   * A short case, and its requirement that a broker cannot meet by accepting the requests and ignoring their
+   * meaning. With `clause`, its other sentences are details.
+   */
   readonly firstTest?: {
     readonly case: string;
     readonly requirement: RequirementId;

@@ -28,7 +28,10 @@ export const featureOf = (requirementId: string): Feature | undefined =>
 
 const mostFeaturesOfCase = 6;
 
-/** A case belongs to the last feature among those of its requirements. A history that mixes many features belongs to none. */
+/**
+ * A case belongs to the last feature among those of its requirements. A history that mixes many features
+ * belongs to none.
+ */
 export function featureOfCase(checks: readonly string[]): Feature | undefined {
   const own = new Set(checks.map(featureOf));
   return own.size > mostFeaturesOfCase ? undefined : features.findLast((feature) => own.has(feature));
@@ -47,7 +50,10 @@ const claimable = new Map(
     .map((id) => [requirements[id], featureOf(id)?.id]),
 );
 
-/** Whether the requirement counts for a subject that claims only these features. Acknowledged data counts for every subject. */
+/**
+ * Whether the requirement counts for a subject that claims only these features. Acknowledged data counts for
+ * every subject.
+ */
 export function isOfFeatures(requirement: Requirement, claimed: readonly FeatureId[] | undefined): boolean {
   const id = claimable.get(requirement);
   return claimed === undefined || id === undefined || claimed.includes(id);

@@ -1,4 +1,7 @@
-/** The stages of the guide "Build a broker". Features that no stage has are optional, and can follow in any order. */
+/**
+ * The stages of the guide "Build a broker". Features that no stage has are optional, and can follow in any
+ * order.
+ */
 import type { FeatureId } from './index.ts';
 
 export interface Stage {

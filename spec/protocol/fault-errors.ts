@@ -1,10 +1,11 @@
 /**
  * The errors with which each API may answer a valid request while brokers fail and return (GUA-094).
  *
- * Source  the response handlers of the Java client and of librdkafka. An error is listed if both go on after it, or if
- *         Apache Kafka returns it. Either client gives up after others, although the protocol marks some of them as retriable.
- *         Measured with Java 4.3.1 and librdkafka 2.16: after REQUEST_TIMED_OUT both go on for FindCoordinator and InitProducerId;
- *         librdkafka also for AddOffsetsToTxn, but not for AddPartitionsToTxn and EndTxn. Older Java clients may give up.
+ * Source  the response handlers of the Java client and of librdkafka. An error is listed if both go on after
+ *         it, or if Apache Kafka returns it. Either client gives up after others, although the protocol marks
+ *         some of them as retriable. Measured with Java 4.3.1 and librdkafka 2.16: after REQUEST_TIMED_OUT
+ *         both go on for FindCoordinator and InitProducerId; librdkafka also for AddOffsetsToTxn, but not for
+ *         AddPartitionsToTxn and EndTxn. Older Java clients may give up.
  */
 import type { ErrorName } from './errors.ts';
 
@@ -38,7 +39,8 @@ export const faultErrors = {
     'NOT_ENOUGH_REPLICAS',
     'NOT_ENOUGH_REPLICAS_AFTER_APPEND',
   ],
-  // The Java consumer only logs UNKNOWN_SERVER_ERROR, but throws after LEADER_NOT_AVAILABLE and REQUEST_TIMED_OUT.
+  // The Java consumer only logs UNKNOWN_SERVER_ERROR, but throws after LEADER_NOT_AVAILABLE and
+  // REQUEST_TIMED_OUT.
   Fetch: [...ofReader, 'UNKNOWN_SERVER_ERROR'],
   ListOffsets: [...ofReader, 'LEADER_NOT_AVAILABLE', 'REQUEST_TIMED_OUT'],
   OffsetForLeaderEpoch: [...ofReader, 'LEADER_NOT_AVAILABLE', 'REQUEST_TIMED_OUT'],
@@ -56,7 +58,10 @@ export const faultErrors = {
   EndTxn: ofTransaction,
 } as const satisfies Record<string, Errors>;
 
-/** These say that a member, a transaction or records are gone. Other requirements say when a fault may cause that. */
+/**
+ * These say that a member, a transaction or records are gone. Other requirements say when a fault may cause
+ * that.
+ */
 export const errorsOfLostState: Errors = [
   'UNKNOWN_MEMBER_ID',
   'ILLEGAL_GENERATION',

@@ -1,8 +1,9 @@
 /**
  * The text of the generated modules that give names to messages and errors.
  *
- * Shape   one type for each message, with its structs in a namespace of the same name. int64 is a bigint. A field that some versions lack is
- *         optional, and one that some version allows to be null includes null.
+ * Shape   one type for each message, with its structs in a namespace of the same name. int64 is a bigint. A
+ *         field that some versions lack is optional, and one that some version allows to be null includes
+ *         null.
  */
 import type { FieldSchema, MessageSchema } from './messages.ts';
 

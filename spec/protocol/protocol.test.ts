@@ -1,6 +1,7 @@
 /**
- * Goal    the data of the protocol hangs together: generated modules are fresh, names and numbers map both ways, the tables
- *         agree with the messages, and every validator is understood or known to be free text.
+ * Goal    the data of the protocol hangs together: generated modules are fresh, names and numbers map both
+ *         ways, the tables agree with the messages, and every validator is understood or known to be free
+ *         text.
  * Method  everything that is committed, no samples.
  */
 import { readFileSync } from 'node:fs';

@@ -19,13 +19,19 @@ export function didYouMean(name: string, known: Iterable<string>): string {
   return similar === undefined ? '' : ` (did you mean ${similar}?)`;
 }
 
-/** To append to the message of a JSON Schema validator, which does not say what `enum` and `const` allow. `params` are those of ajv. */
+/**
+ * To append to the message of a JSON Schema validator, which does not say what `enum` and `const` allow.
+ * `params` are those of ajv.
+ */
 export function allowedValues(params: Readonly<Record<string, unknown>>): string {
   const values = 'allowedValue' in params ? [params.allowedValue] : params.allowedValues;
   return Array.isArray(values) ? `: ${values.map((value) => JSON.stringify(value)).join(', ')}` : '';
 }
 
-/** A sentence about the first option that is not known, or `undefined`. `owner` is the function that takes them. */
+/**
+ * A sentence about the first option that is not known, or `undefined`. `owner` is the function that takes
+ * them.
+ */
 export function unknownOption(owner: string, options: object, known: readonly string[]): string | undefined {
   const name = Object.keys(options).find((given) => !known.includes(given));
   if (name === undefined) return undefined;
@@ -34,7 +40,10 @@ export function unknownOption(owner: string, options: object, known: readonly st
   return `${owner} has no option ${name}. ${hint}`;
 }
 
-/** Like `unknownOption` for the functions of an adapter, which may have members of its own: only operations have a dot in their names. */
+/**
+ * Like `unknownOption` for the functions of an adapter, which may have members of its own: only operations
+ * have a dot in their names.
+ */
 export function unknownOperation(
   owner: string,
   members: object,
@@ -44,7 +53,10 @@ export function unknownOperation(
   return unknownOption(owner, Object.fromEntries(meant), known);
 }
 
-/** How many characters must be added, removed, replaced or swapped with the next to get from one text to the other. */
+/**
+ * How many characters must be added, removed, replaced or swapped with the next to get from one text to the
+ * other.
+ */
 function editDistance(from: string, to: string): number {
   const rows = [Array.from({ length: to.length + 1 }, (_, at) => at)];
   for (let row = 1; row <= from.length; row++) {

@@ -1,5 +1,6 @@
 /**
- * Requirements of groups whose members use the consumer protocol: the broker assigns the partitions (KIP-848).
+ * Requirements of groups whose members use the consumer protocol: the broker assigns the partitions
+ * (KIP-848).
  *
  * Shape   spliced by id into `spec/text/38-consumer-groups.md`.
  * Units   timeouts are milliseconds; a member epoch is that of the group when the member got its partitions.

@@ -1,8 +1,11 @@
 /**
- * Client libraries: what an application can rely on while brokers move, fail and send their less common responses.
+ * Client libraries: what an application can rely on while brokers move, fail and send their less common
+ * responses.
  *
- * Shape   spliced by id into `spec/text/41-clients.md`, which defines "continue" and "report results accurately".
- * Source  the Java client, and faults from the change logs of other libraries, named by their issue, commit or fixing release.
+ * Shape   spliced by id into `spec/text/41-clients.md`, which defines "continue" and "report results
+ *         accurately".
+ * Source  the Java client, and faults from the change logs of other libraries, named by their issue, commit
+ *         or fixing release.
  */
 import { area, must, should } from './define.ts';
 

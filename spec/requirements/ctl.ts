@@ -1,8 +1,9 @@
 /**
- * Requirements of the requests from the controller to the brokers in ZooKeeper mode: LeaderAndIsr, UpdateMetadata and StopReplica.
+ * Requirements of the requests from the controller to the brokers in ZooKeeper mode: LeaderAndIsr,
+ * UpdateMetadata and StopReplica.
  *
- * Shape   spliced by id into `spec/text/31-leader-and-isr.md`. Numbers from 010 are about LeaderAndIsr at the broker, from 020 about
- *         StopReplica, from 030 about UpdateMetadata.
+ * Shape   spliced by id into `spec/text/31-leader-and-isr.md`. Numbers from 010 are about LeaderAndIsr at the
+ *         broker, from 020 about StopReplica, from 030 about UpdateMetadata.
  */
 import { area, must } from './define.ts';
 

@@ -2,30 +2,34 @@
  * How a requirement is written down.
  *
  * Shape   `area(prefix, { id: must({...}) })`; ids are literal types, so a mistyped id does not compile.
- * Errors  a malformed id or an empty text throws at load; `npm run check` runs the gates of the ledger over the rest.
+ * Errors  a malformed id or an empty text throws at load; `npm run check` runs the gates of the ledger over
+ *         the rest.
  * Source  RFC 2119, RFC 8174 for the levels.
  */
 
 /** The RFC 2119 keyword of a requirement. */
 export type Level = 'MUST' | 'SHOULD' | 'MAY';
 /**
- * Which subjects have to meet it: `protocol` every implementation, because clients depend on it; `isr` brokers that replicate with an ISR,
- * as clients and operators see it; `internal` nodes that share a cluster with those of Apache Kafka; `disk` drop-in directories;
- * `apache` Apache Kafka itself, which includes `isr` and `internal`; `client` client libraries.
+ * Which subjects have to meet it: `protocol` every implementation, because clients depend on it; `isr`
+ * brokers that replicate with an ISR, as clients and operators see it; `internal` nodes that share a cluster
+ * with those of Apache Kafka; `disk` drop-in directories; `apache` Apache Kafka itself, which includes `isr`
+ * and `internal`; `client` client libraries.
  */
 export const profiles = ['protocol', 'isr', 'internal', 'disk', 'apache', 'client'] as const;
 /** A set of requirements that a subject may claim. Only those of claimed profiles are enforced. */
 export type Profile = (typeof profiles)[number];
 /**
- * The worst direct effect of a violation, from the most harmful: `data` records or offsets are lost, repeated or wrong; `client` a client
- * stalls or ends; `crash` the broker ends or stops answering; `other` none of these.
+ * The worst direct effect of a violation, from the most harmful: `data` records or offsets are lost, repeated
+ * or wrong; `client` a client stalls or ends; `crash` the broker ends or stops answering; `other` none of
+ * these.
  */
 export const harms = ['data', 'client', 'crash', 'other'] as const;
 export type Harm = (typeof harms)[number];
 /**
- * What it takes to violate it, from the most common: `ordinary` the traffic of correct clients, which may also
- * end, restart or fall silent; `node-loss` a broker that is stopped, killed or paused; `fault` another fault, a
- * race, or a setting or request that few applications use; `invalid` input that no correct client sends.
+ * What it takes to violate it, from the most common: `ordinary` the traffic of correct clients, which may
+ * also end, restart or fall silent; `node-loss` a broker that is stopped, killed or paused; `fault` another
+ * fault, a race, or a setting or request that few applications use; `invalid` input that no correct client
+ * sends.
  */
 export const triggers = ['ordinary', 'node-loss', 'fault', 'invalid'] as const;
 export type Trigger = (typeof triggers)[number];
@@ -46,7 +50,9 @@ export interface RequirementText {
   readonly followsFrom?: readonly string[];
   /** The rule from which it exempts something. A broker without that rule passes, so both must be met. */
   readonly exceptionTo?: string;
-  /** The topic settings whose effect it describes. It counts even if the subject accepts one and ignores it. */
+  /**
+   * The topic settings whose effect it describes. It counts even if the subject accepts one and ignores it.
+   */
   readonly settings?: readonly string[];
   readonly applies: { readonly modes: readonly Mode[]; readonly since: string; readonly until?: string };
   readonly seenBy: readonly Door[];
@@ -60,7 +66,10 @@ export interface RequirementText {
   readonly status?: { readonly withdrawn: string };
 }
 
-/** One numbered statement of the specification, with its level, its reason and the releases to which it applies. */
+/**
+ * One numbered statement of the specification, with its level, its reason and the releases to which it
+ * applies.
+ */
 export interface Requirement extends RequirementText {
   readonly level: Level;
 }

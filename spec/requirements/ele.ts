@@ -1,7 +1,8 @@
 /**
  * Requirements of leader election: who leads a partition, and how its ISR changes.
  *
- * Shape   spliced by id into `spec/text/21-election.md`. Numbers from 010 are about AlterPartition, from 020 about ElectLeaders.
+ * Shape   spliced by id into `spec/text/21-election.md`. Numbers from 010 are about AlterPartition, from 020
+ *         about ElectLeaders.
  * Units   epochs count up by one.
  */
 import { area, must } from './define.ts';

@@ -1,5 +1,6 @@
 /**
- * Exemptions: the evidence (code, case or mutant) that a requirement lacks, and why. An exemption for evidence that exists fails the build.
+ * Exemptions: the evidence (code, case or mutant) that a requirement lacks, and why. An exemption for
+ * evidence that exists fails the build.
  *
  * Shape   id → what is missing, a typed reason, why in words, and until when where an end is known.
  */
@@ -8,8 +9,9 @@ import type { RequirementId } from './index.ts';
 export type Evidence = 'code' | 'case' | 'mutant';
 
 /**
- * `not-observable` no test can observe it from outside; `environment` observable, but not with the operations of an adapter; `advisory` a
- * recommendation without a verdict; `pending` it needs a mechanism that the reference does not have yet (`until` names it).
+ * `not-observable` no test can observe it from outside; `environment` observable, but not with the operations
+ * of an adapter; `advisory` a recommendation without a verdict; `pending` it needs a mechanism that the
+ * reference does not have yet (`until` names it).
  */
 export type ExemptionReason = 'not-observable' | 'environment' | 'advisory' | 'pending';
 

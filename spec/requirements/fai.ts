@@ -1,5 +1,6 @@
 /**
- * Requirements of lost brokers in ZooKeeper mode: what the controller does when a broker goes and when it returns.
+ * Requirements of lost brokers in ZooKeeper mode: what the controller does when a broker goes and when it
+ * returns.
  *
  * Shape   spliced by id into `spec/text/33-broker-failure.md`.
  */

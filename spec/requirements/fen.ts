@@ -2,7 +2,8 @@
  * Fencing: which epochs in requests between brokers and controller are refused.
  *
  * Shape   spliced by id into `spec/text/40-fencing.md`.
- * Source  `kafka@1eb7644`, Replica, ReplicationControlManager, ClusterControlManager; KIP-380, KIP-497, KIP-903.
+ * Source  `kafka@1eb7644`, Replica, ReplicationControlManager, ClusterControlManager; KIP-380, KIP-497,
+ *         KIP-903.
  */
 import { area, must } from './define.ts';
 

@@ -3,7 +3,8 @@
  *
  * Shape   spliced by id into `spec/text/10-fetch.md`.
  * Units   offsets count records, every end is exclusive; limits are bytes; waits are milliseconds.
- * Source  `kafka@1eb7644`, ReplicaManager, Partition, LocalLog, DelayedFetch, KafkaApis; KIP-74, KIP-98, KIP-227, KIP-320, KIP-516.
+ * Source  `kafka@1eb7644`, ReplicaManager, Partition, LocalLog, DelayedFetch, KafkaApis; KIP-74, KIP-98,
+ *         KIP-227, KIP-320, KIP-516.
  */
 
 import { area, must, should } from './define.ts';

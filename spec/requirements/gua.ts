@@ -1,8 +1,11 @@
 /**
- * Guarantees of a cluster: what clients can rely on while brokers are lost and return, however the cluster replicates.
+ * Guarantees of a cluster: what clients can rely on while brokers are lost and return, however the cluster
+ * replicates.
  *
- * Shape   spliced by id into `spec/text/39-guarantees.md`, which defines "lost", "acknowledged" and "durable topic".
- * Source  the design chapter of Kafka's documentation; KIP-98, KIP-101, KIP-207, KIP-320, KIP-447, KIP-848, KIP-951.
+ * Shape   spliced by id into `spec/text/39-guarantees.md`, which defines "lost", "acknowledged" and "durable
+ *         topic".
+ * Source  the design chapter of Kafka's documentation; KIP-98, KIP-101, KIP-207, KIP-320, KIP-447, KIP-848,
+ *         KIP-951.
  */
 
 import { area, must, should } from './define.ts';

@@ -3,7 +3,8 @@
  *
  * Shape   spliced by id into `spec/text/11-offsets.md`.
  * Units   timestamps are milliseconds since 1970; negative ones are special values.
- * Source  `kafka@1eb7644`, Partition#fetchOffsetForTimestamp, UnifiedLog#fetchOffsetByTimestamp; KIP-734, KIP-405, KIP-1005.
+ * Source  `kafka@1eb7644`, Partition#fetchOffsetForTimestamp, UnifiedLog#fetchOffsetByTimestamp; KIP-734,
+ *         KIP-405, KIP-1005.
  */
 import { area, must } from './define.ts';
 

@@ -1,5 +1,6 @@
 /**
- * Requirements of cluster membership in ZooKeeper mode: how a broker registers, and how the others learn of it.
+ * Requirements of cluster membership in ZooKeeper mode: how a broker registers, and how the others learn of
+ * it.
  *
  * Shape   spliced by id into `spec/text/29-zookeeper-membership.md`.
  * Units   a broker epoch is the czxid of the broker's znode.

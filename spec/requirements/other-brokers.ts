@@ -1,7 +1,7 @@
 /**
- * Sources that show that a requirement of the profile `protocol` also holds for brokers without an ISR: Redpanda replicates by majority, and
- * Inkless and AutoMQ keep records in object storage. At a requirement of another profile or a SHOULD, they show a
- * broker that differs on purpose.
+ * Sources that show that a requirement of the profile `protocol` also holds for brokers without an ISR:
+ * Redpanda replicates by majority, and Inkless and AutoMQ keep records in object storage. At a requirement of
+ * another profile or a SHOULD, they show a broker that differs on purpose.
  */
 export const redpanda = (path: string): string => `redpanda@1c6cff3:src/v/${path}`;
 export const redpandaDocs = (path: string): string => `redpanda-docs@3e7b662:modules/${path}`;

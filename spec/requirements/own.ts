@@ -1,7 +1,8 @@
 /**
  * Requirements that a user adds to the specification for the time of one command.
  *
- * Shape   their ids begin with `OWN-`, which no chapter uses. They hold for every subject that claims the profile `protocol`, or for clients.
+ * Shape   their ids begin with `OWN-`, which no chapter uses. They hold for every subject that claims the
+ *         profile `protocol`, or for clients.
  */
 import type { Harm, Level, Requirement, Trigger } from './define.ts';
 import { type RequirementId, requirementIds, requirements } from './index.ts';

@@ -3,7 +3,8 @@
  *
  * Shape   spliced by id into `spec/text/07-produce.md`.
  * Units   sizes are bytes of the whole batch, header included; timeouts are milliseconds.
- * Source  `kafka@1eb7644`, KafkaApis, ReplicaManager, UnifiedLog, DelayedProduce; KIP-98, KIP-110, KIP-467, KIP-516.
+ * Source  `kafka@1eb7644`, KafkaApis, ReplicaManager, UnifiedLog, DelayedProduce; KIP-98, KIP-110, KIP-467,
+ *         KIP-516.
  */
 import { area, must, should } from './define.ts';
 import { redpandaProperty } from './other-brokers.ts';

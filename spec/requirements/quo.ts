@@ -1,7 +1,8 @@
 /**
  * Requirements of the metadata quorum: how controllers elect their leader and copy its log.
  *
- * Shape   spliced by id into `spec/text/34-quorum.md`. Ids from 001 are not visible in responses; ids from 050 are.
+ * Shape   spliced by id into `spec/text/34-quorum.md`. Ids from 001 are not visible in responses; ids from
+ *         050 are.
  * Units   epochs are whole numbers; offsets count records, ends are exclusive; timeouts are milliseconds.
  */
 import { area, must } from './define.ts';

@@ -2,7 +2,8 @@
  * Replication: how the log of a follower becomes that of its leader.
  *
  * Shape   spliced by id into `spec/text/23-replication.md`.
- * Source  `kafka@1eb7644`, AbstractFetcherThread, ReplicaFetcherThread, UnifiedLog; KIP-101, KIP-279, KIP-320, KIP-595.
+ * Source  `kafka@1eb7644`, AbstractFetcherThread, ReplicaFetcherThread, UnifiedLog; KIP-101, KIP-279,
+ *         KIP-320, KIP-595.
  */
 import { area, must } from './define.ts';
 

@@ -1,8 +1,10 @@
 /**
  * Retention: which segments go, and when.
  *
- * Shape   spliced by id into `spec/text/15-retention.md`. A number of the series that is not here waits for followers.
- * Units   retention.ms and timestamps are milliseconds; retention.bytes and sizes are bytes; offsets count records.
+ * Shape   spliced by id into `spec/text/15-retention.md`. A number of the series that is not here waits for
+ *         followers.
+ * Units   retention.ms and timestamps are milliseconds; retention.bytes and sizes are bytes; offsets count
+ *         records.
  * Source  `kafka@1eb7644`, UnifiedLog#deleteOldSegments, LogManager#cleanupLogs; KIP-107.
  */
 import { area, must, should } from './define.ts';

@@ -1,7 +1,8 @@
 /**
  * Fields of responses: rules that hold for many APIs, and purely informational fields.
  *
- * Shape   spliced by id into `spec/text/01-protocol.md`. The fields that no requirement prescribes are in `spec/free-fields.ts`.
+ * Shape   spliced by id into `spec/text/01-protocol.md`. The fields that no requirement prescribes are in
+ *         `spec/free-fields.ts`.
  */
 import { area, must, should } from './define.ts';
 

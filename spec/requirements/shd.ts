@@ -1,5 +1,6 @@
 /**
- * Requirements of the controlled shutdown in ZooKeeper mode: how a broker hands over its partitions before it stops.
+ * Requirements of the controlled shutdown in ZooKeeper mode: how a broker hands over its partitions before it
+ * stops.
  *
  * Shape   spliced by id into `spec/text/33-broker-failure.md`.
  */

@@ -1,5 +1,6 @@
 /**
- * Requirements of the state machines of partitions and replicas in ZooKeeper mode, and of the znodes in which they are stored.
+ * Requirements of the state machines of partitions and replicas in ZooKeeper mode, and of the znodes in which
+ * they are stored.
  *
  * Shape   spliced by id into `spec/text/32-state-machines.md`. Numbers from 010 are about topics.
  * Units   a partition epoch is the version of the state znode.

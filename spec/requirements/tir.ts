@@ -1,10 +1,12 @@
 /**
  * Tiered storage: a short retention on the disks of the brokers, a long one in a remote tier.
  *
- * Shape   spliced by id into `spec/text/45-tiered.md`. Profile `protocol` has what holds for any broker with a remote tier, also for one that
- *         keeps everything there. Segments, settings, the metadata topic and files are Apache Kafka's design.
+ * Shape   spliced by id into `spec/text/45-tiered.md`. Profile `protocol` has what holds for any broker with
+ *         a remote tier, also for one that keeps everything there. Segments, settings, the metadata topic and
+ *         files are Apache Kafka's design.
  * Units   offsets count records; sizes are bytes; times are milliseconds.
- * Source  `kafka@1eb7644`, RemoteLogManager, TierStateMachine, UnifiedLog; KIP-405, KIP-950, KIP-1005, KIP-1023, KIP-1075.
+ * Source  `kafka@1eb7644`, RemoteLogManager, TierStateMachine, UnifiedLog; KIP-405, KIP-950, KIP-1005,
+ *         KIP-1023, KIP-1075.
  */
 import { area, must, should } from './define.ts';
 

@@ -1,7 +1,8 @@
 /**
  * Requirements of transactions: a producer writes to several partitions atomically.
  *
- * Shape   spliced by id into `spec/text/35-transactions.md`. What a marker does in a partition is in area MARK.
+ * Shape   spliced by id into `spec/text/35-transactions.md`. What a marker does in a partition is in area
+ *         MARK.
  * Units   offsets count records; timeouts are milliseconds.
  */
 import { area, must } from './define.ts';

@@ -1,5 +1,6 @@
 /**
- * Requirements of ZooKeeper itself, as far as Kafka relies on it: a server that brokers use, and the client in each broker.
+ * Requirements of ZooKeeper itself, as far as Kafka relies on it: a server that brokers use, and the client
+ * in each broker.
  *
  * Shape   spliced by id into `spec/text/28-zookeeper.md`. The vectors in `spec/vectors/zookeeper` test them.
  * Units   a zxid is the number of a change; numbers in parentheses are error codes of ZooKeeper.

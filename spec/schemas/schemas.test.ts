@@ -1,7 +1,8 @@
 /**
- * Goal    every schema is sound, and refuses what is broken. `npm run check` compares the committed files with their schemas.
- * Method  ajv in strict mode over samples of the data files, and of the objects that only exist while the kit runs; each schema is
- *         shown a broken sample too.
+ * Goal    every schema is sound, and refuses what is broken. `npm run check` compares the committed files
+ *         with their schemas.
+ * Method  ajv in strict mode over samples of the data files, and of the objects that only exist while the kit
+ *         runs; each schema is shown a broken sample too.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,7 +1,9 @@
 /**
- * Boundary values for configurations: the limits of each type and range, each valid choice, and invalid texts.
+ * Boundary values for configurations: the limits of each type and range, each valid choice, and invalid
+ * texts.
  *
- * Shape   `boundaryValues(release, scope)` returns them for every configuration in the specification, as text.
+ * Shape   `boundaryValues(release, scope)` returns them for every configuration in the specification, as
+ *         text.
  */
 import type { ReleaseName } from '../../spec/protocol/api-keys.ts';
 import {

@@ -1,6 +1,7 @@
 /**
- * Tests that the reference broker starts on a damaged log directory or refuses it with a message, and continues to serve once started.
- * `node tests/bad-input/directories.ts --lives 5000` checks more directories.
+ * Tests that the reference broker starts on a damaged log directory or refuses it with a message, and
+ * continues to serve once started. `node tests/bad-input/directories.ts --lives 5000` checks more
+ * directories.
  */
 import { expect, test } from 'vitest';
 import { watched } from '../support/campaign-process.ts';

@@ -1,11 +1,13 @@
 /**
- * Starts the reference broker on damaged log directories: each start must succeed, or be refused with a message.
+ * Starts the reference broker on damaged log directories: each start must succeed, or be refused with a
+ * message.
  *
  *     node tests/bad-input/directories.ts --lives 5000 --seed 7
  *
- * Shape   `directoryCampaign` writes one directory and damages a copy of it for each start. A broker that starts must answer Fetch, Produce
- *         and ListOffsets, stop, and start again.
- * Units   `--lives` is the number of damaged directories. `at` is a position in a file, in 65,536ths of its length.
+ * Shape   `directoryCampaign` writes one directory and damages a copy of it for each start. A broker that
+ *         starts must answer Fetch, Produce and ListOffsets, stop, and start again.
+ * Units   `--lives` is the number of damaged directories. `at` is a position in a file, in 65,536ths of its
+ *         length.
  * Errors  the message names the damage and the command that repeats it.
  */
 import { parseArgs } from 'node:util';
@@ -186,7 +188,10 @@ function wellKept(): Files {
 
 const MARKER = `${ROOT}/.kafka_cleanshutdown`;
 
-/** Starts a broker on one damaged directory; returns whether it refused to start. A disk fault counts as a refusal. */
+/**
+ * Starts a broker on one damaged directory; returns whether it refused to start. A disk fault counts as a
+ * refusal.
+ */
 function live(files: Files, damages: readonly DirectoryDamage[], clean: boolean): 'started' | 'refused' {
   const disk = newDisk();
   for (const [path, bytes] of files) if (clean || path !== MARKER) write(disk, path, bytes);

@@ -1,4 +1,7 @@
-/** The bytes inside of valid requests: record batches, and the subscriptions and assignments of consumers, with extreme values. */
+/**
+ * The bytes inside of valid requests: record batches, and the subscriptions and assignments of consumers,
+ * with extreme values.
+ */
 import { messageCodec } from '../../reference/core/protocol/codec.ts';
 import { planMessage, type StructPlan } from '../../reference/core/protocol/schema.ts';
 import type { Struct } from '../../reference/core/protocol/tags.ts';

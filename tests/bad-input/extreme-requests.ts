@@ -1,6 +1,6 @@
 /**
- * Sends valid requests with extreme values, of every API and version that a node advertises, to simulated clusters. No node may end, and
- * each must start again on what the requests have stored.
+ * Sends valid requests with extreme values, of every API and version that a node advertises, to simulated
+ * clusters. No node may end, and each must start again on what the requests have stored.
  *
  *     npm run fuzz -- --clusters 300 --seed 7 [--shape single|kraft|zk|secured|secured-zk] [--shrink]
  *
@@ -100,7 +100,8 @@ function explore(shape: Shape, seed: number, steps: Step[], counts: Counts): voi
   const served = cluster.nodes.flatMap((node) =>
     ask(cluster.sim, node, 'ApiVersions', 0, {})!.apiKeys.map((range) => ({ node, ...range })),
   );
-  // Some of the APIs only, so that they meet each other more often, and most clusters keep their topics and brokers.
+  // Some of the APIs only, so that they meet each other more often, and most clusters keep their topics and
+  // brokers.
   const keys = new Set(Array.from({ length: 3 + draw(20) }, () => served[draw(served.length)]!.apiKey));
   if (cluster.isSecured) for (const name of SECURITY_APIS) if (draw(2) === 0) keys.add(apiKeys[name]);
   const users = cluster.isSecured ? [undefined, 'admin', USER] : [undefined];

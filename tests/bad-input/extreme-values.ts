@@ -1,7 +1,9 @@
 /**
- * Makes valid requests from the schema of any message: most values name something that exists, the others are extreme.
+ * Makes valid requests from the schema of any message: most values name something that exists, the others are
+ * extreme.
  *
- * Shape   `learn` takes ids and epochs out of responses, so that later requests get past the first checks of their handlers.
+ * Shape   `learn` takes ids and epochs out of responses, so that later requests get past the first checks of
+ *         their handlers.
  */
 import { int64 } from '../../reference/core/protocol/int64.ts';
 import type { FieldPlan, Scalar, StructPlan, TypePlan } from '../../reference/core/protocol/schema.ts';
@@ -29,7 +31,10 @@ const meaningOf = (field: string): string => MEANINGS.find(([names]) => names.te
 
 const LONGEST_TEXT = 32_767;
 const TEXTS = ['', ' ', '.', '..', '/', '\0', 'a\nb', '__proto__', '名🙂', '(.*a){1000}', '-1', '01'];
-/** `invalidated` sends these as bytes that are no UTF-8. Each is read as three, so the first text still fits a string and the second does not. */
+/**
+ * `invalidated` sends these as bytes that are no UTF-8. Each is read as three, so the first text still fits a
+ * string and the second does not.
+ */
 const INVALID_TEXTS = ['~'.repeat(10_922), '~'.repeat(10_923)];
 const LONG_TEXTS = [
   ...INVALID_TEXTS,

@@ -1,7 +1,7 @@
 /**
- * Tests that damaged requests neither end nor block the reference broker, leave no connections or memory behind, and write nothing that
- * the next start cannot read. Brokers with added errors show that the check notices them.
- * `node tests/bad-input/simulated-broker.ts --frames 100000` sends more requests.
+ * Tests that damaged requests neither end nor block the reference broker, leave no connections or memory
+ * behind, and write nothing that the next start cannot read. Brokers with added errors show that the check
+ * notices them. `node tests/bad-input/simulated-broker.ts --frames 100000` sends more requests.
  */
 import { expect, test } from 'vitest';
 import type { NodeMaker, RunningNode } from '../../reference/hosts/sim/sim-node.ts';

@@ -1,9 +1,10 @@
 /**
  * Builds valid requests and damages them.
  *
- * Shape   `wellFormed(seed)` returns valid requests of every supported API and version, most of them for an existing topic; `damaged` applies
- *         a `Damage`, which is plain data, to one of them.
- * Units   `at` is a position in the frame, in 65,536ths of its length, so that the same damage fits smaller frames.
+ * Shape   `wellFormed(seed)` returns valid requests of every supported API and version, most of them for an
+ *         existing topic; `damaged` applies a `Damage`, which is plain data, to one of them.
+ * Units   `at` is a position in the frame, in 65,536ths of its length, so that the same damage fits smaller
+ *         frames.
  */
 import fc from 'fast-check';
 import { crc32c } from '../../conformance/wire/crc32c.ts';

@@ -1,5 +1,6 @@
 /**
- * Tests that requests about groups with impossible sizes, times and texts get an error, and that other groups go on.
+ * Tests that requests about groups with impossible sizes, times and texts get an error, and that other groups
+ * go on.
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';

@@ -1,6 +1,6 @@
 /**
- * Tests that `ktck check` and `ktck dump` read damaged and very large directories without a crash, within limits of
- * time and memory. `node tests/bad-input/inspections.ts --rounds 2000` checks more directories.
+ * Tests that `ktck check` and `ktck dump` read damaged and very large directories without a crash, within
+ * limits of time and memory. `node tests/bad-input/inspections.ts --rounds 2000` checks more directories.
  */
 import { expect, test } from 'vitest';
 import { watched } from '../support/campaign-process.ts';

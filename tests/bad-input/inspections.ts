@@ -3,8 +3,8 @@
  *
  *     node tests/bad-input/inspections.ts --rounds 2000 --seed 7
  *
- * Shape   each round damages a directory of a real broker in several ways, inspects it and dumps every file. Some files
- *         seem larger than any memory; their bytes are computed when they are read.
+ * Shape   each round damages a directory of a real broker in several ways, inspects it and dumps every file.
+ *         Some files seem larger than any memory; their bytes are computed when they are read.
  * Units   milliseconds of CPU time for one round, bytes of resident memory for the process.
  * Errors  the message names the seed of the round and the command that repeats it.
  */

@@ -1,6 +1,8 @@
 /**
- * Goal    no bytes before or during a login end the broker, leave a connection behind, or open it without the password.
- * Method  the messages of each mechanism with random damage, in both versions of the handshake, and requests of any API instead of a login.
+ * Goal    no bytes before or during a login end the broker, leave a connection behind, or open it without the
+ *         password.
+ * Method  the messages of each mechanism with random damage, in both versions of the handshake, and requests
+ *         of any API instead of a login.
  */
 import fc from 'fast-check';
 import { beforeAll, expect, test } from 'vitest';
@@ -71,12 +73,14 @@ function isServedAfter(before): boolean {
   const { sim } = cluster;
   const line = sim.open(1, SASL_LISTENER);
   before(line);
-  sim.send(line, Buffer.from('0000000e0003000000000007000000000000', 'hex')); // Metadata v0 with the correlation id 7
+  // Metadata v0 with the correlation id 7
+  sim.send(line, Buffer.from('0000000e0003000000000007000000000000', 'hex'));
   const received = sim.receive(line, 2_000);
   sim.close(line);
   cluster.expectAlive();
   const frame = 'frame' in received ? Buffer.from(received.frame) : Buffer.alloc(0);
-  return frame.length >= 8 && frame.readInt32BE(0) === 7 && frame.readInt32BE(4) === 1; // It lists the broker.
+  // It lists the broker.
+  return frame.length >= 8 && frame.readInt32BE(0) === 7 && frame.readInt32BE(4) === 1;
 }
 
 const isLoggedInBy = (mechanism, version) =>

@@ -1,4 +1,7 @@
-/** Goal: no entry point ignores an option that it does not know, and each names the one that was probably meant. */
+/**
+ * Goal: no entry point ignores an option that it does not know, and each names the one that was probably
+ * meant.
+ */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

@@ -1,5 +1,6 @@
 /**
- * Goal    every request of every API that a node serves can be refused, and the response contains the error code.
+ * Goal    every request of every API that a node serves can be refused, and the response contains the error
+ *         code.
  * Method  random requests from the schemas, in every version.
  */
 import fc from 'fast-check';

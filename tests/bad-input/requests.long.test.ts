@@ -1,7 +1,7 @@
 /**
- * Tests that no single request ends `ktck reference`, not even one that makes it exceed the size of a message, of a
- * metadata batch or of its memory. The client gets an error or a closed connection, other clients are served, and the
- * next start can read the metadata log.
+ * Tests that no single request ends `ktck reference`, not even one that makes it exceed the size of a
+ * message, of a metadata batch or of its memory. The client gets an error or a closed connection, other
+ * clients are served, and the next start can read the metadata log.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -81,7 +81,9 @@ async function served(): Promise<void> {
   expect(topics.map(({ name }) => name)).toContain('orders');
 }
 
-/** The same frame, the marked text of as many bytes that are no UTF-8: each is read as a character of three. */
+/**
+ * The same frame, the marked text of as many bytes that are no UTF-8: each is read as a character of three.
+ */
 function damagedText(frame: Uint8Array): Uint8Array {
   const at = Buffer.from(frame.buffer, frame.byteOffset, frame.length).indexOf(MARK);
   expect(at).toBeGreaterThan(0);

@@ -1,5 +1,6 @@
 /**
- * Goal:   changes of ACLs, credentials, quotas and tokens do not undo each other, and cost the same among many unrelated entries.
+ * Goal:   changes of ACLs, credentials, quotas and tokens do not undo each other, and cost the same among
+ *         many unrelated entries.
  * Method: simulated clusters. Work is counted in entries of maps and sets that all nodes walk over.
  */
 import { expect, test } from 'vitest';
@@ -139,7 +140,8 @@ function costsAmong(shape, entries: number): number[] {
     () => send('RenewDelegationToken', 2, { hmac, renewPeriodMs: -1 }),
   ];
   const round = (): number[] => changes.map((change) => visitedEntries(change));
-  // A broker lists the notifications of the last 15 minutes. The first change after them deletes the old ones.
+  // A broker lists the notifications of the last 15 minutes. The first change after them deletes the old
+  // ones.
   const now = cluster.sim.now.bind(cluster.sim);
   cluster.sim.now = () => ({ ...now(), wallMs: now().wallMs + 1_000_000 });
   round();

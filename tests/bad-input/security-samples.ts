@@ -1,4 +1,7 @@
-/** Valid parts of the requests about ACLs, quotas, SCRAM credentials and delegation tokens, from which extreme ones are made. */
+/**
+ * Valid parts of the requests about ACLs, quotas, SCRAM credentials and delegation tokens, from which extreme
+ * ones are made.
+ */
 import { saltedPassword } from '../../conformance/driver/sasl/scram.ts';
 import type { ApiName } from '../../spec/protocol/api-keys.ts';
 

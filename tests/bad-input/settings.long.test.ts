@@ -1,8 +1,10 @@
 /**
- * Goal    no value that the broker accepts for a setting ends it later, and a value that it refuses gets Kafka's error.
- * Method  a child process gives brokers in the simulator every setting at its boundary values, in an order that the seed decides; silence
- *         means that a broker hangs. `node tests/bad-input/settings.ts --seed 7` repeats it. A broker that ends because of one value shows that
- *         the campaign finds the value.
+ * Goal    no value that the broker accepts for a setting ends it later, and a value that it refuses gets
+ *         Kafka's error.
+ * Method  a child process gives brokers in the simulator every setting at its boundary values, in an order
+ *         that the seed decides; silence means that a broker hangs.
+ *         `node tests/bad-input/settings.ts --seed 7` repeats it. A broker that ends because of one value
+ *         shows that the campaign finds the value.
  */
 import { expect, test } from 'vitest';
 import { watched } from '../support/campaign-process.ts';

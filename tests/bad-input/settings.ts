@@ -1,12 +1,15 @@
 /**
- * Brokers in the simulator that are given every setting of Kafka at its boundary values: in the file, while they run, and on topics.
+ * Brokers in the simulator that are given every setting of Kafka at its boundary values: in the file, while
+ * they run, and on topics.
  *
  *     node tests/bad-input/settings.ts --seed 7
  *
- * Shape   `campaign` deals all values out to lives, in an order that the seed decides. A life starts a broker, changes its settings, creates
- *         topics, writes keyed records, lets the cleaner, retention and checkpoints work, and restarts.
+ * Shape   `campaign` deals all values out to lives, in an order that the seed decides. A life starts a
+ *         broker, changes its settings, creates topics, writes keyed records, lets the cleaner, retention and
+ *         checkpoints work, and restarts.
  * Units   virtual milliseconds.
- * Errors  `Broken`: what the broker did that it must not do, with the fewest settings that make it do so and the command that repeats it.
+ * Errors  `Broken`: what the broker did that it must not do, with the fewest settings that make it do so and
+ *         the command that repeats it.
  */
 import { parseArgs } from 'node:util';
 import fc from 'fast-check';
@@ -54,7 +57,10 @@ class Broken extends Error {
 
 type Served = ApiName & RequestNames;
 
-/** Which broker is tried. `look` sees the configuration of each start and may throw, as a broker with a fault would. */
+/**
+ * Which broker is tried. `look` sees the configuration of each start and may throw, as a broker with a fault
+ * would.
+ */
 interface Tried {
   readonly seed: number;
   readonly release: ReleaseName;
@@ -253,7 +259,9 @@ async function complaint(dealt: readonly Dealt[], tried: Tried): Promise<string>
   return `${faultOf(fewest, tried)}\nWith:\n  ${settings}\nRepeat: ${repeat}`;
 }
 
-/** Every boundary value of every setting once. Answers how many there were, and how many batches were written. */
+/**
+ * Every boundary value of every setting once. Answers how many there were, and how many batches were written.
+ */
 export async function settingsCampaign(
   tried: Tried,
   tell: (line: string) => void,

@@ -1,4 +1,7 @@
-/** The settings of a simulated broker with a SASL listener and an authorizer, and requests and logins on one connection to it. */
+/**
+ * The settings of a simulated broker with a SASL listener and an authorizer, and requests and logins on one
+ * connection to it.
+ */
 import { authorizerSettings, saslSettings } from '../../adapters/common/secured-cluster.ts';
 import type { Mechanism } from '../../conformance/driver/sasl/mechanism.ts';
 import { framed } from '../../conformance/driver/subject/session.ts';

@@ -3,8 +3,9 @@
  *
  *     node tests/bad-input/simulated-broker.ts --frames 100000 --seed 7
  *
- * Shape   `campaign` runs many brokers, each with its own seed: start, frames, disconnect, restart. If one fails, it searches for the fewest
- *         frames that cause the failure. The program prints one line for each broker, so that its caller sees progress.
+ * Shape   `campaign` runs many brokers, each with its own seed: start, frames, disconnect, restart. If one
+ *         fails, it searches for the fewest frames that cause the failure. The program prints one line for
+ *         each broker, so that its caller sees progress.
  * Units   memory in bytes; waits are virtual milliseconds.
  * Errors  `BrokerFailure`, whose message says what the broker did wrong.
  */
@@ -28,7 +29,10 @@ const ATTEMPTS = 40;
 const CHECK_EVERY = 10;
 const ANSWER_WAIT_MS = 40;
 const CHECK_WAIT_MS = 2_000;
-/** The memory limit of the process, which needs about 150 MB. A frame with a length of 100 MB must not take as much memory. */
+/**
+ * The memory limit of the process, which needs about 150 MB. A frame with a length of 100 MB must not take as
+ * much memory.
+ */
 const MOST_GROWTH_BYTES = 384 * 1024 * 1024;
 /** Other tests may have run in this process. */
 const bytesBefore = process.memoryUsage.rss();
@@ -157,7 +161,10 @@ function failureOf(
   }
 }
 
-/** Runs all brokers. A violation is thrown with the fewest frames that cause it and the command that repeats it. */
+/**
+ * Runs all brokers. A violation is thrown with the fewest frames that cause it and the command that repeats
+ * it.
+ */
 export async function campaign(asked: Campaign): Promise<Endings> {
   const { frames, seed, release = '4.3.1', tell } = asked;
   const maker = asked.maker ?? nodeMaker({ brokers: 1 }, { release: release });

@@ -1,7 +1,8 @@
 /**
- * Tests `ktck reference` on real sockets with clients that send incomplete, damaged, very large or very many frames, send single bytes, or
- * do not read. Another client is served all the time, and afterwards the process has no more sockets and hardly more memory than before.
- * `KTCK_CONNECTIONS=10000` opens more connections.
+ * Tests `ktck reference` on real sockets with clients that send incomplete, damaged, very large or very many
+ * frames, send single bytes, or do not read. Another client is served all the time, and afterwards the
+ * process has no more sockets and hardly more memory than before. `KTCK_CONNECTIONS=10000` opens more
+ * connections.
  */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
@@ -65,7 +66,10 @@ const announced = (sizeBytes: number, sent: number): Buffer => {
 const question = (correlationId: number): Uint8Array =>
   encodeRequest('ApiVersions', 0, { correlationId, clientId: null }, {});
 
-/** The number of open segment files is not compared, because damaged frames may create topics or change their configurations. */
+/**
+ * The number of open segment files is not compared, because damaged frames may create topics or change their
+ * configurations.
+ */
 function isOfTheLog(fd: string): boolean {
   try {
     return readlinkSync(`/proc/${node.pid}/fd/${fd}`).startsWith(data);

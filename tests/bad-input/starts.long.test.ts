@@ -1,5 +1,6 @@
 /**
- * Tests the exit code and message of `ktck reference` if the directory or the port is in use, or if the disk is full.
+ * Tests the exit code and message of `ktck reference` if the directory or the port is in use, or if the disk
+ * is full.
  */
 
 import { once } from 'node:events';

@@ -1,4 +1,7 @@
-/** Tests that a node can forward and store whatever it has accepted in a request, and starts again on what it has stored. */
+/**
+ * Tests that a node can forward and store whatever it has accepted in a request, and starts again on what it
+ * has stored.
+ */
 import { expect, test } from 'vitest';
 import { ask } from '../../reference/testing/sim-client.ts';
 import { errorCodes } from '../../spec/protocol/errors.ts';

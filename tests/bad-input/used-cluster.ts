@@ -1,6 +1,6 @@
 /**
- * A simulated cluster that clients have used: topics with records, a classic group, a consumer group, offsets and an open transaction.
- * A secured one also has ACLs, quotas, a SCRAM credential and a delegation token.
+ * A simulated cluster that clients have used: topics with records, a classic group, a consumer group, offsets
+ * and an open transaction. A secured one also has ACLs, quotas, a SCRAM credential and a delegation token.
  *
  * Errors  a node that has ended, or that does not start again, throws.
  */
@@ -15,7 +15,10 @@ import { hasError } from '../support/has-error.ts';
 import { ACLS, CREDENTIAL, QUOTAS, USER } from './security-samples.ts';
 import { askOn, logIn, SASL_LISTENER, securedConfig } from './sim-login.ts';
 
-/** One node that is broker and controller; two brokers and a controller; two brokers and ZooKeeper; the first and the last with SASL and ACLs. */
+/**
+ * One node that is broker and controller; two brokers and a controller; two brokers and ZooKeeper; the first
+ * and the last with SASL and ACLs.
+ */
 export const shapes = ['single', 'kraft', 'zk', 'secured', 'secured-zk'] as const;
 export type Shape = (typeof shapes)[number];
 

@@ -1,8 +1,8 @@
 /**
  * The client libraries whose verdicts are committed, in their pinned versions.
  *
- * Shape   each installs or compiles what it needs on its first use, and returns the command of its adapter from `examples/clients`.
- *         Given a release, it uses that one.
+ * Shape   each installs or compiles what it needs on its first use, and returns the command of its adapter
+ *         from `examples/clients`. Given a release, it uses that one.
  * Errors  a missing tool is `SubjectUnavailable`.
  */
 import { spawnSync } from 'node:child_process';
@@ -89,7 +89,8 @@ const inJava: Command = (release) => {
     );
     runTool(tool('javac'), ['-cp', join(target, '*'), '-d', 'classes', source], target);
     runTool(tool('jar'), ['cf', 'adapter.jar', '-C', 'classes', '.'], target);
-    // Each case starts a JVM, and an archive of the classes halves that time. No broker is needed to load them.
+    // Each case starts a JVM, and an archive of the classes halves that time. No broker is needed to load
+    // them.
     const args = { bootstrap: '127.0.0.1:0', retryBackoffMs: 100, metadataMaxAgeMs: 1_000 };
     const settings = {
       ...args,

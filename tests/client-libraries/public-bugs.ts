@@ -1,4 +1,7 @@
-/** Public bugs of client libraries from which no case was written. `public-bugs-page.ts` says how they were picked. */
+/**
+ * Public bugs of client libraries from which no case was written. `public-bugs-page.ts` says how they were
+ * picked.
+ */
 
 export interface PublicBug {
   /** The number of the issue or pull request, or the key in Apache's JIRA. */

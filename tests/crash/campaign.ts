@@ -1,8 +1,9 @@
 /**
  * Cuts the power at every call that changes the disk.
  *
- * Shape   `tryHistory` runs one history and cuts the power at every call of its last step, or of all steps. Each cut gives an
- *         image of the disk, which depends on the seed and is checked. `exhaustive` returns all histories of one length.
+ * Shape   `tryHistory` runs one history and cuts the power at every call of its last step, or of all steps.
+ *         Each cut gives an image of the disk, which depends on the seed and is checked. `exhaustive` returns
+ *         all histories of one length.
  * Units   a point is one image, which is recovered and checked twice.
  * Errors  the first lost or wrong record ends the run; the message names the history, the call and the seed.
  */
@@ -105,7 +106,8 @@ export function tryFault(story: Story, fault: Fault): boolean {
     try {
       history.obey(step);
     } catch (error) {
-      if (!(error instanceof TypeError)) throw told(story, fault, error); // A refusal is a TypeError of reference/testing.
+      // A refusal is a TypeError of reference/testing.
+      if (!(error instanceof TypeError)) throw told(story, fault, error);
     }
   }
   const hasCome = history.disk.faultsMet > 0;

@@ -1,6 +1,6 @@
 /**
- * Checks a disk after a power failure: recovers the logs, compares them with the records that must exist, and recovers
- * them again.
+ * Checks a disk after a power failure: recovers the logs, compares them with the records that must exist, and
+ * recovers them again.
  *
  * Errors  `BrokenPromise`, whose message names the difference.
  */

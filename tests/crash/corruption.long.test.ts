@@ -1,6 +1,7 @@
 /**
- * Tests that the inspector finds the damage of every crash image, at the damaged bytes. The simulated reference broker writes the log;
- * each image damages a copy in memory. Images whose damage cannot be found are listed with the reason.
+ * Tests that the inspector finds the damage of every crash image, at the damaged bytes. The simulated
+ * reference broker writes the log; each image damages a copy in memory. Images whose damage cannot be found
+ * are listed with the reason.
  */
 import { beforeAll, expect, test } from 'vitest';
 import { Partner, type Stop } from '../../cli/exchange/partner.ts';
@@ -54,7 +55,9 @@ beforeAll(async () => {
   }
 }, 60_000);
 
-/** Whether the finding is about these bytes. A removed file may be reported at any file that depends on it. */
+/**
+ * Whether the finding is about these bytes. A removed file may be reported at any file that depends on it.
+ */
 const touches = (finding: Finding, { file, from, to, lost }: Damage): boolean => {
   if (lost === true) return true;
   if (finding.file !== file) return false;

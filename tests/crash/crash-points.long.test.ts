@@ -1,6 +1,7 @@
 /**
- * Tests that flushed records survive a power failure or a disk fault at any call to the disk, with short histories at
- * every call and a few long ones. `npm run crash-points` checks more. Disks with added errors test the check itself.
+ * Tests that flushed records survive a power failure or a disk fault at any call to the disk, with short
+ * histories at every call and a few long ones. `npm run crash-points` checks more. Disks with added errors
+ * test the check itself.
  */
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../reference/testing/disk-random.ts';
@@ -17,7 +18,10 @@ test(`power failures and disk faults at every call of short runs, seed ${SEED}`,
   expect(counts.faults.get('ENOSPC')).toBeGreaterThan(15);
 });
 
-/** A case that random histories found: the start offset of an epoch had moved with a log start offset that the crash reverted. */
+/**
+ * A case that random histories found: the start offset of an epoch had moved with a log start offset that the
+ * crash reverted.
+ */
 test.each([6, 1017, 1138, 259])('seed %i, a former failure', (seed) => {
   const points = new Map();
   tryHistory(longStory(seed, STEPS.slice(0, 12)), points); // The steps that there were when it was found.

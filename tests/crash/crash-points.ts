@@ -1,13 +1,15 @@
 /**
- * Cuts the power or lets the disk fail at every call that the logs of a node make, and checks that flushed records are
- * still there.
+ * Cuts the power or lets the disk fail at every call that the logs of a node make, and checks that flushed
+ * records are still there.
  *
  *     npx node tests/crash/crash-points.ts --histories 4000 --seed 1
  *
- * Shape   all histories of up to `--length` steps are cut at every call of their last step, and `--histories` random long
- *         ones at every call. `--workers` threads share the work.
- * Units   a point is one image of the disk after a power failure. It is recovered, compared, and recovered again.
- * Errors  exit code 1 at the first lost or wrong record; the message names the history, the call and the seed.
+ * Shape   all histories of up to `--length` steps are cut at every call of their last step, and `--histories`
+ *         random long ones at every call. `--workers` threads share the work.
+ * Units   a point is one image of the disk after a power failure. It is recovered, compared, and recovered
+ *         again.
+ * Errors  exit code 1 at the first lost or wrong record; the message names the history, the call and the
+ *         seed.
  */
 
 import { Worker } from 'node:worker_threads';

@@ -1,6 +1,7 @@
 /**
- * Tests that a failing or full disk ends a node with a message, and that acknowledged records are there once the disk works again. The same
- * short run is repeated, and each time another call to the disk fails or the disk is a few bytes smaller.
+ * Tests that a failing or full disk ends a node with a message, and that acknowledged records are there once
+ * the disk works again. The same short run is repeated, and each time another call to the disk fails or the
+ * disk is a few bytes smaller.
  */
 import { expect, test } from 'vitest';
 import { DiskFault } from '../../reference/core/ports/disk.ts';
@@ -18,7 +19,10 @@ import {
 const RECORDS = 12;
 const CODES = ['EIO', 'ENOSPC', 'EACCES', 'EMFILE'] as const;
 
-/** Runs the broker until the end or a disk fault; returns the number of acknowledged records, and how it ended. */
+/**
+ * Runs the broker until the end or a disk fault; returns the number of acknowledged records, and how it
+ * ended.
+ */
 function story(disk: SimDisk): { acknowledged: number; end: string } {
   let acknowledged = 0;
   const life = Life.start(disk);

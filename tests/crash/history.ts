@@ -1,9 +1,10 @@
 /**
- * Runs a sequence of steps on the logs of a node on a simulated disk, and records which data must survive a power failure.
+ * Runs a sequence of steps on the logs of a node on a simulated disk, and records which data must survive a
+ * power failure.
  *
- * Shape   `promises()` returns what must be there after a power failure at this moment, also in the middle of a step;
- *         `disk.onChange` is called for each change of the disk. Records of one topic have the same bytes at the same
- *         offset in every history.
+ * Shape   `promises()` returns what must be there after a power failure at this moment, also in the middle of
+ *         a step; `disk.onChange` is called for each change of the disk. Records of one topic have the same
+ *         bytes at the same offset in every history.
  * Units   offsets count records; times are milliseconds after T0.
  * Errors  `TypeError` if the log rejects a step.
  */

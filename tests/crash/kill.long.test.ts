@@ -1,7 +1,8 @@
 /**
- * Tests that kill -9 at a random moment neither loses, repeats nor reorders acknowledged and flushed records, and that the indexes match
- * the log afterwards. Two idempotent producers send again what was in flight.
- * `KTCK_KILLS=50 KTCK_SEED=1 npx vitest run tests/crash/kill.long.test.ts` sets the number of kills and the seed.
+ * Tests that kill -9 at a random moment neither loses, repeats nor reorders acknowledged and flushed records,
+ * and that the indexes match the log afterwards. Two idempotent producers send again what was in flight.
+ * `KTCK_KILLS=50 KTCK_SEED=1 npx vitest run tests/crash/kill.long.test.ts` sets the number of kills and the
+ * seed.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,7 +1,8 @@
 /**
  * The part of a crash test that one worker does: every n-th history.
  *
- * Shape   `runShare` counts points by step. As a thread it gets its share as `workerData` and posts the counts.
+ * Shape   `runShare` counts points by step. As a thread it gets its share as `workerData` and posts the
+ *         counts.
  * Errors  the first lost or wrong record, with the command that repeats it.
  */
 import { isMainThread, parentPort, workerData } from 'node:worker_threads';

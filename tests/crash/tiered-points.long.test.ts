@@ -1,4 +1,7 @@
-/** Tests that a power failure loses no record of a tiered topic, at a sample of the points. `npm run crash-points -- --tiered 2` checks all of them. */
+/**
+ * Tests that a power failure loses no record of a tiered topic, at a sample of the points.
+ * `npm run crash-points -- --tiered 2` checks all of them.
+ */
 import { expect, test } from 'vitest';
 import { tryTieredHistory } from './tiered-points.ts';
 

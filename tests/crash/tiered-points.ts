@@ -1,9 +1,11 @@
 /**
- * Cuts the power of a broker with tiered storage at every change of its disk, while it copies and deletes segments and its remote tier
- * fails now and then. No record may be lost because its local segment went before its copy was complete.
+ * Cuts the power of a broker with tiered storage at every change of its disk, while it copies and deletes
+ * segments and its remote tier fails now and then. No record may be lost because its local segment went
+ * before its copy was complete.
  *
- * Shape   `tryTieredHistory` lives one history. At each point another broker starts on an image of the disk and of the remote tier.
- *         With an odd seed each record is flushed; with an even one only those count as durable that have left the disk.
+ * Shape   `tryTieredHistory` lives one history. At each point another broker starts on an image of the disk
+ *         and of the remote tier. With an odd seed each record is flushed; with an even one only those count
+ *         as durable that have left the disk.
  * Units   offsets count records; ends are exclusive.
  * Errors  `BrokenPromise`; the message names the seed and the call.
  */

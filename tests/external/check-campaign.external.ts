@@ -1,8 +1,9 @@
 /**
- * Apache Kafka under a seeded random workload: `ktck check` finds no errors and no warnings in what its nodes leave on disk.
+ * Apache Kafka under a seeded random workload: `ktck check` finds no errors and no warnings in what its nodes
+ * leave on disk.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the result. Exit 0 sound, 1 something was found, or a kind of
- *         step or state did not occur, 69 a tool is missing.
+ * Shape   part of `npm run test:external`: the last line on standard error is the result. Exit 0 sound, 1
+ *         something was found, or a kind of step or state did not occur, 69 a tool is missing.
  */
 import { randomInt } from 'node:crypto';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
@@ -43,7 +44,10 @@ const repeat = `node tests/external/check-campaign.external.ts --seed ${seed} --
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 const ends = ['clean end', 'kill end', 'marker end', 'lost time indexes'];
 
-/** Prints how often each step, end and state occurred; returns those that did not. One release alone does not reach all of them. */
+/**
+ * Prints how often each step, end and state occurred; returns those that did not. One release alone does not
+ * reach all of them.
+ */
 function tell(results: readonly (readonly [release: string, result: CampaignResult])[]): string[] {
   const kinds = { steps: Object.keys(steps), ends, states: Object.keys(states) };
   for (const [release, { counts }] of results) {

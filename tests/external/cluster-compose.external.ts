@@ -1,6 +1,7 @@
 /**
- * Tests the files for Docker Compose in cluster-setups.md. The real Docker Compose from conda-forge reads each
- * Compose file and each command line; cluster-compose/docker.ts performs the commands, with the reference as image.
+ * Tests the files for Docker Compose in cluster-setups.md. The real Docker Compose from conda-forge reads
+ * each Compose file and each command line; cluster-compose/docker.ts performs the commands, with the
+ * reference as image.
  */
 
 import assert from 'node:assert/strict';

@@ -1,9 +1,10 @@
 /**
- * Runs cases of the guarantees on three processes of the reference that are connected only by the example subject file. Each run has one
- * mistake of replicated brokers, and must report the requirement that it violates.
+ * Runs cases of the guarantees on three processes of the reference that are connected only by the example
+ * subject file. Each run has one mistake of replicated brokers, and must report the requirement that it
+ * violates.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Arguments are ids of mutants, or `acks-one`, and
- *         select some of the runs.
+ * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Arguments are ids
+ *         of mutants, or `acks-one`, and select some of the runs.
  * Errors  exit 1 if a mistake is not found.
  */
 

@@ -1,6 +1,6 @@
 /**
- * Runs the smallest subject file of test-your-cluster.md, and the one with services of cluster-setups.md: with etcd, the AWS CLI and
- * `rclone serve s3` from conda-forge.
+ * Runs the smallest subject file of test-your-cluster.md, and the one with services of cluster-setups.md:
+ * with etcd, the AWS CLI and `rclone serve s3` from conda-forge.
  *
  * Shape   `my-broker` is the reference. It finds its peers in etcd, and has its remote tier in the bucket.
  */

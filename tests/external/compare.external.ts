@@ -1,5 +1,6 @@
 /**
- * Apache Kafka and the reference broker must answer generated requests alike, apart from the rows of `reference-differences.ts`.
+ * Apache Kafka and the reference broker must answer generated requests alike, apart from the rows of
+ * `reference-differences.ts`.
  *
  * Shape   part of `npm run test:external`: the last line on standard error is the verdict.
  * Errors  the exit code of `ktck compare`.

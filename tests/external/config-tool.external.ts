@@ -1,8 +1,9 @@
 /**
- * `kafka-configs` manages quotas and SCRAM users on the reference and on Apache Kafka 4.3.1: each command prints the same, and a user that it
- * has made can log in until it is deleted.
+ * `kafka-configs` manages quotas and SCRAM users on the reference and on Apache Kafka 4.3.1: each command
+ * prints the same, and a user that it has made can log in until it is deleted.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 equal, 1 different, 69 a tool is missing.
+ * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 equal, 1
+ *         different, 69 a tool is missing.
  */
 import { execFile } from 'node:child_process';
 import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
@@ -16,7 +17,9 @@ const app = '--entity-type clients --entity-name app';
 const address = '--entity-type ips --entity-name 192.0.2.1';
 const login = { name: 'SCRAM-SHA-512', user: 'ann', password: 'secret' } as const;
 
-/** Each command with a text that it must print; `true` and `false` say whether ann can log in at that point. */
+/**
+ * Each command with a text that it must print; `true` and `false` say whether ann can log in at that point.
+ */
 const script: readonly (readonly [command: string, printed: string] | boolean)[] = [
   [`--alter ${ann} --add-config producer_byte_rate=1024,request_percentage=12.5`, 'Completed'],
   [`--alter ${ann} ${app} --add-config consumer_byte_rate=2048`, 'Completed'],
@@ -35,7 +38,10 @@ const script: readonly (readonly [command: string, printed: string] | boolean)[]
   [`--describe ${ann}`, 'request_percentage=12.5'],
 ];
 
-/** The sorted lines that the tool prints, and the class of the exception with which it fails. It is in the jars of the broker. */
+/**
+ * The sorted lines that the tool prints, and the class of the exception with which it fails. It is in the
+ * jars of the broker.
+ */
 function kafkaConfigs(server: string, command: string): Promise<string> {
   const { java, classPath } = resolveToolchain('4.3.1', (line) => void process.stderr.write(`${line}\n`));
   const machine = ['-Xmx64m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-cp', classPath];

@@ -1,10 +1,12 @@
 /**
- * What only a coordinator writes: a group with a member and its offsets, and transactions from the first to the last word. Afterwards the
- * internal topics of a broker have something in them.
+ * What only a coordinator writes: a group with a member and its offsets, and transactions from the first to
+ * the last word. Afterwards the internal topics of a broker have something in them.
  *
- * Shape   `writeGroup` and `writeTransactions` speak old versions, so that any release from 0.11 on understands them.
+ * Shape   `writeGroup` and `writeTransactions` speak old versions, so that any release from 0.11 on
+ *         understands them.
  * Units   offsets are bigint.
- * Errors  a request that is refused is an error with its API and code; it is sent again while the coordinator is busy.
+ * Errors  a request that is refused is an error with its API and code; it is sent again while the coordinator
+ *         is busy.
  * Source  KIP-98 for the order of a transaction.
  */
 
@@ -25,7 +27,10 @@ async function asked<Name extends Api>(client: Client, request: Request<Name>): 
   return (await untilDone(client, request[0], attempt, busyCoordinatorErrors)).response;
 }
 
-/** An assignment of version 0 with partition 0 of one topic. Apache Kafka 2.8.2 parses it, and does not respond if it is invalid. */
+/**
+ * An assignment of version 0 with partition 0 of one topic. Apache Kafka 2.8.2 parses it, and does not
+ * respond if it is invalid.
+ */
 function assignmentOf(topic: string): Uint8Array {
   const bytes = Buffer.alloc(2 + 4 + 2 + topic.length + 4 + 4 + 4);
   bytes.writeInt32BE(1, 2);
@@ -62,7 +67,10 @@ export async function writeGroup(client: Client, topic: string, groupId: string)
   await commit(new ClassicRequests(groupId), 5n);
 }
 
-/** One producer: a transaction that is committed, with offsets of a group, one that is aborted, one that stays open. */
+/**
+ * One producer: a transaction that is committed, with offsets of a group, one that is aborted, one that stays
+ * open.
+ */
 export async function writeTransactions(
   client: Client,
   topic: string,

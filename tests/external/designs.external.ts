@@ -1,7 +1,8 @@
 /**
  * The Java client and librdkafka work on each design that the profile `protocol` has to permit.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0, 1, or 69 if a tool is missing.
+ * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0, 1, or 69
+ *         if a tool is missing.
  */
 import { withLimitedListeners } from '../../adapters/reference/limited-listeners.ts';
 import type { NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';

@@ -1,9 +1,10 @@
 /**
- * Directories of Apache Kafka 2.8.2, which has ZooKeeper and both old formats: `ktck check` finds nothing in them, and the reference
- * serves what is in them.
+ * Directories of Apache Kafka 2.8.2, which has ZooKeeper and both old formats: `ktck check` finds nothing in
+ * them, and the reference serves what is in them.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 sound, 1 something was found or differs, 69 a
- *         tool is missing. The second session writes format 1, as a broker of 0.10.2 did, for the reference of release 3.9.
+ * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 sound, 1
+ *         something was found or differs, 69 a tool is missing. The second session writes format 1, as a
+ *         broker of 0.10.2 did, for the reference of release 3.9.
  */
 
 import { Exchange, type ExchangeOptions } from '../../cli/exchange/exchange.ts';

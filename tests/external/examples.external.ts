@@ -1,6 +1,6 @@
 /**
- * Runs the examples of adapters in Python, Go, Java and Rust as their first lines say, and again with a planted bug, which the run must
- * find.
+ * Runs the examples of adapters in Python, Go, Java and Rust as their first lines say, and again with a
+ * planted bug, which the run must find.
  *
  * Errors  exit 1 with what differs, 69 if a language is not installed.
  */

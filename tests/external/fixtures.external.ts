@@ -1,5 +1,6 @@
 /**
- * Apache Kafka's classes make the committed fixtures and vectors, and pass the cases and models of decisions and storage, with numbers of every magnitude.
+ * Apache Kafka's classes make the committed fixtures and vectors, and pass the cases and models of decisions
+ * and storage, with numbers of every magnitude.
  *
  * Shape   arguments go to generate.ts, so `--decisions` leaves out the other files.
  * Errors  the exit code of the first step that fails; 69 without Maven or a JDK.

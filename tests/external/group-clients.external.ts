@@ -1,8 +1,9 @@
 /**
  * Every client that consumes in groups, on the reference and on Apache Kafka 4.3.1: the same results.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 equal, 1 different, 69 a tool is missing.
- *         `--only kcat` takes the clients whose name contains the word, and `--broker` one broker alone, whose results are printed.
+ * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 equal, 1
+ *         different, 69 a tool is missing. `--only kcat` takes the clients whose name contains the word, and
+ *         `--broker` one broker alone, whose results are printed.
  */
 
 import { parseArgs } from 'node:util';
@@ -30,7 +31,8 @@ async function session(): Promise<string> {
     );
     return `${chosen.length} clients on ${values.broker}`;
   }
-  const both = ['reference-process', apache].map((address) => clientsOn(address, chosen)); // Mostly they wait.
+  // Mostly they wait.
+  const both = ['reference-process', apache].map((address) => clientsOn(address, chosen));
   const [reference, expected] = (await Promise.all(both)) as [ClientResults, ClientResults];
   const differences = compared(expected, reference);
   if (differences.length > 0) throw new Error(differences.join('; '));

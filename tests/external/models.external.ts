@@ -1,8 +1,9 @@
 /**
- * Each model must find known bugs within a few seeds, shrink them to a few steps, and save a scenario that fails again.
+ * Each model must find known bugs within a few seeds, shrink them to a few steps, and save a scenario that
+ * fails again.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. An argument is a regular expression that
- *         selects cases or mutants.
+ * Shape   part of `npm run test:external`: the last line on standard error is the verdict. An argument is a
+ *         regular expression that selects cases or mutants.
  */
 import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';

@@ -1,6 +1,6 @@
 /**
- * More of what brokers leave on disk than the exchange carries: what coordinators write, what a cleaner has gone over, old formats, and
- * a broker that dies while much is on its way.
+ * More of what brokers leave on disk than the exchange carries: what coordinators write, what a cleaner has
+ * gone over, old formats, and a broker that dies while much is on its way.
  *
  * Shape   `writeMore` writes into topics of its own, named after the stop that follows.
  * Units   times are milliseconds.
@@ -71,7 +71,10 @@ function insistOnSuccess(topic: string, { errorCode }: { errorCode: number }): v
   if (errorCode !== 0) throw new Error(`${topic}: a batch is answered with error ${errorCode}`);
 }
 
-/** Sets and wrappers of both old formats, by a producer of their time. Compacted topics take no message without a key. */
+/**
+ * Sets and wrappers of both old formats, by a producer of their time. Compacted topics take no message
+ * without a key.
+ */
 async function writeOld(client: KafkaClient, topic: string): Promise<void> {
   const set = three(await wallMs(client)).map((one, at) => ({ ...one, key: one.key ?? `k${at}` }));
   const filler = 'x'.repeat(400);

@@ -1,7 +1,8 @@
 /**
  * node-rdkafka produces to the embedded broker and consumes from it in a group, all in this process.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 passed, 1 failed, 69 a tool is missing.
+ * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 passed, 1
+ *         failed, 69 a tool is missing.
  */
 import { deepEqual } from 'node:assert/strict';
 import { promisify } from 'node:util';
@@ -23,7 +24,10 @@ async function produce({ HighLevelProducer }: NodeRdkafka, server: string, value
   await promisify(producer.disconnect.bind(producer))();
 }
 
-/** The next records of the group. Their offsets are committed when the consumer leaves; a synchronous commit would block the broker. */
+/**
+ * The next records of the group. Their offsets are committed when the consumer leaves; a synchronous commit
+ * would block the broker.
+ */
 async function consume({ KafkaConsumer }: NodeRdkafka, server: string, count: number): Promise<string[]> {
   const consumer = new KafkaConsumer(
     { 'metadata.broker.list': server, 'group.id': 'billing' },

@@ -1,8 +1,8 @@
 /**
  * The package on every supported release of Node: from the tarball, and from a git address.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the result. Exit 0 all work, 1 one does not, 69 npm
- *         has no Node for this machine.
+ * Shape   part of `npm run test:external`: the last line on standard error is the result. Exit 0 all work, 1
+ *         one does not, 69 npm has no Node for this machine.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Fixed bugs of released Apache Kafka, from its issue tracker. `fixed` is a later release with the fix, chosen so that few are downloaded.
- * The choice of case and the causes of misses are model-labelled.
+ * Fixed bugs of released Apache Kafka, from its issue tracker. `fixed` is a later release with the fix,
+ * chosen so that few are downloaded. The choice of case and the causes of misses are model-labelled.
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
 

@@ -1,7 +1,8 @@
 /**
  * The runner on Apache Kafka with TLS, SASL, ACLs and the restrictions of hosted services.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 all is well, 1 not, 69 a tool is missing.
+ * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 all is
+ *         well, 1 not, 69 a tool is missing.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,11 +1,12 @@
 /**
- * Every dynamic broker setting and every topic setting at its boundary values: the reference accepts and refuses what Apache Kafka does, with
- * the same error codes.
+ * Every dynamic broker setting and every topic setting at its boundary values: the reference accepts and
+ * refuses what Apache Kafka does, with the same error codes.
  *
  *     node tests/external/settings.external.ts
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 the same, 1 something differs, 69 a tool is
- *         missing. Nothing is changed: every request asks for validation only.
+ * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 the same, 1
+ *         something differs, 69 a tool is missing. Nothing is changed: every request asks for validation
+ *         only.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

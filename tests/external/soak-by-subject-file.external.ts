@@ -1,8 +1,9 @@
 /**
- * Runs `ktck soak` on clusters that are connected only by a subject file: the example and Apache Kafka must pass, and the example must lose
- * records when its leaders acknowledge before they replicate.
+ * Runs `ktck soak` on clusters that are connected only by a subject file: the example and Apache Kafka must
+ * pass, and the example must lose records when its leaders acknowledge before they replicate.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. An argument selects the runs whose name has it.
+ * Shape   part of `npm run test:external`: the last line on standard error is the verdict. An argument
+ *         selects the runs whose name has it.
  * Errors  exit 1 if a soak ends otherwise, 69 if a cluster cannot be started.
  */
 

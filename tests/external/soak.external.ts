@@ -1,8 +1,9 @@
 /**
- * Kills and cuts off brokers under load: the reference as long as `ktck soak --kills 20 --records 100000`, Apache Kafka 4.3.1 shorter.
+ * Kills and cuts off brokers under load: the reference as long as `ktck soak --kills 20 --records 100000`,
+ * Apache Kafka 4.3.1 shorter.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 nothing is lost, 1 something is, 69 a tool is
- *         missing.
+ * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 nothing is
+ *         lost, 1 something is, 69 a tool is missing.
  */
 
 import { exitCodes } from '../../cli/exit.ts';

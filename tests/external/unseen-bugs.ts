@@ -1,7 +1,7 @@
 /**
- * Fixed bugs that the project did not cite when this list was committed. They are fixes after 3.0.0 and 3.7.0 in the history of
- * Apache Kafka that a client can see in KRaft mode. The choice and the causes of misses are model-labelled.
- * The results are those of one trial. Do not add a case that was written later.
+ * Fixed bugs that the project did not cite when this list was committed. They are fixes after 3.0.0 and 3.7.0
+ * in the history of Apache Kafka that a client can see in KRaft mode. The choice and the causes of misses are
+ * model-labelled. The results are those of one trial. Do not add a case that was written later.
  */
 import type { RealBug } from './real-bugs.ts';
 

@@ -1,7 +1,9 @@
 /**
- * Apache Kafka in ZooKeeper mode on the ZooKeeper server of this project: topics and records survive when the broker or the server is killed.
+ * Apache Kafka in ZooKeeper mode on the ZooKeeper server of this project: topics and records survive when the
+ * broker or the server is killed.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 sound, 1 something is lost, 69 a tool is missing.
+ * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 sound, 1
+ *         something is lost, 69 a tool is missing.
  */
 import { deepStrictEqual, ok } from 'node:assert';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -85,7 +87,9 @@ class ZooKeeperModeBroker extends ApacheBroker {
   }
 }
 
-/** Creates a topic on all brokers, writes to it and reads all topics back. Returns the id of the controller. */
+/**
+ * Creates a topic on all brokers, writes to it and reads all topics back. Returns the id of the controller.
+ */
 async function useTopics(brokers: readonly ApacheBroker[], topics: readonly string[]): Promise<number> {
   const newest = topics.at(-1)!;
   const addresses = brokers.map(({ address }) => `${host}:${address.port}`);

@@ -1,7 +1,8 @@
 /**
  * The vectors of `spec/vectors/zookeeper` on Apache ZooKeeper, whose jar comes with Apache Kafka 3.9.2.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 all agree, 1 something differs, 69 a tool is missing.
+ * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 all agree,
+ *         1 something differs, 69 a tool is missing.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,10 +1,11 @@
 /**
  * Starts and stops reference brokers for the tests in Java: reads one command a line and answers one line.
  *
- * Shape   words are separated by tabs. `create DIRECTORY BROKERS SETTING…` starts a cluster and answers its cluster id and the addresses of
- *         the controller and of each broker. A setting is `NAME=VALUE`, or `ID:NAME=VALUE` for one node; the controller is node 3000.
- *         `stop ID` and `start ID` stop a broker and start it again on the same data and port; `remove` stops and deletes everything.
- *         The end of standard input ends the process.
+ * Shape   words are separated by tabs. `create DIRECTORY BROKERS SETTING…` starts a cluster and answers its
+ *         cluster id and the addresses of the controller and of each broker. A setting is `NAME=VALUE`, or
+ *         `ID:NAME=VALUE` for one node; the controller is node 3000. `stop ID` and `start ID` stop a broker
+ *         and start it again on the same data and port; `remove` stops and deletes everything. The end of
+ *         standard input ends the process.
  * Units   broker ids count from 0, as in the tests.
  * Errors  `error` and the reason.
  */

@@ -1,7 +1,9 @@
 /**
- * The integration tests of Apache Kafka's Java clients, from the test jar on Maven Central, with reference brokers as their cluster.
+ * The integration tests of Apache Kafka's Java clients, from the test jar on Maven Central, with reference
+ * brokers as their cluster.
  *
- * Shape   `java/` has the classes that stand in place of Apache Kafka's own cluster; everything else is used as it is published.
+ * Shape   `java/` has the classes that stand in place of Apache Kafka's own cluster; everything else is used
+ *         as it is published.
  * Errors  a missing tool is `SubjectUnavailable`.
  */
 import { spawn } from 'node:child_process';
@@ -94,11 +96,17 @@ export function prepareJavaClients(): string {
 export interface JavaRunOptions {
   /** Classes that run at the same time: their tests mostly wait. */
   readonly jobs: number;
-  /** A directory that keeps the results of each class. A later run repeats only the tests that failed there without a known reason. */
+  /**
+   * A directory that keeps the results of each class. A later run repeats only the tests that failed there
+   * without a known reason.
+   */
   readonly results?: string | undefined;
 }
 
-/** Some tests depend on when the members of a group meet, and Apache Kafka's own build repeats failed tests too. */
+/**
+ * Some tests depend on when the members of a group meet, and Apache Kafka's own build repeats failed tests
+ * too.
+ */
 const attempts = 3;
 
 export async function runJavaClients(
@@ -163,7 +171,8 @@ async function runClass(classPath: string, name: string, methods: string): Promi
   const reports = mkdtempSync(join(tmpdir(), 'ktck-junit-'));
   const java = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, 'bin/java') : 'java';
   const properties = {
-    'junit.jupiter.extensions.autodetection.enabled': 'true', // The tests find their cluster by a service file.
+    // The tests find their cluster by a service file.
+    'junit.jupiter.extensions.autodetection.enabled': 'true',
     'java.io.tmpdir': reports, // Codecs unpack native libraries and leave them there.
     'ktck.node': process.execPath,
     'ktck.host': join(here, 'cluster-host.ts'),
@@ -191,7 +200,10 @@ async function runClass(classPath: string, name: string, methods: string): Promi
   }
 }
 
-/** The report has `<testcase name="testX()[1]" classname="…">`, with an element inside if the test did not pass. */
+/**
+ * The report has `<testcase name="testX()[1]" classname="…">`, with an element inside if the test did not
+ * pass.
+ */
 function outcomesIn(xml: string): Outcome[] {
   const cases = [...xml.matchAll(/<testcase name="([^"]+)" classname="([^"]+)"[^>]*>(.*?)<\/testcase>/gs)];
   return cases.map(([, method, className, body]): Outcome => {

@@ -7,7 +7,10 @@ export interface Outcome {
   readonly reason: string;
 }
 
-/** Features that the reference broker does not have, or that its clusters for these tests are not set up with. A test that needs one may fail, or is not run. */
+/**
+ * Features that the reference broker does not have, or that its clusters for these tests are not set up with.
+ * A test that needs one may fail, or is not run.
+ */
 export const lacking = {
   shareGroups: 'share groups (KIP-932)',
   authorisation: 'authorisation',

@@ -1,7 +1,8 @@
 /**
  * The clients that consume in groups, with their pinned versions, and how each is installed and started.
  *
- * Shape   `prepare` installs into `$XDG_CACHE_HOME/kafka-tck/clients` on the first use and returns the command of a member.
+ * Shape   `prepare` installs into `$XDG_CACHE_HOME/kafka-tck/clients` on the first use and returns the
+ *         command of a member.
  * Errors  a missing tool is `SubjectUnavailable`.
  */
 import { spawnSync } from 'node:child_process';
@@ -94,7 +95,10 @@ function inGo(program: string): () => StartMember {
   };
 }
 
-/** The settings of the clients that take Kafka's names. With the consumer protocol the broker decides about timeouts. */
+/**
+ * The settings of the clients that take Kafka's names. With the consumer protocol the broker decides about
+ * timeouts.
+ */
 const settingsOf = (
   instance?: string,
   protocol: GroupProtocol = 'classic',

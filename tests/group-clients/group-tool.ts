@@ -1,7 +1,9 @@
 /**
- * `kafka-consumer-groups` of Apache Kafka 4.3.1: what it prints about a group with committed offsets, and how it changes them.
+ * `kafka-consumer-groups` of Apache Kafka 4.3.1: what it prints about a group with committed offsets, and how
+ * it changes them.
  *
- * Shape   the commands run one after the other; each result is the text that the tool printed, without the port of the broker.
+ * Shape   the commands run one after the other; each result is the text that the tool printed, without the
+ *         port of the broker.
  * Errors  a command that fails has its message as text, so that two brokers can be compared.
  */
 

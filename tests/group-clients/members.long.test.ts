@@ -1,6 +1,8 @@
 /**
- * Goal    kafkajs and @platformatic/kafka consume in groups: two members, a killed one, committed offsets, a restart of the broker.
- * Method  the steps that `npm run test:external` compares with Apache Kafka, on the reference broker as a process.
+ * Goal    kafkajs and @platformatic/kafka consume in groups: two members, a killed one, committed offsets, a
+ *         restart of the broker.
+ * Method  the steps that `npm run test:external` compares with Apache Kafka, on the reference broker as a
+ *         process.
  */
 import { expect, test } from 'vitest';
 import { groupClients } from './clients.ts';

@@ -1,8 +1,11 @@
 /**
- * What every client has to be able to do in a group. Records have values that occur once, so that it is known which member read what.
+ * What every client has to be able to do in a group. Records have values that occur once, so that it is known
+ * which member read what.
  *
- * Shape   `joinAndLeave` has the steps on a running broker and leaves one member behind; `survivesRestart` comes after the restart.
- * Errors  a step that does not succeed in time is the sentence in its result; the steps after it are not tried.
+ * Shape   `joinAndLeave` has the steps on a running broker and leaves one member behind; `survivesRestart`
+ *         comes after the restart.
+ * Errors  a step that does not succeed in time is the sentence in its result; the steps after it are not
+ *         tried.
  */
 
 import { pollInRealTime } from '../../conformance/driver/waits.ts';
@@ -36,7 +39,8 @@ class Rounds {
       records: buildBatch({ records: [{ key: null, value, timestamp: BigInt(Date.now()) }] }),
     }));
     const topicData = [{ name: this.#topic, partitionData }];
-    for (let partition = 0; partition < partitions; partition++) await raw.endOffset(this.#topic, partition); // It has a leader.
+    // It has a leader.
+    for (let partition = 0; partition < partitions; partition++) await raw.endOffset(this.#topic, partition);
     const { responses } = await raw.call('Produce', 9, {
       transactionalId: null,
       acks: -1,

@@ -1,4 +1,7 @@
-/** Takes all clients through the scenario on one broker. The broker restarts once, while each client has a member in its group. */
+/**
+ * Takes all clients through the scenario on one broker. The broker restarts once, while each client has a
+ * member in its group.
+ */
 import type { ClientSubject } from '../real-clients/script.ts';
 import { withBroker } from '../support/client-brokers.ts';
 import type { GroupClient } from './clients.ts';

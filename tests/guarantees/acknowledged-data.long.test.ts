@@ -33,7 +33,10 @@ const writing = (id, { checks = [], ...facts } = {}) => ({
   },
 });
 
-/** `afterStop` acts on the stopped broker, unseen by the runner. `answer` may replace the answer to an operation, and `limitations` change responses. */
+/**
+ * `afterStop` acts on the stopped broker, unseen by the runner. `answer` may replace the answer to an
+ * operation, and `limitations` change responses.
+ */
 async function run(cases, { afterStop, answer, limitations, ...facts } = {}) {
   const inner = await openSimulated(allProfiles);
   const stops = [];

@@ -1,6 +1,7 @@
 /**
  * Goal    a run claims no more than it knows: about requirements, features, the next stage and its exit code.
- * Method  whole runs in the simulator on mutants and on brokers with changed messages. `KTCK_SEED` draws mutants, selections and budgets.
+ * Method  whole runs in the simulator on mutants and on brokers with changed messages. `KTCK_SEED` draws
+ *         mutants, selections and budgets.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

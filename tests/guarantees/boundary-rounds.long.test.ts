@@ -1,4 +1,7 @@
-/** Tests the rounds at the boundaries of a node: how they are drawn and judged, and that they run on processes. */
+/**
+ * Tests the rounds at the boundaries of a node: how they are drawn and judged, and that they run on
+ * processes.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

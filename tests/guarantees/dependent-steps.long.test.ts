@@ -1,5 +1,6 @@
 /**
- * Goal    one bug violates its own requirement, has one entry, and cancels no pass that still means something.
+ * Goal    one bug violates its own requirement, has one entry, and cancels no pass that still means
+ *         something.
  * Method  the simulated reference behind layers with bugs that were seen in products.
  */
 

@@ -1,7 +1,8 @@
 /**
  * Goal    no disturbance hides a mutant, and none fails the reference.
- * Method  mutants on their own cases × disturbances, in the simulator, which the runner takes for real processes. Each cell runs
- *         with the mutant and without it. `KTCK_SEED` chooses the mutants and the moments, and `KTCK_CELLS` says how many.
+ * Method  mutants on their own cases × disturbances, in the simulator, which the runner takes for real
+ *         processes. Each cell runs with the mutant and without it. `KTCK_SEED` chooses the mutants and the
+ *         moments, and `KTCK_CELLS` says how many.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';

@@ -1,4 +1,7 @@
-/** Cases that end at a drawn point after their fault, on mutants that lose data. No check of the case itself counts. */
+/**
+ * Cases that end at a drawn point after their fault, on mutants that lose data. No check of the case itself
+ * counts.
+ */
 import { expect, test } from 'vitest';
 import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';

@@ -1,6 +1,8 @@
 /**
- * Goal    a failed preparation is not blamed on the requirement of its case, no quota or permission hides a wrong answer, and no field makes a loss.
- * Method  real cases on the simulated reference with changed messages, which the runner takes for real processes.
+ * Goal    a failed preparation is not blamed on the requirement of its case, no quota or permission hides a
+ *         wrong answer, and no field makes a loss.
+ * Method  real cases on the simulated reference with changed messages, which the runner takes for real
+ *         processes.
  */
 import { describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';

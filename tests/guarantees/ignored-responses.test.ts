@@ -1,4 +1,7 @@
-/** A case that ignores a failed JoinGroup, SyncGroup or LeaveGroup blames the broker for the state that it has not prepared. */
+/**
+ * A case that ignores a failed JoinGroup, SyncGroup or LeaveGroup blames the broker for the state that it has
+ * not prepared.
+ */
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

@@ -1,4 +1,6 @@
-/** Tests which requirement fails if a case that sends valid and invalid requests gets an unreadable response. */
+/**
+ * Tests which requirement fails if a case that sends valid and invalid requests gets an unreadable response.
+ */
 
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';

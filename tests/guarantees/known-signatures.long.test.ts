@@ -1,6 +1,7 @@
 /**
  * Goal    no mutant is excused as a known bug of Apache Kafka that has another cause.
- * Method  the case of each known bug runs on the mutants of its requirements, under the name of an affected release.
+ * Method  the case of each known bug runs on the mutants of its requirements, under the name of an affected
+ *         release.
  */
 import { describe, expect, test } from 'vitest';
 import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';

@@ -1,6 +1,7 @@
 /**
  * Goal    no requirement is met on a broker that lacks what it needs.
- * Method  the reference without an API or a feature runs the deciding cases of the requirements whose titles name it.
+ * Method  the reference without an API or a feature runs the deciding cases of the requirements whose titles
+ *         name it.
  */
 
 import { expect, test } from 'vitest';
@@ -77,7 +78,9 @@ function needing(limitation) {
   });
 }
 
-/** The other situations and the mixed models make the same checks as `situations/kill`, and take much longer. */
+/**
+ * The other situations and the mixed models make the same checks as `situations/kill`, and take much longer.
+ */
 const suite = (await loadSuite()).filter(
   ({ id }) => !/^situations\/(?!kill)|^properties\/(mixed|situations)/.test(id),
 );

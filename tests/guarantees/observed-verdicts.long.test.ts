@@ -1,6 +1,7 @@
 /**
  * Goal    a verdict rests only on what its case has observed, whatever else happens in the run.
- * Method  seeded samples of cases and moments on the simulated reference, which the runner takes for real processes.
+ * Method  seeded samples of cases and moments on the simulated reference, which the runner takes for real
+ *         processes.
  */
 
 import { describe, expect, test } from 'vitest';

@@ -1,4 +1,7 @@
-/** Runs a case on the reference again and again, and gives another of its requests one retriable error each time. */
+/**
+ * Runs a case on the reference again and again, and gives another of its requests one retriable error each
+ * time.
+ */
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import type { Claims } from '../../conformance/claims.ts';
@@ -48,7 +51,10 @@ function limitationsWith(isDue: (api: string) => boolean): Limitation[] {
   return [...withoutEffect, ...withEffect];
 }
 
-/** The first attempt with each error, or for `most` drawn ones. The parameter `error` has its number and its API. */
+/**
+ * The first attempt with each error, or for `most` drawn ones. The parameter `error` has its number and its
+ * API.
+ */
 export async function withEachError(definition: CaseDefinition, most: number): Promise<CaseResult[]> {
   const pending = new Set<unknown>();
   let current: { readonly error: unknown; readonly seen: string[] } | undefined;

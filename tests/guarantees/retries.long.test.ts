@@ -1,6 +1,8 @@
 /**
- * Goal    a bug that strikes only once is not cleared by a retry, a missing response fails one MUST, and a loss is told from a wrong offset.
- * Method  real cases on the simulated reference with changed messages. disturbed-mutants.long.test.ts has the bugs that strike every time.
+ * Goal    a bug that strikes only once is not cleared by a retry, a missing response fails one MUST, and a
+ *         loss is told from a wrong offset.
+ * Method  real cases on the simulated reference with changed messages. disturbed-mutants.long.test.ts has the
+ *         bugs that strike every time.
  */
 import { describe, expect, test } from 'vitest';
 import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';

@@ -1,6 +1,7 @@
 /**
- * A correct cluster on shared storage: three brokers without state in front of one simulated reference broker.
- * Each serves every partition and acknowledges alone. It knows neither assignments nor min.insync.replicas.
+ * A correct cluster on shared storage: three brokers without state in front of one simulated reference
+ * broker. Each serves every partition and acknowledges alone. It knows neither assignments nor
+ * min.insync.replicas.
  */
 import { type Handlers, Refused, subjectOf } from '../../adapters/common/subject.ts';
 import { rowsOf } from '../../conformance/driver/client/destinations.ts';

@@ -1,4 +1,6 @@
-/** Tests that a failure shows the exchange that had the wrong value, even if other requests have followed it. */
+/**
+ * Tests that a failure shows the exchange that had the wrong value, even if other requests have followed it.
+ */
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { failedChecks } from '../../conformance/attempts.ts';

@@ -1,4 +1,7 @@
-/** Tests the cases `situations/*` on correct clusters of several designs. Other tests run the first situation of each. */
+/**
+ * Tests the cases `situations/*` on correct clusters of several designs. Other tests run the first situation
+ * of each.
+ */
 
 import { expect, test } from 'vitest';
 import { openMutant } from '../../adapters/reference/mutant-adapter.ts';

@@ -1,4 +1,7 @@
-/** Tests that a soak reads back what was acknowledged however it ends, on simulated nodes that give wrong responses. */
+/**
+ * Tests that a soak reads back what was acknowledged however it ends, on simulated nodes that give wrong
+ * responses.
+ */
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { soakSummary } from '../../cli/soak-summary.ts';

@@ -1,4 +1,7 @@
-/** Tests each question of the situations on a broker that refuses it, or closes the connection, only after the fault. */
+/**
+ * Tests each question of the situations on a broker that refuses it, or closes the connection, only after the
+ * fault.
+ */
 import { describe, expect, test, vi } from 'vitest';
 import { isViolation } from '../../conformance/checks/checks.ts';
 import { withNumbers, withRows } from '../../conformance/mutants/messages/limitation.ts';
@@ -11,7 +14,10 @@ import { isThorough, repeating, seed, simRun } from '../support/sim-run.ts';
 
 const command = repeating('tests/guarantees/unanswered-questions.long.test.ts');
 
-/** The API that is refused, the state, and the requirement that fails. Where no answer is due, the result names the question. */
+/**
+ * The API that is refused, the state, and the requirement that fails. Where no answer is due, the result
+ * names the question.
+ */
 const rows = {
   ends: ['ListOffsets', 'plain', 'LOF-001'],
   'single-batches': ['Fetch', 'plain', 'FET-016'],

@@ -1,6 +1,7 @@
 /**
  * Goal    no unmet precondition hides wrong data, and none fails a correct broker.
- * Method  each bug × each precondition. The bug begins at a drawn step, and hits only the first attempt of a case.
+ * Method  each bug × each precondition. The bug begins at a drawn step, and hits only the first attempt of a
+ *         case.
  */
 
 import { describe, expect, test } from 'vitest';
@@ -58,7 +59,10 @@ const raising = (api, field) => (state) => ({
   response: (body) => withNumbers(body, field, (value) => value + Number(state.isOn)),
 });
 
-/** How each precondition is broken, and the `symptom` that it explains. `fails`: the circumstance is a failure itself. */
+/**
+ * How each precondition is broken, and the `symptom` that it explains. `fails`: the circumstance is a failure
+ * itself.
+ */
 const circumstances = {
   machine: {
     symptom: missedDeadline,

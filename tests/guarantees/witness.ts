@@ -1,8 +1,9 @@
 /**
- * Finds out by itself whether a simulated cluster has lost acknowledged records or commits, to test the runner's checker.
+ * Finds out by itself whether a simulated cluster has lost acknowledged records or commits, to test the
+ * runner's checker.
  *
- * Shape   it notes the acknowledgements below the runner, and reads them back 20 seconds after all nodes run again.
- *         It knows no permitted loss, and skips transactions.
+ * Shape   it notes the acknowledgements below the runner, and reads them back 20 seconds after all nodes run
+ *         again. It knows no permitted loss, and skips transactions.
  */
 
 import { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';

@@ -1,4 +1,7 @@
-/** The verdicts of ordinary cases beside stalls, moves and lasting errors, on the simulated reference, which the runner takes for real processes. */
+/**
+ * The verdicts of ordinary cases beside stalls, moves and lasting errors, on the simulated reference, which
+ * the runner takes for real processes.
+ */
 
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';

@@ -1,7 +1,9 @@
 /**
- * Runs every command of the installed package once, in the folder of the installation. JavaScript, because Node.js 20 runs it.
+ * Runs every command of the installed package once, in the folder of the installation. JavaScript, because
+ * Node.js 20 runs it.
  *
- * Errors  exit 1 with the output of each command that ended otherwise than expected, or with the commands that this file lacks.
+ * Errors  exit 1 with the output of each command that ended otherwise than expected, or with the commands
+ *         that this file lacks.
  */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';

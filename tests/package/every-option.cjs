@@ -1,6 +1,7 @@
 /**
- * Tests for any test runner, in the folder of the installation: a record goes through a cluster with each option of `startCluster()`, and
- * nothing stays open. The caller passes the runner's `test`, and the package as that runner has loaded it.
+ * Tests for any test runner, in the folder of the installation: a record goes through a cluster with each
+ * option of `startCluster()`, and nothing stays open. The caller passes the runner's `test`, and the package
+ * as that runner has loaded it.
  */
 const assert = require('node:assert/strict');
 const { randomBytes } = require('node:crypto');
@@ -56,7 +57,10 @@ async function consume(kafka) {
   assert.equal(received, value);
 }
 
-/** What keeps the process alive, after closing sockets have had a moment. vitest ends its workers, and so would hide it. */
+/**
+ * What keeps the process alive, after closing sockets have had a moment. vitest ends its workers, and so
+ * would hide it.
+ */
 const openHandles = () => sleep(20).then(() => process.getActiveResourcesInfo());
 
 async function handlesBeyond(ofRunner) {

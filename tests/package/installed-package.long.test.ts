@@ -1,6 +1,6 @@
 /**
- * Tests the packed package outside the clone: types, `startCluster()` and every command. It uses the oldest supported Node.js, or the one
- * that runs this test where npm has none for this machine;
+ * Tests the packed package outside the clone: types, `startCluster()` and every command. It uses the oldest
+ * supported Node.js, or the one that runs this test where npm has none for this machine;
  * `npm run test:external -- --only package` covers other versions and the installation from a git address.
  */
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,8 +1,9 @@
 /**
  * Installs the package with npm into a folder outside the clone, and uses it there.
  *
- * Shape   `packClone` builds the tarball. `tryPackage` installs it, or another npm source, with one Node version, and runs a cluster, the
- *         command, an adapter, the type checker, three test runners and the example project. Both remove their files.
+ * Shape   `packClone` builds the tarball. `tryPackage` installs it, or another npm source, with one Node
+ *         version, and runs a cluster, the command, an adapter, the type checker, three test runners and the
+ *         example project. Both remove their files.
  * Errors  a failed step throws with the end of its output.
  */
 import { spawnSync } from 'node:child_process';
@@ -124,7 +125,10 @@ function checkGuides(folder: string, node: string): void {
   if (broken.length > 0) throw new Error(`add these to "files" in package.json:\n${broken.join('\n')}`);
 }
 
-/** The fixtures and all that they import, in both formats, have nothing of the reference broker. `index` shows that its code would be noticed. */
+/**
+ * The fixtures and all that they import, in both formats, have nothing of the reference broker. `index` shows
+ * that its code would be noticed.
+ */
 function checkFixturesAlone(dist: string): void {
   const hasBroker = (file: string): boolean => {
     const code = readFileSync(join(dist, file), 'utf8').replaceAll('\\\n', '');

@@ -1,4 +1,7 @@
-/** Tests that the package of the specification contains what its page promises, and nothing that only a clone can use. */
+/**
+ * Tests that the package of the specification contains what its page promises, and nothing that only a clone
+ * can use.
+ */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,6 @@
 /**
- * Checks the types of an installed copy of `examples/vitest-project`, and runs its tests with and without the bug.
+ * Checks the types of an installed copy of `examples/vitest-project`, and runs its tests with and without the
+ * bug.
  *
  * Errors  a failed step throws with the end of its output.
  */

@@ -1,9 +1,11 @@
 /**
  * kafkajs changes what a topic is like: its configuration, and how many partitions it has.
  *
- * Shape   `configure(admin)` answers in a form that is equal for brokers that are alike: sorted by name, without times and ids.
+ * Shape   `configure(admin)` answers in a form that is equal for brokers that are alike: sorted by name,
+ *         without times and ids.
  * Errors  what kafkajs throws; what a broker never shows within five seconds is told as it was last seen.
- * Source  kafkajs 2.2.4: AlterConfigs to version 1, DescribeConfigs to version 2, CreatePartitions to version 1.
+ * Source  kafkajs 2.2.4: AlterConfigs to version 1, DescribeConfigs to version 2, CreatePartitions to
+ *         version 1.
  */
 
 import type { Admin } from 'kafkajs';
@@ -29,7 +31,10 @@ async function configuration(admin: Admin, configNames?: string[]) {
   ]);
 }
 
-/** A new cluster of Apache Kafka 4 sets min.insync.replicas for all brokers (KIP-966); the reference has it as a default. */
+/**
+ * A new cluster of Apache Kafka 4 sets min.insync.replicas for all brokers (KIP-966); the reference has it as
+ * a default.
+ */
 const comparable = <Entry extends { configName: string; configValue: string }>(entry: Entry) =>
   entry.configName === 'min.insync.replicas'
     ? { configName: entry.configName, configValue: entry.configValue }

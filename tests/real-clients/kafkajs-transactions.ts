@@ -1,5 +1,6 @@
 /**
- * Transactions with kafkajs: what a consumer gets of committed and aborted ones, and the offsets that they have committed.
+ * Transactions with kafkajs: what a consumer gets of committed and aborted ones, and the offsets that they
+ * have committed.
  *
  * Errors  what kafkajs throws.
  */

@@ -1,8 +1,9 @@
 /**
- * kafkajs as it is: admin for topics, configurations, metadata and offsets; a producer with every codec, nulls, headers, 10,000 records
- * and a restart; transactions.
+ * kafkajs as it is: admin for topics, configurations, metadata and offsets; a producer with every codec,
+ * nulls, headers, 10,000 records and a restart; transactions.
  *
- * Shape   `kafkajsScript(subject)`; codecs that kafkajs leaves to plug-ins are registered with those of this kit.
+ * Shape   `kafkajsScript(subject)`; codecs that kafkajs leaves to plug-ins are registered with those of this
+ *         kit.
  * Units   timestamps are milliseconds, given by the script, so that they can be compared.
  * Errors  what kafkajs throws; a record that is not stored as it was sent is an error with a sentence.
  * Source  kafkajs 2.2.4.
@@ -132,9 +133,10 @@ async function produceFew(producer: Producer, raw: RawClient, codec: Codec): Pro
 }
 
 /**
- * 10,000 records in 20 sends; the broker goes and comes back after half of them. kafkajs learns of that by its closed connections. It is
- * not made to send while the broker is away: then it can keep an old and a new picture of the same broker, and send a batch to both under
- * two sequences (seen with Apache Kafka), which no broker can know for a repetition.
+ * 10,000 records in 20 sends; the broker goes and comes back after half of them. kafkajs learns of that by
+ * its closed connections. It is not made to send while the broker is away: then it can keep an old and a new
+ * picture of the same broker, and send a batch to both under two sequences (seen with Apache Kafka), which no
+ * broker can know for a repetition.
  */
 async function runLong(producer: Producer, subject: ClientSubject): Promise<StoredRecord[]> {
   const topic = 'kafkajs-many';
@@ -173,7 +175,10 @@ async function readAndCheck(
   return stored;
 }
 
-/** The second deletion is refused; kafkajs takes that refusal for a passing one, so it is asked not to try again. */
+/**
+ * The second deletion is refused; kafkajs takes that refusal for a passing one, so it is asked not to try
+ * again.
+ */
 async function deleteTopic(admin: Admin, impatient: Admin, topic: string): Promise<unknown> {
   await admin.deleteTopics({ topics: [topic] });
   const left = (await admin.listTopics()).filter((name) => name.startsWith('kafkajs-')).sort();

@@ -1,5 +1,6 @@
 /**
- * kcat as it is, producer and consumer: every codec, nulls, headers, 10,000 records with a restart in their middle.
+ * kcat as it is, producer and consumer: every codec, nulls, headers, 10,000 records with a restart in their
+ * middle.
  *
  * Shape   `kcatScript(subject)` runs the program `kcat` and reads back raw what it stored.
  * Errors  a kcat that is missing, gives up or prints what was not stored is an error with its last words.

@@ -1,5 +1,6 @@
 /**
- * kcat as a client that has never heard of ApiVersions: it is told how old the broker is, and speaks as one did then.
+ * kcat as a client that has never heard of ApiVersions: it is told how old the broker is, and speaks as one
+ * did then.
  *
  * Shape   `oldKcatScript(subject, age)` writes and reads every old codec, and reads back raw what was stored.
  * Errors  as kcat.ts.

@@ -1,8 +1,10 @@
 /**
- * What every client is asked to write, and what a broker must then hold: the common part of the client scripts.
+ * What every client is asked to write, and what a broker must then hold: the common part of the client
+ * scripts.
  *
- * Shape   a client takes a `ClientSubject` through its script and returns a `ClientResult`: the stored records of each topic, read back raw,
- *         and what the client itself was told. Two brokers that are alike give equal results.
+ * Shape   a client takes a `ClientSubject` through its script and returns a `ClientResult`: the stored
+ *         records of each topic, read back raw, and what the client itself was told. Two brokers that are
+ *         alike give equal results.
  * Units   offsets are strings, as in JSON.
  * Errors  `checkStored` and `firstDifference` return sentences; a client that gives up throws.
  */
@@ -88,7 +90,9 @@ export async function readStored(
   });
 }
 
-/** What is wrong with stored records, seen from what was sent: nothing lost, nothing twice, nothing changed. */
+/**
+ * What is wrong with stored records, seen from what was sent: nothing lost, nothing twice, nothing changed.
+ */
 export function checkStored(
   stored: readonly StoredRecord[],
   sent: readonly SentRecord[],

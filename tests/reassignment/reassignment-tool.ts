@@ -1,8 +1,9 @@
 /**
- * `kafka-reassign-partitions` of Apache Kafka 4.3.1: what it prints while partitions move between three brokers and between log directories.
+ * `kafka-reassign-partitions` of Apache Kafka 4.3.1: what it prints while partitions move between three
+ * brokers and between log directories.
  *
- * Shape   the commands run one after the other; each result is the text that the tool printed. Data and limits are such that a throttled copy
- *         takes minutes, so that the commands meet it.
+ * Shape   the commands run one after the other; each result is the text that the tool printed. Data and
+ *         limits are such that a throttled copy takes minutes, so that the commands meet it.
  * Errors  a command that fails has its message as text, so that two clusters can be compared.
  */
 

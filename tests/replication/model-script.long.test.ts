@@ -1,7 +1,7 @@
 /**
  * Goal:   the reference broker follows the replication rules that the model proves.
- * Method: three replicas perform steps of the model: random ones of today's rules, and the counterexamples of other rules. With the same
- *         mistake in the source code, the counterexample loses a record.
+ * Method: three replicas perform steps of the model: random ones of today's rules, and the counterexamples of
+ *         other rules. With the same mistake in the source code, the counterexample loses a record.
  */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -39,7 +39,8 @@ test('replicas keep committed records in random steps of the model', () => {
       const replicas = new ScriptedReplicas(smallBounds);
       const steps = walk(chosen);
       for (const [at, step] of steps.entries()) {
-        if (!replicas.perform(step)) return; // The reference has committed more by then, which the follower lacks.
+        // The reference has committed more by then, which the follower lacks.
+        if (!replicas.perform(step)) return;
         const isSound = invariants.WeakIsr(replicas.state) && invariants.StrongIsr(replicas.state);
         expect(isSound ? [] : steps.slice(0, at + 1).map(sentenceOf)).toEqual([]);
       }

@@ -1,12 +1,14 @@
 /**
- * Performs steps of the replication model with replicas of the reference broker, and reads their state back as a state of the model.
+ * Performs steps of the replication model with replicas of the reference broker, and reads their state back
+ * as a state of the model.
  *
  *     const replicas = new ScriptedReplicas(smallBounds);
  *     for (const step of steps) replicas.perform(step);
  *     invariants.StrongIsr(replicas.state)
  *
- * Shape   the script decides when a broker hears of a leader epoch, and when a Fetch arrives. A leader of the reference commits and admits
- *         followers as soon as it can, so that it may be steps ahead of the model.
+ * Shape   the script decides when a broker hears of a leader epoch, and when a Fetch arrives. A leader of the
+ *         reference commits and admits followers as soon as it can, so that it may be steps ahead of the
+ *         model.
  * Errors  none: what a replica refuses has no effect.
  */
 import type { Step } from '../../conformance/model/explore.ts';
@@ -107,7 +109,9 @@ export class ScriptedReplicas {
     this.#replicas = this.#ids.map((id) => new ScriptedReplica(id, this.#ids));
   }
 
-  /** False if the leader does not want the follower in the ISR, so that the rest of the script cannot happen. */
+  /**
+   * False if the leader does not want the follower in the ISR, so that the rest of the script cannot happen.
+   */
   perform({ rule, by: [one, other], state }: Step<State>): boolean {
     this.#model = state;
     const { rig } = this.#replicas[one!]!;
@@ -174,8 +178,8 @@ export class ScriptedReplicas {
   }
 
   /**
-   * Delivers the Fetch of a follower, if it has one. Its answer is lost if the follower only `reports` its position, or if it compares
-   * logs and they are equal. True if the logs differ.
+   * Delivers the Fetch of a follower, if it has one. Its answer is lost if the follower only `reports` its
+   * position, or if it compares logs and they are equal. True if the logs differ.
    */
   #fetch(at: number, what: 'copies' | 'truncates' | 'reports'): boolean {
     const follower = this.#replicas[at]!;

@@ -4,8 +4,8 @@
  *     node tests/replication/planted-bugs.ts truncate-to-high-watermark 1
  *     node tests/replication/planted-bugs.ts log-start-lost-in-kill 1 zk
  *
- * Shape   simulates with the bug, from the given seed on, until a check fails, and prints the violation. `npm run mutants -- --bugs planted` looks for all
- *         of them with new seeds.
+ * Shape   simulates with the bug, from the given seed on, until a check fails, and prints the violation.
+ *         `npm run mutants -- --bugs planted` looks for all of them with new seeds.
  * Errors  exit code 1 if nothing was found.
  */
 

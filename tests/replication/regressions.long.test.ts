@@ -1,7 +1,7 @@
 /**
  * Goal:   what once went wrong in a simulation does not go wrong again.
- * Method: the simulations in `regressions`, which `ktck sim` has saved. `saved-by-ea90f2c8.json` is as that release wrote it, with a
- *         planted bug.
+ * Method: the simulations in `regressions`, which `ktck sim` has saved. `saved-by-ea90f2c8.json` is as that
+ *         release wrote it, with a planted bug.
  */
 import { globSync } from 'node:fs';
 import { expect, test } from 'vitest';

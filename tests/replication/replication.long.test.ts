@@ -1,6 +1,6 @@
 /**
- * Goal:   replicating brokers lose no acknowledged record while processes, disks and links fail, and the simulation finds bugs that would
- *         lose some.
+ * Goal:   replicating brokers lose no acknowledged record while processes, disks and links fail, and the
+ *         simulation finds bugs that would lose some.
  * Method: `ktck sim` in short, and with planted bugs. A failure names its seed; KTCK_SEED tries another one.
  */
 

@@ -5,7 +5,9 @@ import { Session } from '../../docs/simulator/model/session.ts';
 
 export interface Played {
   readonly faults: readonly string[];
-  /** The longest time from opening the page to a cluster that is ready, and from a key to the end of a step. */
+  /**
+   * The longest time from opening the page to a cluster that is ready, and from a key to the end of a step.
+   */
   readonly startMs: number;
   readonly stepMs: number;
 }
@@ -55,7 +57,9 @@ function hashInNode(scenario: Scenario): string {
   return session.cluster.traceHash;
 }
 
-/** Goes to the last step, looks for the lost record in the picture, goes back, and switches the rule there. */
+/**
+ * Goes to the last step, looks for the lost record in the picture, goes back, and switches the rule there.
+ */
 export async function faultsOfSteps(page: Page): Promise<string[]> {
   await page.goto('simulator.html#scenario=leader-failover&rule=off');
   await page.getByRole('button', { name: '4. Write r3' }).press('Enter');

@@ -1,6 +1,6 @@
 /**
- * Runs the quickest cases of each core mechanism on the simulated reference in both modes, with the first value of each axis.
- * `tests/subjects/reference.long.test.ts` runs the other cases and values.
+ * Runs the quickest cases of each core mechanism on the simulated reference in both modes, with the first
+ * value of each axis. `tests/subjects/reference.long.test.ts` runs the other cases and values.
  */
 import { describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';

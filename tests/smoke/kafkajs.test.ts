@@ -1,6 +1,7 @@
 /**
- * Tests kafkajs with the reference broker: records are stored as sent, in every codec and after a restart. The stored batches are read with
- * the runner's codec. `npm run test:external` compares with Apache Kafka, and also uses kcat.
+ * Tests kafkajs with the reference broker: records are stored as sent, in every codec and after a restart.
+ * The stored batches are read with the runner's codec. `npm run test:external` compares with Apache Kafka,
+ * and also uses kcat.
  */
 import { expect, test } from 'vitest';
 import { kafkajsScript } from '../real-clients/kafkajs.ts';

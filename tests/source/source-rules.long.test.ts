@@ -1,6 +1,6 @@
 /**
- * Tests rules for source files that no compiler checks: no clock, random source or I/O in core code, no TO-DO comments, and no
- * paths of one machine.
+ * Tests rules for source files that no compiler checks: no clock, random source or I/O in core code, no TO-DO
+ * comments, and no paths of one machine.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -59,7 +59,8 @@ test('source files have no TO-DO comments or skipped tests', () => {
 });
 
 test('cases look at what Produce answers, or store records with client.store', () => {
-  // Metadata names a leader before it serves, so that a write whose answer is ignored can be missing later. With acks=0 there is no answer.
+  // Metadata names a leader before it serves, so that a write whose answer is ignored can be missing later.
+  // With acks=0 there is no answer.
   const ignored = /[;{})]\s*await client\.produce\((?!.*acks: 0)/;
   expect('for (const bytes of sent) await client.produce(topic, 0, bytes);').toMatch(ignored);
   const cases = sources.filter((path) => path.startsWith('conformance/suites/'));

@@ -1,6 +1,6 @@
 /**
- * The state that the stored clusters have: records, a group of each protocol with offsets, and a committed, an aborted and an open
- * transaction. `writeState` makes it, and `stateOf` reads it as lines of text.
+ * The state that the stored clusters have: records, a group of each protocol with offsets, and a committed,
+ * an aborted and an open transaction. `writeState` makes it, and `stateOf` reads it as lines of text.
  *
  * Shape   ZooKeeper mode has no consumer protocol.
  */

@@ -42,7 +42,8 @@ async function settingsOf(
 function partitionLines(topic: string, seen: PartitionContents): string[] {
   const { earliest, end, stable, aborted, batches } = seen;
   const compacted = topic.endsWith('compacted');
-  // A compacted partition may be cleaned at any time, so only its end and the last value of each key are compared.
+  // A compacted partition may be cleaned at any time, so only its end and the last value of each key are
+  // compared.
   const records = batches.flatMap((batch) => (batch.control ? [] : batch.records));
   const last = new Map(records.map((record) => [text(record.key), record]));
   const kept = compacted

@@ -1,4 +1,7 @@
-/** The library whose failures `library-baseline-*.yaml` list: the reference with wrong answers and errors. Its bugs must not change. */
+/**
+ * The library whose failures `library-baseline-*.yaml` list: the reference with wrong answers and errors. Its
+ * bugs must not change.
+ */
 import { referenceLibrary } from '../../adapters/reference-library/reference-library.ts';
 import type { LibraryOperationName } from '../../conformance/driver/library/operations.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';

@@ -1,6 +1,7 @@
 /**
  * Goal    the inspector and the reference broker read the same state from the metadata logs of Apache Kafka.
- * Method  both read each directory; the state of the reference goes through records to the inspector's form. They share no code.
+ * Method  both read each directory; the state of the reference goes through records to the inspector's form.
+ *         They share no code.
  */
 import { expect, test } from 'vitest';
 import { imageFiles } from '../../conformance/inspect/archive.ts';

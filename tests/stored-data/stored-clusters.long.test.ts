@@ -1,6 +1,6 @@
 /**
- * The directories of clusters that released versions have written open with their groups and transactions, and the open one can end.
- * From version 3 on they also have a remote tier, ACLs and credentials.
+ * The directories of clusters that released versions have written open with their groups and transactions,
+ * and the open one can end. From version 3 on they also have a remote tier, ACLs and credentials.
  */
 import { execFileSync } from 'node:child_process';
 import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

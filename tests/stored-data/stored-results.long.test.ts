@@ -1,4 +1,7 @@
-/** Baselines, histories and scenarios that released versions have written have the same effect in today's `ktck`. */
+/**
+ * Baselines, histories and scenarios that released versions have written have the same effect in today's
+ * `ktck`.
+ */
 
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,7 @@
 /**
- * Tests that a directory with a stored configuration that is now invalid can still be opened, and that the broker names the ignored
- * configuration. Format version 1, which wrote `settings-1.tar.gz`, accepted log.cleaner.dedupe.buffer.size=10 for all brokers.
+ * Tests that a directory with a stored configuration that is now invalid can still be opened, and that the
+ * broker names the ignored configuration. Format version 1, which wrote `settings-1.tar.gz`, accepted
+ * log.cleaner.dedupe.buffer.size=10 for all brokers.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,7 @@
-/** The reference opens a data directory and a remote directory that Apache Kafka 4.3.1 wrote, and answers as Apache Kafka does on them. */
+/**
+ * The reference opens a data directory and a remote directory that Apache Kafka 4.3.1 wrote, and answers as
+ * Apache Kafka does on them.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

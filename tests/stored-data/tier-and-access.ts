@@ -1,7 +1,9 @@
 /**
- * The further state that stored clusters have from version 3 on: a tiered topic, ACLs, and a user with SCRAM credentials.
+ * The further state that stored clusters have from version 3 on: a tiered topic, ACLs, and a user with SCRAM
+ * credentials.
  *
- * Shape   the topic has a log start inside a remote segment, and an aborted transaction whose record is remote and whose marker is local.
+ * Shape   the topic has a log start inside a remote segment, and an aborted transaction whose record is
+ *         remote and whose marker is local.
  */
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 import type { Client } from '../../conformance/driver/client/client.ts';
@@ -155,7 +157,9 @@ async function tierLines(client: Client): Promise<string[]> {
   return lines;
 }
 
-/** Logs in with SCRAM-SHA-256. Returns the topics that the user sees, or `undefined` if the login is refused. */
+/**
+ * Logs in with SCRAM-SHA-256. Returns the topics that the user sees, or `undefined` if the login is refused.
+ */
 export async function topicsSeenWith(port: number, password: string): Promise<(string | null)[] | undefined> {
   const client = await WireClient.connect(port);
   const say = async (text: string) =>

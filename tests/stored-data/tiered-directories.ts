@@ -1,7 +1,9 @@
 /**
- * A broker with a remote tier whose two directories can be taken out and replaced, and what clients see of its partitions.
+ * A broker with a remote tier whose two directories can be taken out and replaced, and what clients see of
+ * its partitions.
  *
- * Shape   the files are those of spec/fixtures/data-dirs/4.3.1-tiered.tar.gz: below `data/` and `remote/`. A view is JSON, with int64 as text.
+ * Shape   the files are those of spec/fixtures/data-dirs/4.3.1-tiered.tar.gz: below `data/` and `remote/`. A
+ *         view is JSON, with int64 as text.
  */
 import { Partner, type PartnerOptions } from '../../cli/exchange/partner.ts';
 import type { Client } from '../../conformance/driver/client/client.ts';

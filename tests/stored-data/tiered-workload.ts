@@ -1,6 +1,7 @@
 /**
- * Fills a broker with tiered partitions: remote and local segments, an epoch that begins inside a remote segment, aborted transactions whose
- * markers are in later segments, a log start inside a remote segment, a partition without local records, and a deleted topic.
+ * Fills a broker with tiered partitions: remote and local segments, an epoch that begins inside a remote
+ * segment, aborted transactions whose markers are in later segments, a log start inside a remote segment, a
+ * partition without local records, and a deleted topic.
  *
  * Units   a batch has 200 bytes and one record, and a segment five batches.
  * Errors  throws if the tiers do not reach their expected boundary.
@@ -85,7 +86,10 @@ export async function appendTiered(broker: Partner): Promise<void> {
   await untilSettled(broker);
 }
 
-/** Waits until the closed segments are copied and local retention has nothing left to delete, so that the boundaries stay where they are. */
+/**
+ * Waits until the closed segments are copied and local retention has nothing left to delete, so that the
+ * boundaries stay where they are.
+ */
 async function untilSettled({ client, disk }: Partner): Promise<void> {
   for (const [topic, partition] of tieredPartitions) {
     const end = (await client.listOffset(topic, partition, special.latest)).offset;

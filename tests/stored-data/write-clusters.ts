@@ -1,7 +1,8 @@
 /**
- * Writes the directories of one broker, of a KRaft cluster and of a cluster in ZooKeeper mode, each with the state that its own version
- * showed. Run it once for a release, with the `ktck` of that release; these files are never written again. An archive has the folders `data`
- * and `remote`; those of version 2 are a data directory alone.
+ * Writes the directories of one broker, of a KRaft cluster and of a cluster in ZooKeeper mode, each with the
+ * state that its own version showed. Run it once for a release, with the `ktck` of that release; these files
+ * are never written again. An archive has the folders `data` and `remote`; those of version 2 are a data
+ * directory alone.
  *
  *     node tests/stored-data/write-clusters.ts 3 ../release/cli/ktck.ts
  */
@@ -21,7 +22,10 @@ if (!/^\d+$/.test(version ?? '') || ktck === undefined)
     'Say the version and the ktck that writes it, for example: write-clusters.ts 3 cli/ktck.ts',
   );
 
-/** The metadata log may keep the port of the controller, so it is one that the system gives to no other program. */
+/**
+ * The metadata log may keep the port of the controller, so it is one that the system gives to no other
+ * program.
+ */
 const PORT = '21470';
 const flags: Readonly<Record<Shape, readonly string[]>> = {
   single: [],

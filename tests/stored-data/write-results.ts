@@ -1,6 +1,6 @@
 /**
- * Writes a report with a failure, the baseline of this report, and a history with its verdict. Run it once for a release, with the `ktck`
- * in a clone of that release; these files are never written again.
+ * Writes a report with a failure, the baseline of this report, and a history with its verdict. Run it once
+ * for a release, with the `ktck` in a clone of that release; these files are never written again.
  *
  *     node tests/stored-data/write-results.ts 2 ../release/cli/ktck.ts
  */

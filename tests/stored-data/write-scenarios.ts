@@ -1,6 +1,6 @@
 /**
- * Writes a scenario that `ktck fuzz` has saved, and one of each model with every kind of step. Run it once for a release, with a clone of
- * that release; these files are never written again.
+ * Writes a scenario that `ktck fuzz` has saved, and one of each model with every kind of step. Run it once
+ * for a release, with a clone of that release; these files are never written again.
  *
  *     node tests/stored-data/write-scenarios.ts 3 ../release
  */

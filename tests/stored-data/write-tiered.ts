@@ -1,5 +1,6 @@
 /**
- * Writes `live` in spec/fixtures/data-dirs/4.3.1-tiered.json: what Apache Kafka 4.3.1 answers after a start on the archive beside it.
+ * Writes `live` in spec/fixtures/data-dirs/4.3.1-tiered.json: what Apache Kafka 4.3.1 answers after a start
+ * on the archive beside it.
  *
  * Errors  needs Java and Maven, like every subject `apache-kafka@…`.
  */

@@ -1,7 +1,7 @@
 /**
- * Writes the fixtures of a format version: a data directory after a clean stop and one after a kill, each with what its own
- * version serves from it after a restart, and a report. Run it once when a format version is added; fixtures of
- * earlier versions are never written again.
+ * Writes the fixtures of a format version: a data directory after a clean stop and one after a kill, each
+ * with what its own version serves from it after a restart, and a report. Run it once when a format version
+ * is added; fixtures of earlier versions are never written again.
  *
  *     node tests/stored-data/write.ts 1
  */
@@ -23,7 +23,10 @@ const root = join(here, '../..');
 const version = process.argv[2];
 if (!/^\d+$/.test(version ?? '')) throw new Error('Say the format version, for example: write.ts 2');
 
-/** Stored configurations: a cluster-wide default and one of a topic. Retention is disabled, so that the fixture never expires. */
+/**
+ * Stored configurations: a cluster-wide default and one of a topic. Retention is disabled, so that the
+ * fixture never expires.
+ */
 async function storeSettings(client: KafkaClient, topic: string): Promise<void> {
   const operation = (name: string, value: string) => ({ name, configOperation: 0, value });
   const resources = [

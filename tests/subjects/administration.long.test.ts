@@ -1,4 +1,7 @@
-/** Tests that the walk of an operator leaves out no administrative API, and passes on the reference with other seeds. */
+/**
+ * Tests that the walk of an operator leaves out no administrative API, and passes on the reference with other
+ * seeds.
+ */
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

@@ -1,4 +1,7 @@
-/** Tests runs on a cluster that leaves requests unanswered. It is simulated and only claims a real clock, so nothing waits. */
+/**
+ * Tests runs on a cluster that leaves requests unanswered. It is simulated and only claims a real clock, so
+ * nothing waits.
+ */
 import { describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { defineCase } from '../../conformance/case.ts';

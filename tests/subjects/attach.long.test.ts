@@ -1,6 +1,6 @@
 /**
- * Tests that a run on a running broker leaves its own topics unchanged and deletes those of the run. Metadata is compared before, between
- * and after two runs over TCP.
+ * Tests that a run on a running broker leaves its own topics unchanged and deletes those of the run. Metadata
+ * is compared before, between and after two runs over TCP.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

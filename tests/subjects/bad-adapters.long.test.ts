@@ -1,6 +1,6 @@
 /**
- * Tests commands that break the contract of `stdio:`. Each gets a sentence that names the command and what was expected, and none counts
- * against the library.
+ * Tests commands that break the contract of `stdio:`. Each gets a sentence that names the command and what
+ * was expected, and none counts against the library.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

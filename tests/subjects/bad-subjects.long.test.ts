@@ -1,6 +1,6 @@
 /**
- * Tests that every run ends with its documented exit code and a complete report, also with subjects that are no brokers, crash, or when the
- * run is interrupted, and that the same seed gives the same report.
+ * Tests that every run ends with its documented exit code and a complete report, also with subjects that are
+ * no brokers, crash, or when the run is interrupted, and that the same seed gives the same report.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';

@@ -1,4 +1,6 @@
-/** Tests that an entry blames only the response that is wrong, absorbs no other fault, and says what has run. */
+/**
+ * Tests that an entry blames only the response that is wrong, absorbs no other fault, and says what has run.
+ */
 import { expect, test } from 'vitest';
 import { administrationOnOneBroker } from '../../conformance/properties/models/administration/administration.ts';
 import { savedCase } from '../../conformance/properties/scenarios/model-case.ts';

@@ -1,4 +1,7 @@
-/** Tests the table of clients on the simulated reference with missing APIs and wrong answers, and its way through the commands. */
+/**
+ * Tests the table of clients on the simulated reference with missing APIs and wrong answers, and its way
+ * through the commands.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,5 +1,6 @@
 /**
- * Goal    generated requests show wrong fields and ended brokers, nothing between equal brokers, and leave a cluster as it was.
+ * Goal    generated requests show wrong fields and ended brokers, nothing between equal brokers, and leave a
+ *         cluster as it was.
  * Method  the simulated reference, behind wrappers.
  */
 import { expect, test } from 'vitest';

@@ -1,6 +1,6 @@
 /**
- * Tests that a broker that crashes repeatedly fails only the cases that crash it. The broker is a mutant of the reference broker that does
- * not catch malformed messages.
+ * Tests that a broker that crashes repeatedly fails only the cases that crash it. The broker is a mutant of
+ * the reference broker that does not catch malformed messages.
  */
 import { expect, test } from 'vitest';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';

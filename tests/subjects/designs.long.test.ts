@@ -1,5 +1,6 @@
 /**
- * Goal    a correct broker of another design passes under `protocol`, and fails if it loses or repeats a record.
+ * Goal    a correct broker of another design passes under `protocol`, and fails if it loses or repeats a
+ *         record.
  * Method  for each design, cases that depend on what it changes; with KTCK_ALL_CASES=1 every case.
  */
 import { expect, test } from 'vitest';

@@ -1,4 +1,7 @@
-/** Compares the emulated clients with recordings of the real ones: their requests, and the brokers on which they fail. */
+/**
+ * Compares the emulated clients with recordings of the real ones: their requests, and the brokers on which
+ * they fail.
+ */
 import { expect, test } from 'vitest';
 import { limitationsOf } from '../../adapters/reference/limited-adapter.ts';
 import { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
@@ -26,11 +29,13 @@ const limits = { timeout: 120_000 };
 
 /** The differences that are intended, as `client form`. */
 const onlyPlayed = [
-  // The real applications have other records, do not ask for the end of the log, and give reasons for the log of the broker.
+  // The real applications have other records, do not ask for the end of the log, and give reasons for the log
+  // of the broker.
   /records\.frame=.* values of|records\.(attributes=18|baseSequence=)|timestamp=-1$|reason=/,
   // The emulation commits in a transaction with the values of OffsetCommit.
   /TxnOffsetCommit.*committed(LeaderEpoch|Metadata)/,
-  // kafka-go has two sets of requests, of which the emulation takes the newer Metadata and the larger timeout.
+  // kafka-go has two sets of requests, of which the emulation takes the newer Metadata and the larger
+  // timeout.
   /^kafka-go (Metadata v8|CreatePartitions v1 timeoutMs)/,
 ];
 

@@ -1,4 +1,7 @@
-/** Tests that the cluster cases need little of their subject, and do not judge after a fault without an effect. */
+/**
+ * Tests that the cluster cases need little of their subject, and do not judge after a fault without an
+ * effect.
+ */
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { formFor } from '../../conformance/runner/case-needs.ts';

@@ -1,4 +1,7 @@
-/** Tests that cuts take effect between the processes of examples/cluster. In the simulator no node can go past a proxy. */
+/**
+ * Tests that cuts take effect between the processes of examples/cluster. In the simulator no node can go past
+ * a proxy.
+ */
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,7 @@
-/** Tests `exec:COMMAND`: a broker that chooses its port, and is configured, killed and restarted by the runner. */
+/**
+ * Tests `exec:COMMAND`: a broker that chooses its port, and is configured, killed and restarted by the
+ * runner.
+ */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

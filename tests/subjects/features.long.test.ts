@@ -1,6 +1,8 @@
 /**
- * Goal    a broker that is built in the stages of the guide passes each one, and a feature that it only pretends to have is one failure.
- * Method  limited brokers in the simulator. Besides the first tests a seeded sample of the cases runs; with KTCK_ALL_CASES=1 all of them.
+ * Goal    a broker that is built in the stages of the guide passes each one, and a feature that it only
+ *         pretends to have is one failure.
+ * Method  limited brokers in the simulator. Besides the first tests a seeded sample of the cases runs; with
+ *         KTCK_ALL_CASES=1 all of them.
  */
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';

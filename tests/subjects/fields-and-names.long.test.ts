@@ -1,6 +1,7 @@
 /**
  * Goal    a broker fails if it drops a field of a request with several entries, or compares a name loosely.
- * Method  a proxy before the reference makes each such mistake, for each field and level, and each kind of name.
+ * Method  a proxy before the reference makes each such mistake, for each field and level, and each kind of
+ *         name.
  */
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';

@@ -1,9 +1,9 @@
 /**
- * Goal    of one serious fault and several harmless ones, the serious one is the first failure of the report, once, under its own rule.
- *         Nothing in the list depends on the words of labels and reasons.
- * Method  the simulated reference behind a proxy with the faults; `KTCK_SEED` chooses the harmless ones. The clients are played, and the
- *         cases run that check the serious rule, a rule that is known to fail with it, or one of the harmless ones. With
- *         `KTCK_ALL_CASES=1` all cases run that share a cluster.
+ * Goal    of one serious fault and several harmless ones, the serious one is the first failure of the report,
+ *         once, under its own rule. Nothing in the list depends on the words of labels and reasons.
+ * Method  the simulated reference behind a proxy with the faults; `KTCK_SEED` chooses the harmless ones. The
+ *         clients are played, and the cases run that check the serious rule, a rule that is known to fail
+ *         with it, or one of the harmless ones. With `KTCK_ALL_CASES=1` all cases run that share a cluster.
  */
 
 import { expect, test } from 'vitest';

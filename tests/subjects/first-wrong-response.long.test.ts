@@ -1,4 +1,7 @@
-/** Runs cases on the reference with one fault in its responses, and checks that the report blames that response. */
+/**
+ * Runs cases on the reference with one fault in its responses, and checks that the report blames that
+ * response.
+ */
 import { expect, test } from 'vitest';
 import { linesOf } from '../../conformance/reports/finding-text.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';

@@ -1,6 +1,7 @@
 /**
  * Goal    no case takes a topic name for a group id, which would be only ASCII.
- * Method  the requests of the cases on the simulated reference. Without `KTCK_ALL_CASES=1`, a third of the cheap cases that declare an API of groups run.
+ * Method  the requests of the cases on the simulated reference. Without `KTCK_ALL_CASES=1`, a third of the
+ *         cheap cases that declare an API of groups run.
  */
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';

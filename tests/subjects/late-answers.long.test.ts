@@ -1,4 +1,7 @@
-/** A broker is not failed for what its controller delays: the answer to a forwarded request, or the metadata of a deletion. */
+/**
+ * A broker is not failed for what its controller delays: the answer to a forwarded request, or the metadata
+ * of a deletion.
+ */
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { defineCase } from '../../conformance/case.ts';

@@ -1,5 +1,6 @@
 /**
- * Tests that `ktck run --subject` starts the broker of the file, runs cases that kill and restart it, and leaves no process behind.
+ * Tests that `ktck run --subject` starts the broker of the file, runs cases that kill and restart it, and
+ * leaves no process behind.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,7 @@
 /**
- * Runs the cases for libraries on the mechanisms of the reference broker, and again with wrong answers to one operation at a time: every
- * case must fail for one of them. The models must also find bugs that need a sequence.
+ * Runs the cases for libraries on the mechanisms of the reference broker, and again with wrong answers to one
+ * operation at a time: every case must fail for one of them. The models must also find bugs that need a
+ * sequence.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Tests that an account with one prefix, quotas and stated limits gets no false failure. The broker is the simulated reference, which the
- * runner takes for a running cluster.
+ * Tests that an account with one prefix, quotas and stated limits gets no false failure. The broker is the
+ * simulated reference, which the runner takes for a running cluster.
  */
 import { expect, test } from 'vitest';
 import { withLimits } from '../../adapters/common/limits.ts';

@@ -1,4 +1,7 @@
-/** Tests a run on a broker that refuses every CreateTopics: the report names this cause first, and `--topic` gives cases their topic. */
+/**
+ * Tests a run on a broker that refuses every CreateTopics: the report names this cause first, and `--topic`
+ * gives cases their topic.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,6 +1,7 @@
 /**
  * Goal    a broker that refuses something special still gets a verdict on the rules that do not need it.
- * Method  the simulated reference behind a proxy with the limitation; cases that once had no verdict, or a wrong one, have to pass.
+ * Method  the simulated reference behind a proxy with the limitation; cases that once had no verdict, or a
+ *         wrong one, have to pass.
  */
 import { expect, test } from 'vitest';
 import { readBatches } from '../../conformance/wire/batch.ts';
@@ -17,7 +18,10 @@ const unknownSetting = (api) => ({
   api,
   request: ({ name }) => name === 'segment.ms' && { name: 'unknown' },
 });
-/** Loses the first JoinGroup with a member id of each group, as a coordinator does that has just deleted the group. */
+/**
+ * Loses the first JoinGroup with a member id of each group, as a coordinator does that has just deleted the
+ * group.
+ */
 function deletedGroup(errorCode) {
   const [sent, answered] = [new Set(), new Set()];
   const isFirst = (seen, { groupId, memberId }) => memberId && !seen.has(groupId) && seen.add(groupId);

@@ -1,6 +1,6 @@
 /**
- * Tests `--adapter FILE`: the examples, and files that throw, hang, answer in another form, or are no adapters. A fault of the file never
- * counts against the subject.
+ * Tests `--adapter FILE`: the examples, and files that throw, hang, answer in another form, or are no
+ * adapters. A fault of the file never counts against the subject.
  */
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -46,7 +46,10 @@ async function run(file: string, select: string, timeoutScale = 1): ReturnType<t
   });
 }
 
-/** Vitest resolves imports itself: `kafka-tck` is replaced by the sources, as the command does with a hook of Node.js. */
+/**
+ * Vitest resolves imports itself: `kafka-tck` is replaced by the sources, as the command does with a hook of
+ * Node.js.
+ */
 const resolved = (text: string): string =>
   text.replace("'kafka-tck'", `'${pathToFileURL(join(import.meta.dirname, '../../index.ts')).href}'`);
 
@@ -71,7 +74,10 @@ test('repro takes an address and an adapter, as run does', limits, async () => {
   expect([status, stdout], stderr).toEqual([0, expect.stringContaining('ProduceResponse')]);
 });
 
-/** An adapter that does this instead of opening connections, after it has opened those that the runner needs before the first case. */
+/**
+ * An adapter that does this instead of opening connections, after it has opened those that the runner needs
+ * before the first case.
+ */
 const broker = (fault: string): string =>
   `import { defineAdapter, socketOperations, subjectOf } from 'kafka-tck';
    const node = { id: 1, host: '127.0.0.1', port: ${port} };

@@ -1,5 +1,6 @@
 /**
- * Goal    bugs that were seen in products fail the right requirement, and meet no requirement whose situation they prevent.
+ * Goal    bugs that were seen in products fail the right requirement, and meet no requirement whose situation
+ *         they prevent.
  * Method  the simulated reference behind a layer that has the bug.
  */
 

@@ -1,6 +1,7 @@
 /**
- * Runs every case, with all its versions, on the simulated reference in both modes. Without `KTCK_ALL_CASES=1`, ZooKeeper mode repeats
- * only a quarter of the cases that KRaft mode can run, and a third of the situations and random histories run, with their first values.
+ * Runs every case, with all its versions, on the simulated reference in both modes. Without
+ * `KTCK_ALL_CASES=1`, ZooKeeper mode repeats only a quarter of the cases that KRaft mode can run, and a third
+ * of the situations and random histories run, with their first values.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,6 +1,7 @@
 /**
- * Goal: what a run writes can be read by others. Method: a real run on a wrong broker of our own; every line and the whole report against
- * the published schemas, the footer's digest against the bytes, the page for what it must hold and must not reach for.
+ * Goal: what a run writes can be read by others. Method: a real run on a wrong broker of our own; every line
+ * and the whole report against the published schemas, the footer's digest against the bytes, the page for
+ * what it must hold and must not reach for.
  */
 import { createHash } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';

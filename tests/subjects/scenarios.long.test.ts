@@ -1,6 +1,8 @@
 /**
- * Goal    drawn steps can be repeated, saved and shrunk, and a scenario gives verdicts only for what it has checked.
- * Method  the real models for drawing; a model without requests for the rest. tests/external/models.external.ts runs them on mutants.
+ * Goal    drawn steps can be repeated, saved and shrunk, and a scenario gives verdicts only for what it has
+ *         checked.
+ * Method  the real models for drawing; a model without requests for the rest.
+ *         tests/external/models.external.ts runs them on mutants.
  */
 
 import { globSync, readFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** Tests the runner on a broker with TLS and SASL: what it says when it cannot get in, and that no output has a credential. */
+/**
+ * Tests the runner on a broker with TLS and SASL: what it says when it cannot get in, and that no output has
+ * a credential.
+ */
 
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -137,7 +140,10 @@ test('a connection that is closed before the login is opened again, and a refuse
   limiter.close();
 });
 
-/** Each case fails, so that its frames and messages are kept. The credentials that they make go to the file `made`. */
+/**
+ * Each case fails, so that its frames and messages are kept. The credentials that they make go to the file
+ * `made`.
+ */
 const leakyCases = `
 import { appendFileSync } from 'node:fs';
 import { logIn } from '${new URL('../../conformance/driver/sasl/log-in.ts', import.meta.url)}';

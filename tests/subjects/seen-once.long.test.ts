@@ -1,7 +1,8 @@
 /**
  * Goal    a serious fault that strikes only once, in a round with a shared fault, fails the run.
- * Method  processes of the reference. Only the first cluster has the fault, from its first stop or kill on, so
- *         the repetition passes. `KTCK_SEED` chooses a quarter of the faults, the other case of the round and the seed of the run.
+ * Method  processes of the reference. Only the first cluster has the fault, from its first stop or kill on,
+ *         so the repetition passes. `KTCK_SEED` chooses a quarter of the faults, the other case of the round
+ *         and the seed of the run.
  */
 import { globSync, mkdtempSync, rmSync, statSync, truncateSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,7 @@
 /**
- * Goal: the runner reports exactly the expected failures. Method: the brokers of `builtin:self` run through the whole suite, and the table of
- * verdicts by case is compared with the committed one (`self-tests/`; `vitest -u` after a change that can be explained).
+ * Goal: the runner reports exactly the expected failures. Method: the brokers of `builtin:self` run through
+ * the whole suite, and the table of verdicts by case is compared with the committed one (`self-tests/`;
+ * `vitest -u` after a change that can be explained).
  */
 import { describe, expect, test } from 'vitest';
 import { selfTestAdapter } from '../../adapters/reference/limited-adapter.ts';

@@ -1,7 +1,8 @@
 /**
- * Goal    a case that passes on one broker passes on any cluster, whichever broker leads, coordinates or is the controller.
- * Method  half of the cases are dealt over clusters of the simulated reference. Of those that need a cluster of their own, one in forty runs.
- *         With `KTCK_ALL_CASES=1` every case runs on every cluster.
+ * Goal    a case that passes on one broker passes on any cluster, whichever broker leads, coordinates or is
+ *         the controller.
+ * Method  half of the cases are dealt over clusters of the simulated reference. Of those that need a cluster
+ *         of their own, one in forty runs. With `KTCK_ALL_CASES=1` every case runs on every cluster.
  */
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
@@ -85,7 +86,10 @@ test.each([
   expect(results.map(({ verdict }) => verdict)).toEqual(['pass']);
 });
 
-/** After a restart each connection that the case opens reaches another broker, as if the coordinator had just moved. */
+/**
+ * After a restart each connection that the case opens reaches another broker, as if the coordinator had just
+ * moved.
+ */
 const withMovedCoordinators = (definition) => ({
   ...definition,
   async run(context) {

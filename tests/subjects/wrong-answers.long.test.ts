@@ -1,7 +1,8 @@
 /**
- * Goal    no answer of a broker ends a run as a bug of the kit or keeps it running, and a real bug of a case is still reported.
- * Method  the simulated reference answers with missing, repeated and wrong entries. Of the cases that share a cluster one in five runs;
- *         with `KTCK_ALL_CASES=1` all do.
+ * Goal    no answer of a broker ends a run as a bug of the kit or keeps it running, and a real bug of a case
+ *         is still reported.
+ * Method  the simulated reference answers with missing, repeated and wrong entries. Of the cases that share a
+ *         cluster one in five runs; with `KTCK_ALL_CASES=1` all do.
  */
 import { describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
@@ -45,7 +46,10 @@ test('wrong answers give verdicts, and no case throws or runs for ever', limits,
   expect(assess({ cases: results }).exitCode, command).toBe(1);
 });
 
-/** The reference, with the responses of these APIs changed. It keeps its topics, as a broker does that ktck did not start. */
+/**
+ * The reference, with the responses of these APIs changed. It keeps its topics, as a broker does that ktck
+ * did not start.
+ */
 async function answering(changes) {
   const limitations = Object.entries(changes).map(([api, response]) => ({ apis: [api], response }));
   return { ...withChangedMessages(await openSimulated(allProfiles), limitations), keepsTopics: true };

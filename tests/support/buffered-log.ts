@@ -1,4 +1,7 @@
-/** A log library that buffers until a flush, and then writes length, batch and checksum into a file of its own format. */
+/**
+ * A log library that buffers until a flush, and then writes length, batch and checksum into a file of its own
+ * format.
+ */
 import { appendFileSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';

@@ -1,7 +1,8 @@
 /**
  * Runs a long test as a separate process, so that it can be ended and reported if it hangs.
  *
- * Shape   `watched(program, args)` runs a program of `tests/` that prints a line whenever it makes progress, and its counts at the end.
+ * Shape   `watched(program, args)` runs a program of `tests/` that prints a line whenever it makes progress,
+ *         and its counts at the end.
  * Units   the time without output is real milliseconds, and long enough for busy machines.
  * Errors  the output of the program, or the command that hangs.
  */

@@ -1,8 +1,10 @@
 /**
- * Settings of a broker whose operator did not keep Kafka's defaults, and the search for the setting that makes a case fail.
+ * Settings of a broker whose operator did not keep Kafka's defaults, and the search for the setting that
+ * makes a case fail.
  *
- * Shape   `withDefaults` wraps an adapter: every cluster gets the settings, except where a case configures the same thing itself.
- *         `attachedWith` gives them to one broker that the run then only talks to. `settingsBehind` splits the settings only for cases that fail.
+ * Shape   `withDefaults` wraps an adapter: every cluster gets the settings, except where a case configures
+ *         the same thing itself. `attachedWith` gives them to one broker that the run then only talks to.
+ *         `settingsBehind` splits the settings only for cases that fail.
  */
 import { tcpAdapter } from '../../adapters/tcp/tcp-adapter.ts';
 import {
@@ -18,7 +20,10 @@ import { settingWithoutUnit } from '../../conformance/driver/topics/defaults.ts'
 
 export type Settings = Readonly<Record<string, string>>;
 
-/** All are valid on one broker of each release that is tested; on such a broker a correct answer differs, not the rules. */
+/**
+ * All are valid on one broker of each release that is tested; on such a broker a correct answer differs, not
+ * the rules.
+ */
 export const changedDefaults: Readonly<Record<string, Settings>> = {
   storage: {
     'log.retention.ms': '3600000',
@@ -114,7 +119,10 @@ export function attachedWith(adapter: Adapter, settings: Settings): Adapter {
 /** Runs cases with these settings and returns those that fail. */
 export type FailingOf = (settings: Settings, cases: readonly string[]) => Promise<readonly string[]>;
 
-/** For each failing case the settings that make it fail; none where it fails without them too, several where only all of them do. */
+/**
+ * For each failing case the settings that make it fail; none where it fails without them too, several where
+ * only all of them do.
+ */
 export async function settingsBehind(
   settings: Settings,
   failing: readonly string[],

@@ -1,8 +1,8 @@
 /**
  * Runs commands of the project as separate processes, for tests.
  *
- * Shape   `start(args)` runs a command and returns how it ended; `startReference` waits until the broker is ready. `endAll` ends the
- *         remaining processes by their ids.
+ * Shape   `start(args)` runs a command and returns how it ended; `startReference` waits until the broker is
+ *         ready. `endAll` ends the remaining processes by their ids.
  * Units   a command may take five minutes, because test machines are busy.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -51,14 +51,18 @@ export function start(args: readonly string[], limitMs = COMMAND_MS): Running {
   return { child, ended };
 }
 
-/** Starts a reference broker and waits until it answers. `fileKilobytes` limits the size of its files, which simulates a full disk. */
+/**
+ * Starts a reference broker and waits until it answers. `fileKilobytes` limits the size of its files, which
+ * simulates a full disk.
+ */
 export async function startReference(
   data: string,
   more: readonly string[] = [],
   fileKilobytes?: number,
 ): Promise<{ child: ChildProcess; port: number; pid: number }> {
   const words = [process.execPath, command, 'reference', '--data', data, ...more];
-  // The signal for an exceeded limit is ignored, so that the write fails instead. POSIX counts in blocks of 512 bytes.
+  // The signal for an exceeded limit is ignored, so that the write fails instead. POSIX counts in blocks of
+  // 512 bytes.
   const limit = fileKilobytes === undefined ? '' : `trap '' XFSZ; ulimit -f ${fileKilobytes * 2};`;
   const child = spawn('sh', ['-c', `${limit} exec "$@"`, 'sh', ...words], {
     stdio: ['pipe', 'pipe', 'pipe'],

@@ -1,8 +1,8 @@
 /**
  * Starts brokers for the client scripts: the reference broker and Apache Kafka as separate processes.
  *
- * Shape   `withBroker(address, work)` opens a subject, starts a cluster, runs `work` and stops everything; `compareResults` returns the
- *         differences between two brokers.
+ * Shape   `withBroker(address, work)` opens a subject, starts a cluster, runs `work` and stops everything;
+ *         `compareResults` returns the differences between two brokers.
  * Errors  `SubjectUnavailable` if a toolchain is missing; a failed operation throws with its message.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -31,7 +31,10 @@ export async function done<Name extends OperationName>(
   throw new Error(`${subject.name}: ${name}: ${JSON.stringify(answer)}`);
 }
 
-/** Runs `work` on a fresh broker: `reference-process`, of a release where one is named, or `apache-kafka@<release>`. */
+/**
+ * Runs `work` on a fresh broker: `reference-process`, of a release where one is named, or
+ * `apache-kafka@<release>`.
+ */
 export async function withBroker<Result>(
   address: string,
   work: (subject: ClientSubject) => Promise<Result>,

@@ -18,7 +18,10 @@ export const writeScript = (path: string, text: string): void =>
 /** The shell command for the reference broker. */
 export const reference = `"${process.execPath}" "${ownCommand}" reference`;
 
-/** Runs `ktck run` with ktck.subject.yaml of the folder, and throws unless each result has this verdict. Returns the output. */
+/**
+ * Runs `ktck run` with ktck.subject.yaml of the folder, and throws unless each result has this verdict.
+ * Returns the output.
+ */
 export async function expectVerdict(
   cwd: string,
   cases: readonly string[],

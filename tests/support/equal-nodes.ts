@@ -1,4 +1,7 @@
-/** The simulated reference as most makers of a broker have theirs: three equal nodes with kill, pause, wipe and power loss. */
+/**
+ * The simulated reference as most makers of a broker have theirs: three equal nodes with kill, pause, wipe
+ * and power loss.
+ */
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { Claims } from '../../conformance/claims.ts';
 import type { Subject } from '../../conformance/driver/subject/operations.ts';

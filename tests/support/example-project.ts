@@ -1,4 +1,7 @@
-/** A user's project with the examples of a guide: each block of code whose first line is a comment with the name of its file. */
+/**
+ * A user's project with the examples of a guide: each block of code whose first line is a comment with the
+ * name of its file.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,7 +9,9 @@ import { dirname, join } from 'node:path';
 
 export const clone = join(import.meta.dirname, '../..');
 
-/** The new folder. `kafka-tck` is the sources of the clone, and `packages` are links to those of the clone. */
+/**
+ * The new folder. `kafka-tck` is the sources of the clone, and `packages` are links to those of the clone.
+ */
 export function exampleProject(guide: string, packages: readonly string[]): string {
   const folder = mkdtempSync(join(tmpdir(), 'ktck-examples-'));
   for (const name of packages) {

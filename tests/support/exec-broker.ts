@@ -1,4 +1,7 @@
-/** The reference broker behind `exec:`: it takes its options from the first line of standard input and chooses its own port. */
+/**
+ * The reference broker behind `exec:`: it takes its options from the first line of standard input and chooses
+ * its own port.
+ */
 import { createInterface } from 'node:readline';
 import { startCluster } from '../../reference/hosts/node/launch/start-cluster.ts';
 

@@ -1,7 +1,8 @@
 /**
  * The end of a program of `npm run test:external`.
  *
- * Shape   the last line on standard error is the verdict. Exit 0 if `session` returns it, 1 if it throws, 69 if a tool is missing.
+ * Shape   the last line on standard error is the verdict. Exit 0 if `session` returns it, 1 if it throws, 69
+ *         if a tool is missing.
  */
 import { exitCodes } from '../../cli/exit.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
@@ -17,7 +18,10 @@ export async function conclude(session: () => Promise<string>): Promise<void> {
 
 const release = 'apache-kafka@4.3.1';
 
-/** Throws if a command of a tool prints something else on the reference than on Apache Kafka; `on` returns the texts by command. */
+/**
+ * Throws if a command of a tool prints something else on the reference than on Apache Kafka; `on` returns the
+ * texts by command.
+ */
 export async function expectSameTexts(
   tool: string,
   on: (address: string) => Promise<ReadonlyMap<string, string>>,

@@ -1,4 +1,7 @@
-/** The runner's client on brokers that a test or a benchmark has started itself, so that it can use the test kit. */
+/**
+ * The runner's client on brokers that a test or a benchmark has started itself, so that it can use the test
+ * kit.
+ */
 import { socketOperations } from '../../adapters/common/sockets.ts';
 import { subjectOf } from '../../adapters/common/subject.ts';
 import { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
@@ -17,7 +20,8 @@ export async function sessionOn(brokers: readonly LocalBroker[], release = '4.3.
     name: 'the cluster',
     version: release,
     address: nodes.map(({ host, port }) => `${host}:${port}`).join(),
-    // The cluster is the caller's own. Without `lifecycle` the client refuses to change its topics and features.
+    // The cluster is the caller's own. Without `lifecycle` the client refuses to change its topics and
+    // features.
     capabilities: ['wire', 'time', 'config', 'lifecycle'],
     clock: 'real',
     handlers: sockets.handlers,

@@ -1,6 +1,7 @@
 /**
- * Opens a mutant in the thread of the test. Only the changed file and the modules that import it are loaded again, so the
- * others stay compiled. Unlike `openMutant`, this cannot end a mutant that loops, and it never frees the modules.
+ * Opens a mutant in the thread of the test. Only the changed file and the modules that import it are loaded
+ * again, so the others stay compiled. Unlike `openMutant`, this cannot end a mutant that loops, and it never
+ * frees the modules.
  */
 import { readFileSync } from 'node:fs';
 import { registerHooks, stripTypeScriptTypes } from 'node:module';

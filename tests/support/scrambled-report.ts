@@ -37,7 +37,9 @@ export function scrambled<Value>(
   return Object.fromEntries(entries);
 }
 
-/** Order, groups and effects of the entries, known bugs, the baseline, and the summary without and with it. */
+/**
+ * Order, groups and effects of the entries, known bugs, the baseline, and the summary without and with it.
+ */
 export function decisionsOf(report: Findable): object {
   const { cases: results } = report;
   const baseline = changed(

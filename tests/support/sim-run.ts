@@ -13,18 +13,27 @@ import { loadSuite } from '../../conformance/runner/suite.ts';
 
 export const allProfiles: Claims = { profiles: ['protocol', 'disk', 'apache'], release: '4.3.1' };
 
-/** `KTCK_SEED` chooses the cases of a short test and what happens in them; with `KTCK_ALL_CASES=1` none is left out. */
+/**
+ * `KTCK_SEED` chooses the cases of a short test and what happens in them; with `KTCK_ALL_CASES=1` none is
+ * left out.
+ */
 export const seed: number = Number(process.env.KTCK_SEED ?? 1);
 export const isThorough: boolean = process.env.KTCK_ALL_CASES === '1';
 
-/** For a test that runs a sample of the cases, or all of them. A test's own limit takes precedence over that of vitest.config.ts. */
+/**
+ * For a test that runs a sample of the cases, or all of them. A test's own limit takes precedence over that
+ * of vitest.config.ts.
+ */
 export const limits = { timeout: isThorough ? 3_600_000 : 1_800_000 };
 
 /** The command that repeats a test file. */
 export const repeating = (file: string): string =>
   `KTCK_SEED=${seed} ${isThorough ? 'KTCK_ALL_CASES=1 ' : ''}npm test -- ${file}`;
 
-/** A number below `bound` that depends only on the seed and the case, so that a new case changes nothing for the others. */
+/**
+ * A number below `bound` that depends only on the seed and the case, so that a new case changes nothing for
+ * the others.
+ */
 export const lotOf = ({ id }: CaseDefinition, purpose: string, bound: number): number =>
   chanceOf(seed, `${purpose} ${id}`)(bound);
 

@@ -105,7 +105,9 @@ export class Life {
     return busy.length > 0;
   }
 
-  /** Sends a request, runs the broker until it is idle, and returns the response without its length prefix. */
+  /**
+   * Sends a request, runs the broker until it is idle, and returns the response without its length prefix.
+   */
   ask(request: Uint8Array): Uint8Array {
     this.#answers = [];
     const { listener } = this.#core;

@@ -1,4 +1,7 @@
-/** What a user reads about these results: the exit code, the line about acknowledged data, and the compatibility statement. */
+/**
+ * What a user reads about these results: the exit code, the line about acknowledged data, and the
+ * compatibility statement.
+ */
 
 import type { Claims } from '../../conformance/claims.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';

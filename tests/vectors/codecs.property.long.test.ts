@@ -1,6 +1,6 @@
 /**
- * Tests with random values that the codecs of the runner and of the reference broker, which share only the schemas, encode and
- * decode every message and version in the same way.
+ * Tests with random values that the codecs of the runner and of the reference broker, which share only the
+ * schemas, encode and decode every message and version in the same way.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -14,7 +14,10 @@ import { messageNames } from '../../spec/protocol/messages.ts';
 
 const runsPerVersion = 8;
 
-/** Converts a tree of the runner to the form of the reference broker: uuids as hex, safe int64 values as numbers, tagged fields with `bytes`. */
+/**
+ * Converts a tree of the runner to the form of the reference broker: uuids as hex, safe int64 values as
+ * numbers, tagged fields with `bytes`.
+ */
 function inReferenceWords(fields: readonly Field[], tree: Tree): object {
   const rows = Object.entries(tree).map(([key, value]) => {
     const field = fields.find((each) => each.key === key);

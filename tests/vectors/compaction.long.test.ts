@@ -1,10 +1,10 @@
 /**
- * Compares the log cleaner of the reference broker with segments that Apache Kafka's cleaner wrote, and checks both with
- * the inspector.
+ * Compares the log cleaner of the reference broker with segments that Apache Kafka's cleaner wrote, and
+ * checks both with the inspector.
  *
- * Each row of the vectors is one cleaning, with its own time and offset map. Recompressed batches are compared by their
- * records, because another library compresses to other bytes. Segments that were never cleaned are also loaded as after
- * a crash, and must get the same indexes.
+ * Each row of the vectors is one cleaning, with its own time and offset map. Recompressed batches are
+ * compared by their records, because another library compresses to other bytes. Segments that were never
+ * cleaned are also loaded as after a crash, and must get the same indexes.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,9 +1,10 @@
 /**
- * Tests that the runner and the reference broker accept and reject the same forms of compressed records as Apache Kafka.
+ * Tests that the runner and the reference broker accept and reject the same forms of compressed records as
+ * Apache Kafka.
  *
  * `compressed-forms.json` has two records, compressed by Python's gzip, lz4 4.4.5, zstandard 0.26.0 and
- * python-snappy 0.7.3 in many ways, with the error code that Apache Kafka 4.3.1 returned for them. All are read twice:
- * with this Node, and as on a Node whose `zlib` does not support zstd.
+ * python-snappy 0.7.3 in many ways, with the error code that Apache Kafka 4.3.1 returned for them. All are
+ * read twice: with this Node, and as on a Node whose `zlib` does not support zstd.
  */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
@@ -20,7 +21,10 @@ const forms: readonly Form[] = JSON.parse(
 const keys = ['k0', 'k1'];
 const unpackedLimit = 70_000_000;
 
-/** Kafka ignores that a frame after the first is incomplete; the library for older versions of Node rejects it. */
+/**
+ * Kafka ignores that a frame after the first is incomplete; the library for older versions of Node rejects
+ * it.
+ */
 const refusedWithoutZlib = 'a second frame without its checksum';
 
 async function bothImplementations() {

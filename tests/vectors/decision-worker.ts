@@ -1,7 +1,9 @@
 /**
- * The thread of mutants of the reference: replaces their texts while the sources are loaded, and then performs all cases of decisions.
+ * The thread of mutants of the reference: replaces their texts while the sources are loaded, and then
+ * performs all cases of decisions.
  *
- * Shape   `workerData` is a list of mutants. The only message is the list of the requirements that are violated.
+ * Shape   `workerData` is a list of mutants. The only message is the list of the requirements that are
+ *         violated.
  */
 import { parentPort, workerData } from 'node:worker_threads';
 import type { Replacement } from '../../conformance/mutants/source/format.ts';

@@ -1,4 +1,7 @@
-/** Tests the vectors of spec/vectors/decisions and their comparison. tests/subjects/library.long.test.ts runs them on the reference, by `stdio:`. */
+/**
+ * Tests the vectors of spec/vectors/decisions and their comparison. tests/subjects/library.long.test.ts runs
+ * them on the reference, by `stdio:`.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';

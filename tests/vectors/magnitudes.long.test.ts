@@ -1,4 +1,7 @@
-/** Measures the numbers that the cases send to a library, in every field of every operation. It does not use the code that chooses them. */
+/**
+ * Measures the numbers that the cases send to a library, in every field of every operation. It does not use
+ * the code that chooses them.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -90,7 +93,9 @@ function memoryLog() {
   };
 }
 
-/** The ranges of each request. An unsupported example does not end the others, so only a log has to answer. */
+/**
+ * The ranges of each request. An unsupported example does not end the others, so only a log has to answer.
+ */
 async function requestsOf(cases, features) {
   const requests = [];
   for (const definition of cases) {

@@ -1,5 +1,6 @@
 /**
- * Tests the reference broker with the hand-written vectors in spec/vectors for mechanisms that no request shows directly.
+ * Tests the reference broker with the hand-written vectors in spec/vectors for mechanisms that no request
+ * shows directly.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

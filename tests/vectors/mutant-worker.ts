@@ -1,5 +1,6 @@
 /**
- * The thread of a mutant of the ZooKeeper server: replaces a text in one source file while it is loaded, and then plays the vectors of one file.
+ * The thread of a mutant of the ZooKeeper server: replaces a text in one source file while it is loaded, and
+ * then plays the vectors of one file.
  *
  * Shape   `workerData` is a mutant. The only message is what differs first, or `undefined`.
  */

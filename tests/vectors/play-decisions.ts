@@ -7,7 +7,10 @@ import { decisionCases } from '../../conformance/library/cases/decision-cases.ts
 import type { LibraryContext, ModelContext } from '../../conformance/library/library-case.ts';
 import type { Replacement } from '../../conformance/mutants/source/format.ts';
 
-/** The requirements that these answers violate. An exception, such as that of a broken invariant, is listed by its case. */
+/**
+ * The requirements that these answers violate. An exception, such as that of a broken invariant, is listed by
+ * its case.
+ */
 export async function violatedRequirements(handlers: LibraryFunctions): Promise<string[]> {
   const violated = new Set<string>();
   const call: LibraryContext['call'] = async (operation, args) =>

@@ -1,6 +1,7 @@
 /**
- * Compares the storage rules of the reference broker with the results of Apache Kafka's own classes: the offset map of
- * the cleaner, retention, segment rolls, transaction indexes and leader epochs. The vectors are in spec/vectors/storage.
+ * Compares the storage rules of the reference broker with the results of Apache Kafka's own classes: the
+ * offset map of the cleaner, retention, segment rolls, transaction indexes and leader epochs. The vectors are
+ * in spec/vectors/storage.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';

@@ -1,10 +1,12 @@
 /**
- * Plays the vectors of `spec/vectors/zookeeper` on a ZooKeeper server, with the client of the reference broker.
+ * Plays the vectors of `spec/vectors/zookeeper` on a ZooKeeper server, with the client of the reference
+ * broker.
  *
  *     for (const { title, play } of playsOf()) await play(server);
  *
- * Shape   a step names a session, what it asks or does, and everything that it then hears, in order: answers as objects, events as texts. Only the
- *         expected fields are compared. `#1`, `#2` … stand for zxids that grow in this order, `@a` for the id of session `a`.
+ * Shape   a step names a session, what it asks or does, and everything that it then hears, in order: answers
+ *         as objects, events as texts. Only the expected fields are compared. `#1`, `#2` … stand for zxids
+ *         that grow in this order, `@a` for the id of session `a`.
  * Errors  what differs is an `AssertionError`.
  */
 import { deepStrictEqual, ok } from 'node:assert';
@@ -186,7 +188,10 @@ function requestOf({ operations, data, ...asked }: Asked): ZkRequest {
   return { mode: 'persistent', version: -1, ...asked, data: bytes } as unknown as ZkRequest;
 }
 
-/** What was heard, reduced to the fields that are expected. Placeholders replace the values that they stand for. */
+/**
+ * What was heard, reduced to the fields that are expected. Placeholders replace the values that they stand
+ * for.
+ */
 function shapedLike(expected: unknown, heard: unknown, names: Map<string, unknown>): unknown {
   if (typeof expected === 'string' && /^[#@]/.test(expected)) {
     if (!names.has(expected)) names.set(expected, heard);

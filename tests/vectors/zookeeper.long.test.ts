@@ -1,4 +1,7 @@
-/** Tests the ZooKeeper server and its client with the vectors in spec/vectors/zookeeper. `npm run test:external` plays them on Apache ZooKeeper. */
+/**
+ * Tests the ZooKeeper server and its client with the vectors in spec/vectors/zookeeper.
+ * `npm run test:external` plays them on Apache ZooKeeper.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

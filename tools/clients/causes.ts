@@ -1,4 +1,7 @@
-/** Where each violated MUST of a client library comes from, and some SHOULDs, as read in the source of the tested version. */
+/**
+ * Where each violated MUST of a client library comes from, and some SHOULDs, as read in the source of the
+ * tested version.
+ */
 
 const emptyAsNull = '`readNewBytes` in `read.go` returns nil for the length 0, as it does for −1.';
 const noControlBatches =

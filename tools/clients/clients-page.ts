@@ -1,7 +1,9 @@
 /**
- * The page docs/generated/clients.md: the committed verdicts of client libraries, and each violation with its bytes.
+ * The page docs/generated/clients.md: the committed verdicts of client libraries, and each violation with its
+ * bytes.
  *
- * Errors  a violated MUST without an entry in causes.ts throws, so that none is published before its cause was read.
+ * Errors  a violated MUST without an entry in causes.ts throws, so that none is published before its cause
+ *         was read.
  */
 import { symbolOf } from '../../conformance/ledger/matrix.ts';
 import type { Ledger, Product } from '../../conformance/ledger/model.ts';

@@ -1,8 +1,9 @@
 /**
  * Renews the committed verdicts of a library from runs that may have only some of the cases.
  *
- * Shape   a newly violated requirement counts only if a run with Apache Kafka behind the proxy violates it too; otherwise it is `unconfirmed`.
- *         Any other requirement changes only if all its cases have a verdict.
+ * Shape   a newly violated requirement counts only if a run with Apache Kafka behind the proxy violates it
+ *         too; otherwise it is `unconfirmed`. Any other requirement changes only if all its cases have a
+ *         verdict.
  */
 import { readReportSoFar } from '../../cli/io/read-report.ts';
 import { clientCases } from '../../conformance/client/client-cases.ts';

@@ -1,7 +1,8 @@
 /**
  * A KRaft cluster in which some nodes are Apache Kafka and the others the reference.
  *
- * Shape   all nodes are started by the adapter of Apache Kafka. A node of the reference has a command in the place of Java.
+ * Shape   all nodes are started by the adapter of Apache Kafka. A node of the reference has a command in the
+ *         place of Java.
  * Errors  those of the adapter.
  */
 import { chmodSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';

@@ -3,7 +3,8 @@
  *
  *     node reference-instead-of-kafka.ts …/server.properties
  *
- * Shape   the listener for other brokers is a second port of Apache Kafka. Here its connections are passed on to the first one.
+ * Shape   the listener for other brokers is a second port of Apache Kafka. Here its connections are passed on
+ *         to the first one.
  */
 import { readFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';

@@ -1,4 +1,6 @@
-/** The flags of `npm run mutants`. Importing this module reads them, and ends the process if one is unknown. */
+/**
+ * The flags of `npm run mutants`. Importing this module reads them, and ends the process if one is unknown.
+ */
 import { flagsOf, refuse, wholeNumber } from '../flags.ts';
 
 const help = `Runs the cases on faulty brokers, which have either changed source or changed messages.

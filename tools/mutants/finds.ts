@@ -1,4 +1,7 @@
-/** Counts the known bugs and the mutants that each case finds, for the order of a run. The held-out bugs measure that order, and stay out. */
+/**
+ * Counts the known bugs and the mutants that each case finds, for the order of a run. The held-out bugs
+ * measure that order, and stay out.
+ */
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import { bugsOfList } from './score/bug-lists.ts';
 

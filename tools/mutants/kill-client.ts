@@ -1,4 +1,6 @@
-/** Runs its own case on a mutant of the example client. That takes real time, because a client is a process. */
+/**
+ * Runs its own case on a mutant of the example client. That takes real time, because a client is a process.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

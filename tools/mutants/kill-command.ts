@@ -1,9 +1,10 @@
 /**
- * `npm run mutants`: the whole kill matrix, every mutant against every case, with precision: its own case on all values of its axes, the
- * others on the first of each.
+ * `npm run mutants`: the whole kill matrix, every mutant against every case, with precision: its own case on
+ * all values of its axes, the others on the first of each.
  *
- * Shape   the mutants are divided into shares. Each share runs in a process of its own, which prints its results as lines of JSON: one
- *         process cannot load all mutants, because memory of ended threads is freed late.
+ * Shape   the mutants are divided into shares. Each share runs in a process of its own, which prints its
+ *         results as lines of JSON: one process cannot load all mutants, because memory of ended threads is
+ *         freed late.
  * Errors  for a share whose process fails, the command that repeats it is printed, and the exit code is 1.
  */
 import { spawn } from 'node:child_process';

@@ -1,5 +1,6 @@
 /**
- * The summary of a kill matrix: how many mutants their own case kills, and how many of them few other cases notice.
+ * The summary of a kill matrix: how many mutants their own case kills, and how many of them few other cases
+ * notice.
  *
  * Units   precision counts cases: a mutant is precise when at most five others than its own notice it.
  */

@@ -1,7 +1,8 @@
 /**
  * Runs cases on a mutant and finds out which of them notice its fault.
  *
- * Shape   `tryMutant(mutant, cases)` runs the cases on a fresh thread with the mutant loaded and returns the ids of those that fail.
+ * Shape   `tryMutant(mutant, cases)` runs the cases on a fresh thread with the mutant loaded and returns the
+ *         ids of those that fail.
  * Units   `elapsedMs` is real time.
  * Errors  a mutant that cannot be loaded throws; a bug in ktck is not counted as a kill.
  */
@@ -20,7 +21,10 @@ import type { Kill, KillResult } from './kill-result.ts';
 const isFailure = (result: CaseResult): boolean =>
   ['fail', 'warn', 'crash', 'timeout'].includes(result.verdict);
 
-/** A crash, a timeout or a missing response counts whatever the case asserts; otherwise the requirement of the mutant must have failed. */
+/**
+ * A crash, a timeout or a missing response counts whatever the case asserts; otherwise the requirement of the
+ * mutant must have failed.
+ */
 export function isKill(result: CaseResult, requirement: string): boolean {
   if (result.verdict === 'crash' || result.verdict === 'timeout') return true;
   return result.checks.some(

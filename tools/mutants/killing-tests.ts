@@ -1,5 +1,6 @@
 /**
- * The test that each mutant was seen to fail, where its case has parameters. `npm run mutants -- --own --write` measures it.
+ * The test that each mutant was seen to fail, where its case has parameters.
+ * `npm run mutants -- --own --write` measures it.
  *
  * Shape   the record `docs/generated/killing-tests.json` maps the id of a mutant to the name of a test.
  */

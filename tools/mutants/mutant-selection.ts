@@ -1,6 +1,6 @@
 /**
- * Which mutants to run first: new ones, those whose file, case file or level changed since they were last seen
- * killed, and a sample of the others. The commit decides the order within each of these groups.
+ * Which mutants to run first: new ones, those whose file, case file or level changed since they were last
+ * seen killed, and a sample of the others. The commit decides the order within each of these groups.
  *
  * Shape   the record `docs/generated/killed-mutants.json` maps the id of a mutant to its digest.
  */
@@ -49,7 +49,10 @@ export function digestsOf(mutants: readonly Mutant[]): Record<string, string> {
 const readRecord = (): Readonly<Record<string, string>> =>
   existsSync(recordPath) ? JSON.parse(readFileSync(recordPath, 'utf8')) : {};
 
-/** Notes that these mutants of `all` are killed as everything stands now. The others keep what was noted before. */
+/**
+ * Notes that these mutants of `all` are killed as everything stands now. The others keep what was noted
+ * before.
+ */
 export function recordKilled(killed: readonly Mutant[], all: readonly Mutant[]): void {
   const digests = { ...readRecord(), ...digestsOf(killed) };
   const rows = all.filter(({ id }) => id in digests).map(({ id }) => [id, digests[id]]);

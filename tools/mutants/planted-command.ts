@@ -2,8 +2,8 @@
  * `npm run mutants -- --bugs planted`: looks for known mistakes in replication, with new seeds.
  *
  * Shape   the simulator has to find each bug within the stated number of
- *         seeds; its case has to fail; the counterexample of the model with the same mistake has to lose a record. Without a bug the simulator
- *         has to find nothing.
+ *         seeds; its case has to fail; the counterexample of the model with the same mistake has to lose a
+ *         record. Without a bug the simulator has to find nothing.
  * Errors  exit code 1 if a bug is not found, with the command that repeats the search.
  */
 import { spawn } from 'node:child_process';

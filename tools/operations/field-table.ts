@@ -67,7 +67,10 @@ export function fieldTable(
     : [[`| field of \`${side}\` | type | meaning |`, '|---|---|---|', ...rows].join('\n')];
 }
 
-/** A value with the required fields of the first alternative. `values` has those of some fields, by their names. */
+/**
+ * A value with the required fields of the first alternative. `values` has those of some fields, by their
+ * names.
+ */
 export function sampleOf(schema: FieldSchema, values: Readonly<Record<string, unknown>>, name = ''): unknown {
   const { oneOf, items, properties, required = [], type } = schema;
   if (oneOf) return sampleOf(oneOf[0]!, values, name);

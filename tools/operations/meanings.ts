@@ -1,7 +1,8 @@
 /**
  * The meaning of each field on the page of operations.
  *
- * Shape   a key is the end of a field's path, optionally after the name of an operation. The most specific key counts.
+ * Shape   a key is the end of a field's path, optionally after the name of an operation. The most specific
+ *         key counts.
  */
 
 export const libraryMeanings: Readonly<Record<string, string>> = {

@@ -1,6 +1,6 @@
 /**
- * Commits what a report says about a product. Each case gets the commit and the day of this run, and a digest.
- * Committed results of other cases stay.
+ * Commits what a report says about a product. Each case gets the commit and the day of this run, and a
+ * digest. Committed results of other cases stay.
  *
  * Shape   a digest covers the file of the case and the facts of its requirements. A case gets none if it did
  *         not run whole, or if its result is worth a repetition.

@@ -1,6 +1,6 @@
 /**
- * The products of the external tests: those with an adapter of their own, and each folder of `tests/products`, whose subject file says how the
- * product starts.
+ * The products of the external tests: those with an adapter of their own, and each folder of
+ * `tests/products`, whose subject file says how the product starts.
  *
  * Errors  a product without its tools is `SubjectUnavailable` when it is opened.
  */

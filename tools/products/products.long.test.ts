@@ -1,4 +1,6 @@
-/** The subject file of every product in `tests/products` names a program that exists. No product is started. */
+/**
+ * The subject file of every product in `tests/products` names a program that exists. No product is started.
+ */
 import { accessSync, constants, globSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';

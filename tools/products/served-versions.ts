@@ -1,6 +1,6 @@
 /**
- * Compares the versions that a broker advertises with those that it answers: one valid request without effect for each version of each API
- * that clients use.
+ * Compares the versions that a broker advertises with those that it answers: one valid request without effect
+ * for each version of each API that clients use.
  *
  * Shape   the facts of the APIs where both differ, by name.
  * Errors  a broker that ends on a request does not answer it, and is started again.
@@ -74,7 +74,10 @@ async function servedVersions(
   return facts;
 }
 
-/** Apache Kafka does not answer these without content that depends on its state, so nothing can be said about them. */
+/**
+ * Apache Kafka does not answer these without content that depends on its state, so nothing can be said about
+ * them.
+ */
 const notAsked: readonly string[] = [
   'AddPartitionsToTxn',
   'ConsumerGroupHeartbeat',
@@ -93,7 +96,8 @@ function isForClients(listeners: readonly string[]): boolean {
 }
 
 /**
- * `served`: a response of this version. `refused`: the same with INVALID_REQUEST, which also brokers send that do not know the version.
+ * `served`: a response of this version. `refused`: the same with INVALID_REQUEST, which also brokers send
+ * that do not know the version.
  */
 type Answer = 'served' | 'refused' | 'none';
 

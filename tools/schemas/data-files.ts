@@ -1,7 +1,9 @@
 /**
- * Checks every data file of the specification, every recording, saved simulation and file of mutants against its schema.
+ * Checks every data file of the specification, every recording, saved simulation and file of mutants against
+ * its schema.
  *
- * Shape   in these folders every file is data unless it is source, text or a picture. An NDJSON file is checked line by line.
+ * Shape   in these folders every file is data unless it is source, text or a picture. An NDJSON file is
+ *         checked line by line.
  * Errors  each fault is a sentence that names the file. A data file without a schema is one.
  */
 import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs';
@@ -18,7 +20,10 @@ const folders = [
 ];
 const notData = /\.(ts|md|svg|xsd)$|\.schema\.json$|^spec\/(package\.json|LICENSE|NOTICE)$/;
 
-/** Files, and `schema` or `schema#definition`. `*` as the definition is the name of the file. The first pattern that matches counts. */
+/**
+ * Files, and `schema` or `schema#definition`. `*` as the definition is the name of the file. The first
+ * pattern that matches counts.
+ */
 const schemas: readonly (readonly [files: string, schema: string])[] = [
   ['spec/protocol/messages/*.json', 'message'],
   ['spec/protocol/api-versions/*.json', 'table#api-versions'],

@@ -1,4 +1,7 @@
-/** Generates the schemas of files with operations on a library, from the definitions of the operations, and that of recordings. */
+/**
+ * Generates the schemas of files with operations on a library, from the definitions of the operations, and
+ * that of recordings.
+ */
 import { decisionOperations } from '../../conformance/driver/library/decisions.ts';
 import { libraryOperations } from '../../conformance/driver/library/operations.ts';
 import { int64, list, oneOf, type Shape, text, tree } from '../../conformance/driver/library/shapes.ts';

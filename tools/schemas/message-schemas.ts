@@ -1,7 +1,8 @@
 /**
  * Generates the schema of the values of each message and version, from spec/protocol/messages.
  *
- * Shape   `$defs/FetchRequest.v12`. The root demands nothing, so that a validator compiles only the messages that it is asked for.
+ * Shape   `$defs/FetchRequest.v12`. The root demands nothing, so that a validator compiles only the messages
+ *         that it is asked for.
  */
 import {
   anyOf,
@@ -44,7 +45,10 @@ const numbers: Shapes = {
 const others: Shapes = { bool: flag, string: text, int64, uuid, bytes, records: bytes };
 const unknownTags = list(fields({ tag: whole(0), hex }));
 
-/** The definitions of the file. Equal structs are defined once, which keeps the file small and quick to compile. */
+/**
+ * The definitions of the file. Equal structs are defined once, which keeps the file small and quick to
+ * compile.
+ */
 class Definitions {
   readonly all: Record<string, Shape<unknown>> = { ...numbers, unknownTags };
   readonly #names = new Map<string, string>();

@@ -1,4 +1,6 @@
-/** Generates the schema of the tables of spec/: API keys, errors, configurations, features and requirements. */
+/**
+ * Generates the schema of the tables of spec/: API keys, errors, configurations, features and requirements.
+ */
 
 import {
   flag,

@@ -1,4 +1,7 @@
-/** Generates the schemas of the vectors that have a definition for each file: hashes, assignors, lookups and ZooKeeper. */
+/**
+ * Generates the schemas of the vectors that have a definition for each file: hashes, assignors, lookups and
+ * ZooKeeper.
+ */
 import {
   anyOf,
   flag,

@@ -1,7 +1,8 @@
 /**
  * Divides the tests of `npm start` into batches, in the order of the rows that it prints.
  *
- * Shape   pure functions. Each batch gets new clusters, so the results do not depend on the number of threads.
+ * Shape   pure functions. Each batch gets new clusters, so the results do not depend on the number of
+ *         threads.
  */
 import type { CaseDefinition, CaseOutline } from '../../conformance/case.ts';
 import { grouped } from '../../conformance/driver/grouped.ts';

@@ -1,7 +1,9 @@
 /**
- * Chooses the tests of `npm start`: for each requirement of brokers, the cheapest test that one of its mutants fails.
+ * Chooses the tests of `npm start`: for each requirement of brokers, the cheapest test that one of its
+ * mutants fails.
  *
- * Shape   `npm run update` writes them to `generated/tests.json`. A requirement without a mutant has the cases that decide it.
+ * Shape   `npm run update` writes them to `generated/tests.json`. A requirement without a mutant has the
+ *         cases that decide it.
  * Errors  a requirement that a case checks, but for which no test can be chosen, throws.
  */
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
@@ -53,7 +55,10 @@ function candidateOf(definition: CaseDefinition, recorded: string | undefined): 
   return { test: id, cost: cost * valuesOf(definition, newestRelease), realMs };
 }
 
-/** A case runs in the newest release and in KRaft mode if it can, where the mutant of another release or mode shows nothing. */
+/**
+ * A case runs in the newest release and in KRaft mode if it can, where the mutant of another release or mode
+ * shows nothing.
+ */
 function preferringNewest(mutants: readonly Mutant[]): readonly Mutant[] {
   const newest = mutants.filter(({ release, mode }) => release === undefined && mode === undefined);
   return newest.length > 0 ? newest : mutants;

@@ -1,4 +1,7 @@
-/** What the main thread of `npm start` and its other threads share: the subject, and the messages between them. */
+/**
+ * What the main thread of `npm start` and its other threads share: the subject, and the messages between
+ * them.
+ */
 import { newestRelease } from '../../cli/subjects/releases.ts';
 import type { Claims } from '../../conformance/claims.ts';
 import type { CaseResult } from '../../conformance/result.ts';

@@ -1,8 +1,10 @@
 /**
- * The campaigns of storage and the cases for libraries in their short forms, for `npm start`: what takes hours elsewhere, in a few seconds.
+ * The campaigns of storage and the cases for libraries in their short forms, for `npm start`: what takes
+ * hours elsewhere, in a few seconds.
  *
- * Shape   each form is a title and a function that answers with a sentence, or throws with what is wrong. Their whole campaigns:
- *         `npm run crash-points`, `npm run exchange`, `npm run crash-images`, `ktck run builtin:library`.
+ * Shape   each form is a title and a function that answers with a sentence, or throws with what is wrong.
+ *         Their whole campaigns: `npm run crash-points`, `npm run exchange`, `npm run crash-images`,
+ *         `ktck run builtin:library`.
  * Units   in the sentences.
  * Errors  what a form throws is a broken promise; its message says which, and how it is repeated.
  */

@@ -1,5 +1,6 @@
 /**
- * The results of `npm start`: each row on the terminal when it is complete, each failure when it is known, and the report.
+ * The results of `npm start`: each row on the terminal when it is complete, each failure when it is known,
+ * and the report.
  *
  * Shape   `take` for all news, `done` after each job, `finish` at the end.
  */
@@ -33,7 +34,10 @@ export interface StartOptions {
 const titleWidth = Math.max(...features.map(({ title }) => title.length));
 
 export class StartReport {
-  /** In the order in which they should begin. The short forms are long, so they follow the core mechanisms directly. */
+  /**
+   * In the order in which they should begin. The short forms are long, so they follow the core mechanisms
+   * directly.
+   */
   readonly jobs: readonly Job[];
   readonly #options: StartOptions;
   readonly #folder: ReportFolder;

@@ -35,7 +35,10 @@ export function holdStreams(streams: readonly Stream[]): ActiveFault {
   };
 }
 
-/** Lets the open connections of the node carry nothing more, while new ones work. The end of the fault closes the silenced connections. */
+/**
+ * Lets the open connections of the node carry nothing more, while new ones work. The end of the fault closes
+ * the silenced connections.
+ */
 export function silenceConnections(links: Links, node: number): ActiveFault {
   const connections = links.connectionsOf(node);
   const streams = streamsOf(connections);

@@ -32,7 +32,9 @@ interface Target extends BoundaryFault {
 }
 
 interface Mechanism {
-  /** The value under `control` that offers it. For a fault of a service itself, that is the service's list. */
+  /**
+   * The value under `control` that offers it. For a fault of a service itself, that is the service's list.
+   */
   readonly offeredBy: Control;
   begin(target: Target): ActiveFault | Promise<ActiveFault>;
 }

@@ -10,7 +10,11 @@ import type { FileEvent, WatchOrder } from './file-watcher.ts';
 
 const watcherFile = import.meta.url.endsWith('.ts') ? './file-watcher.ts' : './file-watcher.js';
 
-/** Starts a watcher that freezes the node at its next file event whose kind is not in `struckKinds`. The end of the fault resumes the node and adds that kind. If no such event came, it empties the set: the signal races with the node, so each kind is worth another attempt. */
+/**
+ * Starts a watcher that freezes the node at its next file event whose kind is not in `struckKinds`. The end
+ * of the fault resumes the node and adds that kind. If no such event came, it empties the set: the signal
+ * races with the node, so each kind is worth another attempt.
+ */
 export async function freezeAtFileEvent(
   { node, plan }: Pick<ClusterMember, 'node' | 'plan'>,
   struckKinds: Set<string>,

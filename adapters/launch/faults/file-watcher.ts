@@ -1,6 +1,6 @@
 /**
- * A thread that freezes a process group when a file is created, renamed or deleted below a directory. The main
- * thread is busy with clients, and would react only after the node's next steps.
+ * A thread that freezes a process group when a file is created, renamed or deleted below a directory. The
+ * main thread is busy with clients, and would react only after the node's next steps.
  */
 import { lstatSync, readdirSync, watch } from 'node:fs';
 import { join, relative } from 'node:path';
@@ -31,7 +31,10 @@ function unlessGone(work: () => void): void {
   }
 }
 
-/** Freezes the process group and reports the event, unless its kind is ignored. A new directory whose event is ignored is watched too. */
+/**
+ * Freezes the process group and reports the event, unless its kind is ignored. A new directory whose event is
+ * ignored is watched too.
+ */
 function onRename(folder: string, name: string): void {
   const path = join(folder, name);
   const stats = lstatSync(path, { throwIfNoEntry: false });

@@ -28,7 +28,10 @@ async function processesOf(group: number): Promise<string[]> {
   return rows.filter(([, pgid]) => Number(pgid) === group).map(([pid]) => pid!);
 }
 
-/** Returns a fault that acts only when `hasStruck` is polled: once a file of the node has grown, it limits the file size so that the next append is torn. The limit lasts until the node ends. */
+/**
+ * Returns a fault that acts only when `hasStruck` is polled: once a file of the node has grown, it limits the
+ * file size so that the next append is torn. The limit lasts until the node ends.
+ */
 export function tearAppend(
   { node, plan: { dataDir } }: Pick<ClusterMember, 'node' | 'plan'>,
   choice: number,

@@ -1,4 +1,5 @@
-// The applications with the Java clients: Applications FEATURE SERVER TOPIC. ../applications.ts says what each one does.
+// The applications with the Java clients: Applications FEATURE SERVER TOPIC. ../applications.ts says what
+// each one does.
 import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.Future;

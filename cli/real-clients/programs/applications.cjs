@@ -1,4 +1,5 @@
-// The applications with kafkajs: applications.cjs FEATURE SERVER TOPIC. ../applications.ts says what each one does.
+// The applications with kafkajs: applications.cjs FEATURE SERVER TOPIC. ../applications.ts says what each one
+// does.
 const { CompressionCodecs, CompressionTypes, ConfigResourceTypes, Kafka, logLevel } = require('kafkajs');
 
 CompressionCodecs[CompressionTypes.Snappy] = require('kafkajs-snappy');
@@ -28,7 +29,10 @@ async function write(name, rounds, sending, settings) {
   await producer.disconnect();
 }
 
-/** Reads until `isLast` is true for a value. kafkajs reads only as a member of a group, and by default only committed records. */
+/**
+ * Reads until `isLast` is true for a value. kafkajs reads only as a member of a group, and by default only
+ * committed records.
+ */
 async function read(isLast) {
   const consumer = await connected(kafka.consumer({ groupId: topic }));
   await consumer.subscribe({ topic, fromBeginning: true });

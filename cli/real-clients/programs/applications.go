@@ -1,4 +1,5 @@
-// The applications with the Go clients: applications CLIENT FEATURE SERVER TOPIC. ../applications.ts says what each one does.
+// The applications with the Go clients: applications CLIENT FEATURE SERVER TOPIC. ../applications.ts says
+// what each one does.
 package main
 
 import (

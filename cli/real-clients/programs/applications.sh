@@ -1,4 +1,5 @@
-# The applications with kcat: applications.sh FEATURE SERVER TOPIC. ../applications.ts says what each one does.
+# The applications with kcat: applications.sh FEATURE SERVER TOPIC. ../applications.ts says what each one
+# does.
 set -e
 feature=$1 server=$2 topic=$3
 run() { kcat -m 20 -b "$server" "$@"; }

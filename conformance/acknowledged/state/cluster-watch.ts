@@ -116,7 +116,10 @@ export class ClusterWatch {
     });
   }
 
-  /** Performs a fault or repair on the subject, and records it in `calls` with its times and outcome. A call that the subject does not support is removed again. */
+  /**
+   * Performs a fault or repair on the subject, and records it in `calls` with its times and outcome. A call
+   * that the subject does not support is removed again.
+   */
   readonly #performAndRecord: Subject['call'] = async (operation, args) => {
     const { bytes: _, ...kept } = args as ControlCall['args'] & { readonly bytes?: string };
     const call: ControlCall = { operation, args: kept, atMs: this.nowMs() };

@@ -28,7 +28,10 @@ export class CommittedOffset {
   readonly partition: number;
   /** The last response to OffsetFetch. */
   fetched: { readonly sentMs: number; readonly contradiction: Contradiction | undefined } | undefined;
-  /** OffsetFetch has returned the offset that was in effect. Another commit may equal a wrong offset by chance. */
+  /**
+   * OffsetFetch has returned the offset that was in effect. Another commit may equal a wrong offset by
+   * chance.
+   */
   wasReturned = false;
   #commits: Commit[] = [];
   #isComplete = true;
@@ -65,7 +68,10 @@ export class CommittedOffset {
     }));
   }
 
-  /** Records a commit that is being sent. Beyond `mostCommits` it drops the oldest acknowledged one; if there is none, the offset is no longer required. */
+  /**
+   * Records a commit that is being sent. Beyond `mostCommits` it drops the oldest acknowledged one; if there
+   * is none, the offset is no longer required.
+   */
   sending({ sentMs }: Request, offset: number, transaction: Transaction | undefined): void {
     if (this.#commits.push({ offset, sentMs, transaction }) <= mostCommits) return;
     const old = this.#commits.findIndex(({ acknowledged }) => acknowledged);

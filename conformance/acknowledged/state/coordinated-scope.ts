@@ -44,7 +44,10 @@ export class CoordinatedScope extends Scope {
     return !this.mayExpire && this.#openDeletions === 0;
   }
 
-  /** Records that a request to delete the group or some of its offsets is being sent, and forgets its generation. No offset is required until the response. */
+  /**
+   * Records that a request to delete the group or some of its offsets is being sent, and forgets its
+   * generation. No offset is required until the response.
+   */
   deleting(): void {
     this.#openDeletions++;
     this.#generation = undefined;
@@ -123,7 +126,10 @@ export class CoordinatedScope extends Scope {
     if (contradiction) this.contradict(contradiction);
   }
 
-  /** Records the result of InitProducerId, and a contradiction if the epoch of the same producer id has not risen. A request that names its epoch is exempt, because it may be a retry. */
+  /**
+   * Records the result of InitProducerId, and a contradiction if the epoch of the same producer id has not
+   * risen. A request that names its epoch is exempt, because it may be a retry.
+   */
   initialized(reading: Reading, { producerId, producerEpoch }: Tree): void {
     const id = String(producerId);
     const epoch = Number(producerEpoch);

@@ -1,7 +1,9 @@
 /**
- * The signs in the responses to one case that a node has stalled: a role that it has lost, its absence from Metadata, a late response.
+ * The signs in the responses to one case that a node has stalled: a role that it has lost, its absence from
+ * Metadata, a late response.
  *
- * Shape   a move is another answer of the same node, or a higher leader epoch. Nodes that always disagree show none.
+ * Shape   a move is another answer of the same node, or a higher leader epoch. Nodes that always disagree
+ *         show none.
  */
 import { rowsOf } from '../../driver/client/destinations.ts';
 import { entryOf } from '../../driver/map-entries.ts';
@@ -31,7 +33,10 @@ function sinceLastSighting(sightings: Sightings | undefined): Sign['sinceMs'] {
   return (askedNode) => copy.get(askedNode) ?? 0;
 }
 
-/** How long a broker may hold the request back. Of the members of a group, only the leader with its assignments waits for nobody. */
+/**
+ * How long a broker may hold the request back. Of the members of a group, only the leader with its
+ * assignments waits for nobody.
+ */
 function permittedWaitMs({ api, request }: Reading): number {
   const waitsForMembers =
     api === 'JoinGroup' || (api === 'SyncGroup' && rowsOf(request.assignments).length === 0);

@@ -45,7 +45,10 @@ export interface TimelineEvent {
   frames?: readonly TranscriptFrame[] | undefined;
 }
 
-/** What has happened to acknowledged data. `missing`, `replaced` and `repeated` are about records; a `disputed` topic is known to only a minority. */
+/**
+ * What has happened to acknowledged data. `missing`, `replaced` and `repeated` are about records; a
+ * `disputed` topic is known to only a minority.
+ */
 export type Violation = 'topic' | 'disputed' | 'missing' | 'replaced' | 'repeated' | 'commit' | 'outcome';
 
 /** A response that does not agree with an earlier one. */

@@ -77,7 +77,10 @@ const isCounted = (call: ControlCall): boolean => (call.args.kind ? isRepair(cal
 const hadNoEffect = ({ operation, effect, noEffect, lost }: ControlCall): boolean =>
   operation === 'fault.end' ? effect === undefined : noEffect !== undefined || lost?.length === 0;
 
-/** The kinds of faults that have happened, and those that found nothing to remove. Such a power loss is a kill, like a clean stop that took too long. */
+/**
+ * The kinds of faults that have happened, and those that found nothing to remove. Such a power loss is a
+ * kill, like a clean stop that took too long.
+ */
 export function faultKinds(calls: readonly ControlCall[]): Record<'faults' | 'withoutEffect', string[]> {
   const performed = calls.filter((call) => isCounted(call) && call.error === undefined);
   const happened = performed.flatMap((call) => {

@@ -1,8 +1,8 @@
 /**
  * The exchanges of one case or soak, from which its acknowledged data and its timeline are derived.
  *
- * Shape   exchanges are decoded when something asks for them, or when they exceed 4 MiB. The events of older ones
- *         keep their frames only if they show a contradiction.
+ * Shape   exchanges are decoded when something asks for them, or when they exceed 4 MiB. The events of older
+ *         ones keep their frames only if they show a contradiction.
  */
 
 import type { ExchangeObserver, TranscriptFrame } from '../../driver/client/transcript.ts';
@@ -61,7 +61,10 @@ export class Journal implements ExchangeObserver {
     return this.watch.nowMs() - this.beganMs;
   }
 
-  /** Queues a request of a known API for decoding, and notes whether it is a write. Any other frame can only set `hasSentRawBytes` or `hasChangedZooKeeper`. */
+  /**
+   * Queues a request of a known API for decoding, and notes whether it is a write. Any other frame can only
+   * set `hasSentRawBytes` or `hasChangedZooKeeper`.
+   */
   sent(request: TranscriptFrame): void {
     this.hasWritten ||= ['Produce', 'OffsetCommit', 'TxnOffsetCommit'].includes(request.api ?? '');
     if (request.api !== undefined) this.#add([request]);

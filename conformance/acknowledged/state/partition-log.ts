@@ -1,10 +1,11 @@
 /**
- * The records of one partition: what was acknowledged and served at each offset, and which of them it must still have.
+ * The records of one partition: what was acknowledged and served at each offset, and which of them it must
+ * still have.
  *
- * Shape   a record is settled once it was acknowledged with acks=-1 or served to a consumer, and required if it was
- *         acknowledged. Another record in its place is a violation at once. Its absence is one only in a final read,
- *         because a replica may lag. Either is a loss only if a read of the whole log finds the record at no other offset,
- *         or, until such a read, if the record is overwritten.
+ * Shape   a record is settled once it was acknowledged with acks=-1 or served to a consumer, and required if
+ *         it was acknowledged. Another record in its place is a violation at once. Its absence is one only in
+ *         a final read, because a replica may lag. Either is a loss only if a read of the whole log finds the
+ *         record at no other offset, or, until such a read, if the record is overwritten.
  */
 import type { Contradiction, TimelineEvent } from './events.ts';
 import { type ServedRecord, type ShortRecord, valueText } from './records.ts';
@@ -57,7 +58,9 @@ export class PartitionLog {
    * The required records that are not at their offsets, until a read of the whole log has looked for them.
    */
   readonly displaced: Displaced[] = [];
-  /** The number of required records that it did not serve before a restart, and that are no longer required. */
+  /**
+   * The number of required records that it did not serve before a restart, and that are no longer required.
+   */
   unserved = 0;
   /** It has served a record at the offset of its acknowledgement. */
   wasReadBack = false;
@@ -187,7 +190,10 @@ export class PartitionLog {
     )?.served?.record;
   }
 
-  /** Whether the last stable offset is still at a record of this record's transaction, so that consumers with read_committed wait for it. */
+  /**
+   * Whether the last stable offset is still at a record of this record's transaction, so that consumers with
+   * read_committed wait for it.
+   */
   isHeldBack({ transaction }: RequiredRecord): boolean {
     return (
       transaction !== undefined &&
@@ -236,7 +242,11 @@ export class PartitionLog {
     }
   }
 
-  /** Empties `displaced`. It counts each record as moved if it was served at another offset since `sinceMs`, and otherwise reports it as lost, unless compaction may have removed it. The whole log must have been read since then. */
+  /**
+   * Empties `displaced`. It counts each record as moved if it was served at another offset since `sinceMs`,
+   * and otherwise reports it as lost, unless compaction may have removed it. The whole log must have been
+   * read since then.
+   */
   findDisplaced(sinceMs: number): void {
     const unclaimed = new Map<string, number>();
     for (const { served, required } of this.#slots.values())
@@ -270,7 +280,11 @@ export class PartitionLog {
     return this.wasReadBack && this.displaced.some(isOverwritten);
   }
 
-  /** Requires from now on the records that the partition has served, and counts the other required ones as `unserved`. Records served since `sinceMs` need no acknowledgement. It empties `displaced`, and resets `lost` and `moved`. */
+  /**
+   * Requires from now on the records that the partition has served, and counts the other required ones as
+   * `unserved`. Records served since `sinceMs` need no acknowledgement. It empties `displaced`, and resets
+   * `lost` and `moved`.
+   */
   requireServed(sinceMs: number, wallMs: number): void {
     const before = this.requiredAt(wallMs);
     for (const slot of this.#slots.values()) {
@@ -321,7 +335,9 @@ export class PartitionLog {
     this.#lastOffsetOfKey.set(key, Math.max(offset, this.#lastOffsetOfKey.get(key) ?? 0));
   }
 
-  /** Counts a served copy of a value. Reports, and returns, whether the log has more copies than were sent. */
+  /**
+   * Counts a served copy of a value. Reports, and returns, whether the log has more copies than were sent.
+   */
   #countCopy(slot: Slot, record: ServedRecord, event: TimelineEvent): boolean {
     const { offset, value } = record;
     this.#noteKey(record);
@@ -375,7 +391,10 @@ export class PartitionLog {
     return contradiction;
   }
 
-  /** Adds a sighting to the slot of an offset unless it is known, and returns that slot, creating it if needed. A full log first forgets its oldest offsets. */
+  /**
+   * Adds a sighting to the slot of an offset unless it is known, and returns that slot, creating it if
+   * needed. A full log first forgets its oldest offsets.
+   */
   #addSighting(offset: number, sighting: Sighting): Slot {
     if (this.#slots.size > this.#mostOffsets) this.#dropOldOffsets();
     const slot = this.#slots.get(offset) ?? { sightings: [] };
@@ -387,7 +406,10 @@ export class PartitionLog {
     return slot;
   }
 
-  /** Forgets the oldest quarter of the offsets, except those near a contradiction, to bound the memory. It also forgets all copies and keys, and clears `isWhole`. */
+  /**
+   * Forgets the oldest quarter of the offsets, except those near a contradiction, to bound the memory. It
+   * also forgets all copies and keys, and clears `isWhole`.
+   */
   #dropOldOffsets(): void {
     this.isWhole = false;
     this.#copies.clear();

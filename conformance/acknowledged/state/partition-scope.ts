@@ -1,4 +1,6 @@
-/** One partition: its leaders, and the events of its writes and reads. partition-log.ts compares the records. */
+/**
+ * One partition: its leaders, and the events of its writes and reads. partition-log.ts compares the records.
+ */
 import { OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -141,7 +143,12 @@ export class PartitionScope extends Scope {
     for (const batch of batches) this.log.sent.add(batch, sentMs);
   }
 
-  /** Records a successful Produce as an event, and passes its records to the log, which must keep them after acks=-1 unless their sequence was used for other records. A batch that no correct producer sends sets `hasInvalidBatch`. The log gets no records of a deleted topic, or of a retry that is acknowledged at another offset. */
+  /**
+   * Records a successful Produce as an event, and passes its records to the log, which must keep them after
+   * acks=-1 unless their sequence was used for other records. A batch that no correct producer sends sets
+   * `hasInvalidBatch`. The log gets no records of a deleted topic, or of a retry that is acknowledged at
+   * another offset.
+   */
   acknowledged(reading: Reading, asked: Tree, row: Tree, writer: Transactions | undefined): void {
     const batches = this.#sent.get(asked) ?? [];
     const first = Number(row.baseOffset);
@@ -172,7 +179,10 @@ export class PartitionScope extends Scope {
       this.log.acknowledged({ ...record, event, sentMs: reading.sentMs, transaction }, isRequired);
   }
 
-  /** Records a successful Fetch as an event. For a consumer's Fetch it also compares the records, the gaps and the end with the log, and updates the log's bounds. */
+  /**
+   * Records a successful Fetch as an event. For a consumer's Fetch it also compares the records, the gaps and
+   * the end with the log, and updates the log's bounds.
+   */
   served(reading: Reading, asked: Tree, row: Tree): void {
     const { isolationLevel } = reading.request;
     const follower = followerOf(reading.request);
@@ -213,7 +223,10 @@ export class PartitionScope extends Scope {
     if (end >= 0) log.lacks(reading, event, range ? Math.max(end, next) : end);
   }
 
-  /** Records the result of ListOffsets, and a contradiction if the latest offset has gone back or excludes settled records. The earliest offset becomes the start offset of the log. */
+  /**
+   * Records the result of ListOffsets, and a contradiction if the latest offset has gone back or excludes
+   * settled records. The earliest offset becomes the start offset of the log.
+   */
   listed(reading: Reading, { timestamp }: Tree, { offset, oldStyleOffsets }: Tree): void {
     const found = Number((oldStyleOffsets as bigint[] | undefined)?.[0] ?? offset);
     const isStable = reading.request.isolationLevel === 1;

@@ -1,4 +1,7 @@
-/** The records of a Produce request or a Fetch response, each reduced to a short text that tells it from others. */
+/**
+ * The records of a Produce request or a Fetch response, each reduced to a short text that tells it from
+ * others.
+ */
 import { rowsOf } from '../../driver/client/destinations.ts';
 import { bytesWithoutSecrets } from '../../driver/security/secrets.ts';
 import { type ParsedBatch, type ParsedRecord, readBatches } from '../../wire/batch.ts';

@@ -101,7 +101,10 @@ export abstract class Scope {
     return this.#byEvent.get(event);
   }
 
-  /** Records a contradiction, up to a limit of similar ones. The first violation of each kind is always kept. A loss goes only into `violations`. */
+  /**
+   * Records a contradiction, up to a limit of similar ones. The first violation of each kind is always kept.
+   * A loss goes only into `violations`.
+   */
   contradict(contradiction: Contradiction): void {
     const { about, isAbsence, event, violates, isLoss } = contradiction;
     const coversIt = (each: Contradiction): boolean => each.violates === violates && (each.isLoss || !isLoss);
@@ -120,7 +123,9 @@ export abstract class Scope {
     this.contradictions.push(contradiction);
   }
 
-  /** Puts a second copy of a record in the place of a violation at a later offset, which the copy explains. */
+  /**
+   * Puts a second copy of a record in the place of a violation at a later offset, which the copy explains.
+   */
   #preferCause(copy: Contradiction): void {
     const at = this.violations.findIndex(
       ({ violates, isLoss, offset = -1 }) => violates === copy.violates && !isLoss && offset > copy.offset!,

@@ -64,7 +64,10 @@ export class Scopes {
     ];
   }
 
-  /** Decodes a request, and tells the scopes that it concerns. It may take effect from now on, whether or not a response follows. A request that only a node would send sets `hasPlayedNode`. */
+  /**
+   * Decodes a request, and tells the scopes that it concerns. It may take effect from now on, whether or not
+   * a response follows. A request that only a node would send sets `hasPlayedNode`.
+   */
   sent(frame: TranscriptFrame): void {
     const sent = decodedRequest(frame);
     if (!sent) return;
@@ -82,7 +85,10 @@ export class Scopes {
     else for (const group of this.#groupsDeletedBy(sent)) group.deleting();
   }
 
-  /** Decodes the response to a request that `sent` has seen, applies it to its scopes, and returns the exchange. Without such a request or a second frame it does nothing, and returns `undefined`. */
+  /**
+   * Decodes the response to a request that `sent` has seen, applies it to its scopes, and returns the
+   * exchange. Without such a request or a second frame it does nothing, and returns `undefined`.
+   */
   read(frames: readonly TranscriptFrame[], calls: readonly ControlCall[]): Reading | undefined {
     const sent = frames[0] && this.#requests.get(frames[0]);
     if (!sent || frames.length < 2) return undefined;
@@ -110,7 +116,10 @@ export class Scopes {
     return scratch.read(frames, []);
   }
 
-  /** Passes each entry of a Produce or DeleteRecords request to its partition. It sets `hasInvalidBatch` of a partition that the request names twice. */
+  /**
+   * Passes each entry of a Produce or DeleteRecords request to its partition. It sets `hasInvalidBatch` of a
+   * partition that the request names twice.
+   */
   #noteSentEntries(sent: Request): void {
     const named = new Set<string>();
     for (const part of this.#rowsIn(sent.request)) {
@@ -129,7 +138,10 @@ export class Scopes {
       : [];
   }
 
-  /** Marks the outcomes of transactions as unknown in the partitions to which the case sends WriteTxnMarkers. A marker for an internal topic also sets `hasPlayedNode`. */
+  /**
+   * Marks the outcomes of transactions as unknown in the partitions to which the case sends WriteTxnMarkers.
+   * A marker for an internal topic also sets `hasPlayedNode`.
+   */
   #noteSentMarkers({ request }: Request): void {
     for (const { name, partitionIndexes } of rowsOf(request.markers).flatMap(({ topics }) =>
       rowsOf(topics),
@@ -140,7 +152,10 @@ export class Scopes {
     }
   }
 
-  /** Passes each offset of an OffsetCommit or TxnOffsetCommit request to its group. An OffsetCommit below version 2, or with a retention time, also sets the group's `mayExpire`. */
+  /**
+   * Passes each offset of an OffsetCommit or TxnOffsetCommit request to its group. An OffsetCommit below
+   * version 2, or with a retention time, also sets the group's `mayExpire`.
+   */
   #noteSentCommits(sent: Request): void {
     const { api, version, request } = sent;
     const group = this.#groupScope(request.groupId);

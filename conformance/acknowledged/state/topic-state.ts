@@ -1,7 +1,9 @@
 /**
- * One topic: the partitions that the cluster has acknowledged, and the settings under which it may remove records.
+ * One topic: the partitions that the cluster has acknowledged, and the settings under which it may remove
+ * records.
  *
- * Shape   a setting or a deletion counts from the moment at which it is sent, because it may take effect without a response.
+ * Shape   a setting or a deletion counts from the moment at which it is sent, because it may take effect
+ *         without a response.
  */
 import type { Value } from '../../wire/tree.ts';
 import type { TimelineEvent } from './events.ts';

@@ -24,7 +24,10 @@ export class Topics {
   readonly names = new Map<Value | undefined, string>();
   readonly states = new Map<string, TopicState>();
   readonly #partitions = new Map<string, Map<number, PartitionScope>>();
-  /** How many offsets of a partition are remembered. Soaks and the rounds of faults write more, and lift the limit. */
+  /**
+   * How many offsets of a partition are remembered. Soaks and the rounds of faults write more, and lift the
+   * limit.
+   */
   mostOffsets = 20_000;
 
   /** Returns the name of the topic in an entry of a message, looking up its id if it has no name. */
@@ -46,7 +49,10 @@ export class Topics {
     return [...(this.#partitions.get(topic)?.values() ?? [])];
   }
 
-  /** Records the deletions, settings and unclean elections that a request asks for, when it is sent. A deletion discards the records that are known of the topic. */
+  /**
+   * Records the deletions, settings and unclean elections that a request asks for, when it is sent. A
+   * deletion discards the records that are known of the topic.
+   */
   sending({ api, request }: Request): void {
     if (api === 'ElectLeaders' && request.electionType === uncleanElection)
       this.defaults.byUncleanElection = true;

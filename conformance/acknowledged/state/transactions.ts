@@ -27,7 +27,11 @@ export class Transactions {
   #ending: string | undefined;
   #endedAtMs = 0;
 
-  /** Returns the transaction of an acknowledged write: the producer's open one, a new one, or one with an unknown outcome if the write overlaps an EndTxn. A new transaction replaces the open one, and an overlap leaves the outcome of the open one unknown too. */
+  /**
+   * Returns the transaction of an acknowledged write: the producer's open one, a new one, or one with an
+   * unknown outcome if the write overlaps an EndTxn. A new transaction replaces the open one, and an overlap
+   * leaves the outcome of the open one unknown too.
+   */
   of({ sentMs }: Request, producer: string): Transaction {
     const overlaps =
       sentMs < this.#endedAtMs || [this.#ending, ...this.#unanswered.values()].includes(producer);

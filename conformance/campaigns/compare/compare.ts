@@ -1,7 +1,9 @@
 /**
- * Sends the same generated steps to two subjects, and finds for each cause of a difference a few steps that show it.
+ * Sends the same generated steps to two subjects, and finds for each cause of a difference a few steps that
+ * show it.
  *
- * Shape   a difference counts once it has been repeated. No verdict is given: either subject may be right, or both.
+ * Shape   a difference counts once it has been repeated. No verdict is given: either subject may be right, or
+ *         both.
  */
 import { chanceOf } from '../../driver/chance.ts';
 import { commonRange } from '../../driver/subject/ranges.ts';

@@ -1,8 +1,8 @@
 /**
  * The fields in which two recordings of the same steps differ.
  *
- * Shape   once the subjects have different states of a topic, group or transaction, later requests that name it are not compared.
- *         An accepted value is no other state.
+ * Shape   once the subjects have different states of a topic, group or transaction, later requests that name
+ *         it are not compared. An accepted value is no other state.
  */
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { isWrite } from '../../properties/requests/descriptions.ts';
@@ -46,7 +46,10 @@ export interface Difference extends Unequal {
 
 /** What has become of a request. */
 export interface Fate extends Pick<Recorded, 'api' | 'role'> {
-  /** `skipped`: the states differed before. `declined`: the account may not send it, or a subject has turned the feature off. */
+  /**
+   * `skipped`: the states differed before. `declined`: the account may not send it, or a subject has turned
+   * the feature off.
+   */
   readonly fate: 'compared' | 'skipped' | 'declined';
   /** The number of its differences that are free choices; see `isFree`. */
   readonly free: number;
@@ -145,7 +148,10 @@ const edgesBefore = (exchange: Recorded, unequal: Unequal, { exchanges }: Record
     )
     .flatMap(({ edges }) => edges);
 
-/** A response need not repeat what the request has twice, nor name a topic that the request has without partitions. */
+/**
+ * A response need not repeat what the request has twice, nor name a topic that the request has without
+ * partitions.
+ */
 function isAboutForm({ entries, values }: Unequal, edges: readonly string[]): boolean {
   if (!values.includes('absent')) return false;
   if (entries.at(-1)?.endsWith(' again')) return edges.some((edge) => edge.endsWith('=twice'));

@@ -1,7 +1,9 @@
 /**
- * Replaces the epochs in the responses of a recording by their changes, so that one unequal epoch does not make all later ones differ.
+ * Replaces the epochs in the responses of a recording by their changes, so that one unequal epoch does not
+ * make all later ones differ.
  *
- * Shape   the first epoch of a group or a producer id stays a number. So do the negative ones, which are no epochs.
+ * Shape   the first epoch of a group or a producer id stays a number. So do the negative ones, which are no
+ *         epochs.
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { rowsOf } from '../../driver/client/destinations.ts';

@@ -74,8 +74,8 @@ const apisOfApplications =
 const ofMalformedRequest = /^(INVALID_REQUEST|UNSUPPORTED_\w+)$/;
 
 /**
- * Ordinary requests come before those with edges, and producers and consumers before tools. The second subject is the standard: a client
- * notices a wrong refusal sooner than a missing one.
+ * Ordinary requests come before those with edges, and producers and consumers before tools. The second
+ * subject is the standard: a client notices a wrong refusal sooner than a missing one.
  */
 const rankOf = ({ harm, edges, field, values, sequences, steps }: Finding): number[] => [
   Number(harm !== 'ended'),
@@ -100,7 +100,10 @@ const byRank = (findings: readonly Finding[]): Finding[] =>
     );
   });
 
-/** Versions of an API can have one field at different paths. Only the first of those keeps its rank, and only the first wrong setting. */
+/**
+ * Versions of an API can have one field at different paths. Only the first of those keeps its rank, and only
+ * the first wrong setting.
+ */
 export function byHarm(findings: readonly Finding[]): Finding[] {
   const ranked = byRank(findings);
   const keys = ranked.map(({ cause }) => cause.replace(/\.[\w.]+\./, '.').replace(/(?<=\.value): .*/, ''));

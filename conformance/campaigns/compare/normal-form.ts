@@ -1,7 +1,9 @@
 /**
- * Removes from a message what two correct brokers choose freely: ids, addresses, times, messages and the order of lists.
+ * Removes from a message what two correct brokers choose freely: ids, addresses, times, messages and the
+ * order of lists.
  *
- * Shape   a list of entries becomes a map, by the fields that name an entry. Keep each rule narrow, because it can hide a bug.
+ * Shape   a list of entries becomes a map, by the fields that name an entry. Keep each rule narrow, because
+ *         it can hide a bug.
  */
 import { whyFree } from '../../../spec/free-fields.ts';
 import { errorName } from '../../../spec/protocol/errors.ts';

@@ -1,7 +1,8 @@
 /**
  * Records sequences on one subject, each under its own prefix, and removes what they have made.
  *
- * Shape   after an interruption the current step ends, and the names are removed. Both together get `graceMs`.
+ * Shape   after an interruption the current step ends, and the names are removed. Both together get
+ *         `graceMs`.
  */
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';

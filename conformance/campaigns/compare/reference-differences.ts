@@ -1,7 +1,8 @@
 /**
  * Where the reference answers otherwise than Apache Kafka, and why it may.
  *
- * Shape   a comparison with the reference accepts these, so that a broker that answers as Apache Kafka shows no difference.
+ * Shape   a comparison with the reference accepts these, so that a broker that answers as Apache Kafka shows
+ *         no difference.
  */
 
 import { appliesTo } from '../../driver/subject/releases.ts';

@@ -1,5 +1,6 @@
 /**
- * Goal    the reference says the same as Apache Kafka between its nodes, apart from differences with a reason.
+ * Goal    the reference says the same as Apache Kafka between its nodes, apart from differences with a
+ *         reason.
  * Method  the committed recordings of both are compared; `npm run recordings` makes new ones.
  */
 import { join } from 'node:path';

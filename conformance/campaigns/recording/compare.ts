@@ -1,7 +1,8 @@
 /**
  * Compares the recordings of one scenario on Apache Kafka and on the reference.
  *
- * Shape   pure functions. Events of one link are compared in their order. Between links the order depends on timing.
+ * Shape   pure functions. Events of one link are compared in their order. Between links the order depends on
+ *         timing.
  */
 import { type KnownDifference, knownDifferences } from './known-differences.ts';
 import type { Step, Told } from './steps.ts';

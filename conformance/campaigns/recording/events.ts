@@ -1,10 +1,11 @@
 /**
- * What happens between the nodes of a cluster, without times and repetition, so that recordings of two products can be compared.
+ * What happens between the nodes of a cluster, without times and repetition, so that recordings of two
+ * products can be compared.
  *
- * Shape   `eventsOf(recording)` returns one event for each request that changes or reports something. Records of the metadata log
- *         are events from the controller to all brokers, once for each record.
- * Rules   left out are records that change nothing, requests that find nothing new, and Fetch errors after which a follower asks again:
- *         they depend on timing.
+ * Shape   `eventsOf(recording)` returns one event for each request that changes or reports something. Records
+ *         of the metadata log are events from the controller to all brokers, once for each record.
+ * Rules   left out are records that change nothing, requests that find nothing new, and Fetch errors after
+ *         which a follower asks again: they depend on timing.
  */
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { parseBatches } from '../../wire/batch.ts';
@@ -70,7 +71,8 @@ class Link {
   newIn({ api, request }: Exchange, response: Tree): string[] {
     if (api === 'Fetch') return this.#fetches.newIn(request, response);
     const what = shownRequest(api, request, response);
-    const isRepeated = what === this.#last && !what.endsWith(accepted); // A node asks again until it is accepted.
+    // A node asks again until it is accepted.
+    const isRepeated = what === this.#last && !what.endsWith(accepted);
     if (what === undefined || isRepeated) return [];
     this.#last = what;
     return [what];
@@ -135,7 +137,9 @@ const listed = (ids: unknown): string => [...(ids as readonly number[])].sort((a
 const shownRecords = (first: bigint, last: bigint): string =>
   first === last ? `record ${first}` : `records ${first} to ${last}`;
 
-/** What a follower has asked for and learnt. A fetch session names a partition only when something changes. */
+/**
+ * What a follower has asked for and learnt. A fetch session names a partition only when something changes.
+ */
 class Fetches {
   #offsets = new Map<unknown, unknown>();
   /** The high watermark and the log start offset of the last response. */
@@ -161,7 +165,9 @@ class Fetches {
     ];
   }
 
-  /** These offsets come with records or with a later response, as it happens. So they are events of their own. */
+  /**
+   * These offsets come with records or with a later response, as it happens. So they are events of their own.
+   */
   #learnt({ key, highWatermark, logStartOffset }: Tree): string[] {
     const known = this.#known.get(key) ?? [highWatermark, logStartOffset];
     this.#known.set(key, [highWatermark, logStartOffset]);

@@ -1,4 +1,7 @@
-/** A request from one node of a cluster to another, with its response. Times are milliseconds since the start of the recording. */
+/**
+ * A request from one node of a cluster to another, with its response. Times are milliseconds since the start
+ * of the recording.
+ */
 import type { Tree } from '../../wire/tree.ts';
 
 export interface Exchange {

@@ -1,10 +1,11 @@
 /**
  * Requests between the nodes of a cluster, from the frames on their connections.
  *
- * Shape   `exchangesOf(frames)` returns each request with its response, in the order of the requests. A request without a response was lost
- *         or is still waiting.
+ * Shape   `exchangesOf(frames)` returns each request with its response, in the order of the requests. A
+ *         request without a response was lost or is still waiting.
  * Units   milliseconds since the start of the recording.
- * Errors  a frame that cannot be read throws `WireError`: nodes send each other only what the specification describes.
+ * Errors  a frame that cannot be read throws `WireError`: nodes send each other only what the specification
+ *         describes.
  */
 import type { LinkFrame } from '../../driver/subject/operations.ts';
 import { decodeRequest, decodeResponse } from '../../wire/request.ts';

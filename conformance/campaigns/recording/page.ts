@@ -1,7 +1,8 @@
 /**
  * The committed recordings as text: a page with all of them, and diagrams inside the chapters.
  *
- * Shape   a chapter names a scenario with `<!-- recording: killed-leader -->`; what stands between this line and `<!-- end -->` is generated.
+ * Shape   a chapter names a scenario with `<!-- recording: killed-leader -->`; what stands between this line
+ *         and `<!-- end -->` is generated.
  * Errors  an unknown scenario, or a block without its end, throws.
  */
 import { globSync, readFileSync } from 'node:fs';

@@ -1,7 +1,8 @@
 /**
  * Runs a scenario on a cluster of three brokers and records what the nodes say to each other.
  *
- * Errors  `SubjectUnavailable` if the subject lacks a capability or does not start; other errors are those of cases.
+ * Errors  `SubjectUnavailable` if the subject lacks a capability or does not start; other errors are those of
+ *         cases.
  */
 
 import type { Client } from '../../driver/client/client.ts';
@@ -95,7 +96,10 @@ async function recorded(session: Session, client: KafkaClient, scenario: Scenari
   return { exchanges: exchangesOf(frames, zookeeper), notes, controller, zookeeper, elected };
 }
 
-/** In ZooKeeper mode one of the brokers is the controller: always the last one, so that recordings can be compared. */
+/**
+ * In ZooKeeper mode one of the brokers is the controller: always the last one, so that recordings can be
+ * compared.
+ */
 async function electLastBroker(client: Client, cluster: Cluster): Promise<void> {
   if (cluster.zookeeper === undefined) return;
   const last = cluster.nodes.at(-1);

@@ -1,4 +1,7 @@
-/** Tests that recorded frames become one line for each request, with its response, and one for requests that repeat without news. */
+/**
+ * Tests that recorded frames become one line for each request, with its response, and one for requests that
+ * repeat without news.
+ */
 import { expect, test } from 'vitest';
 import type { LinkFrame } from '../../driver/subject/operations.ts';
 import { encodeRequest, encodeResponse } from '../../wire/request.ts';

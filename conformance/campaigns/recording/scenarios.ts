@@ -1,5 +1,6 @@
 /**
- * The scenarios that `ktck record` can record on a cluster with a KRaft controller; zk-scenarios.ts has those of ZooKeeper mode.
+ * The scenarios that `ktck record` can record on a cluster with a KRaft controller; zk-scenarios.ts has those
+ * of ZooKeeper mode.
  *
  * Shape   `run` happens during the recording. `step` says what the scenario does next, `note` what it sees.
  */

@@ -1,7 +1,8 @@
 /**
  * A recording as steps with their events, and as a sequence diagram in text.
  *
- * Shape   pure functions. What happens before the first step is left out: it belongs to the start of the cluster.
+ * Shape   pure functions. What happens before the first step is left out: it belongs to the start of the
+ *         cluster.
  */
 import { eventsOf, type NodeEvent } from './events.ts';
 import type { Recording } from './record.ts';

@@ -1,8 +1,9 @@
 /**
  * Recorded requests as lines of text.
  *
- * Shape   `12.3  broker 2 → broker 1  Fetch v18 {…} ⇒ {…} (1.2 ms)`. Requests that repeat without news are one line with their number.
- *         UUIDs get names in the order in which they appear, so that transcripts can be compared.
+ * Shape   `12.3  broker 2 → broker 1  Fetch v18 {…} ⇒ {…} (1.2 ms)`. Requests that repeat without news are
+ *         one line with their number. UUIDs get names in the order in which they appear, so that transcripts
+ *         can be compared.
  */
 import { parseBatches } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';

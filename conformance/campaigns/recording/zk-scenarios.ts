@@ -1,8 +1,9 @@
 /**
  * The scenarios of `ktck record` in ZooKeeper mode. Broker 3 is the controller when they begin.
  *
- * Shape   those that need nothing from the controller are the same as in scenarios.ts. Where a new controller is elected, answers of ZooKeeper
- *         reach broker 2 late, so that broker 1 wins and recordings can be compared.
+ * Shape   those that need nothing from the controller are the same as in scenarios.ts. Where a new controller
+ *         is elected, answers of ZooKeeper reach broker 2 late, so that broker 1 wins and recordings can be
+ *         compared.
  */
 
 import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';

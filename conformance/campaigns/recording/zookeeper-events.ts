@@ -1,6 +1,6 @@
 /**
- * Events between brokers and ZooKeeper: changes of znodes, and watches. Reads are left out, and so are changes that failed, because a broker
- * tries to create many znodes at its start that exist.
+ * Events between brokers and ZooKeeper: changes of znodes, and watches. Reads are left out, and so are
+ * changes that failed, because a broker tries to create many znodes at its start that exist.
  */
 import type { Tree } from '../../wire/tree.ts';
 import type { Exchange } from './exchange.ts';

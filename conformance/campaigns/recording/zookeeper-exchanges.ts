@@ -1,7 +1,9 @@
 /**
- * Requests between brokers and ZooKeeper, from the frames on their connections, in the form of requests between brokers.
+ * Requests between brokers and ZooKeeper, from the frames on their connections, in the form of requests
+ * between brokers.
  *
- * Shape   the API is the name of ZooKeeper's operation; data is text. The event of a watch is a request from ZooKeeper to the broker.
+ * Shape   the API is the name of ZooKeeper's operation; data is text. The event of a watch is a request from
+ *         ZooKeeper to the broker.
  */
 import type { LinkFrame } from '../../driver/subject/operations.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -28,7 +30,8 @@ export class ZooKeeperExchanges {
     const exchange = { from, to, atMs, version: 0 };
     if (isRequest) {
       const request = decodeZkRequest(payload);
-      if (request === undefined || request.op === 'ping') return undefined; // The first frame opens the session.
+      // The first frame opens the session.
+      if (request === undefined || request.op === 'ping') return undefined;
       const begun = { ...exchange, api: request.op, request: bodyOf(request) };
       this.#waiting.set(`${connection}/${request.xid}`, begun);
       return begun;

@@ -1,8 +1,9 @@
 /**
  * Commits rising offsets during a soak.
  *
- * Shape   a commit without a response may take effect after a later one. So a group gets no commit after its first failure, and the
- *         committer goes on with a new group. Each group must then keep its last acknowledged offset, or have the one after it.
+ * Shape   a commit without a response may take effect after a later one. So a group gets no commit after its
+ *         first failure, and the committer goes on with a new group. Each group must then keep its last
+ *         acknowledged offset, or have the one after it.
  */
 import { commitRequest, offsetFetchRequest, offsetsOf } from '../../testkit/groups/commits.ts';
 import type { Target } from './partition-reader.ts';

@@ -39,7 +39,10 @@ export const chooseInQuorum: Choice = async (client, cluster, wanted) => {
   throw new Stalled(`none of the controllers ${wanted.join(', ')} becomes active`);
 };
 
-/** The other brokers are paused while `/controller` is deleted, so that only the wanted ones take part in the election. */
+/**
+ * The other brokers are paused while `/controller` is deleted, so that only the wanted ones take part in the
+ * election.
+ */
 export const chooseInZooKeeper: Choice = async (client, cluster, wanted) => {
   const zookeeper = await ZooKeeper.open({ client: client.client, cluster });
   const chosen = async (): Promise<number | undefined> => {

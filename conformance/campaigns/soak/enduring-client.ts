@@ -2,7 +2,8 @@
  * The failover client of a soak. It caches leaders, as real clients do.
  *
  * Units   timeouts are milliseconds before scaling.
- * Errors  a response that cannot be read goes to `onWrongResponse`, and counts as missing. `Stalled` if a wait times out.
+ * Errors  a response that cannot be read goes to `onWrongResponse`, and counts as missing. `Stalled` if a
+ *         wait times out.
  */
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
@@ -30,7 +31,10 @@ export class Stalled extends Error {
   override readonly name = 'Stalled';
 }
 
-/** The highest leader epochs that a client has seen. A broker that was paused returns earlier ones until it has the newest metadata. */
+/**
+ * The highest leader epochs that a client has seen. A broker that was paused returns earlier ones until it
+ * has the newest metadata.
+ */
 export class LeaderEpochs {
   readonly #highest = new Map<string, number>();
 
@@ -124,7 +128,10 @@ export class EnduringClient extends FailoverClient {
     return result ?? {};
   }
 
-  /** The partitions of a topic in the Metadata of one broker, by default of any, without those of which it knows less than this client. */
+  /**
+   * The partitions of a topic in the Metadata of one broker, by default of any, without those of which it
+   * knows less than this client.
+   */
   async partitions(topic: string, node?: number): Promise<MetadataPartition[]> {
     const body = { topics: [{ name: topic }], allowAutoTopicCreation: false };
     const response = await this.call(node, 'Metadata', body, 9);

@@ -6,7 +6,9 @@
 import type { Capability } from '../../driver/subject/operations.ts';
 import type { SituationName } from '../../situations/situations.ts';
 
-/** Besides the situations: a kill that loses unflushed bytes, a move of a leader of the load, and only load. */
+/**
+ * Besides the situations: a kill that loses unflushed bytes, a move of a leader of the load, and only load.
+ */
 export type Fault = SituationName | 'lost-tail' | 'move' | 'rest';
 
 export interface Offer {
@@ -29,7 +31,9 @@ export interface PlanSize {
 
 const given = (isOffered: boolean, ...faults: Fault[]): Fault[] => (isOffered ? faults : []);
 
-/** The choices for a kill with this number. One that the subject lacks becomes the nearest fault that it has. */
+/**
+ * The choices for a kill with this number. One that the subject lacks becomes the nearest fault that it has.
+ */
 function killsFor(number: number, { capabilities, canFailOver, ...offer }: Offer): Fault[] {
   const pauses = canFailOver && capabilities.has('pause');
   if (!capabilities.has('crash'))

@@ -65,7 +65,9 @@ export class Faults {
       await untilInSync(client, topic(), history.acknowledged.length);
   }
 
-  /** Waits until each partition has acknowledged another record, and has so many. After a loss none has to. */
+  /**
+   * Waits until each partition has acknowledged another record, and has so many. After a loss none has to.
+   */
   async untilWritten(atLeast = 0): Promise<void> {
     const { client, history } = this.#parts;
     const before = [...history.acknowledged];

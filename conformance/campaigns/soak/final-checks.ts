@@ -1,6 +1,6 @@
 /**
- * What follows the faults of a soak, one set of topics at a time: everything is read again, the checker of acknowledged data
- * decides what was kept, and the files of the replicas are compared.
+ * What follows the faults of a soak, one set of topics at a time: everything is read again, the checker of
+ * acknowledged data decides what was kept, and the files of the replicas are compared.
  */
 import { CaseData } from '../../acknowledged/case-data.ts';
 import { endFaults } from '../../acknowledged/end-faults.ts';
@@ -81,7 +81,9 @@ export class FinalChecks {
     for (const finding of this.findings) history.note(finding);
   }
 
-  /** The last records may still be on their way to some followers, so a difference counts only when it stays. */
+  /**
+   * The last records may still be on their way to some followers, so a difference counts only when it stays.
+   */
   async compareReplicas(cluster: Cluster, client: EnduringClient, topic: string): Promise<void> {
     const { history, tell } = this.#parts;
     tell('comparing the logs of all replicas');

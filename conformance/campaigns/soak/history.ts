@@ -43,7 +43,9 @@ export const findingText = ({ requirement, message }: Finding): string =>
   requirement === undefined ? message : `${requirement}: ${message}`;
 
 export class History {
-  /** The number of acknowledged records of each partition of the current topic, without those of transactions. */
+  /**
+   * The number of acknowledged records of each partition of the current topic, without those of transactions.
+   */
   readonly acknowledged: number[];
   /** For each partition the offset after the last of them. */
   readonly endOffsets: number[];
@@ -81,7 +83,9 @@ export class History {
     return this.hasReusedOffset || this.findings.some(isLoss);
   }
 
-  /** Keeps the first finding of each requirement, consequence and error, so that a known one hides no other. */
+  /**
+   * Keeps the first finding of each requirement, consequence and error, so that a known one hides no other.
+   */
   note(finding: Finding): void {
     const keyOf = ({ requirement, message, consequence, difference, isUnreadable }: Finding): string =>
       [

@@ -1,8 +1,9 @@
 /**
  * The load of a soak: one producer and one reader for each partition.
  *
- * Shape   record N of a partition has the value `N`, and its producer repeats each batch until it is acknowledged. An offset that is
- *         acknowledged twice ends the load, so that the final read can tell a loss from a wrong offset.
+ * Shape   record N of a partition has the value `N`, and its producer repeats each batch until it is
+ *         acknowledged. An offset that is acknowledged twice ends the load, so that the final read can tell a
+ *         loss from a wrong offset.
  * Source  OURS; the anomalies are those of Jepsen's workload for Kafka.
  */
 
@@ -35,7 +36,10 @@ const refusedWith = (error: string): Omit<Finding, 'message'> => ({
 /** How many records are next, and whether they may be written at once; `undefined` ends the producer. */
 export type NextBatch = { readonly records: number; readonly isLast: boolean } | undefined;
 
-/** Appends batches with acks=all until there are no more, or until a loss. After a refused batch it has no idempotence. */
+/**
+ * Appends batches with acks=all until there are no more, or until a loss. After a refused batch it has no
+ * idempotence.
+ */
 export async function produce(target: Target, isIdempotent: boolean, next: () => NextBatch): Promise<void> {
   const { client, history, topic, partition } = target;
   let producer = isIdempotent ? await newProducer(target) : undefined;
@@ -83,7 +87,9 @@ async function newProducer({ client, topic }: Target): Promise<IdempotentProduce
   });
 }
 
-/** Repeats the batch until it is acknowledged; returns its offset, or the error that has ended the retries. */
+/**
+ * Repeats the batch until it is acknowledged; returns its offset, or the error that has ended the retries.
+ */
 async function appendBatch(
   target: Target,
   values: readonly string[],

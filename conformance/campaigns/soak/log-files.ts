@@ -25,8 +25,8 @@ export async function storedLogs(
 }
 
 /**
- * Cuts the last segment of a stopped node somewhere behind its recovery point, as a power failure does with what was not flushed. Returns
- * the number of bytes that are gone. Older segments are left intact.
+ * Cuts the last segment of a stopped node somewhere behind its recovery point, as a power failure does with
+ * what was not flushed. Returns the number of bytes that are gone. Older segments are left intact.
  */
 export async function loseUnflushed(
   disk: NodeDisk,

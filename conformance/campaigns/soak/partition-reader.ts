@@ -68,7 +68,9 @@ export class PartitionReader {
     return { errorCode: 0, highWatermark, records };
   }
 
-  /** After all faults: reads to the end, which should not be below this offset once the partition `isSettled`. */
+  /**
+   * After all faults: reads to the end, which should not be below this offset once the partition `isSettled`.
+   */
   async readToEnd(endOffset: bigint, isSettled: boolean): Promise<void> {
     const { topic, partition } = this.#reading;
     let looks = 0;

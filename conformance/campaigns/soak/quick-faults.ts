@@ -1,4 +1,7 @@
-/** The first part of a soak: sequences of the rounds of `properties/fault-rounds`, each on new topics of the same cluster. */
+/**
+ * The first part of a soak: sequences of the rounds of `properties/fault-rounds`, each on new topics of the
+ * same cluster.
+ */
 import { chanceOf } from '../../driver/chance.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import { Rounds } from '../../situations/rounds/rounds.ts';

@@ -1,8 +1,9 @@
 /**
- * Several soaks on one cluster, each with a topic of its own, and an examination of all directories at the end.
+ * Several soaks on one cluster, each with a topic of its own, and an examination of all directories at the
+ * end.
  *
- * Shape   leader moves and kills are spread over the soaks; the seed chooses more faults. Soak N has the seed of the first plus N − 1. The
- *         first soak with a problem is the last one.
+ * Shape   leader moves and kills are spread over the soaks; the seed chooses more faults. Soak N has the seed
+ *         of the first plus N − 1. The first soak with a problem is the last one.
  */
 import { CaseEnded } from '../../driver/endings.ts';
 import { makeCluster } from '../../driver/subject/node-control.ts';

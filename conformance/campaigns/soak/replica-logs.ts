@@ -12,7 +12,10 @@ export interface ReplicaLog {
   readonly batches: readonly ParsedBatch[];
 }
 
-/** What is wrong with the logs of a partition; nothing if every acknowledged record is there once, in order, on all replicas. */
+/**
+ * What is wrong with the logs of a partition; nothing if every acknowledged record is there once, in order,
+ * on all replicas.
+ */
 export function logProblems(acknowledged: number, logs: readonly ReplicaLog[]): string[] {
   const [first, ...others] = logs;
   if (!first) return ['there is no replica'];
@@ -50,7 +53,10 @@ function contentProblems(acknowledged: number, log: ReplicaLog): string[] {
 const some = (values: readonly string[]): string =>
   values.length > 5 ? `${values.slice(0, 5).join(', ')} …` : values.join(', ');
 
-/** For metadata logs, which may begin and end at different offsets: compares each with the longest one, where both have batches. */
+/**
+ * For metadata logs, which may begin and end at different offsets: compares each with the longest one, where
+ * both have batches.
+ */
 export function sharedDifferences(logs: readonly ReplicaLog[]): string[] {
   const endOf = ({ batches }: ReplicaLog): bigint => batches.at(-1)?.baseOffset ?? -1n;
   const longest = logs.reduce((one, other) => (endOf(other) > endOf(one) ? other : one));

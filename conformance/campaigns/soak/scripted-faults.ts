@@ -3,7 +3,8 @@
  *
  *     await performScript(cluster, [{ kind: 'pause', node: 2, fromMs: 500, untilMs: 2_000 }], wait, tell);
  *
- * Shape   one step after the other: a node that starts slowly delays what follows. A node has one fault at a time; another one is left out.
+ * Shape   one step after the other: a node that starts slowly delays what follows. A node has one fault at a
+ *         time; another one is left out.
  * Units   real milliseconds since the call.
  */
 import type { Cluster } from '../../driver/subject/cluster.ts';

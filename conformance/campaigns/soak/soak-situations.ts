@@ -2,7 +2,8 @@
  * Makes the situations of a soak under its load, with the states and questions of the cases `situations/*`.
  *
  * Shape   the questions read whole partitions, so these are replaced after a few situations.
- * Errors  `Stalled` when the cluster does not recover. Any other wrong response is noted, and the soak goes on.
+ * Errors  `Stalled` when the cluster does not recover. Any other wrong response is noted, and the soak goes
+ *         on.
  */
 
 import { requirements } from '../../../spec/requirements/index.ts';

@@ -1,8 +1,9 @@
 /**
  * Creates and deletes the topics that a soak writes to.
  *
- * Shape   a topic has as many partitions as there are brokers, and the cluster places them. One that replicates in another way
- *         may refuse Kafka's settings or more than three replicas; the topic is then created without them.
+ * Shape   a topic has as many partitions as there are brokers, and the cluster places them. One that
+ *         replicates in another way may refuse Kafka's settings or more than three replicas; the topic is
+ *         then created without them.
  * Errors  `SubjectUnavailable` if the cluster refuses every form of the topic.
  */
 import { errorCodes, errorRow } from '../../../spec/protocol/errors.ts';
@@ -33,7 +34,10 @@ function formsOf(name: string, brokers: number): NewTopic[] {
   return settings.flatMap((configs) => placements.map((placement) => ({ name, ...placement, configs })));
 }
 
-/** Repeats the request after retriable errors. Returns the error code, and NONE if an earlier attempt has created the topic. */
+/**
+ * Repeats the request after retriable errors. Returns the error code, and NONE if an earlier attempt has
+ * created the topic.
+ */
 async function tryCreate(client: EnduringClient, topic: NewTopic): Promise<number> {
   return await client.until(`${topic.name} is not created`, async () => {
     const answer = await askController(client, 'CreateTopics', 5, { topics: [topic], timeoutMs });

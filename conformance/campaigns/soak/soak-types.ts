@@ -27,10 +27,14 @@ export interface LoadOptions {
   readonly moves?: number;
   /** The least number of acknowledged records. */
   readonly records: number;
-  /** When the history has so many records and operations, they are read back, and the load gets new topics. */
+  /**
+   * When the history has so many records and operations, they are read back, and the load gets new topics.
+   */
   readonly mostInHistory?: number;
   readonly seed: number;
-  /** By default `soak`. On a cluster that keeps its topics it gets a new ending, and is deleted afterwards. */
+  /**
+   * By default `soak`. On a cluster that keeps its topics it gets a new ending, and is deleted afterwards.
+   */
   readonly topic?: string;
   /** The subject claims the profile `disk`. By default any that offers its files does. */
   readonly claimsDisk?: boolean;
@@ -39,8 +43,8 @@ export interface LoadOptions {
   /** The kills of earlier soaks on this cluster. They decide whom the first kill hits. */
   readonly killsBefore?: number;
   /**
-   * One of these nodes is the active controller when the faults begin. In ZooKeeper mode they are brokers, and after each fault one of them
-   * takes over again.
+   * One of these nodes is the active controller when the faults begin. In ZooKeeper mode they are brokers,
+   * and after each fault one of them takes over again.
    */
   readonly controllers?: readonly number[];
   /** Faults in the place of those that the seed chooses. */

@@ -1,9 +1,11 @@
 /**
- * A soak: producers with acks=all, readers, committers of offsets and a transactional producer work while the nodes get the faults that the
- * subject offers. The checker of acknowledged data judges what is kept, and the history checker order and watermarks. The questions of
- * `situations/*` are asked. Where the nodes have Kafka's files, all replicas must have equal logs.
+ * A soak: producers with acks=all, readers, committers of offsets and a transactional producer work while the
+ * nodes get the faults that the subject offers. The checker of acknowledged data judges what is kept, and the
+ * history checker order and watermarks. The questions of `situations/*` are asked. Where the nodes have
+ * Kafka's files, all replicas must have equal logs.
  *
- * Errors  `SubjectUnavailable` if the subject is simulated, lacks an API or does not start; everything later is part of the result.
+ * Errors  `SubjectUnavailable` if the subject is simulated, lacks an API or does not start; everything later
+ *         is part of the result.
  */
 
 import { endFaults } from '../../acknowledged/end-faults.ts';
@@ -306,7 +308,10 @@ class Soak {
     }));
   }
 
-  /** Spreads the records over the expected time of the faults; what is missing before a fault, or after the last one, follows at once. */
+  /**
+   * Spreads the records over the expected time of the faults; what is missing before a fault, or after the
+   * last one, follows at once.
+   */
   #next(partition: number): NextBatch {
     const { records, kills } = this.#options;
     const share = Math.ceil(records / this.#session.nodes.length);

@@ -1,4 +1,7 @@
-/** Tests that the examination of a stopped cluster finds a lost record and a damaged file, each on one of two brokers. */
+/**
+ * Tests that the examination of a stopped cluster finds a lost record and a damaged file, each on one of two
+ * brokers.
+ */
 import { expect, test } from 'vitest';
 import type { Cluster } from '../../driver/subject/cluster.ts';
 import { imageFiles } from '../../inspect/archive.ts';
@@ -30,7 +33,10 @@ function clusterOf(...disks: readonly Files[]): Cluster {
   return cluster as Cluster;
 }
 
-/** The directory of a killed broker, whose checkpoints need not name the new partition, and without metadata log as in ZooKeeper mode. */
+/**
+ * The directory of a killed broker, whose checkpoints need not name the new partition, and without metadata
+ * log as in ZooKeeper mode.
+ */
 function disk(log: Uint8Array): Files {
   const all = [...imageFiles('3.9.2-killed')];
   const files = new Map(all.filter(([path]) => !path.startsWith('__cluster_metadata')));

@@ -1,4 +1,7 @@
-/** The end of several soaks: stops all nodes, compares what their disks have of every topic, and checks the directories like `ktck check`. */
+/**
+ * The end of several soaks: stops all nodes, compares what their disks have of every topic, and checks the
+ * directories like `ktck check`.
+ */
 import type { Cluster } from '../../driver/subject/cluster.ts';
 import { inspectDirectory } from '../../inspect/check-directory.ts';
 import { treeOfNode } from '../../inspect/disk-tree.ts';

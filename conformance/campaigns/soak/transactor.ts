@@ -1,8 +1,10 @@
 /**
- * Writes transactions during a soak: each has one record in every partition, and about every second is aborted.
+ * Writes transactions during a soak: each has one record in every partition, and about every second is
+ * aborted.
  *
- * Shape   a request without a response may take effect much later, in another transaction. So after each failure the producer takes a new
- *         epoch, which also aborts an open transaction. It adds its partitions itself, as producers before KIP-890 do.
+ * Shape   a request without a response may take effect much later, in another transaction. So after each
+ *         failure the producer takes a new epoch, which also aborts an open transaction. It adds its
+ *         partitions itself, as producers before KIP-890 do.
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';

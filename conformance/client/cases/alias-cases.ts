@@ -1,8 +1,8 @@
 /**
  * Ids that each stand for one fault of the sweeps.
  *
- * Shape   an alias gives that fault to one client with the usual settings, and checks its own requirement. So selections and baselines
- *         can name it, and a short run has it.
+ * Shape   an alias gives that fault to one client with the usual settings, and checks its own requirement. So
+ *         selections and baselines can name it, and a short run has it.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { type ClientCase, type ClientContext, consumerCase, producerCase } from '../client-case.ts';

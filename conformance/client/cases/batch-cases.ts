@@ -1,4 +1,7 @@
-/** Cases on the bytes in the answers to Fetch. A broker returns one batch alone where its segment ends, or its limit is reached. */
+/**
+ * Cases on the bytes in the answers to Fetch. A broker returns one batch alone where its segment ends, or its
+ * limit is reached.
+ */
 
 import { TxnWriter } from '../../testkit/producers/writers.ts';
 import { codecs, flipBit } from '../../testkit/records/batches.ts';
@@ -54,7 +57,9 @@ async function compacted(context: ClientContext, kept: readonly number[]): Promi
   return topic;
 }
 
-/** Writes a transaction with so many batches of two records. Those of a committed one have to be delivered. */
+/**
+ * Writes a transaction with so many batches of two records. Those of a committed one have to be delivered.
+ */
 async function transaction(
   writer: TxnWriter,
   topic: Topic,

@@ -144,7 +144,8 @@ export const groupCases: readonly ClientCase[] = [
         await topic.write(2, kept);
         return (await subject.until(() => consumer.missing.length === 0)) === undefined;
       };
-      // The first records show that the client has its assignment; the later ones give it two Fetch requests in which to go wrong.
+      // The first records show that the client has its assignment; the later ones give it two Fetch requests
+      // in which to go wrong.
       if (await readsOwn()) {
         await topic.write(2, given);
         topic.records.splice(-2);

@@ -6,7 +6,10 @@ import { batchesIn, refusal } from '../proxy/answers.ts';
 import { Topic } from '../topic.ts';
 
 const idempotent = { idempotent: true };
-/** A client that sends a batch without waiting for the answer before has done so after this time. One that waits never does. */
+/**
+ * A client that sends a batch without waiting for the answer before has done so after this time. One that
+ * waits never does.
+ */
 const pipelineMs = 300;
 
 export const idempotenceCases: readonly ClientCase[] = [

@@ -36,7 +36,8 @@ export const outageCases: readonly ClientCase[] = [
     axes: { deletion: ['seen', 'unseen'] },
     async run(context) {
       const { axis, proxy, subject } = context;
-      // A consumer that sees the deletion may commit its old leader epoch to the new topic, so there the epoch stays at 0.
+      // A consumer that sees the deletion may commit its old leader epoch to the new topic, so there the
+      // epoch stays at 0.
       const topic = await (axis.deletion === 'unseen' ? movedTopic(context) : Topic.create(context));
       await topic.write(100);
       const consumer = await Consumer.reading(context, topic, soon);

@@ -20,7 +20,10 @@ async function behindTheLog(context: ClientContext, topic: Topic): Promise<Consu
   return consumer;
 }
 
-/** The consumer has to begin at the end of the log. Returns when it has asked for the records from there, or has reported an error. */
+/**
+ * The consumer has to begin at the end of the log. Returns when it has asked for the records from there, or
+ * has reported an error.
+ */
 async function atTheEnd({ proxy, subject }: ClientContext, topic: Topic, consumer: Consumer): Promise<void> {
   const end = BigInt(topic.records.at(-1)!.offset + 1);
   topic.records = [];

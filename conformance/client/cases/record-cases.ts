@@ -92,7 +92,9 @@ function differences(
   });
 }
 
-/** Stores the records in one batch, which the consumer has to deliver with these parts as the log has them. */
+/**
+ * Stores the records in one batch, which the consumer has to deliver with these parts as the log has them.
+ */
 async function reads(
   context: ClientContext,
   { topic, consumer }: { readonly topic: Topic; readonly consumer: Consumer },
@@ -163,7 +165,10 @@ async function openProducer(
   return { topic, producer: await Producer.open(context, topic, compression && { compression }) };
 }
 
-/** Sends 1.5 MB in records whose given part is large. Returns a violation if the producer gives up a refused batch. */
+/**
+ * Sends 1.5 MB in records whose given part is large. Returns a violation if the producer gives up a refused
+ * batch.
+ */
 async function sendLarge(
   { proxy, subject }: ClientContext,
   producer: Producer,

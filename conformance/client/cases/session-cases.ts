@@ -9,7 +9,10 @@ import type { Call } from '../proxy/fault.ts';
 import { answerTo } from '../situations.ts';
 import { Topic } from '../topic.ts';
 
-/** A consumer that has read, and has sent four more Fetch requests. The case does not apply if it asks for no session. */
+/**
+ * A consumer that has read, and has sent four more Fetch requests. The case does not apply if it asks for no
+ * session.
+ */
 async function withSessions(context: ClientContext, topic: Topic): Promise<Consumer> {
   const { proxy, subject } = context;
   proxy.grantsSessions = true;

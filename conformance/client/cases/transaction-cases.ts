@@ -20,7 +20,10 @@ async function inTransaction(context: ClientContext, topic: Topic): Promise<Prod
   return producer;
 }
 
-/** The committed values. A new producer with the same id first ends what is open, and gets its epoch only after the markers are written. */
+/**
+ * The committed values. A new producer with the same id first ends what is open, and gets its epoch only
+ * after the markers are written.
+ */
 async function committed(context: ClientContext, topic: Topic): Promise<(string | null)[]> {
   await openProducer(context, { name });
   return (await topic.stored('read_committed')).map(({ value }) => value);

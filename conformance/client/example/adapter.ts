@@ -1,6 +1,6 @@
 /**
- * The example client as a subject: `ktck run 'client:node conformance/client/example/adapter.ts'`. It is a small client that meets every
- * requirement of the chapter on clients, so that each mutant of it breaks one.
+ * The example client as a subject: `ktck run 'client:node conformance/client/example/adapter.ts'`. It is a
+ * small client that meets every requirement of the chapter on clients, so that each mutant of it breaks one.
  */
 import { createInterface } from 'node:readline';
 import { type ClientEvent, clientFeatures } from '../../driver/subject/client-adapter.ts';

@@ -1,4 +1,6 @@
-/** A connection of the example client to one broker, with the versions of this broker. One request at a time. */
+/**
+ * A connection of the example client to one broker, with the versions of this broker. One request at a time.
+ */
 
 import { writtenVersion } from '../../driver/client/connection.ts';
 import { apiNameOf } from '../../driver/subject/ranges.ts';

@@ -1,4 +1,6 @@
-/** The consumer of the example client: one loop that joins, fetches from each leader, delivers and commits. */
+/**
+ * The consumer of the example client: one loop that joins, fetches from each leader, delivers and commits.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientArgs, ClientEvent } from '../../driver/subject/client-adapter.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -77,7 +79,8 @@ export class ExampleConsumer {
       this.#sessions.clear();
     }
     await this.#serveCalls(); // CLT-099
-    const led = this.#group.assigned!.filter((partition) => this.#leaderOf(partition) >= 0); // CLT-009, CLT-008
+    // CLT-009, CLT-008
+    const led = this.#group.assigned!.filter((partition) => this.#leaderOf(partition) >= 0);
     for (const partition of led) if (!this.#positions.has(partition)) await this.#begin(partition); // CLT-084
     const partitions = this.#isPaused ? [] : [...this.#positions.keys()];
     if (partitions.length === 0) await sleep(maxWaitMs);
@@ -133,7 +136,8 @@ export class ExampleConsumer {
     });
     throwIfError(answer.errorCode);
     const sessionId = answer.sessionId as number;
-    if (sessionId !== 0) this.#sessions.set(leader, { sessionId, sessionEpoch: session.sessionEpoch + 1 }); // CLT-057
+    // CLT-057
+    if (sessionId !== 0) this.#sessions.set(leader, { sessionId, sessionEpoch: session.sessionEpoch + 1 });
     const rows = rowsOf(answer.responses).flatMap((topic) => rowsOf(topic.partitions));
     for (const row of rows) await this.#take(row); // CLT-059, CLT-068
   }

@@ -38,5 +38,6 @@ export const nameOf = (errorCode: unknown): string => errorName(errorCode as num
 export function throwIfError(errorCode: unknown): void {
   if (errorCode === 0) return;
   const name = nameOf(errorCode);
-  throw retriable.has(name) ? new Retriable(name) : new Fatal(name); // CLT-091, CLT-092, CLT-067, CLT-027, CLT-043
+  // CLT-091, CLT-092, CLT-067, CLT-027, CLT-043
+  throw retriable.has(name) ? new Retriable(name) : new Fatal(name);
 }

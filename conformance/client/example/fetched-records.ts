@@ -1,4 +1,7 @@
-/** Takes the records for the application out of one partition of an answer to Fetch, and moves the position past what was read. */
+/**
+ * Takes the records for the application out of one partition of an answer to Fetch, and moves the position
+ * past what was read.
+ */
 import { lastOffset, type ParsedBatch, type ParsedRecord, readBatches } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { rowsOf, textOf } from '../proxy/answers.ts';

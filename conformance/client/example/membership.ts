@@ -1,4 +1,7 @@
-/** The example client as a member of a classic group: it joins, assigns partitions as the leader, and reads and commits offsets. */
+/**
+ * The example client as a member of a classic group: it joins, assigns partitions as the leader, and reads
+ * and commits offsets.
+ */
 import type { ClientArgs } from '../../driver/subject/client-adapter.ts';
 import { subscription } from '../../testkit/groups/classic-member.ts';
 import { joinBytes } from '../../wire/bytes.ts';

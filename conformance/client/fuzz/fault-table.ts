@@ -226,7 +226,10 @@ export function distinctFaults(api: string): string[] {
     .sort((one, other) => rank(one) - rank(other));
 }
 
-/** A late request that only reads has the effect of a later one. A Fetch is the exception, because it names the position. */
+/**
+ * A late request that only reads has the effect of a later one. A Fetch is the exception, because it names
+ * the position.
+ */
 export const lateMessages = (api: string): Message[] =>
   api === 'Fetch' || !readOnlyApis.includes(api)
     ? [`${api}-request`, `${api}-response`]

@@ -1,7 +1,8 @@
 /**
  * The case with drawn steps, and cases from saved scenarios.
  *
- * Shape   a drawn scenario that violates a MUST is kept as a file for `--cases`. `ktck fuzz` first shrinks it, on new topics and processes.
+ * Shape   a drawn scenario that violates a MUST is kept as a file for `--cases`. `ktck fuzz` first shrinks
+ *         it, on new topics and processes.
  * Units   real milliseconds.
  */
 import { type ClientCase, type ClientContext, withNewClient } from '../client-case.ts';

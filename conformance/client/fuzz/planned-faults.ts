@@ -7,7 +7,10 @@ import type { Step } from './steps.ts';
 
 type FaultStep = Extract<Step, { do: 'fault' }>;
 
-/** A member that is killed, or has lost its id, holds up its group for this long, whatever the library has asked for. */
+/**
+ * A member that is killed, or has lost its id, holds up its group for this long, whatever the library has
+ * asked for.
+ */
 const groupTimeouts = { sessionTimeoutMs: 4_000, rebalanceTimeoutMs: 6_000 };
 
 export class PlannedFaults {

@@ -1,4 +1,7 @@
-/** Shrinks a scenario that has failed, and keeps the wrong records, offsets and crashes that any attempt has shown. */
+/**
+ * Shrinks a scenario that has failed, and keeps the wrong records, offsets and crashes that any attempt has
+ * shown.
+ */
 import { requirements } from '../../../spec/requirements/index.ts';
 import { isAboutData } from '../../driver/checks/consequences.ts';
 import { shrink } from '../../properties/shrink.ts';
@@ -13,7 +16,10 @@ const mostAttempts = 60;
 export const violationIn = ({ findings }: Played): Finding | undefined =>
   findings.filter(({ requirement }) => requirements[requirement].level === 'MUST').sort(worstFirst)[0];
 
-/** The shortest attempt with the worst violation, then one attempt for each other consequence that counts at once. */
+/**
+ * The shortest attempt with the worst violation, then one attempt for each other consequence that counts at
+ * once.
+ */
 export async function shortestFailures(
   first: Played,
   replay: (steps: readonly Step[]) => Promise<Played | undefined>,

@@ -107,7 +107,10 @@ function arbitraries(fc: FastCheck) {
   return { fault, event, action, hold };
 }
 
-/** Each setting is a step, so that shrinking finds those that matter. Some APIs are sent only when a client starts, so faults come first. */
+/**
+ * Each setting is a step, so that shrinking finds those that matter. Some APIs are sent only when a client
+ * starts, so faults come first.
+ */
 export async function drawSteps(context: ClientContext): Promise<Step[]> {
   const groups = await drawn<Step[][]>(context, (fc) => {
     const { fault, event, action, hold } = arbitraries(fc);

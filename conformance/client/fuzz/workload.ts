@@ -102,7 +102,10 @@ export class Workload {
     );
   }
 
-  /** The last events of the member must be known before it can commit any more, or its records would look skipped. */
+  /**
+   * The last events of the member must be known before it can commit any more, or its records would look
+   * skipped.
+   */
   async killMember(): Promise<void> {
     const { client } = this.#context;
     const member = this.running.shift();
@@ -175,7 +178,10 @@ export class Workload {
     if (writer !== undefined) await this.results(writer);
   }
 
-  /** Sends in two calls, so that the second batch follows one that is on its way. It waits only for the sends of earlier steps. */
+  /**
+   * Sends in two calls, so that the second batch follows one that is on its way. It waits only for the sends
+   * of earlier steps.
+   */
   async send(kind: Kind, partitions: readonly number[], bytes = 0): Promise<string[]> {
     const writer = await this.#writer(kind);
     if (writer === undefined || partitions.length === 0) return [];
@@ -196,7 +202,10 @@ export class Workload {
     );
   }
 
-  /** After an error the application makes a new producer, which aborts what is open. After `begin` the transaction stays open. */
+  /**
+   * After an error the application makes a new producer, which aborts what is open. After `begin` the
+   * transaction stays open.
+   */
   async transact(end: 'begin' | 'commit' | 'abort', partitions: readonly number[]): Promise<void> {
     const writer = await this.#writer('transactional');
     if (writer === undefined) return;

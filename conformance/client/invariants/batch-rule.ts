@@ -1,4 +1,7 @@
-/** What makes the batches of a Produce request right. The rule remembers the batches that may have been stored. */
+/**
+ * What makes the batches of a Produce request right. The rule remembers the batches that may have been
+ * stored.
+ */
 import { errorName } from '../../../spec/protocol/errors.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { partitionsIn, textOf } from '../proxy/answers.ts';

@@ -1,7 +1,9 @@
 /**
- * The requirements that every case checks, whatever it is about: the fields of all requests, heartbeats, and errors without a cause.
+ * The requirements that every case checks, whatever it is about: the fields of all requests, heartbeats, and
+ * errors without a cause.
  *
- * Shape   clients that share a proxy are checked together. A case that declares one of these requirements also gives it a pass.
+ * Shape   clients that share a proxy are checked together. A case that declares one of these requirements
+ *         also gives it a pass.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseExpect, Expect } from '../../driver/checks/expect.ts';
@@ -96,7 +98,10 @@ function errorWithoutCause(client: RunningClient, told: Told): Finding | undefin
   return finding('CLT-108', `all its requests had succeeded, and it reported "${message}"`, focus);
 }
 
-/** Waits until each of these members, which share a proxy, has sent its coordinator another request or reported an error. */
+/**
+ * Waits until each of these members, which share a proxy, has sent its coordinator another request or
+ * reported an error.
+ */
 export async function silentMember(consumers: readonly RunningClient[]): Promise<Finding[]> {
   const sinceMs = performance.now();
   const members = (): RunningClient[] => consumers.filter((each) => each.isRunning && !each.errors.length);

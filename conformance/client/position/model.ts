@@ -1,8 +1,9 @@
 /**
  * The position of a consumer in one partition, as the chapter on clients defines it.
  *
- * Shape   pure. The steps are in the order of the adapter's events. An event is seen later than it happens, so a
- *         committed offset stays possible until the consumer has gone to it or to a later one, or has done a seek.
+ * Shape   pure. The steps are in the order of the adapter's events. An event is seen later than it happens,
+ *         so a committed offset stays possible until the consumer has gone to it or to a later one, or has
+ *         done a seek.
  */
 import type { Violation } from '../expect-none.ts';
 

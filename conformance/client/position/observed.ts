@@ -78,7 +78,9 @@ function stepsOf({ calls, events, seenMs }: RunningClient, partition: number): P
   });
 }
 
-/** A consumer knows the committed offset from OffsetFetch, or still from an earlier one or its last commit. */
+/**
+ * A consumer knows the committed offset from OffsetFetch, or still from an earlier one or its last commit.
+ */
 function committedOffsets({ proxy }: RunningClient, topic: Topic, partition: number): Committed[] {
   const offsetIn = (body: Tree): number | undefined => {
     const row = rowsOf((rowsOf(body.groups)[0] ?? body).topics)

@@ -9,7 +9,10 @@ export type ErrorName = keyof typeof errorCodes;
 /** Reads a field of a message as a list of rows, which is empty if the field is absent or null. */
 export const rowsOf = (value: Value | undefined): readonly Tree[] => (value ?? []) as readonly Tree[];
 
-/** The entries for partitions in a request or response of any API. One that is only a number has an empty `row`. */
+/**
+ * The entries for partitions in a request or response of any API. One that is only a number has an empty
+ * `row`.
+ */
 export const partitionsIn = (message: Tree): { topic: Tree; index: number; row: Tree }[] =>
   [message, ...rowsOf(message.groups ?? message.transactions ?? message.resultsByTransaction)]
     .flatMap((each) =>

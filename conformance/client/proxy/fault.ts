@@ -15,13 +15,19 @@ export interface Call {
   forward(node?: number, request?: Tree): Promise<Tree>;
 }
 
-/** An answer, a closed connection, no answer until the client repeats the request, or `undefined` for a request that is left alone. */
+/**
+ * An answer, a closed connection, no answer until the client repeats the request, or `undefined` for a
+ * request that is left alone.
+ */
 export type Reaction = Tree | 'close' | 'silence' | undefined;
 
 export interface FaultOptions {
   /** By default it lasts until `end`. */
   readonly times?: number;
-  /** What a correct client may do that never meets the fault. The case is inapplicable then, and otherwise inconclusive. */
+  /**
+   * What a correct client may do that never meets the fault. The case is inapplicable then, and otherwise
+   * inconclusive.
+   */
   readonly unless?: string;
   /** It only keeps the answers consistent with another fault, so the client need not meet it. */
   readonly isOptional?: boolean;

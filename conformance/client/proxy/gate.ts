@@ -1,4 +1,6 @@
-/** Holds requests of one API until the case opens it. Then they go on to the other faults, or to the broker. */
+/**
+ * Holds requests of one API until the case opens it. Then they go on to the other faults, or to the broker.
+ */
 export class Gate {
   readonly #api: string;
   readonly #waiting: (() => void)[] = [];

@@ -1,4 +1,7 @@
-/** Delays the requests of one API before they reach the broker, or their responses after the broker has made them. */
+/**
+ * Delays the requests of one API before they reach the broker, or their responses after the broker has made
+ * them.
+ */
 import { rowsOf } from './answers.ts';
 import type { Reaction } from './fault.ts';
 import { Gate } from './gate.ts';

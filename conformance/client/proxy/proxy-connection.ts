@@ -21,7 +21,10 @@ import type { Situation } from './situation.ts';
 const UNSUPPORTED_VERSION = 35;
 /** No case makes a client send more in one request. */
 const mostFrameBytes = 16 * 1024 * 1024;
-/** A client that repeats a request without a pause is slowed down from this many requests on, so that memory stays bounded. */
+/**
+ * A client that repeats a request without a pause is slowed down from this many requests on, so that memory
+ * stays bounded.
+ */
 const manyExchanges = 5_000;
 
 /** One request of the client, and what it got. */
@@ -159,7 +162,8 @@ export class ProxyConnection {
 
   #ignore(exchange: Exchange): void {
     this.#proxy.ignored.push(exchange);
-    // The client has given up waiting and repeats its request. Now the machine is back, and knows nothing of the connection.
+    // The client has given up waiting and repeats its request. Now the machine is back, and knows nothing of
+    // the connection.
     if (!this.#isSilent && exchange.api === this.#unanswered) this.#socket.destroy();
   }
 
@@ -215,7 +219,10 @@ export class ProxyConnection {
     });
   }
 
-  /** Brokers are named in Metadata, FindCoordinator, DescribeCluster and the leader hints of Produce and Fetch. */
+  /**
+   * Brokers are named in Metadata, FindCoordinator, DescribeCluster and the leader hints of Produce and
+   * Fetch.
+   */
   #withOwnPorts(answer: Tree): Tree {
     const moved = (row: Tree): Tree => {
       const port = 'port' in row ? this.#proxy.ports.get((row.nodeId ?? row.brokerId) as number) : undefined;
@@ -229,7 +236,10 @@ export class ProxyConnection {
   }
 }
 
-/** What the runner cannot read goes to the broker as it is: a newer ApiVersions gets its error there, and anything else is closed. */
+/**
+ * What the runner cannot read goes to the broker as it is: a newer ApiVersions gets its error there, and
+ * anything else is closed.
+ */
 function decodedOrNot(bytes: Uint8Array): ReturnType<typeof decodeRequest> | undefined {
   try {
     return decodeRequest(bytes);

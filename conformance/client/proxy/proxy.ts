@@ -1,7 +1,9 @@
 /**
- * Stands between the client and the brokers, with one port for each broker. It records every request, and applies the faults of the case.
+ * Stands between the client and the brokers, with one port for each broker. It records every request, and
+ * applies the faults of the case.
  *
- * Shape   as a broker does, it handles one request of a connection at a time. Answers name its ports in place of those of the brokers.
+ * Shape   as a broker does, it handles one request of a connection at a time. Answers name its ports in place
+ *         of those of the brokers.
  * Errors  a frame that is no request closes its connection. An exception of a fault is kept in `failure`.
  */
 import { once } from 'node:events';
@@ -75,7 +77,10 @@ export class BrokerProxy implements ProxyState {
     return situation;
   }
 
-  /** Holds the requests of this API from now on, so that the case can change the cluster while one is on its way. */
+  /**
+   * Holds the requests of this API from now on, so that the case can change the cluster while one is on its
+   * way.
+   */
   gate(api: string): Gate {
     const gate = new Gate(api);
     this.on(api, () => gate.pass(), { isOptional: true });
@@ -99,7 +104,10 @@ export class BrokerProxy implements ProxyState {
     return this.exchanges.filter((exchange) => exchange.api === api);
   }
 
-  /** Gives the broker a new port. Its former port closes each connection; it stays taken, or the proxy of another case could get it. */
+  /**
+   * Gives the broker a new port. Its former port closes each connection; it stays taken, or the proxy of
+   * another case could get it.
+   */
   async listen(node: number): Promise<void> {
     await this.#listen(node);
     this.note(`broker ${node} has a new port`);

@@ -1,5 +1,6 @@
 /**
- * Something that the client has to receive before its case has a verdict: a changed answer, a real one, or a closed connection.
+ * Something that the client has to receive before its case has a verdict: a changed answer, a real one, or a
+ * closed connection.
  *
  * Units   times are those of `performance.now()`.
  */
@@ -19,7 +20,10 @@ export interface SituationFacts {
   readonly what: string;
   /** The answers that are the situation. Without it, the proxy calls `receive` itself. */
   readonly isIn?: (answered: Answered) => boolean;
-  /** What a correct client may do that never receives it. The case is inapplicable then, and otherwise inconclusive. */
+  /**
+   * What a correct client may do that never receives it. The case is inapplicable then, and otherwise
+   * inconclusive.
+   */
   readonly unless?: string | undefined;
 }
 

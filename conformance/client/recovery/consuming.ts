@@ -1,4 +1,7 @@
-/** A consumer that has to deliver the records of two partitions, and to commit them. A third one may have transactions. */
+/**
+ * A consumer that has to deliver the records of two partitions, and to commit them. A third one may have
+ * transactions.
+ */
 
 import type { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import { openProducer } from '../../testkit/producers/transactions.ts';
@@ -49,7 +52,9 @@ export class Consuming implements Application {
     for (const partition of [1, 0]) await this.#topic.write(1, partition);
   }
 
-  /** Commits a transaction and begins the next, so that the next fault falls between a record and its marker. */
+  /**
+   * Commits a transaction and begins the next, so that the next fault falls between a record and its marker.
+   */
   async #nextTransaction(): Promise<void> {
     const topic = this.#topic;
     this.#writer ??= await openProducer(this.#context, { timeoutMs: 600_000 });

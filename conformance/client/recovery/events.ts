@@ -1,5 +1,6 @@
 /**
- * What can happen while a message is late: calls of the application, and changes of the cluster and the group.
+ * What can happen while a message is late: calls of the application, and changes of the cluster and the
+ * group.
  *
  * Units   real milliseconds.
  */

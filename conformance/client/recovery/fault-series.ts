@@ -1,8 +1,8 @@
 /**
  * Gives some trials of a sweep to a client, one after another.
  *
- * Shape   starting a process costs more than a fault does, so a client is replaced only when it has failed, or
- *         does not send the request again.
+ * Shape   starting a process costs more than a fault does, so a client is replaced only when it has failed,
+ *         or does not send the request again.
  */
 import { expectRecovery, hasRecovered, type Scene } from './application.ts';
 import type { Prompt } from './roles.ts';

@@ -1,4 +1,6 @@
-/** A producer that writes to two partitions in rounds. With a transactional id, each round is a transaction. */
+/**
+ * A producer that writes to two partitions in rounds. With a transactional id, each round is a transaction.
+ */
 
 import { CaseEnded } from '../../driver/endings.ts';
 import type { ClientContext } from '../client-case.ts';

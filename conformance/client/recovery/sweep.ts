@@ -1,4 +1,7 @@
-/** What the clients of one case share while each gets some of its trials: new scenes, and the results of control trials. */
+/**
+ * What the clients of one case share while each gets some of its trials: new scenes, and the results of
+ * control trials.
+ */
 import { CaseEnded } from '../../driver/endings.ts';
 import { type ClientContext, withNewClient } from '../client-case.ts';
 import type { Situation } from '../proxy/situation.ts';

@@ -1,5 +1,6 @@
 /**
- * One part of a sweep: something that happens to a request of a client, after which the client has to recover.
+ * One part of a sweep: something that happens to a request of a client, after which the client has to
+ * recover.
  *
  * Units   real milliseconds.
  */

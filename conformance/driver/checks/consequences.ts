@@ -1,5 +1,6 @@
 /**
- * What a failed check means for an application: one table from its difference and the harm of its requirement.
+ * What a failed check means for an application: one table from its difference and the harm of its
+ * requirement.
  *
  * Shape   pure functions. A check without a difference, as in reports of earlier releases, has only the harm.
  */

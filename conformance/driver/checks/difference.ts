@@ -173,7 +173,10 @@ function kindOf({ keys, actual, expected }: Part, stated: Compared | undefined):
 const listOf = ({ keys: [position] }: Part, whole: Part, stated: Compared | undefined): Part =>
   typeof stated === 'string' || position === undefined ? whole : childPart(whole, position);
 
-/** Counts the missing, extra, changed and repeated records between two lists, or two numbers of records. Any other values give `undefined`. */
+/**
+ * Counts the missing, extra, changed and repeated records between two lists, or two numbers of records. Any
+ * other values give `undefined`.
+ */
 function recordCounts({ actual, expected }: Part): RecordCounts | undefined {
   if (isNumeric(actual) && isNumeric(expected)) {
     const more = Number(actual) - Number(expected);

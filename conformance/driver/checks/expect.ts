@@ -1,9 +1,10 @@
 /**
  * The interface of `expect` in cases. Each expectation names the requirement that it checks.
  *
- * Shape   `expect('PRD-002', body, 'responses[0].partitionResponses[0].errorCode').equals(21)`; `at` is the field path shown in reports.
- *         Comparison is deep; a bigint never equals a number. A missing value (`undefined` or NaN) fails every check
- *         but `isAbsent`; `notEquals` and `isPresent` also fail if a part of the value is missing.
+ * Shape   `expect('PRD-002', body, 'responses[0].partitionResponses[0].errorCode').equals(21)`; `at` is the
+ *         field path shown in reports. Comparison is deep; a bigint never equals a number. A missing value
+ *         (`undefined` or NaN) fails every check but `isAbsent`; `notEquals` and `isPresent` also fail if a
+ *         part of the value is missing.
  * Errors  a failed expectation is recorded and the case continues, unless `.orStop()` ends it.
  */
 
@@ -20,7 +21,10 @@ export type Expect<Id = RequirementId> = (
 ) => Expectation;
 
 export interface CaseExpect<Id = RequirementId> extends Expect<Id> {
-  /** For a preparation that reports a fault and goes on. The requirement gets no verdict unless the check fails. */
+  /**
+   * For a preparation that reports a fault and goes on. The requirement gets no verdict unless the check
+   * fails.
+   */
   readonly undeclared: Expect;
 }
 

@@ -65,7 +65,10 @@ export function makeExpect(
   return Object.assign(expect, { undeclared });
 }
 
-/** Creates an `expect` that takes any requirement, and passes each comparison to `record`. Only a failed comparison gets the clause, the meaning and the difference. */
+/**
+ * Creates an `expect` that takes any requirement, and passes each comparison to `record`. Only a failed
+ * comparison gets the clause, the meaning and the difference.
+ */
 function expectAny(
   record: (observation: Observation) => void,
   { mayEqualUndefined = false, recentExchanges }: ExpectOptions,
@@ -155,7 +158,8 @@ function matchersFor(actual: unknown, compare: Compare, mayEqualUndefined: boole
       compare(among([expected]), 'equals', showBeside(actual, expected), { values: [expected] }),
     notEquals: (other) =>
       compare(differs(other), 'not-equals', `anything but ${show(other)}`, { excluded: other }),
-    // Baselines of earlier releases store the diagnosis, so these three keep those of the matchers that they replace.
+    // Baselines of earlier releases store the diagnosis, so these three keep those of the matchers that they
+    // replace.
     isPresent: () => compare(!lacksValue(actual), 'not-equals', 'a value'),
     isAbsent: () => compare(actual === undefined, 'equals', 'none'),
     containsRecords: (records) => {

@@ -25,7 +25,8 @@ export const quantities = [
   'time',
   // Elapsed time, which a busy machine makes longer.
   'duration',
-  // A leader, an ISR, the live brokers, a coordinator, or the members of a group, with their epochs. Elections and stalls change them.
+  // A leader, an ISR, the live brokers, a coordinator, or the members of a group, with their epochs.
+  // Elections and stalls change them.
   'cluster-state',
   // A value on which applications rarely depend.
   'detail',
@@ -62,7 +63,8 @@ export type Excuse =
   | 'machine'
   // A quota or a missing permission.
   | 'restriction'
-  // A topic setting is not in effect: one that only makes the case stricter, one that removes records, or another.
+  // A topic setting is not in effect: one that only makes the case stricter, one that removes records, or
+  // another.
   | 'auxiliary-setting'
   | 'retention-setting'
   | 'setting'
@@ -86,7 +88,9 @@ export interface Meaning {
   readonly consequence?: Consequence;
   /** In place of the trigger of the case or the requirement. */
   readonly trigger?: Trigger;
-  /** The situation of the requirement has not occurred. The check can fail, but proves nothing if it holds. */
+  /**
+   * The situation of the requirement has not occurred. The check can fail, but proves nothing if it holds.
+   */
   readonly isVacuous?: boolean;
   /** In the first test of a feature: a failure does not show that the feature is absent or ignored. */
   readonly isSideIssue?: boolean;

@@ -1,10 +1,12 @@
 /**
- * The Kafka client of a case. It sends raw frames or encoded requests over `wire.*` operations, with the runner's own codec.
+ * The Kafka client of a case. It sends raw frames or encoded requests over `wire.*` operations, with the
+ * runner's own codec.
  *
- * Shape   `call` has typed messages; `request` has untyped trees, for invalid ones. Field names are camelCase, int64 is a bigint, bytes are
- *         Uint8Array, and absent tagged fields take defaults.
+ * Shape   `call` has typed messages; `request` has untyped trees, for invalid ones. Field names are
+ *         camelCase, int64 is a bigint, bytes are Uint8Array, and absent tagged fields take defaults.
  * Units   timeouts are milliseconds of the subject's clock, before `--timeout-scale` applies.
- * Errors  `try…` and `receive…` return a closed connection or a timeout as a value. Other methods end the case with the ending `unexpected`.
+ * Errors  `try…` and `receive…` return a closed connection or a timeout as a value. Other methods end the
+ *         case with the ending `unexpected`.
  */
 
 import type { ParsedBatch } from '../../wire/batch.ts';
@@ -69,8 +71,9 @@ export interface Listener {
 export interface TopicOptions {
   readonly partitions?: number;
   /**
-   * The brokers that hold each partition; the first is the preferred leader. By default the first broker of the cluster alone. If the
-   * subject places the first topic of a case itself, the case starts again with `cluster.nodes` in the order that fits.
+   * The brokers that hold each partition; the first is the preferred leader. By default the first broker of
+   * the cluster alone. If the subject places the first topic of a case itself, the case starts again with
+   * `cluster.nodes` in the order that fits.
    */
   readonly replicas?: readonly number[];
   /** The case also holds if the subject chooses other `replicas`. */
@@ -78,9 +81,15 @@ export interface TopicOptions {
   readonly configs?: Readonly<Record<string, string>>;
   /** Settings that the case can do without. They are left out if the broker refuses them. */
   readonly optionalConfigs?: Readonly<Record<string, string>>;
-  /** The case also holds with more than `partitions`, so a broker without CreateTopics can create the topic automatically. */
+  /**
+   * The case also holds with more than `partitions`, so a broker without CreateTopics can create the topic
+   * automatically.
+   */
   readonly mayHaveMore?: boolean;
-  /** Keeps the broker's own defaults for configurations that `configs` does not set. Otherwise Kafka's defaults are set. */
+  /**
+   * Keeps the broker's own defaults for configurations that `configs` does not set. Otherwise Kafka's
+   * defaults are set.
+   */
   readonly subjectDefaults?: boolean;
 }
 
@@ -118,16 +127,18 @@ export interface FetchResult {
 }
 
 /**
- * Shared connections with helpers for common requests. Helpers use the highest common version unless the case sets one.
+ * Shared connections with helpers for common requests. Helpers use the highest common version unless the case
+ * sets one.
  *
- * Each request goes to the broker that serves it: the leader of its partitions, the coordinator of its group or transactional id, or the
- * controller. It is repeated while a coordinator is loading or has moved. ListGroups and ListTransactions return the rows of all running
- * brokers. A `Connection` stays with its broker and repeats nothing.
+ * Each request goes to the broker that serves it: the leader of its partitions, the coordinator of its group
+ * or transactional id, or the controller. It is repeated while a coordinator is loading or has moved.
+ * ListGroups and ListTransactions return the rows of all running brokers. A `Connection` stays with its
+ * broker and repeats nothing.
  */
 export interface Client extends Waiter {
   /**
-   * A new connection. By default it goes to the broker that serves the first topic that the case has created without `replicas`, and
-   * otherwise to the first broker that the runner has not stopped.
+   * A new connection. By default it goes to the broker that serves the first topic that the case has created
+   * without `replicas`, and otherwise to the first broker that the runner has not stopped.
    */
   connect(node?: number): Promise<Connection>;
   /** The running broker that leads the partition; waits for one. */
@@ -138,7 +149,10 @@ export interface Client extends Waiter {
   listen(): Promise<Listener>;
   /** The versions that the subject advertises and the specification defines, or `undefined`. */
   versions(api: string): { readonly min: number; readonly max: number } | undefined;
-  /** @internal The range in ApiVersions, also where the specification has no such versions or the subject does not serve them. */
+  /**
+   * @internal The range in ApiVersions, also where the specification has no such versions or the subject does
+   * not serve them.
+   */
   advertised(api: string): { readonly min: number; readonly max: number } | undefined;
   /** The highest common version, at most `atMost`; ends the case as inapplicable when there is none. */
   version(api: string, atMost?: number): number;
@@ -151,7 +165,10 @@ export interface Client extends Waiter {
   request(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Tree>;
   /** Like `request`, but returns a closed connection or a timeout as a value. */
   tryRequest(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Reply>;
-  /** Creates the topic (CreateTopics, else auto-creation) and waits until every partition answers ListOffsets and every running broker knows it. */
+  /**
+   * Creates the topic (CreateTopics, else auto-creation) and waits until every partition answers ListOffsets
+   * and every running broker knows it.
+   */
   createTopic(name: string, options?: TopicOptions): Promise<CreatedTopic>;
   /** @internal */
   readonly preconditions: Preconditions;
@@ -159,7 +176,10 @@ export interface Client extends Waiter {
   readonly writesText: boolean;
   /** 1, or the only one that the subject allows. A CreateTopics that asks for 1 is sent with this one. */
   readonly replicationFactor: number;
-  /** Deletes the topic. The case ends as `unexpected` if the subject does not confirm that, and as inapplicable without DeleteTopics. */
+  /**
+   * Deletes the topic. The case ends as `unexpected` if the subject does not confirm that, and as
+   * inapplicable without DeleteTopics.
+   */
   deleteTopic(name: string): Promise<void>;
   /** Returns the topic's id, or the zero id if the subject has no topic ids. */
   topicId(name: string): Promise<string>;
@@ -174,8 +194,8 @@ export interface Client extends Waiter {
     options?: ProduceOptions,
   ): Promise<ProduceResult>;
   /**
-   * Produces records that the case needs, again while the partition has no leader that serves it. The case is inconclusive if they are not
-   * stored.
+   * Produces records that the case needs, again while the partition has no leader that serves it. The case is
+   * inconclusive if they are not stored.
    */
   store(
     topic: string,
@@ -190,7 +210,10 @@ export interface Client extends Waiter {
     offset: bigint,
     options?: {
       maxWaitMs?: number;
-      /** Otherwise a Fetch with `maxWaitMs: 0` is repeated with a short wait if the response lacks the partition. */
+      /**
+       * Otherwise a Fetch with `maxWaitMs: 0` is repeated with a short wait if the response lacks the
+       * partition.
+       */
       isOnce?: boolean;
       minBytes?: number;
       maxBytes?: number;
@@ -206,8 +229,8 @@ export interface Client extends Waiter {
   /** Fetches from `offset` until the high watermark; returns whole batches. */
   fetchAll(topic: string, partition: number, offset?: bigint): Promise<ParsedBatch[]>;
   /**
-   * The end of the log for consumers. It asks ListOffsets and Fetch, and where they differ, the records decide. So one wrong field
-   * fails only the cases that are about it.
+   * The end of the log for consumers. It asks ListOffsets and Fetch, and where they differ, the records
+   * decide. So one wrong field fails only the cases that are about it.
    */
   endOffset(topic: string, partition: number): Promise<bigint>;
   /**
@@ -221,7 +244,10 @@ export interface Client extends Waiter {
   ): Promise<{ errorCode: number; offset: bigint; timestamp: bigint; leaderEpoch: number; partition: Tree }>;
   /** Gets an id for an idempotent producer. The case is inconclusive if the broker refuses. */
   initProducerId(): Promise<{ producerId: bigint; producerEpoch: number }>;
-  /** Checks that every broker answers ApiVersions, and one Metadata, on new connections; otherwise the case ends as `crash` or `timeout`. */
+  /**
+   * Checks that every broker answers ApiVersions, and one Metadata, on new connections; otherwise the case
+   * ends as `crash` or `timeout`.
+   */
   expectAlive(): Promise<void>;
   /** A `virtual` clock is simulated: waiting takes no real time. */
   readonly clock: 'virtual' | 'real';

@@ -1,9 +1,12 @@
 /**
- * One connection of a case. The adapter splits the stream into frames; this module encodes requests and matches responses to them.
+ * One connection of a case. The adapter splits the stream into frames; this module encodes requests and
+ * matches responses to them.
  *
- * Shape   each response belongs to the oldest unanswered request, because Kafka answers in order (PIPE). Another correlation id ends the case.
+ * Shape   each response belongs to the oldest unanswered request, because Kafka answers in order (PIPE).
+ *         Another correlation id ends the case.
  * Units   timeouts are milliseconds before scaling.
- * Errors  `request` reports a missing response only if the broker answers on another connection and a second, equal wait has also passed.
+ * Errors  `request` reports a missing response only if the broker answers on another connection and a second,
+ *         equal wait has also passed.
  */
 
 import { type DecodedFrame, decodeResponse, encodeRequest } from '../../wire/request.ts';
@@ -46,10 +49,16 @@ export type Opening = Omit<Operations['wire.open']['args'], 'node'>;
 
 /** How often a request is sent again that a quota has held back. */
 const mostRepetitions = 30;
-/** How long a broker gets to close the connection before the request that decides, and again after its response. */
+/**
+ * How long a broker gets to close the connection before the request that decides, and again after its
+ * response.
+ */
 const closingMs = 2_000;
 const noBytes = new Uint8Array(0);
-/** UNSUPPORTED_VERSION. ApiVersions returns it in a response of version 0, whatever version was requested (KIP-511). */
+/**
+ * UNSUPPORTED_VERSION. ApiVersions returns it in a response of version 0, whatever version was requested
+ * (KIP-511).
+ */
 const unsupportedVersion = 35;
 
 const answeredAcksZero: Ending = {
@@ -143,7 +152,10 @@ export class WireConnection implements Connection {
     });
   }
 
-  /** Encodes and sends a request after any throttle time, and returns its correlation id without a response. The restrictions of the cluster may change the request, and they or a hook may end the case instead. */
+  /**
+   * Encodes and sends a request after any throttle time, and returns its correlation id without a response.
+   * The restrictions of the cluster may change the request, and they or a hook may end the case instead.
+   */
   async send(api: string, version: number, wanted: Tree, options: RequestOptions = {}): Promise<number> {
     this.beforeSend?.(api, wanted);
     this.beforeEachSend?.({ api, version, body: wanted });
@@ -197,7 +209,10 @@ export class WireConnection implements Connection {
     await this.#write(bytes);
   }
 
-  /** Sends the payload with its length prefix. Unless it is ApiVersions, the checks of responses then no longer treat the cluster as steady. */
+  /**
+   * Sends the payload with its length prefix. Unless it is ApiVersions, the checks of responses then no
+   * longer treat the cluster as steady.
+   */
   async sendFrame(payload: Uint8Array): Promise<void> {
     if (this.#isAbandoned) await this.#reopen();
     this.#note('sent', 'frame', payload);
@@ -239,7 +254,10 @@ export class WireConnection implements Connection {
     return reply;
   }
 
-  /** Replaces an abandoned connection with a new one, and forgets its unanswered requests. It ends the case instead if the case has chosen the listener. */
+  /**
+   * Replaces an abandoned connection with a new one, and forgets its unanswered requests. It ends the case
+   * instead if the case has chosen the listener.
+   */
   async #reopen(): Promise<void> {
     // A new connection would lack the login that the case has made itself.
     if (this.#opening.listener) throw new CaseEnded({ kind: 'stopped' });
@@ -370,12 +388,18 @@ export class WireConnection implements Connection {
     }
   }
 
-  /** Whether the broker answers on a new connection: then it may only have been slow on this one, and gets as much time again. */
+  /**
+   * Whether the broker answers on a new connection: then it may only have been slow on this one, and gets as
+   * much time again.
+   */
   async #isNodeAlive(): Promise<boolean> {
     return (await probe(this.#session, this.#node)).alive;
   }
 
-  /** Receives the reply to a request. After a timeout the case ends if the broker fails a probe; otherwise it waits once more if `timeoutMs` is given or a broker is away. The result can still be a timeout. */
+  /**
+   * Receives the reply to a request. After a timeout the case ends if the broker fails a probe; otherwise it
+   * waits once more if `timeoutMs` is given or a broker is away. The result can still be a timeout.
+   */
   async #receivePatiently(api: string, version: number, timeoutMs: number | undefined): Promise<Reply> {
     const reply = await this.receive(timeoutMs);
     if (reply.kind !== 'timeout') return reply;
@@ -384,12 +408,17 @@ export class WireConnection implements Connection {
       const message = `${api} v${version} was not answered, and ${liveness.message}`;
       throw new CaseEnded(goneEnding(liveness, message));
     }
-    // The broker may have passed the request on to a node that the case has paused, and must give that up first.
+    // The broker may have passed the request on to a node that the case has paused, and must give that up
+    // first.
     const isOneAway = runningNodes(this.#session).length < this.#session.nodes.length;
     return timeoutMs === undefined && !isOneAway ? reply : await this.receive(timeoutMs);
   }
 
-  /** Ends the case as inapplicable if the broker does not advertise this version. A broker need not answer a version that a case has chosen without looking at ApiVersions. It does nothing for a controller, or with another login than that of the run. */
+  /**
+   * Ends the case as inapplicable if the broker does not advertise this version. A broker need not answer a
+   * version that a case has chosen without looking at ApiVersions. It does nothing for a controller, or with
+   * another login than that of the run.
+   */
   #requireAdvertised(api: string, version: number): void {
     const { advertised, nodes } = this.#session;
     const { min = 0, max = -1 } = advertised.get(api) ?? {};
@@ -412,7 +441,11 @@ export class WireConnection implements Connection {
     return unexpected('closed', `the connection was closed instead of answering ${api} v${version}`);
   }
 
-  /** Decodes a response, notes its throttle time and secrets, and passes it to the checks that apply in all cases. A wrong correlation id, an unreadable frame, a refusal by a permission or policy, or an address behind the proxy ends the case. */
+  /**
+   * Decodes a response, notes its throttle time and secrets, and passes it to the checks that apply in all
+   * cases. A wrong correlation id, an unreadable frame, a refusal by a permission or policy, or an address
+   * behind the proxy ends the case.
+   */
   #decodeAndCheck(waiting: Waiting, received: TranscriptFrame): Reply {
     const frame = received.bytes;
     const { api, version, correlationId } = waiting;

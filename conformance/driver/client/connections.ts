@@ -1,7 +1,9 @@
 /**
- * The connections of one case: one to each broker that the client shares between its requests, and those that the case has opened itself.
+ * The connections of one case: one to each broker that the client shares between its requests, and those that
+ * the case has opened itself.
  *
- * Shape   a shared connection that was closed, or whose node was stopped, is opened again by the next request.
+ * Shape   a shared connection that was closed, or whose node was stopped, is opened again by the next
+ *         request.
  */
 
 import { CaseEnded, OperationFailed } from '../endings.ts';

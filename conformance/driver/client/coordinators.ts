@@ -1,9 +1,11 @@
 /**
- * Sends requests about groups and transactional ids to their coordinators, and again while a coordinator is loading or has moved.
+ * Sends requests about groups and transactional ids to their coordinators, and again while a coordinator is
+ * loading or has moved.
  *
- * Shape   a request about several ids is divided among their coordinators; the rows of the responses are joined in the order of the request.
- *         On one broker FindCoordinator is sent only after an error.
- * Errors  after `mostAttempts` the case gets the last response with its error, and later requests about that id are not repeated.
+ * Shape   a request about several ids is divided among their coordinators; the rows of the responses are
+ *         joined in the order of the request. On one broker FindCoordinator is sent only after an error.
+ * Errors  after `mostAttempts` the case gets the last response with its error, and later requests about that
+ *         id are not repeated.
  */
 
 import type { Tree, Value } from '../../wire/tree.ts';
@@ -152,7 +154,10 @@ export class Coordinators {
     return [...parts];
   }
 
-  /** Whether the response has a coordinator error and attempts remain. Such an error drops the cached coordinator, and the method pauses before it returns true. */
+  /**
+   * Whether the response has a coordinator error and attempts remain. Such an error drops the cached
+   * coordinator, and the method pauses before it returns true.
+   */
   async #shouldRepeat(keyType: KeyType, key: string, answer: Tree): Promise<boolean> {
     const name = `${keyType} ${key}`;
     if (!hasError(answer, coordinatorErrors)) return false;

@@ -1,5 +1,6 @@
 /**
- * Builds Produce, Fetch and ListOffsets requests for one partition in every version, and reads their responses.
+ * Builds Produce, Fetch and ListOffsets requests for one partition in every version, and reads their
+ * responses.
  *
  * Units   offsets and timestamps are bigint.
  * Errors  a response without the requested partition ends the case.
@@ -87,7 +88,10 @@ export function fetchBody(version: number, asked: FetchAsked): RequestOf<'Fetch'
   };
 }
 
-/** Extracts the result of the only partition from a Fetch response, and parses its batches. A missing partition or unreadable records end the case, unless the response has a top-level error. */
+/**
+ * Extracts the result of the only partition from a Fetch response, and parses its batches. A missing
+ * partition or unreadable records end the case, unless the response has a top-level error.
+ */
 export function readFetch(body: Tree): FetchResult {
   const topLevel = (body.errorCode ?? 0) as number;
   if (topLevel !== 0) return emptyFetch(topLevel, body);

@@ -1,5 +1,6 @@
 /**
- * Says which broker serves a request: a coordinator, the leader of partitions, the controller, every broker, or any.
+ * Says which broker serves a request: a coordinator, the leader of partitions, the controller, every broker,
+ * or any.
  *
  * Shape   pure functions of API name and body. A body that lacks the deciding field may go to any broker.
  * Source  spec/protocol/messages/*Request.json
@@ -15,7 +16,10 @@ export interface NamedPartition {
   readonly partition: number;
 }
 
-/** A request about several ids: the field that lists them, and the field of the response that has a row for each. */
+/**
+ * A request about several ids: the field that lists them, and the field of the response that has a row for
+ * each.
+ */
 export interface Batch {
   readonly kind: 'coordinators';
   readonly keyType: KeyType;

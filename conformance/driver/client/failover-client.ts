@@ -1,8 +1,11 @@
 /**
- * A client for a cluster in which brokers fail. A request without a response is a value, and the next one uses a new connection.
+ * A client for a cluster in which brokers fail. A request without a response is a value, and the next one
+ * uses a new connection.
  *
- * Units   milliseconds. A wait counts its pauses and its unanswered requests, not the clock, so that a busy machine gets more time.
- * Errors  a refused or closed connection and a missing response are `undefined`: during a failover clients see all three.
+ * Units   milliseconds. A wait counts its pauses and its unanswered requests, not the clock, so that a busy
+ *         machine gets more time.
+ * Errors  a refused or closed connection and a missing response are `undefined`: during a failover clients
+ *         see all three.
  */
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
@@ -115,7 +118,10 @@ export abstract class FailoverClient {
     return await this.client.waitFor(awaited, next, isDone, limits);
   }
 
-  /** Like `client.eventually`: returns the last value that was read. A broker that has crashed meanwhile ends the case. */
+  /**
+   * Like `client.eventually`: returns the last value that was read. A broker that has crashed meanwhile ends
+   * the case.
+   */
   async eventually<Value>(
     read: Read<Value>,
     isDone: (value: Value) => boolean = () => true,
@@ -170,7 +176,10 @@ export abstract class FailoverClient {
     this.#turn += 1;
   }
 
-  /** The read and the limits of one wait. Each further read goes to the next broker, and the pauses of nested waits count too. */
+  /**
+   * The read and the limits of one wait. Each further read goes to the next broker, and the pauses of nested
+   * waits count too.
+   */
   protected polling<Value>(read: () => Promise<Value>): [() => Promise<Value>, WaitLimits] {
     const { recoveryTimeoutMs: timeoutMs, intervalMs } = this.#limits;
     let pauses = 0;

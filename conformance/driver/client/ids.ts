@@ -1,4 +1,7 @@
-/** The client id and the group ids of cases. They have characters of two and three bytes, so their lengths differ from their sizes. */
+/**
+ * The client id and the group ids of cases. They have characters of two and three bytes, so their lengths
+ * differ from their sizes.
+ */
 import type { Learnt } from '../topics/preconditions.ts';
 
 /**

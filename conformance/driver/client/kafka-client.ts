@@ -212,7 +212,11 @@ export class KafkaClient implements Client {
     return await (describesOwnTopics ? this.#readUntilSettled(send, electionErrors) : send());
   }
 
-  /** Sends a request to the broker that serves it, and returns the response, the closed connection or the timeout. Without a response it drops the shared connection, because a late response would be taken for the next one. */
+  /**
+   * Sends a request to the broker that serves it, and returns the response, the closed connection or the
+   * timeout. Without a response it drops the shared connection, because a late response would be taken for
+   * the next one.
+   */
   async tryRequest(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Reply> {
     return await this.#router.route(api, body, async (node, part) => {
       const reply = await (await this.#connections.shared(node)).tryRequest(api, version, part, options);
@@ -247,7 +251,10 @@ export class KafkaClient implements Client {
     return known;
   }
 
-  /** Produces to one partition, and returns its result. With acks=0 it only sends, and returns no error and the offset −1. */
+  /**
+   * Produces to one partition, and returns its result. With acks=0 it only sends, and returns no error and
+   * the offset −1.
+   */
   async produce(
     topic: string,
     partition: number,
@@ -282,7 +289,10 @@ export class KafkaClient implements Client {
     );
   }
 
-  /** Fetches from one partition. It may repeat the request during an election, or with a short wait if a Fetch with `maxWaitMs: 0` returns no topic. */
+  /**
+   * Fetches from one partition. It may repeat the request during an election, or with a short wait if a Fetch
+   * with `maxWaitMs: 0` returns no topic.
+   */
   async fetch(
     topic: string,
     partition: number,
@@ -296,7 +306,8 @@ export class KafkaClient implements Client {
     const response = await (options.connection?.call('Fetch', version, body, { timeoutMs }) ??
       this.#readUntilSettled(() => this.call('Fetch', version, body, { timeoutMs }), electionErrors));
 
-    // Some brokers read nothing without a time to wait. `fetch/ends-agree` reports that; other cases go on as a consumer would.
+    // Some brokers read nothing without a time to wait. `fetch/ends-agree` reports that; other cases go on as
+    // a consumer would.
     const isEmptyWithoutWait =
       options.maxWaitMs === 0 && !response.errorCode && response.responses.length === 0;
     if (isEmptyWithoutWait && !options.isOnce)
@@ -378,7 +389,10 @@ export class KafkaClient implements Client {
     return await perform(this.#session.subject, 'time.now', {});
   }
 
-  /** Forgets the shared connections without closing them, and the known leaders and coordinators. The next request opens a new connection. */
+  /**
+   * Forgets the shared connections without closing them, and the known leaders and coordinators. The next
+   * request opens a new connection.
+   */
   forgetConnections(): void {
     this.#connections.forget();
     this.#router.forget();
@@ -397,7 +411,10 @@ export class KafkaClient implements Client {
     await this.#connections.closeAll();
   }
 
-  /** Repeats a read while it gets one of these errors, unless the case may have caused them on purpose. All reads of the client share one limit of repetitions, after which the error is returned. */
+  /**
+   * Repeats a read while it gets one of these errors, unless the case may have caused them on purpose. All
+   * reads of the client share one limit of repetitions, after which the error is returned.
+   */
   async #readUntilSettled<Response extends Tree>(
     read: () => Promise<Response>,
     errors: RetriableErrors,
@@ -420,7 +437,10 @@ export class KafkaClient implements Client {
     return await (responsesOf(this.#transcript)?.crossChecking(work) ?? work());
   }
 
-  /** Keeps the zero id of a subject without topic ids from being sent, which no client does. The case starts again with the versions that name topics, or is untestable if it has already done so. */
+  /**
+   * Keeps the zero id of a subject without topic ids from being sent, which no client does. The case starts
+   * again with the versions that name topics, or is untestable if it has already done so.
+   */
   #requireTopicIds({ api, version, body }: Sent): void {
     if (!responsesOf(this.#transcript)?.lacksTopicIds || !hasZeroTopicId(api, version, body)) return;
     const reason = `${api} v${version} needs a topic id, and Metadata returns the zero id`;
@@ -440,7 +460,10 @@ export class KafkaClient implements Client {
     return await this.#connections.shared(await this.#router.leaderOf([{ topic, partition, isId: false }]));
   }
 
-  /** Ends the case after a leader or coordinator has not come. It fails only if Metadata shows that a failover was promised. */
+  /**
+   * Ends the case after a leader or coordinator has not come. It fails only if Metadata shows that a failover
+   * was promised.
+   */
   async #endWithoutFailover(
     requirement: RequirementId,
     what: string,

@@ -12,7 +12,10 @@ type Leaders = readonly (number | undefined)[];
 /** A choice by chance among three nodes misses one of them so often in one of 17,000 attempts. */
 const mostResponses = 24;
 
-/** Reads Metadata until it names the wanted leaders, but only a limited number of times. Returns the last value. */
+/**
+ * Reads Metadata until it names the wanted leaders, but only a limited number of times. Returns the last
+ * value.
+ */
 export async function untilNamed<Value>(
   read: () => Promise<Value>,
   isWanted: (value: Value) => boolean,

@@ -1,4 +1,7 @@
-/** Goal: a case can play a peer of a node that is newer than the runner. Method: a subject that delivers two given requests. */
+/**
+ * Goal: a case can play a peer of a node that is newer than the runner. Method: a subject that delivers two
+ * given requests.
+ */
 import { expect, test } from 'vitest';
 import { decodeResponse, encodeRequest } from '../../wire/request.ts';
 import { fromBase64, toBase64 } from '../subject/perform.ts';

@@ -2,7 +2,8 @@
  * A port of the case, to which nodes of the cluster can connect, and the requests that they send there.
  *
  * Shape   `take()` is called again and again; nothing happens in between.
- *         ApiVersions in a version that the runner does not know is answered here, so that a newer node retries with an older one.
+ *         ApiVersions in a version that the runner does not know is answered here, so that a newer node
+ *         retries with an older one.
  * Errors  bytes that are not a request throw `WireError`.
  */
 import { UNSUPPORTED_VERSION } from '../../../spec/protocol/generated/error-codes.ts';
@@ -90,7 +91,10 @@ export class CaseListener implements Listener {
     this.#connections.clear();
   }
 
-  /** Reads and decodes the requests that have already arrived on the connection. It rejects an ApiVersions of an unknown version itself, and forgets a closed connection. */
+  /**
+   * Reads and decodes the requests that have already arrived on the connection. It rejects an ApiVersions of
+   * an unknown version itself, and forgets a closed connection.
+   */
   async #arrivedOn(connection: number): Promise<NodeRequest[]> {
     const requests: NodeRequest[] = [];
     for (;;) {

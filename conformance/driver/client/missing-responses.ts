@@ -12,7 +12,10 @@ export interface Timeout {
 }
 
 export class MissingResponses {
-  /** The connections whose last read has returned no usable response, each with its timeout if that was the cause. */
+  /**
+   * The connections whose last read has returned no usable response, each with its timeout if that was the
+   * cause.
+   */
   readonly connections = new Map<BrokenConnection, Timeout | undefined>();
   /** A shorter deadline for all responses. Missing it violates nothing, and ends the work with `cutShort`. */
   limitMs: number | undefined;

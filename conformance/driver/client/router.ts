@@ -1,9 +1,10 @@
 /**
- * Sends each request of a case to the broker that serves it (destinations.ts), so that a case holds on any number of brokers.
+ * Sends each request of a case to the broker that serves it (destinations.ts), so that a case holds on any
+ * number of brokers.
  *
  * Shape   a request about partitions without a leader goes to the first running broker.
- * Errors  the case is untestable if one request, fetch session or connection needs partitions that the subject has put on
- *         different brokers by its own choice.
+ * Errors  the case is untestable if one request, fetch session or connection needs partitions that the
+ *         subject has put on different brokers by its own choice.
  */
 
 import {
@@ -85,8 +86,9 @@ export class Router {
   }
 
   /**
-   * The only node that serves requests about topics: the controller in ZooKeeper mode, or after another broker has refused such a request.
-   * Otherwise all of them do, and the controller that Metadata names may be any broker.
+   * The only node that serves requests about topics: the controller in ZooKeeper mode, or after another
+   * broker has refused such a request. Otherwise all of them do, and the controller that Metadata names may
+   * be any broker.
    */
   async administrator(): Promise<number | undefined> {
     const { zookeeper, nodes, common } = this.#session;
@@ -97,7 +99,11 @@ export class Router {
     return nodes.find(({ id }) => id === controllerId)?.id;
   }
 
-  /** The running broker that leads those of the partitions that have a leader; `undefined` on one broker. With several leaders the case is untestable, unless it has placed one of the topics itself: it then gets the first leader. */
+  /**
+   * The running broker that leads those of the partitions that have a leader; `undefined` on one broker. With
+   * several leaders the case is untestable, unless it has placed one of the topics itself: it then gets the
+   * first leader.
+   */
   async leaderOf(partitions: readonly NamedPartition[]): Promise<number | undefined> {
     if (this.#session.nodes.length === 1 || partitions.length === 0) return undefined;
     const named = this.#withTopicNames(partitions);
@@ -117,7 +123,11 @@ export class Router {
     this.#nodeOfSessions = undefined;
   }
 
-  /** Remembers where the subject has put a topic whose replicas the case did not choose. The case is untestable if a leader is not the first broker despite `mustBeOnFirst`, or not the broker of the topic's fetch session. */
+  /**
+   * Remembers where the subject has put a topic whose replicas the case did not choose. The case is
+   * untestable if a leader is not the first broker despite `mustBeOnFirst`, or not the broker of the topic's
+   * fetch session.
+   */
   async noteCreated(topic: string, partitions: number, mustBeOnFirst: boolean): Promise<void> {
     const named = Array.from({ length: partitions }, (_, partition) => ({ topic, partition, isId: false }));
     // Where several nodes can lead it, a further topic joins the first one.
@@ -133,13 +143,18 @@ export class Router {
       untestable('declined', spreadReason);
   }
 
-  /** The broker of connections for which the case names none: the leader of its first topic, or else the first that runs. */
+  /**
+   * The broker of connections for which the case names none: the leader of its first topic, or else the first
+   * that runs.
+   */
   get usualNode(): number {
     const [[leader] = []] = this.#firstLeaders.values();
     return runningNodes(this.#session).find(({ id }) => id === leader)?.id ?? this.#connections.firstRunning;
   }
 
-  /** Ends the case if the request names partitions that the subject has put on another broker than this one. */
+  /**
+   * Ends the case if the request names partitions that the subject has put on another broker than this one.
+   */
   requireOn(node: number, api: string, body: Tree): void {
     const destination = destinationOf(api, body);
     if (destination.kind !== 'leader' || api === 'DescribeConfigs') return;
@@ -194,7 +209,10 @@ export class Router {
     return isOther ? await exchange(next, body) : reply;
   }
 
-  /** Sends the request to the leader, and a second time if the leader of its only partition has just changed. It repeats nothing for a topic that the case has placed itself. */
+  /**
+   * Sends the request to the leader, and a second time if the leader of its only partition has just changed.
+   * It repeats nothing for a topic that the case has placed itself.
+   */
   async #toLeader(partitions: readonly NamedPartition[], body: Tree, exchange: Exchange): Promise<Reply> {
     const leader = await this.leaderOf(partitions);
     const reply = await exchange(leader, body);

@@ -36,7 +36,10 @@ export class StuckCoordinator {
     return Number.isInteger(number) && number > 0 ? writeBeside(String(groupId), number) : undefined;
   }
 
-  /** Counts a response with NOT_COORDINATOR or COORDINATOR_NOT_AVAILABLE for its API and group. Any other response resets the count. */
+  /**
+   * Counts a response with NOT_COORDINATOR or COORDINATOR_NOT_AVAILABLE for its API and group. Any other
+   * response resets the count.
+   */
   note(api: string, { groupId }: Tree, response: Tree): void {
     if (typeof groupId !== 'string') return;
 

@@ -25,7 +25,10 @@ export interface TranscriptFrame {
 /** The last responses, each after its request. The newest comes first. */
 export type RecentExchanges = readonly (readonly TranscriptFrame[])[];
 
-/** Is given each request when it is sent, and again with its response, or with the closed connection or timeout in its place. */
+/**
+ * Is given each request when it is sent, and again with its response, or with the closed connection or
+ * timeout in its place.
+ */
 export interface ExchangeObserver {
   nowMs(): number;
   sent(request: TranscriptFrame): void;

@@ -6,7 +6,10 @@ import { onlyRemovedVersions } from '../subject/ranges.ts';
 import type { Session } from '../subject/session.ts';
 import type { RequestOptions } from './replies.ts';
 
-/** Sends a request with typed fields and returns its typed response. Without a version it uses the highest common one. */
+/**
+ * Sends a request with typed fields and returns its typed response. Without a version it uses the highest
+ * common one.
+ */
 export interface Call {
   <Name extends Api>(
     api: Name,
@@ -28,7 +31,10 @@ const compatibleFrom: Readonly<Record<string, number>> = {
   Metadata: 8,
 };
 
-/** The highest common version, at most `atMost`, or else a later one that is compatible. Ends the case as inapplicable if there is none. */
+/**
+ * The highest common version, at most `atMost`, or else a later one that is compatible. Ends the case as
+ * inapplicable if there is none.
+ */
 export function highestVersion(
   session: Pick<Session, 'common' | 'advertised' | 'release'>,
   api: string,

@@ -1,8 +1,9 @@
 /**
  * The runner's ZooKeeper client: it reads and writes the znodes of a cluster in ZooKeeper mode.
  *
- * Shape   `get('/controller')` returns `undefined` if the znode does not exist. Data is text. Each client has a session of its own, which
- *         owns its ephemeral znodes. A client without such znodes goes on with another session if the server has ended the first.
+ * Shape   `get('/controller')` returns `undefined` if the znode does not exist. Data is text. Each client has
+ *         a session of its own, which owns its ephemeral znodes. A client without such znodes goes on with
+ *         another session if the server has ended the first.
  * Errors  an unexpected error of ZooKeeper ends the case.
  */
 import type { Tree } from '../../wire/tree.ts';

@@ -1,7 +1,9 @@
 /**
- * The operations that ask a controller, a voter or a replica for one decision, without a cluster: state + input → state + response.
+ * The operations that ask a controller, a voter or a replica for one decision, without a cluster: state +
+ * input → state + response.
  *
- * Shape   `config` is what the decision reads but does not change. Each request stands alone. spec/vectors/decisions has the examples.
+ * Shape   `config` is what the decision reads but does not change. Each request stands alone.
+ *         spec/vectors/decisions has the examples.
  * Units   broker ids, with −1 for "none"; error codes of the protocol, with 0 for success.
  */
 import { operation } from './operation.ts';

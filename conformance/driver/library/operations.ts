@@ -1,5 +1,6 @@
 /**
- * The operations on a library: a codec, an index, a log, an assignor or a controller that is tested without a broker. A subject offers those that it has.
+ * The operations on a library: a codec, an index, a log, an assignor or a controller that is tested without a
+ * broker. A subject offers those that it has.
  *
  * Shape   `noun.verb`. docs/generated/adapter-operations.md lists them with their JSON Schemas.
  * Errors  an answer is `ok`, `error {code, message}` or `unsupported {feature, reason}`.
@@ -25,10 +26,16 @@ import {
 /** The version of the contract between the runner and a library. */
 export const libraryProtocol = 1;
 
-/** An adapter that does not name a feature gets its requests only after it has answered small ones of that kind correctly. */
+/**
+ * An adapter that does not name a feature gets its requests only after it has answered small ones of that
+ * kind correctly.
+ */
 export const libraryFeatures = ['any-log-start', 'any-broker-id'] as const;
 
-/** `any-log-start`: the log of a leader or follower may begin at any offset. `any-broker-id`: the brokers of a LeaderAndIsr may have any ids. */
+/**
+ * `any-log-start`: the log of a leader or follower may begin at any offset. `any-broker-id`: the brokers of a
+ * LeaderAndIsr may have any ids.
+ */
 export type LibraryFeature = (typeof libraryFeatures)[number];
 
 /** The first operation on a `stdio:` command. */
@@ -284,7 +291,10 @@ export type LibraryOutcome<Name extends LibraryOperationName> =
   | { readonly ok: LibraryOk<Name> }
   | { readonly error: Pick<OperationError, 'code' | 'message'> };
 
-/** The answer to an operation. `unsupported` is for a part that the library does not have, for example a codec. */
+/**
+ * The answer to an operation. `unsupported` is for a part that the library does not have, for example a
+ * codec.
+ */
 export type LibraryAnswer<Name extends LibraryOperationName> =
   | LibraryOutcome<Name>
   | { readonly unsupported: { readonly feature: string; readonly reason: string } };

@@ -1,5 +1,6 @@
 /**
- * JSON Schemas that carry the TypeScript type of their values, so that the arguments and answers of an operation are written down once.
+ * JSON Schemas that carry the TypeScript type of their values, so that the arguments and answers of an
+ * operation are written down once.
  *
  * Shape   int64 is a decimal string, because a JSON number cannot hold all values; bytes are base64.
  */
@@ -68,7 +69,10 @@ export const objectWith = <const Required extends Fields, const Optional extends
   }
 > => shape({ ...object({ ...required, ...optional }).schema, required: Object.keys(required) });
 
-/** The value with the fields of its objects in the order of the schema, so that a simple adapter needs no JSON parser. */
+/**
+ * The value with the fields of its objects in the order of the schema, so that a simple adapter needs no JSON
+ * parser.
+ */
 export function inSchemaOrder(schema: Shape<unknown>['schema'], value: unknown): unknown {
   const { properties, items } = schema as {
     properties?: Record<string, typeof schema>;

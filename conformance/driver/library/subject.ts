@@ -1,7 +1,8 @@
 /**
  * A library under test, as its adapter provides it.
  *
- * Errors  `AdapterFault` for a broken adapter: one that ends, does not answer or breaks the contract. It never counts against the library.
+ * Errors  `AdapterFault` for a broken adapter: one that ends, does not answer or breaks the contract. It
+ *         never counts against the library.
  */
 import type { LibraryAnswer, LibraryArgs, LibraryOk, LibraryOperationName } from './operations.ts';
 
@@ -20,7 +21,10 @@ export interface LibrarySubject {
     operation: Name,
     args: LibraryArgs<Name>,
   ): Promise<LibraryAnswer<Name>>;
-  /** Ends the process with SIGKILL; the next call starts a new one. A library in the process of ktck may imitate that. */
+  /**
+   * Ends the process with SIGKILL; the next call starts a new one. A library in the process of ktck may
+   * imitate that.
+   */
   readonly kill?: () => Promise<void>;
   /** The standard error output since the last call. */
   diagnostics(): string;
@@ -29,7 +33,10 @@ export interface LibrarySubject {
 
 /** A library as cases and models use it. */
 export interface LibraryCalls {
-  /** Performs the operation. The example, or else the case, ends if the library answers `error`, or does not support this part of the operation. */
+  /**
+   * Performs the operation. The example, or else the case, ends if the library answers `error`, or does not
+   * support this part of the operation.
+   */
   call<Name extends LibraryOperationName>(operation: Name, args: LibraryArgs<Name>): Promise<LibraryOk<Name>>;
   /** Performs the operation and returns the code of the expected error, or `undefined` if it succeeds. */
   errorOf<Name extends LibraryOperationName>(

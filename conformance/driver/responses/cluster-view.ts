@@ -1,4 +1,7 @@
-/** Checks Metadata and FindCoordinator: each response in itself, and against what CreateTopics and Metadata have returned. */
+/**
+ * Checks Metadata and FindCoordinator: each response in itself, and against what CreateTopics and Metadata
+ * have returned.
+ */
 import { sameValue, type Tree, type Value } from '../../wire/tree.ts';
 import { show } from '../checks/values.ts';
 import { rowsOf } from '../client/destinations.ts';
@@ -78,7 +81,9 @@ export class ClusterView {
       this.#report({ ...wrong, expected: `an epoch that ${api} does not refuse with ${error}` });
   }
 
-  /** Remembers the name for a topic's id, or reports the zero id. A zero id in Metadata sets `lacksTopicIds`. */
+  /**
+   * Remembers the name for a topic's id, or reports the zero id. A zero id in Metadata sets `lacksTopicIds`.
+   */
   #noteId(exchange: Exchange, topic: Tree): void {
     const { name, topicId } = topic;
     if (topicId !== zeroTopicId) return void (topicId && this.#names.set(topicId, String(name)));

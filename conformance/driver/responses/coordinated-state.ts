@@ -1,8 +1,9 @@
 /**
- * Checks that the responses of a coordinator agree: it keeps its members, accepts the epoch that EndTxn has returned, and returns the
- * assignments and offsets that it was given.
+ * Checks that the responses of a coordinator agree: it keeps its members, accepts the epoch that EndTxn has
+ * returned, and returns the assignments and offsets that it was given.
  *
- * Shape   sessions and offsets expire, and cases send stale values on purpose, so all findings here need a failure.
+ * Shape   sessions and offsets expire, and cases send stale values on purpose, so all findings here need a
+ *         failure.
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
@@ -14,7 +15,9 @@ import { type BatchHeader, batchHeaders } from './batch-headers.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { type Exchange, firstErrorOf, type Report, reporterOf, type SentRequest } from './wrong-response.ts';
 
-/** The values that EndTxn returns, their other names in requests, and the errors with which they are refused. */
+/**
+ * The values that EndTxn returns, their other names in requests, and the errors with which they are refused.
+ */
 const ofProducer = [
   ['producerId', 'v3AndBelowProducerId', /^INVALID_PRODUCER_ID_MAPPING$/],
   ['producerEpoch', 'v3AndBelowProducerEpoch', /^(PRODUCER_FENCED|INVALID_PRODUCER_EPOCH)$/],
@@ -44,7 +47,11 @@ export class CoordinatedState {
     this.#view = view;
   }
 
-  /** Remembers the new members, assignments and offset commits of a request, for the checks of later responses. LeaveGroup and DeleteGroups clear all remembered joins, and ConsumerGroupHeartbeat all assignments. */
+  /**
+   * Remembers the new members, assignments and offset commits of a request, for the checks of later
+   * responses. LeaveGroup and DeleteGroups clear all remembered joins, and ConsumerGroupHeartbeat all
+   * assignments.
+   */
   sent({ api, body, sent }: SentRequest): void {
     if (api === 'JoinGroup' && !body.memberId) this.#newcomers.set(body.groupId, sent.ordinal);
     if (api === 'LeaveGroup' || api === 'DeleteGroups') this.#joined.clear();

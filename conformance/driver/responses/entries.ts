@@ -1,4 +1,7 @@
-/** Checks that a response has an entry for each topic, partition, group or member of its request, under the same name. */
+/**
+ * Checks that a response has an entry for each topic, partition, group or member of its request, under the
+ * same name.
+ */
 import type { Tree, Value } from '../../wire/tree.ts';
 import { show } from '../checks/values.ts';
 import { rowsOf } from '../client/destinations.ts';

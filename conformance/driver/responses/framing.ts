@@ -1,5 +1,6 @@
 /**
- * Recognizes a response with the wrong version of the header: it does not fit its frame, and would with the other one.
+ * Recognizes a response with the wrong version of the header: it does not fit its frame, and would with the
+ * other one.
  *
  * Source  KIP-482: header v1 has tagged fields after the correlation id, and v0 has none.
  */

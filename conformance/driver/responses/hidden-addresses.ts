@@ -1,4 +1,7 @@
-/** Behind a proxy: a response with the address of a broker that the proxy hides ends its case, whatever the case is about. */
+/**
+ * Behind a proxy: a response with the address of a broker that the proxy hides ends its case, whatever the
+ * case is about.
+ */
 import type { Tree } from '../../wire/tree.ts';
 import { rowsOf } from '../client/destinations.ts';
 import { CaseEnded } from '../endings.ts';

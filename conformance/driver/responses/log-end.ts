@@ -1,9 +1,10 @@
 /**
  * Finds the one field that disagrees with the others about the end of a new partition.
  *
- * Shape   the end lies between the number of records that were acknowledged and the number that were sent. A field outside
- *         these bounds is wrong if another one is within them, and no other is outside on the same side: if two agree,
- *         the log itself is wrong. If it ends inside a batch, it counts offsets wrongly; otherwise the checks of records report a loss.
+ * Shape   the end lies between the number of records that were acknowledged and the number that were sent. A
+ *         field outside these bounds is wrong if another one is within them, and no other is outside on the
+ *         same side: if two agree, the log itself is wrong. If it ends inside a batch, it counts offsets
+ *         wrongly; otherwise the checks of records report a loss.
  */
 import type { Value } from '../../wire/tree.ts';
 import type { BatchHeader } from './batch-headers.ts';
@@ -46,7 +47,10 @@ export class LogEnd implements Bounds {
   readonly #within = new Map<string, Bounds>();
   readonly #sides = { low: new Set<string>(), high: new Set<string>() };
 
-  /** Raises the upper bound for batches that are being sent, and returns the number of offsets that they may take. Unless `isWhole` is set, both become infinite. */
+  /**
+   * Raises the upper bound for batches that are being sent, and returns the number of offsets that they may
+   * take. Unless `isWhole` is set, both become infinite.
+   */
   sending(headers: readonly BatchHeader[], isWhole: boolean): number {
     const spans = headers.map(({ span, recordCount }) => Math.max(span, recordCount, 0));
     const count = isWhole ? spans.reduce((sum, each) => sum + each, 0) : Number.POSITIVE_INFINITY;
@@ -158,7 +162,8 @@ export class LogEnd implements Bounds {
       const isConfirmed = [...this.#within].some(
         ([other, bounds]) => other !== field && (isLow ? bounds.least >= least : bounds.most >= most),
       );
-      // Earlier acknowledgements contradict a low base offset, but only another field could show that the log is right.
+      // Earlier acknowledgements contradict a low base offset, but only another field could show that the log
+      // is right.
       const mayMislead = isConfirmed || (isLow && field === 'baseOffset');
       if (!mayMislead || this.#sides[isLow ? 'low' : 'high'].size > 1) return [];
 

@@ -1,4 +1,7 @@
-/** Checks the responses to members of groups and to producers that ask for an id, each against its own request. */
+/**
+ * Checks the responses to members of groups and to producers that ask for an id, each against its own
+ * request.
+ */
 
 import { MEMBER_ID_REQUIRED } from '../../../spec/protocol/generated/error-codes.ts';
 import { sameValue, type Tree } from '../../wire/tree.ts';

@@ -1,4 +1,7 @@
-/** Checks the offsets in the responses to Produce, Fetch and ListOffsets, for the topics that the case has created. */
+/**
+ * Checks the offsets in the responses to Produce, Fetch and ListOffsets, for the topics that the case has
+ * created.
+ */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { controlTypeOf, parseBatches, readBatches } from '../../wire/batch.ts';
@@ -120,7 +123,11 @@ export class PartitionOffsets {
     }
   }
 
-  /** Checks the base offset and log start offset of an acknowledged batch, and remembers the batch. It raises the lower bound of the end, and does nothing unless the request had exactly one complete batch for the partition. */
+  /**
+   * Checks the base offset and log start offset of an acknowledged batch, and remembers the batch. It raises
+   * the lower bound of the end, and does nothing unless the request had exactly one complete batch for the
+   * partition.
+   */
   #checkProduced(exchange: Exchange, asked: Asked, row: Tree, isSteady: boolean): void {
     const { end, count, partition } = asked;
     const { headers } = batchHeaders(asked.row.records);

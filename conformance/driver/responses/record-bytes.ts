@@ -1,8 +1,9 @@
 /**
  * Compares fetched records with those that were acknowledged at their offsets, to name the cause of failures.
  *
- * Shape   the cases and the checker of acknowledged data decide whether a change is a failure. Only bytes that were converted to text
- *         are a wrong response here, because nothing but the broker can have caused that.
+ * Shape   the cases and the checker of acknowledged data decide whether a change is a failure. Only bytes
+ *         that were converted to text are a wrong response here, because nothing but the broker can have
+ *         caused that.
  */
 import { type ParsedRecord, readBatches } from '../../wire/batch.ts';
 import { toHex } from '../../wire/bytes.ts';
@@ -58,7 +59,11 @@ export class RecordBytes {
     return [{ ...wrongLog, ...change, rule: 'BAT-001.2', field: 'records', isText: true, partition }];
   }
 
-  /** Adds to `contradictions` how a fetched batch differs from the one acknowledged at its offset, once for each batch. Returns the keys and values that the broker has changed by storing them as text. It ignores markers, other sent batches, and damage after a fault. */
+  /**
+   * Adds to `contradictions` how a fetched batch differs from the one acknowledged at its offset, once for
+   * each batch. Returns the keys and values that the broker has changed by storing them as text. It ignores
+   * markers, other sent batches, and damage after a fault.
+   */
   #compare(partition: string, batch: Buffer, isSteady: boolean): Change[] {
     const place = `${partition} ${batch.readBigInt64BE(0)}`;
     const sent = this.#batches.get(place);
@@ -141,7 +146,10 @@ function textConversionOf(name: string, sent?: Uint8Array | null, served?: Uint8
   ];
 }
 
-/** Whether the bytes were decoded as UTF-8, or have their label with another suffix. Any others may be those of another record. */
+/**
+ * Whether the bytes were decoded as UTF-8, or have their label with another suffix. Any others may be those
+ * of another record.
+ */
 function isTextOf(sent: Uint8Array, served: Uint8Array): boolean {
   if (Buffer.from(Buffer.from(sent).toString()).equals(served)) return true;
   if (!isLabelled(sent) || isLabelled(served)) return false;

@@ -1,4 +1,7 @@
-/** Tests that the checks below the cases blame only the field that disagrees, and no state of a correct cluster. */
+/**
+ * Tests that the checks below the cases blame only the field that disagrees, and no state of a correct
+ * cluster.
+ */
 import { expect, test } from 'vitest';
 import { buildBatch } from '../../wire/batch.ts';
 import { fetchBody, listOffsetsBody, produceBody } from '../client/data-requests.ts';

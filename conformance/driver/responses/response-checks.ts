@@ -1,9 +1,10 @@
 /**
- * The checks below a case: each response in itself, and against the other responses about its partition or group.
+ * The checks below a case: each response in itself, and against the other responses about its partition or
+ * group.
  *
- * Shape   responses are compared only until the first fault, or the first request that changes the cluster in another way
- *         than clients do. From then on, the checker of acknowledged data applies. checks/first-cause.ts decides which
- *         findings count.
+ * Shape   responses are compared only until the first fault, or the first request that changes the cluster in
+ *         another way than clients do. From then on, the checker of acknowledged data applies.
+ *         checks/first-cause.ts decides which findings count.
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
@@ -175,7 +176,10 @@ export class ResponseChecks {
     });
   }
 
-  /** Stores a finding, unless an equal one is stored or the limit is reached. A finding about a partition in a cross-checked response gets the reach `value`, unless the log itself is wrong. */
+  /**
+   * Stores a finding, unless an equal one is stored or the limit is reached. A finding about a partition in a
+   * cross-checked response gets the reach `value`, unless the log itself is wrong.
+   */
   #add(wrong: WrongResponse): void {
     const { api, sent, received } = wrong.exchange;
     const isUnused = wrong.partition !== undefined && this.#crossChecked.has(received);

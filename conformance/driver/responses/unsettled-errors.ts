@@ -35,7 +35,11 @@ export class UnsettledErrors {
     return this.#final ?? this.#open[0];
   }
 
-  /** Settles the error of a request that this one repeats, and remembers a retriable error in this response. Any other request except Metadata and FindCoordinator makes an open error final, and REQUEST_TIMED_OUT is final at once. Nothing is noted after that. */
+  /**
+   * Settles the error of a request that this one repeats, and remembers a retriable error in this response.
+   * Any other request except Metadata and FindCoordinator makes an open error final, and REQUEST_TIMED_OUT is
+   * final at once. Nothing is noted after that.
+   */
   note({ api, body, sent, response }: Exchange): void {
     if (this.#final) return;
     this.#open = this.#open.filter((each) => each.api !== api || !sameValue(each.body, body));

@@ -21,8 +21,9 @@ export interface Exchange extends SentRequest {
 }
 
 /**
- * What a case that relies on a value can get wrong: records and offsets too, only other things, or only this value. With `log` the log
- * itself contradicts an acknowledgement, which explains whatever is seen of it later.
+ * What a case that relies on a value can get wrong: records and offsets too, only other things, or only this
+ * value. With `log` the log itself contradicts an acknowledgement, which explains whatever is seen of it
+ * later.
  */
 export type Reach = 'log' | 'data' | 'state' | 'value';
 
@@ -82,7 +83,10 @@ export function firstErrorOf(row: Tree): Value | undefined {
   );
 }
 
-/** An API that has returned only errors, from its first response until one without an error. Positions are ordinals of frames. */
+/**
+ * An API that has returned only errors, from its first response until one without an error. Positions are
+ * ordinals of frames.
+ */
 export interface Refusal {
   readonly api: string;
   readonly error: string;

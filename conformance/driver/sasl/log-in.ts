@@ -1,6 +1,6 @@
 /**
- * A whole SASL login on a connection: SaslHandshake, then the messages of the mechanism. On a connection that is logged in, it is a
- * re-authentication.
+ * A whole SASL login on a connection: SaslHandshake, then the messages of the mechanism. On a connection that
+ * is logged in, it is a re-authentication.
  *
  * Errors  every outcome is a value.
  * Source  KIP-43, KIP-152 (SaslAuthenticate), KIP-368 (session lifetime).

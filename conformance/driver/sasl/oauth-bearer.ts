@@ -1,4 +1,7 @@
-/** The client side of OAUTHBEARER (RFC 7628, KIP-255), and the unsecured tokens that Kafka's default validator accepts. */
+/**
+ * The client side of OAUTHBEARER (RFC 7628, KIP-255), and the unsecured tokens that Kafka's default validator
+ * accepts.
+ */
 import { gs2Header, type Mechanism, utf8 } from './mechanism.ts';
 
 const separator = '\x01';

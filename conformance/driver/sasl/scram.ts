@@ -64,7 +64,10 @@ export function parseServerFirst(message: Uint8Array): ServerFirst | undefined {
   return { text, nonce, salt: new Uint8Array(Buffer.from(salt!, 'base64')), iterations: Number(iterations) };
 }
 
-/** The second message of the client, and the text of the answer with which the server proves that it knows the password. */
+/**
+ * The second message of the client, and the text of the answer with which the server proves that it knows the
+ * password.
+ */
 export function scramFinal(
   login: ScramLogin,
   server: ServerFirst,

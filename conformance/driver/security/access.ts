@@ -30,7 +30,10 @@ export interface StatedSecurity {
   readonly hasAuthorizer: boolean;
   /** The runner may set and delete SCRAM credentials of the users. */
   readonly isScramSettable: boolean;
-  /** Further listeners: the port of each node in the order of their ids, or the name of a port that the runner chooses. */
+  /**
+   * Further listeners: the port of each node in the order of their ids, or the name of a port that the runner
+   * chooses.
+   */
   readonly listeners: Readonly<Partial<Record<SecuredProtocol, readonly number[] | string>>>;
   /** Key and certificate (PEM) of an authority that the SSL listener trusts. */
   readonly authority?: { readonly key: string; readonly cert: string };

@@ -1,4 +1,7 @@
-/** Hides the credentials in the frames that cases about security send and receive: passwords, SCRAM proofs, bearer tokens and token HMACs. */
+/**
+ * Hides the credentials in the frames that cases about security send and receive: passwords, SCRAM proofs,
+ * bearer tokens and token HMACs.
+ */
 import { type TraceNode, traceRequest, traceResponse } from '../../wire/trace.ts';
 import type { TranscriptFrame } from '../client/transcript.ts';
 import { bytesWithoutSecrets } from './secrets.ts';
@@ -13,7 +16,10 @@ export const apisWithCredentials: ReadonlySet<string> = new Set([
 ]);
 
 const star = 0x2a;
-/** A bearer token, a SCRAM proof or signature, and the password of PLAIN. The rest of a message shows what was wrong with it. */
+/**
+ * A bearer token, a SCRAM proof or signature, and the password of PLAIN. The rest of a message shows what was
+ * wrong with it.
+ */
 const inSaslMessage = /(?<=auth=Bearer )[!-~]+|(?<=(?:^|,)[pv]=)[^,]+|(?<=^[^\0]*\0[^\0]+\0)[^\0]+$/gi;
 
 /** Returns a copy of the frame in which credentials and known secrets are overwritten with `*`. */

@@ -1,5 +1,6 @@
 /**
- * Finds in a request a change to something that the run has not created. Such a request is not sent to a cluster that ktck has not started.
+ * Finds in a request a change to something that the run has not created. Such a request is not sent to a
+ * cluster that ktck has not started.
  *
  * Shape   pure functions. A topic name that is invalid belongs to nobody. An API that is neither listed as
  *         harmless nor examined here counts as a foreign change.

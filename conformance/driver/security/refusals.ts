@@ -1,5 +1,6 @@
 /**
- * Finds in a response that the account lacks a permission, or that a policy of the operator forbids the request, and names it.
+ * Finds in a response that the account lacks a permission, or that a policy of the operator forbids the
+ * request, and names it.
  *
  * Shape   pure functions.
  * Source  observed on Apache Kafka 4.3.1 with StandardAuthorizer.

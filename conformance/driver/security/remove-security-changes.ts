@@ -1,6 +1,6 @@
 /**
- * Removes the ACLs, quotas and SCRAM credentials of a case, and waits until no broker describes them: the next case may get the same
- * account.
+ * Removes the ACLs, quotas and SCRAM credentials of a case, and waits until no broker describes them: the
+ * next case may get the same account.
  *
  * Errors  none: a subject that refuses is asked a limited number of times.
  */
@@ -20,7 +20,10 @@ interface RemovalCheck extends Removal {
   isListed(response: Tree): boolean;
 }
 
-/** Removes the case's ACLs, quotas and SCRAM credentials, and waits until no broker describes them. It gives up silently after a limited number of attempts. */
+/**
+ * Removes the case's ACLs, quotas and SCRAM credentials, and waits until no broker describes them. It gives
+ * up silently after a limited number of attempts.
+ */
 export async function removeSecurityChanges(session: Session, client: KafkaClient): Promise<void> {
   const removals = client.restrictions.changes.removals.filter(({ api }) => client.versions(api));
   if (removals.length === 0) return;

@@ -1,8 +1,9 @@
 /**
- * Keeps one case within what the operator of a cluster allows, so that permissions, policies and quotas cause no false failure.
+ * Keeps one case within what the operator of a cluster allows, so that permissions, policies and quotas cause
+ * no false failure.
  *
- * Shape   all connections of a case show it their requests and responses. Only those with the login of the run are judged: a case about
- *         security expects refusals on the others.
+ * Shape   all connections of a case show it their requests and responses. Only those with the login of the
+ *         run are judged: a case about security expects refusals on the others.
  * Errors  a refusal, and a change to something that the run has not created, end the case as untestable.
  */
 import type { Tree } from '../../wire/tree.ts';
@@ -53,7 +54,10 @@ export class Restrictions {
     return this.#isAheadOfReplicas;
   }
 
-  /** How the case ends if it has not passed, where a restriction may be the cause. A throttle explains only late responses. */
+  /**
+   * How the case ends if it has not passed, where a restriction may be the cause. A throttle explains only
+   * late responses.
+   */
   excuse(wasOnlyLate: () => boolean): Ending | undefined {
     if (this.throttledMs > 0 && wasOnlyLate()) {
       const reason = `${throttled} for ${this.throttledMs} ms, and the case did not pass: raise its quotas, or run the case alone`;
@@ -75,7 +79,11 @@ export class Restrictions {
     this.#users.push({ account, isScramSettable });
   }
 
-  /** Notes the effects of a request, and returns the request to send, in which the subject's only replication factor replaces a factor of 1. On a cluster that ktck has not started, a change to something foreign ends the case. */
+  /**
+   * Notes the effects of a request, and returns the request to send, in which the subject's only replication
+   * factor replaces a factor of 1. On a cluster that ktck has not started, a change to something foreign ends
+   * the case.
+   */
   beforeSend(api: string, body: Tree): Tree {
     const { subject, limits: { replicationFactor } = {} } = this.#session;
     const foreign = subject.capabilities.has('lifecycle')
@@ -102,7 +110,11 @@ export class Restrictions {
     };
   }
 
-  /** Ends the case if a permission or a policy has refused the request, and returns how many milliseconds of throttling the connection must wait out. Throttling for more than two minutes ends the case too. A simulated subject always gets 0. */
+  /**
+   * Ends the case if a permission or a policy has refused the request, and returns how many milliseconds of
+   * throttling the connection must wait out. Throttling for more than two minutes ends the case too. A
+   * simulated subject always gets 0.
+   */
   afterResponse(sent: Sent, response: Tree): number {
     const { api } = sent;
     if (!this.#hasOperator) return 0;

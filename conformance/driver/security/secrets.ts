@@ -1,15 +1,20 @@
 /**
- * The passwords, tokens and keys that this process knows. Whatever a subject says or prints is searched for them before it is shown or
- * stored: as it is, as hex, as base64, and with the escapes of JSON, URLs, XML and properties files.
+ * The passwords, tokens and keys that this process knows. Whatever a subject says or prints is searched for
+ * them before it is shown or stored: as it is, as hex, as base64, and with the escapes of JSON, URLs, XML and
+ * properties files.
  *
- * Shape   each character of a secret becomes `*`, so that lengths and positions in a frame stay. A secret below 8 characters counts only
- *         as a whole word, and one below 4 is not searched for: it would be found in every text.
+ * Shape   each character of a secret becomes `*`, so that lengths and positions in a frame stay. A secret
+ *         below 8 characters counts only as a whole word, and one below 4 is not searched for: it would be
+ *         found in every text.
  */
 
 const shortest = 4;
 const shortestInWords = 8;
 const forms = new Set<string>();
-/** Marks the hash of the first four characters of each form, so that most texts are read once instead of once for each form. */
+/**
+ * Marks the hash of the first four characters of each form, so that most texts are read once instead of once
+ * for each form.
+ */
 const beginnings = new Uint8Array(2 ** 20);
 /** For each secret with characters that an encoder may escape. Encoders differ in which of them they do. */
 const escapedForms = new Map<string, RegExp>();
@@ -30,7 +35,10 @@ const shortEscapes: Readonly<Record<string, string>> = {
 const latin1 = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('latin1');
 
-/** The characters of base64 that depend on these bytes alone, for each of their three positions in longer data. */
+/**
+ * The characters of base64 that depend on these bytes alone, for each of their three positions in longer
+ * data.
+ */
 const base64Forms = (bytes: Buffer): string[] =>
   [0, 1, 2].map((before) =>
     Buffer.concat([Buffer.alloc(before), bytes])
@@ -91,7 +99,10 @@ function keepEscaped(secret: string): void {
   else keepForms(JSON.stringify(secret).slice(1, -1), encodeURIComponent(Buffer.from(secret).toString()));
 }
 
-/** Registers a secret in all its encodings, so that `withoutSecrets` hides it. A secret below 4 characters is ignored. */
+/**
+ * Registers a secret in all its encodings, so that `withoutSecrets` hides it. A secret below 4 characters is
+ * ignored.
+ */
 export function keepSecret(secret: string | Uint8Array): void {
   if (secret.length < shortest) return;
   const bytes = Buffer.from(secret);
@@ -106,7 +117,10 @@ export function keepSecret(secret: string | Uint8Array): void {
 
 const isLetterOrDigit = (character = ''): boolean => /[A-Za-z0-9]/.test(character);
 
-/** Replaces each character of the registered secrets with `*`. A secret below 8 characters stays visible inside a longer word. */
+/**
+ * Replaces each character of the registered secrets with `*`. A secret below 8 characters stays visible
+ * inside a longer word.
+ */
 export function withoutSecrets(text: string): string {
   const stars = (found: string, at: number): string => {
     const isInWord = isLetterOrDigit(text[at - 1]) || isLetterOrDigit(text[at + found.length]);

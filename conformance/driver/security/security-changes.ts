@@ -1,12 +1,16 @@
 /**
- * Remembers the ACLs, quotas and SCRAM credentials that a case has set, so that the runner can remove them after it.
+ * Remembers the ACLs, quotas and SCRAM credentials that a case has set, so that the runner can remove them
+ * after it.
  *
  * Shape   `note` sees each request of the case; `removals` are the requests that undo them.
  */
 import type { Tree } from '../../wire/tree.ts';
 import { rowsOf } from '../client/destinations.ts';
 
-/** In each enumeration of an ACL, 0 is unknown and 1 is "any"; the pattern type 2 is "match". As a filter they would match other ACLs. */
+/**
+ * In each enumeration of an ACL, 0 is unknown and 1 is "any"; the pattern type 2 is "match". As a filter they
+ * would match other ACLs.
+ */
 const any = 1;
 const literal = 3;
 const prefixed = 4;
@@ -21,7 +25,9 @@ export class SecurityChanges {
   readonly #quotas = new Map<string, Tree>();
   readonly #credentials = new Map<string, Tree>();
 
-  /** Whether the case has set a quota. Then it is about throttling, which the client must not hide from it. */
+  /**
+   * Whether the case has set a quota. Then it is about throttling, which the client must not hide from it.
+   */
   get hasQuotas(): boolean {
     return this.#quotas.size > 0;
   }

@@ -1,6 +1,6 @@
 /**
- * Accounts and listeners for cases that need `accounts`, `acls`, `sasl` or `tls`. Such cases run one at a time, and their `client` may do
- * everything.
+ * Accounts and listeners for cases that need `accounts`, `acls`, `sasl` or `tls`. Such cases run one at a
+ * time, and their `client` may do everything.
  *
  * Errors  an account, mechanism or listener that the subject does not have ends the case as untestable.
  */
@@ -21,13 +21,22 @@ import { runningNodes, type Session } from '../subject/session.ts';
 import { keepSecret } from './secrets.ts';
 
 export interface Security {
-  /** An account without permissions or quotas, and another one at each call. With a mechanism, one that can log in with it. */
+  /**
+   * An account without permissions or quotas, and another one at each call. With a mechanism, one that can
+   * log in with it.
+   */
   user(mechanism?: MechanismName): Promise<Account>;
   /** An account that may do everything. */
   administrator(mechanism?: MechanismName): Promise<Account>;
-  /** A client whose connections are logged in as the account. The `client` of the case finds leaders and coordinators for it. */
+  /**
+   * A client whose connections are logged in as the account. The `client` of the case finds leaders and
+   * coordinators for it.
+   */
   as(account: Account): Client;
-  /** A connection without a SASL login, by default to a SASL listener. After a refused TLS handshake it is closed. */
+  /**
+   * A connection without a SASL login, by default to a SASL listener. After a refused TLS handshake it is
+   * closed.
+   */
   connect(options?: Partial<ListenerChoice> & { readonly node?: number }): Promise<Connection>;
   /** The messages of a correct login of the account, for `logIn`. */
   mechanism(account: Account, name: MechanismName): Promise<Mechanism>;
@@ -80,7 +89,10 @@ export class CaseSecurity implements Security {
     return scram({ name, user, password: password!, nonce: `ktckClientNonce${++this.#nonces}` });
   }
 
-  /** Gets an account from the subject. If it lacks the wanted SCRAM mechanism, it is given a credential. The case is untestable if the account cannot get the mechanism. */
+  /**
+   * Gets an account from the subject. If it lacks the wanted SCRAM mechanism, it is given a credential. The
+   * case is untestable if the account cannot get the mechanism.
+   */
   async #takeAccount(role: 'user' | 'administrator', mechanism: MechanismName | undefined): Promise<Account> {
     const { account, isScramSettable } = await perform(this.#session.subject, 'account.take', {
       role,

@@ -1,4 +1,7 @@
-/** The faults at the boundaries of a node: its connections, services and disk. They know no protocol or format. */
+/**
+ * The faults at the boundaries of a node: its connections, services and disk. They know no protocol or
+ * format.
+ */
 
 /** By kind: its boundary, its name in a summary, and what a timeline says about the node or the service. */
 export const boundaryFaults = {

@@ -1,4 +1,7 @@
-/** Four capabilities have another name under `control` in a subject file. Messages use that name, and `needs` of a case takes both. */
+/**
+ * Four capabilities have another name under `control` in a subject file. Messages use that name, and `needs`
+ * of a case takes both.
+ */
 import type { Capability } from './operations.ts';
 
 const byControlName = {

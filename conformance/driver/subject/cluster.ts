@@ -3,7 +3,10 @@ import type { Design } from './design.ts';
 import type { KnownBugId } from './known-bugs.ts';
 import type { Limits, PowerLoss, RemoteObject, RemoteTier, Waits } from './operations.ts';
 
-/** Stops, starts and damages the subject's nodes. A call for which the subject lacks the capability ends the case as untestable. */
+/**
+ * Stops, starts and damages the subject's nodes. A call for which the subject lacks the capability ends the
+ * case as untestable.
+ */
 export interface Cluster {
   /** The ids of the brokers. In ZooKeeper mode the controller is the first, so they are not always sorted. */
   readonly nodes: readonly number[];
@@ -11,9 +14,14 @@ export interface Cluster {
   readonly controllers: readonly number[];
   /** The first of them, if there is one. */
   readonly controller?: number;
-  /** They have a protocol of their own: a case that connects to one is untestable, so none can tell which is active. */
+  /**
+   * They have a protocol of their own: a case that connects to one is untestable, so none can tell which is
+   * active.
+   */
   readonly hasOwnControllers?: boolean;
-  /** The brokers keep the metadata themselves: it changes only while a majority of them runs and is connected. */
+  /**
+   * The brokers keep the metadata themselves: it changes only while a majority of them runs and is connected.
+   */
   readonly linksCarryMetadata?: boolean;
   /** ZooKeeper, in ZooKeeper mode. It can be stopped, started, paused and cut off like the others. */
   readonly zookeeper?: number;
@@ -31,28 +39,39 @@ export interface Cluster {
   readonly remote: RemoteObjects;
   /** Whether the subject is a release of Apache Kafka with this known bug. Only then may a case avoid it. */
   hasKnownBug(id: KnownBugId): boolean;
-  /** Stops a node. A kill with `powerLoss` also takes unsynced data. `bySignal` is true after a kill: the case ends if a clean stop needed a kill, or if the node ended by itself before its kill. */
+  /**
+   * Stops a node. A kill with `powerLoss` also takes unsynced data. `bySignal` is true after a kill: the case
+   * ends if a clean stop needed a kill, or if the node ended by itself before its kill.
+   */
   stop(node: number, how: 'clean' | 'kill', powerLoss?: PowerLoss): Promise<{ bySignal: boolean }>;
   /**
    * Starts a stopped node, with `config` added to its configuration. It waits until a broker answers, unless
    * the cluster may lack a majority.
    */
   start(node: number, config?: Readonly<Record<string, string>>): Promise<void>;
-  /** Stops and starts the node, and waits until it answers. `between` can read and change the files of the stopped node. */
+  /**
+   * Stops and starts the node, and waits until it answers. `between` can read and change the files of the
+   * stopped node.
+   */
   restart(node: number, how: 'clean' | 'kill', between?: (disk: NodeDisk) => Promise<void>): Promise<void>;
   /** Whether the node's process (or its simulation) is running. */
   isAlive(node: number): Promise<boolean>;
   /** Freezes a node: its connections stay open, but it does nothing until `resume`. */
   pause(node: number): Promise<void>;
   resume(node: number): Promise<void>;
-  /** Empties the disk of a stopped node: it starts with the same id and without data. `noEffect` says why nothing was removed. */
+  /**
+   * Empties the disk of a stopped node: it starts with the same id and without data. `noEffect` says why
+   * nothing was removed.
+   */
   wipe(node: number): Promise<{ noEffect?: string }>;
   /** Cuts a node off from all others, by `links` or `isolate`; `rejoin` ends that. */
   isolate(node: number): Promise<void>;
   rejoin(node: number): Promise<void>;
   /** Holds back all bytes that `from` sends to `to`. */
   cut(from: number, to: number): Promise<void>;
-  /** Holds back the responses of one API that `from` sends to `to`. An adapter may cut the whole link instead. */
+  /**
+   * Holds back the responses of one API that `from` sends to `to`. An adapter may cut the whole link instead.
+   */
   holdResponses(from: number, to: number, apiKey: number): Promise<void>;
   /** Delays all bytes that `from` sends to `to`. */
   slow(from: number, to: number, delayMs: number): Promise<void>;
@@ -68,7 +87,9 @@ export interface Cluster {
   endFault(fault: BoundaryFault): Promise<boolean>;
   /** The files below one entry of `log.dirs`, by default the first. */
   disk(node: number, directory?: number): NodeDisk;
-  /** Makes a log directory inaccessible, also under a running node; `mendDirectory` makes it accessible again. */
+  /**
+   * Makes a log directory inaccessible, also under a running node; `mendDirectory` makes it accessible again.
+   */
   failDirectory(node: number, directory: number): Promise<void>;
   mendDirectory(node: number, directory: number): Promise<void>;
 }

@@ -1,4 +1,7 @@
-/** Quotes the output of a node that runs but no longer serves. The cause may have been printed before the present case began. */
+/**
+ * Quotes the output of a node that runs but no longer serves. The cause may have been printed before the
+ * present case began.
+ */
 import { harmless } from '../../wire/harmless.ts';
 import { withoutSecrets } from '../security/secrets.ts';
 import { type Subject, wholeSubject } from './operations.ts';

@@ -1,8 +1,9 @@
 /**
  * Implements `Cluster`: stops, starts and pauses nodes, cuts links, and reads and changes files.
  *
- * Errors  a missing capability ends the case as untestable. The case is inconclusive if a kill did not end the process by a signal, or
- *         if the node still answers or has data after a wipe. A clean stop that hangs is a `timeout` if another one ends in time.
+ * Errors  a missing capability ends the case as untestable. The case is inconclusive if a kill did not end
+ *         the process by a signal, or if the node still answers or has data after a wipe. A clean stop that
+ *         hangs is a `timeout` if another one ends in time.
  */
 
 import { CaseEnded, type Ending, OperationFailed, untestable } from '../endings.ts';
@@ -13,8 +14,8 @@ import { fromBase64, perform, toBase64 } from './perform.ts';
 import { goneEnding, probe, runningNodes, type Session } from './session.ts';
 
 /**
- * Creates the `cluster` of one case run. The client has to forget its connections after a node was stopped or paused, and after a start: the
- * node may have ended by itself.
+ * Creates the `cluster` of one case run. The client has to forget its connections after a node was stopped or
+ * paused, and after a start: the node may have ended by itself.
  */
 export function makeCluster(session: Session, forgetConnections: () => void): Cluster {
   const { subject, controllers = [], zookeeper, remoteTier } = session;
@@ -96,7 +97,11 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
   };
 }
 
-/** Decides how a case ends after a clean stop has hung. It starts the node, and stops another one or this one again. Only if that stop ends in time is the result a timeout: on a slow machine none does. If another node is away or a link may be cut, the ending is inconclusive without that test. */
+/**
+ * Decides how a case ends after a clean stop has hung. It starts the node, and stops another one or this one
+ * again. Only if that stop ends in time is the result a timeout: on a slow machine none does. If another node
+ * is away or a link may be cut, the ending is inconclusive without that test.
+ */
 async function afterHungStop(session: Session, node: number): Promise<Ending> {
   const { subject, nodes, controllers = [], zookeeper = node, isStopped } = session;
   const message = `node ${node} took too long to stop cleanly and was killed`;

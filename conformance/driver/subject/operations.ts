@@ -1,8 +1,10 @@
 /**
- * The operations that every adapter implements: the only way from a case to its subject. Also for subjects in the same process,
- * arguments and results are converted to JSON and back, so the reference broker gets no special access.
+ * The operations that every adapter implements: the only way from a case to its subject. Also for subjects in
+ * the same process, arguments and results are converted to JSON and back, so the reference broker gets no
+ * special access.
  *
- * Shape   `noun.verb`; int64 is a decimal string, bytes are base64. JSON Schemas: spec/schemas/operation.schema.json, answer.schema.json.
+ * Shape   `noun.verb`; int64 is a decimal string, bytes are base64. JSON Schemas:
+ *         spec/schemas/operation.schema.json, answer.schema.json.
  * Errors  an answer is `ok`, `error {code, definite, message}` or `unsupported {feature, reason}`.
  * Source  OURS; `definite` is taken from Maelstrom, `unsupported` from Bowtie.
  */
@@ -46,14 +48,17 @@ export const capabilities = [
   /** `wire.open` on a TLS listener. */
   'tls',
   /**
-   * A remote tier for topics. Unless the subject describes it in `remoteTier`, `cluster.start` gets `remote.log.storage.system.enable=true`,
-   * and supplies an empty one.
+   * A remote tier for topics. Unless the subject describes it in `remoteTier`, `cluster.start` gets
+   * `remote.log.storage.system.enable=true`, and supplies an empty one.
    */
   'remote',
   /** `remote.*`: the objects of the remote tier. */
   'objects',
 ] as const;
-/** Something that an adapter can do with its broker, such as a restart. A case runs only if the subject has those that it needs. */
+/**
+ * Something that an adapter can do with its broker, such as a restart. A case runs only if the subject has
+ * those that it needs.
+ */
 export type Capability = (typeof capabilities)[number];
 
 /** A case that needs one of these runs on a secured cluster. */
@@ -73,7 +78,10 @@ export interface Account {
 export interface ListenerChoice {
   /** `SASL` is any listener with SASL. */
   readonly protocol: SecuredProtocol | 'SASL';
-  /** The client shows a certificate that is made for this subject (RFC 2253). A `foreign` one is of an authority that is not trusted. */
+  /**
+   * The client shows a certificate that is made for this subject (RFC 2253). A `foreign` one is of an
+   * authority that is not trusted.
+   */
   readonly certificate?: { readonly subject: string; readonly flaw?: 'expired' | 'foreign' };
   readonly tlsVersion?: 'TLSv1.2' | 'TLSv1.3';
   /** No handshake: the bytes of the case go to the port as they are. */
@@ -134,13 +142,15 @@ export interface LostRange {
 /** Arguments and answers of each operation. */
 export interface Operations {
   /**
-   * Starts the cluster, or connects to a running one, which rejects a non-empty `config`. `config` has Kafka's broker configurations. The
-   * subject creates `log.dirs` and `metadata.log.dir` below a directory of its own. `nodes` is the number of brokers, by default 1, and
-   * `controllers` the number of nodes that are only controllers; without it the subject decides. The answer names their ids, which
-   * `wire.open`, `link.set` and the operations on nodes take too: `controllers`, or `controller` where there is one. In ZooKeeper mode
-   * `zookeeper` is ZooKeeper's address; the same operations take its id. There `controllers` are KRaft controllers, which are not started:
-   * `node.start` starts them, and starts brokers in the mode that `process.roles` and `zookeeper.metadata.migration.enable` say.
-   * `secured` asks for the accounts, authorizer and listeners that the subject lists in `capabilities`. Answer when the Metadata of each
+   * Starts the cluster, or connects to a running one, which rejects a non-empty `config`. `config` has
+   * Kafka's broker configurations. The subject creates `log.dirs` and `metadata.log.dir` below a directory of
+   * its own. `nodes` is the number of brokers, by default 1, and `controllers` the number of nodes that are
+   * only controllers; without it the subject decides. The answer names their ids, which `wire.open`,
+   * `link.set` and the operations on nodes take too: `controllers`, or `controller` where there is one. In
+   * ZooKeeper mode `zookeeper` is ZooKeeper's address; the same operations take its id. There `controllers`
+   * are KRaft controllers, which are not started: `node.start` starts them, and starts brokers in the mode
+   * that `process.roles` and `zookeeper.metadata.migration.enable` say. `secured` asks for the accounts,
+   * authorizer and listeners that the subject lists in `capabilities`. Answer when the Metadata of each
    * broker lists all brokers.
    */
   'cluster.start': {
@@ -149,9 +159,9 @@ export interface Operations {
   };
   'cluster.stop': { args: Record<never, never>; ok: Record<never, never> };
   /**
-   * `kill` is SIGKILL or its simulation. Returns when the process has ended; `bySignal` says whether a signal ended it.
-   * A kill with `powerLoss` also takes data that was not synced; `lost` may list it. `noEffect` says why nothing could be taken, and
-   * `skipped` names the files that were left as they were.
+   * `kill` is SIGKILL or its simulation. Returns when the process has ended; `bySignal` says whether a signal
+   * ended it. A kill with `powerLoss` also takes data that was not synced; `lost` may list it. `noEffect`
+   * says why nothing could be taken, and `skipped` names the files that were left as they were.
    */
   'node.stop': {
     args: { node: number; how: 'clean' | 'kill'; powerLoss?: PowerLoss };
@@ -160,44 +170,57 @@ export interface Operations {
   /** Starts a stopped node on the same data and address. */
   'node.start': { args: { node: number; config?: Record<string, string> }; ok: { node: NodeAddress } };
   'node.alive': { args: { node: number }; ok: { alive: boolean; exit?: string } };
-  /** Freezes the process (SIGSTOP, or its simulation): its connections stay open. Returns when it does nothing any more. */
+  /**
+   * Freezes the process (SIGSTOP, or its simulation): its connections stay open. Returns when it does nothing
+   * any more.
+   */
   'node.pause': { args: { node: number }; ok: Record<never, never> };
   'node.resume': { args: { node: number }; ok: Record<never, never> };
-  /** Empties the disk of a stopped node: it starts with the same id and without data. `noEffect` says why nothing was removed. */
+  /**
+   * Empties the disk of a stopped node: it starts with the same id and without data. `noEffect` says why
+   * nothing was removed.
+   */
   'node.wipe': { args: { node: number }; ok: { noEffect?: string } };
   /** Cuts a node off from all other nodes, or ends that. Clients may still reach it. */
   'node.isolate': { args: { node: number; isCut: boolean }; ok: Record<never, never> };
   /**
-   * Sets the link from one node to another: the bytes that `from` sends to `to`, on all connections between them. A cut link holds them
-   * back and delivers them when it is open again; `delayMs` delays them. Without these fields the link is normal.
-   * `apiKey` limits a cut to the connections that `to` has opened and whose last request has this API key. An adapter may ignore it.
+   * Sets the link from one node to another: the bytes that `from` sends to `to`, on all connections between
+   * them. A cut link holds them back and delivers them when it is open again; `delayMs` delays them. Without
+   * these fields the link is normal. `apiKey` limits a cut to the connections that `to` has opened and whose
+   * last request has this API key. An adapter may ignore it.
    */
   'link.set': {
     args: { from: number; to: number; isCut?: boolean; delayMs?: number; apiKey?: number };
     ok: Record<never, never>;
   };
   /**
-   * Returns the frames that have arrived between nodes since the last call, in order. The first call begins the recording.
+   * Returns the frames that have arrived between nodes since the last call, in order. The first call begins
+   * the recording.
    */
   'link.record': { args: Record<never, never>; ok: { frames: LinkFrame[] } };
   /**
-   * Returns an account: a `user` without permissions that is not among `except`, or an `administrator`. If possible it has the `mechanism`.
-   * `isScramSettable`: the runner may give it SCRAM credentials for its password, and delete them.
+   * Returns an account: a `user` without permissions that is not among `except`, or an `administrator`. If
+   * possible it has the `mechanism`. `isScramSettable`: the runner may give it SCRAM credentials for its
+   * password, and delete them.
    */
   'account.take': {
     args: { role: 'user' | 'administrator'; except: string[]; mechanism?: string };
     ok: { account: Account; isScramSettable?: boolean };
   };
   /**
-   * Opens a connection that is ready for requests: the adapter does TLS and the login, as `account` if there is one. With `listener` it
-   * does no SASL login, and after a refused TLS handshake it returns a connection that is closed.
+   * Opens a connection that is ready for requests: the adapter does TLS and the login, as `account` if there
+   * is one. With `listener` it does no SASL login, and after a refused TLS handshake it returns a connection
+   * that is closed.
    */
   'wire.open': {
     args: { node: number; account?: string; listener?: ListenerChoice };
     ok: { connection: number };
   };
   'wire.send': { args: { connection: number; bytes: string }; ok: Record<never, never> };
-  /** Waits for one complete frame and returns its payload. `timedOut`: no frame came within `timeoutMs`, and the connection is still open. */
+  /**
+   * Waits for one complete frame and returns its payload. `timedOut`: no frame came within `timeoutMs`, and
+   * the connection is still open.
+   */
   'wire.receive': {
     args: { connection: number; timeoutMs: number };
     ok: { frame: string } | { closed: true } | { timedOut: true };
@@ -211,12 +234,16 @@ export interface Operations {
     args: { listener: number; timeoutMs: number };
     ok: { connection: number } | { timedOut: true };
   };
-  /** Advances a virtual clock, or waits on a real one. A real clock may tell the time afterwards, by which waits notice slow reads. */
+  /**
+   * Advances a virtual clock, or waits on a real one. A real clock may tell the time afterwards, by which
+   * waits notice slow reads.
+   */
   'time.advance': { args: { ms: number }; ok: { monotonicMs?: number } };
   'time.now': { args: Record<never, never>; ok: { monotonicMs: number; wallMs: number } };
   /**
-   * Paths are relative to one log directory of the node: the first of `log.dirs`, or the one with this index. Only on a stopped node,
-   * except `disk.list` and `disk.read`. `disk.write` creates missing parent directories.
+   * Paths are relative to one log directory of the node: the first of `log.dirs`, or the one with this index.
+   * Only on a stopped node, except `disk.list` and `disk.read`. `disk.write` creates missing parent
+   * directories.
    */
   'disk.list': {
     args: DiskPath;
@@ -229,22 +256,33 @@ export interface Operations {
   'disk.write': { args: DiskPath & { bytes: string }; ok: Record<never, never> };
   'disk.truncate': { args: DiskPath & { sizeBytes: number }; ok: Record<never, never> };
   'disk.remove': { args: DiskPath; ok: Record<never, never> };
-  /** Simulates a disk failure: files of the directory can no longer be opened, created or renamed. Works on a running node too. */
+  /**
+   * Simulates a disk failure: files of the directory can no longer be opened, created or renamed. Works on a
+   * running node too.
+   */
   'disk.fail': { args: { node: number; directory?: number }; ok: Record<never, never> };
   /** Ends the simulated failure; all files are as before. */
   'disk.mend': { args: { node: number; directory?: number }; ok: Record<never, never> };
-  /** The objects of the remote tier whose keys begin with `prefix`. Like the other `remote.*` operations it works while the nodes run. */
+  /**
+   * The objects of the remote tier whose keys begin with `prefix`. Like the other `remote.*` operations it
+   * works while the nodes run.
+   */
   'remote.list': { args: { prefix: string }; ok: { objects: RemoteObject[] } };
   'remote.read': { args: { key: string }; ok: { bytes: string } };
   'remote.write': { args: { key: string; bytes: string }; ok: Record<never, never> };
   'remote.remove': { args: { key: string }; ok: Record<never, never> };
-  /** While the remote tier is down, the nodes can neither read nor write it. Afterwards all objects are as before. */
+  /**
+   * While the remote tier is down, the nodes can neither read nor write it. Afterwards all objects are as
+   * before.
+   */
   'remote.set': { args: { isDown: boolean }; ok: Record<never, never> };
   /** Says why one of the `offeredFaults` cannot reach the nodes of this cluster, if it cannot. */
   'fault.probe': { args: OfferedFault; ok: { whyUnused?: string } };
   /** Begins one of the `offeredFaults` of the subject, at the connections, services or disk of a node. */
   'fault.begin': { args: BoundaryFault; ok: Record<never, never> };
-  /** Says whether a fault at the disk has met its moment. The runner then kills the node, and ends the fault. */
+  /**
+   * Says whether a fault at the disk has met its moment. The runner then kills the node, and ends the fault.
+   */
   'fault.poll': { args: BoundaryFault; ok: { hasStruck: boolean } };
   /** Ends a fault. `effect` is absent if it had none. */
   'fault.end': { args: BoundaryFault; ok: { effect?: string } };
@@ -267,7 +305,10 @@ export interface Waits {
   readonly retentionMs?: number;
   /** Until a log that can be compacted has been cleaned. */
   readonly compactionMs?: number;
-  /** Until a closed segment is only in the remote tier, and until retention has been applied to a tiered topic. */
+  /**
+   * Until a closed segment is only in the remote tier, and until retention has been applied to a tiered
+   * topic.
+   */
   readonly tieringMs?: number;
 }
 
@@ -275,9 +316,15 @@ export interface Waits {
 export interface RemoteTier {
   /** The topic settings with which records move there as soon as possible; by default Kafka's. */
   readonly topicConfig?: Readonly<Record<string, string>>;
-  /** With these settings, a segment is closed after at most so many bytes. Without it the runner sets `segment.bytes`. */
+  /**
+   * With these settings, a segment is closed after at most so many bytes. Without it the runner sets
+   * `segment.bytes`.
+   */
   readonly segmentBytes?: number;
-  /** `visible`, the default: ListOffsets −4 shows where the local records begin. `hidden`: it does not. `none`: all records are remote. */
+  /**
+   * `visible`, the default: ListOffsets −4 shows where the local records begin. `hidden`: it does not.
+   * `none`: all records are remote.
+   */
   readonly boundary?: 'visible' | 'hidden' | 'none';
 }
 
@@ -296,7 +343,10 @@ export interface Limits {
   readonly maxRecordBytes?: number;
   /** Smaller segments are accepted, but not used. Cases then use segments of 1 MiB. */
   readonly minSegmentBytes?: number;
-  /** After so many Produce requests, with so many bytes in all, the subject has taken a snapshot and begun a segment. */
+  /**
+   * After so many Produce requests, with so many bytes in all, the subject has taken a snapshot and begun a
+   * segment.
+   */
   readonly burst?: { readonly writes?: number; readonly bytes?: number };
   readonly maxConnectionsPerSecond?: number;
 }
@@ -345,15 +395,18 @@ export interface Subject {
   readonly waits?: Waits;
   readonly limits?: Limits;
   readonly remoteTier?: RemoteTier;
-  /** `cluster.start` keeps a running cluster if it is healthy, so the runner stops only one that a case has harmed. */
+  /**
+   * `cluster.start` keeps a running cluster if it is healthy, so the runner stops only one that a case has
+   * harmed.
+   */
   readonly reusesClusters?: boolean;
   /** The runner starts its clusters, but may not stop a node cleanly and start it again. */
   readonly refusesRestart?: boolean;
   /** `node.stop` and `node.start` act on all nodes at once, because one process runs them. */
   readonly stopsAllNodes?: boolean;
   /**
-   * `true`: the brokers may be their own controllers, so that a cut between two of them can disturb more than replication, and they need a
-   * majority. `false`: the subject states that the metadata is kept elsewhere.
+   * `true`: the brokers may be their own controllers, so that a cut between two of them can disturb more than
+   * replication, and they need a majority. `false`: the subject states that the metadata is kept elsewhere.
    */
   readonly linksCarryMetadata?: boolean;
   /** The numbers that `cluster.start` takes as `controllers`, if it does not take all. */
@@ -370,13 +423,17 @@ export interface Subject {
   readonly hasSharedStorage?: boolean;
   /** The subject claims that a node which has lost its disk helps no outdated node to win an election. */
   readonly survivesWipedVoter?: boolean;
-  /** With the capability `config`: why the subject cannot be given this broker configuration, or `undefined`. */
+  /**
+   * With the capability `config`: why the subject cannot be given this broker configuration, or `undefined`.
+   */
   readonly configFault?: (name: string) => string | undefined;
   /** Performs one operation, and returns its result, its error, or that it is unsupported. */
   call<Name extends OperationName>(operation: Name, args: Operations[Name]['args']): Promise<Answer<Name>>;
   /** The subject's standard error output since the last call, at most 64 KiB. */
   diagnostics(): string;
-  /** The output of the current cluster since this time of `performance.now()`, for the report of a failure. */
+  /**
+   * The output of the current cluster since this time of `performance.now()`, for the report of a failure.
+   */
   readonly outputs?: (sinceMs: number) => readonly NodeOutput[];
   /** Reads a virtual clock without an operation, for the times in reports. */
   readonly virtualMs?: () => number;
@@ -384,7 +441,10 @@ export interface Subject {
   readonly describeNodes?: () => NodeDescription[];
   /** Stops what the adapter has started, and closes its connections. */
   stop(): Promise<void>;
-  /** Opens another subject of the same kind, whose cluster runs at the same time. Absent if only one cluster is possible. */
+  /**
+   * Opens another subject of the same kind, whose cluster runs at the same time. Absent if only one cluster
+   * is possible.
+   */
   readonly openAnother?: () => Promise<Subject>;
   /** Of a proxy: opens a cluster like the one behind it, on which the runner repeats failed cases. */
   readonly openUpstream?: () => Promise<Subject>;
@@ -409,7 +469,9 @@ export interface AdapterOptions {
   /** Multiplies the time limits of the adapter. */
   readonly timeoutScale?: number;
   readonly workDirectory: string;
-  /** Creates a file for the whole output of a node, a service or a command, and returns its path, if it can. */
+  /**
+   * Creates a file for the whole output of a node, a service or a command, and returns its path, if it can.
+   */
   readonly outputFile?: (name: string) => string | undefined;
   readonly progress: (line: string) => void;
 }

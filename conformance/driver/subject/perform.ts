@@ -1,7 +1,8 @@
 /**
  * Performs an operation on the subject.
  *
- * Errors  `unsupported` ends the case as untestable; `error` throws `OperationFailed`, which the runner turns into a verdict.
+ * Errors  `unsupported` ends the case as untestable; `error` throws `OperationFailed`, which the runner turns
+ *         into a verdict.
  */
 import { CaseEnded, OperationFailed } from '../endings.ts';
 import { type OperationName, type Operations, type Subject, topicLimit } from './operations.ts';

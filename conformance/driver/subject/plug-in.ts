@@ -1,7 +1,8 @@
 /**
  * The interface of an adapter that `ktck run --adapter FILE` loads. The file has one as its default export.
  *
- * Shape   `defineAdapter` for a broker, `defineLibrary` for a codec, an index or a log that is a JavaScript module.
+ * Shape   `defineAdapter` for a broker, `defineLibrary` for a codec, an index or a log that is a JavaScript
+ *         module.
  * Errors  an adapter may throw: the run reports it as a fault of the file, not of the subject.
  */
 import { unknownOperation, unknownOption } from '../../../spec/protocol/similar-name.ts';
@@ -25,7 +26,8 @@ export interface PlugIn extends Adapter<Subject | LibrarySubject> {
 }
 
 /**
- * Makes an adapter for a broker: `open` starts it or connects to it, and returns a subject that performs the operations.
+ * Makes an adapter for a broker: `open` starts it or connects to it, and returns a subject that performs the
+ * operations.
  *
  * @example
  * ```ts
@@ -71,9 +73,15 @@ export interface LibraryDefinition {
   readonly name: string;
   readonly version: string;
   readonly operations: LibraryFunctions;
-  /** `any-log-start` and `any-broker-id` promise that replicas accept any log start offset and broker id, which ktck otherwise probes first. */
+  /**
+   * `any-log-start` and `any-broker-id` promise that replicas accept any log start offset and broker id,
+   * which ktck otherwise probes first.
+   */
   readonly features?: readonly (typeof libraryFeatures)[number][];
-  /** Abandons the open log as a killed process does, without flushing it or marking it as clean. Cases of recovery need it. */
+  /**
+   * Abandons the open log as a killed process does, without flushing it or marking it as clean. Cases of
+   * recovery need it.
+   */
   readonly kill?: () => void | Promise<void>;
 }
 

@@ -1,5 +1,6 @@
 /**
- * The API versions that cases use: those that the subject advertises and that Kafka defines for the tested release.
+ * The API versions that cases use: those that the subject advertises and that Kafka defines for the tested
+ * release.
  *
  * Shape   ranges include both ends, as in Kafka. Unstable versions are left out.
  * Source  spec/protocol/api-keys.ts; OURS: for an unknown release, the versions of `knownRelease` apply.
@@ -19,7 +20,10 @@ const byKey = new Map(apis.map((row) => [row.key, row]));
 /** The API's name, or `undefined` for an unknown key. */
 export const apiNameOf = (key: number): string | undefined => byKey.get(key)?.name;
 
-/** The known release that has all versions of this one: releases only add versions, except 4.0, which removed old ones (KIP-896). */
+/**
+ * The known release that has all versions of this one: releases only add versions, except 4.0, which removed
+ * old ones (KIP-896).
+ */
 export const knownRelease = (release: string): ReleaseName =>
   compareReleases(release, '4.0') < 0 ? '3.9.2' : '4.3.1';
 
@@ -44,7 +48,9 @@ export function commonRange(
 export const versionUpTo = ({ min, max }: VersionRange, limit: number): number =>
   Math.max(min, Math.min(max, limit));
 
-/** The last versions without topic ids, which a client gets from Metadata v10 or CreateTopics v7 (KIP-516). */
+/**
+ * The last versions without topic ids, which a client gets from Metadata v10 or CreateTopics v7 (KIP-516).
+ */
 const lastWithoutIds: Readonly<Record<string, number>> = {
   Fetch: 12,
   OffsetCommit: 9,
@@ -65,7 +71,10 @@ export type UnservedVersions = Readonly<Record<string, readonly number[]>>;
 /** Of the APIs that nearly all cases need. */
 export const lowestUsedVersion: Readonly<Record<string, number>> = { Metadata: 1, Produce: 3, Fetch: 4 };
 
-/** The longest part of the range without an unserved version. An API that nearly all cases need stays, so that they fail. */
+/**
+ * The longest part of the range without an unserved version. An API that nearly all cases need stays, so that
+ * they fail.
+ */
 function servedPart(
   api: string,
   range: VersionRange | undefined,
@@ -81,7 +90,10 @@ function servedPart(
   return longest ?? (api in lowestUsedVersion ? range : undefined);
 }
 
-/** The advertised versions that the release specifies and that are served, without those whose topic ids a client cannot get. */
+/**
+ * The advertised versions that the release specifies and that are served, without those whose topic ids a
+ * client cannot get.
+ */
 export function usableRange(
   advertised: ReadonlyMap<string, VersionRange>,
   api: string,
@@ -98,7 +110,10 @@ export function usableRange(
   return servedPart(api, lacksIds ? withoutTopicIds(api, range) : range, unserved[api]);
 }
 
-/** Why no case uses an API that the subject advertises only in versions that the release has removed, and what to change. */
+/**
+ * Why no case uses an API that the subject advertises only in versions that the release has removed, and what
+ * to change.
+ */
 export function onlyRemovedVersions(
   {
     advertised,

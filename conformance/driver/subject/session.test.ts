@@ -1,5 +1,6 @@
 /**
- * Tests the liveness probe against subjects that answer at once, late or never, and that close, refuse or do not accept connections.
+ * Tests the liveness probe against subjects that answer at once, late or never, and that close, refuse or do
+ * not accept connections.
  */
 import { expect, test } from 'vitest';
 import { deadlinesOf } from '../deadlines.ts';
@@ -11,7 +12,10 @@ const silence: Received = { ok: { timedOut: true } };
 const answer: Received = { ok: { frame: '' } };
 const closed: Received = { ok: { closed: true } };
 
-/** A subject that returns these results of `wire.receive` in order. The first connections fail with the codes in `refusals`. */
+/**
+ * A subject that returns these results of `wire.receive` in order. The first connections fail with the codes
+ * in `refusals`.
+ */
 function subjectWith(received: Received[], refusals: string[]): Subject {
   const call = async (name: string): Promise<unknown> => {
     if (name === 'node.alive') return { ok: { alive: true } };

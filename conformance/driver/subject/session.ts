@@ -1,5 +1,6 @@
 /**
- * A running cluster of the subject, as the runner found it: its nodes, and the versions that both ends support.
+ * A running cluster of the subject, as the runner found it: its nodes, and the versions that both ends
+ * support.
  *
  * Shape   made once per cluster by `openSession`; shared by every case that runs on it.
  * Errors  no answer to the opening ApiVersions is `SubjectUnavailable`.
@@ -45,13 +46,22 @@ export interface Session {
   readonly journal?: ExchangeObserver | undefined;
   /** Only the session of a running case has them. */
   readonly missing?: MissingResponses;
-  /** An empty topic that the user has created. The running case takes it in place of one that the subject did not create. */
+  /**
+   * An empty topic that the user has created. The running case takes it in place of one that the subject did
+   * not create.
+   */
   readonly existingTopic?: { readonly name: string; readonly inPlaceOf: string };
-  /** The subject has answered the request of `answersMetadata`, so its silence means that it has stopped serving. */
+  /**
+   * The subject has answered the request of `answersMetadata`, so its silence means that it has stopped
+   * serving.
+   */
   readonly hasServed?: boolean;
   /** The kinds of requests in stalls.ts that this cluster has answered in earlier cases. */
   readonly answered?: readonly string[];
-  /** Producers send strings as plain UTF-8 and not as labels (wire/labels.ts), because other code than the test kit reads them. */
+  /**
+   * Producers send strings as plain UTF-8 and not as labels (wire/labels.ts), because other code than the
+   * test kit reads them.
+   */
   readonly writesText?: boolean;
   readonly overdue?: Overdue;
   /** Shared by the cases on this cluster. */
@@ -117,7 +127,10 @@ export async function openSession(
 
 export type Request = readonly [api: string, version: number, body: Tree];
 
-/** Some brokers answer every version in the format of v3, which most clients send. `metadata/usable-versions` reports that. */
+/**
+ * Some brokers answer every version in the format of v3, which most clients send. `metadata/usable-versions`
+ * reports that.
+ */
 export const flexibleApiVersions = [
   'ApiVersions',
   3,
@@ -223,7 +236,8 @@ export async function probe(session: Session, node: number): Promise<Liveness> {
   for (let asked = 1; ; asked++) {
     const found = await probeOnce(session, node);
     const isLast = asked === thresholds.probes;
-    // One closed connection does not show a crash: a proxy closes it if the broker that it has chosen is down.
+    // One closed connection does not show a crash: a proxy closes it if the broker that it has chosen is
+    // down.
     if (found === 'closed') {
       const message = `node ${node} closed a new connection on ApiVersions`;
       if (isLast) return { alive: false, how: 'crash', message, node };
@@ -232,7 +246,10 @@ export async function probe(session: Session, node: number): Promise<Liveness> {
   }
 }
 
-/** Probes all nodes that the runner has not stopped; returns the first that is gone. Of a controller only the process counts. */
+/**
+ * Probes all nodes that the runner has not stopped; returns the first that is gone. Of a controller only the
+ * process counts.
+ */
 export async function probeAll(session: Session): Promise<Liveness> {
   const { controllers = [], isStopped, subject } = session;
   for (const controller of controllers.filter((id) => !isStopped?.(id))) {
@@ -243,7 +260,10 @@ export async function probeAll(session: Session): Promise<Liveness> {
   return found.find(({ alive }) => !alive) ?? { alive: true };
 }
 
-/** Whether the node answers a Metadata request for no topic on a new connection; `undefined` if it cannot be asked. */
+/**
+ * Whether the node answers a Metadata request for no topic on a new connection; `undefined` if it cannot be
+ * asked.
+ */
 export async function answersMetadata(session: Session, node: number): Promise<boolean | undefined> {
   const range = session.common('Metadata');
   if (!range) return undefined;
@@ -254,7 +274,10 @@ export async function answersMetadata(session: Session, node: number): Promise<b
   return answer === undefined ? undefined : typeof answer !== 'string';
 }
 
-/** A message if a node no longer answers Metadata. Ask only while no node is stopped or cut off: a correct broker may wait for those. It asks nothing of a cluster that has never served. */
+/**
+ * A message if a node no longer answers Metadata. Ask only while no node is stopped or cut off: a correct
+ * broker may wait for those. It asks nothing of a cluster that has never served.
+ */
 export async function outage(session: Session): Promise<string | undefined> {
   if (!session.hasServed) return undefined;
   for (const { id } of runningNodes(session)) {
@@ -308,7 +331,10 @@ async function processExitOf(subject: Subject, node: number): Promise<Gone | und
   return { alive: false, how: 'crash', message, node, exit };
 }
 
-/** Checks once that the node's process runs and answers ApiVersions on a new connection. A refused login counts as alive. */
+/**
+ * Checks once that the node's process runs and answers ApiVersions on a new connection. A refused login
+ * counts as alive.
+ */
 async function probeOnce(session: Session, node: number): Promise<Liveness | 'closed'> {
   const { subject, deadlines } = session;
   const ended = await processExitOf(subject, node);

@@ -1,9 +1,10 @@
 /**
  * Notices a cluster that still answers Metadata without topics, but no longer an API that many cases need.
  *
- * Shape   after a request has hung, each broker gets the plainest request of the same API and version. A cluster
- *         has stalled only if it answered this kind before: otherwise the case has found a fault of its own.
- *         After a closed connection the same is done with Metadata too: a panic may have left a lock unusable.
+ * Shape   after a request has hung, each broker gets the plainest request of the same API and version. A
+ *         cluster has stalled only if it answered this kind before: otherwise the case has found a fault of
+ *         its own. After a closed connection the same is done with Metadata too: a panic may have left a lock
+ *         unusable.
  * Units   milliseconds.
  */
 
@@ -43,7 +44,10 @@ export const answeredKinds = (frames: readonly TranscriptFrame[]): string[] =>
     )
     .map(kindOf);
 
-/** Probes the brokers if these frames show a timeout or a closed connection, and returns a `gone` ending if the cluster has stalled. A probe may create a topic with a name from `newName`. */
+/**
+ * Probes the brokers if these frames show a timeout or a closed connection, and returns a `gone` ending if
+ * the cluster has stalled. A probe may create a topic with a name from `newName`.
+ */
 export async function stallOf(
   session: Session,
   frames: readonly TranscriptFrame[],

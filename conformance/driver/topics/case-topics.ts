@@ -1,4 +1,7 @@
-/** Creates and deletes the topics of one client, and waits until they are served by the brokers that its case needs. */
+/**
+ * Creates and deletes the topics of one client, and waits until they are served by the brokers that its case
+ * needs.
+ */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
@@ -17,7 +20,9 @@ import { settingsInEffect } from './topic-settings.ts';
 import { type Creation, createTopic, isOnOneNode, noTopic, zeroTopicId } from './topics.ts';
 
 export const intervalMs = 50;
-/** A cluster that places replicas by chance hits one of three brokers within so many attempts, nearly always. */
+/**
+ * A cluster that places replicas by chance hits one of three brokers within so many attempts, nearly always.
+ */
 const maxPlacements = 16;
 
 type Owner = Client & { readonly readsFiles: boolean };
@@ -108,7 +113,10 @@ export class CaseTopics {
     return this.#created.has(name);
   }
 
-  /** Waits for a limited time until the topic is in this state in the Metadata of each running broker, and returns whether it is. A single broker can lag too (GUA-002). */
+  /**
+   * Waits for a limited time until the topic is in this state in the Metadata of each running broker, and
+   * returns whether it is. A single broker can lag too (GUA-002).
+   */
   async #untilEverywhere(topic: string, state: 'known' | 'unknown'): Promise<boolean> {
     // Asked for by name, some brokers would create a deleted topic again.
     const names = state === 'known' ? [topic] : null;
@@ -126,7 +134,10 @@ export class CaseTopics {
     return isEverywhere;
   }
 
-  /** Waits until a new topic of a cluster is served. Returns whether it is on the brokers that the case needs. It may instead end the case or start it again. */
+  /**
+   * Waits until a new topic of a cluster is served. Returns whether it is on the brokers that the case needs.
+   * It may instead end the case or start it again.
+   */
   async #untilPlaced(topic: NewTopic): Promise<boolean> {
     const { name, partitions = 1, replicas } = topic;
     await this.#untilServed(name, 0, 1);
@@ -142,7 +153,10 @@ export class CaseTopics {
     return true;
   }
 
-  /** Waits until ListOffsets succeeds for the partitions from `first` to before `end`, and otherwise ends the case as inconclusive. Without ListOffsets it returns at once. */
+  /**
+   * Waits until ListOffsets succeeds for the partitions from `first` to before `end`, and otherwise ends the
+   * case as inconclusive. Without ListOffsets it returns at once.
+   */
   async #untilServed(topic: string, first: number, end: number): Promise<void> {
     if (!this.#client.versions('ListOffsets')) return;
     for (let partition = first; partition < end; partition++)
@@ -156,7 +170,10 @@ export class CaseTopics {
   }
 }
 
-/** Sends the request again after retriable errors, and returns the successful answer. Another error, or a timeout, ends the case as inconclusive with this reason. */
+/**
+ * Sends the request again after retriable errors, and returns the successful answer. Another error, or a
+ * timeout, ends the case as inconclusive with this reason.
+ */
 export async function whenLed<Answer extends { readonly errorCode: number }>(
   client: Client,
   cause: 'refused' | 'no-topic',

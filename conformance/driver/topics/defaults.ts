@@ -1,11 +1,12 @@
 /**
- * What the topics of the cases are like where a case says nothing. The operator of a broker may have changed Kafka's defaults; cases
- * count on Kafka's, so these are then set on every topic.
+ * What the topics of the cases are like where a case says nothing. The operator of a broker may have changed
+ * Kafka's defaults; cases count on Kafka's, so these are then set on every topic.
  *
- * Shape   `defaultsToSet` asks once for each cluster, by a CreateTopics that only validates (KIP-525), and returns what must be set.
- *         What a case itself configures on its cluster stays. A subject that creates the topic all the same has it deleted again.
- * Errors  for a subject that does not return the configuration of a topic nothing is set. A value that it does not accept is left out,
- *         unless the cases cannot do without it.
+ * Shape   `defaultsToSet` asks once for each cluster, by a CreateTopics that only validates (KIP-525), and
+ *         returns what must be set. What a case itself configures on its cluster stays. A subject that
+ *         creates the topic all the same has it deleted again.
+ * Errors  for a subject that does not return the configuration of a topic nothing is set. A value that it
+ *         does not accept is left out, unless the cases cannot do without it.
  */
 
 import { configDefinition } from '../../../spec/protocol/configs.ts';
@@ -114,7 +115,10 @@ async function findChangedDefaults(session: Session, connection: Requester): Pro
   return accepted;
 }
 
-/** Sends a CreateTopics with `validateOnly` for the probe topic with these settings, and returns its result. After a success it deletes that topic, because the subject may have created it. */
+/**
+ * Sends a CreateTopics with `validateOnly` for the probe topic with these settings, and returns its result.
+ * After a success it deletes that topic, because the subject may have created it.
+ */
 async function validate(
   session: Session,
   connection: Requester,
@@ -129,7 +133,8 @@ async function validate(
     validateOnly: true,
   });
   const [result] = body.topics;
-  // A subject that ignores validateOnly has created the topic; one that was there before belongs to somebody else.
+  // A subject that ignores validateOnly has created the topic; one that was there before belongs to somebody
+  // else.
   if (result?.errorCode === 0) await deleteTopics(session, connection, [name]);
   return result;
 }

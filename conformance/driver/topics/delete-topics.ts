@@ -22,7 +22,10 @@ const retryBackoffMs = 250;
 const isAbsent = (errorCode: number | undefined): boolean =>
   errorCode === NONE || errorCode === UNKNOWN_TOPIC_OR_PARTITION || errorCode === INVALID_TOPIC_EXCEPTION;
 
-/** Sends one DeleteTopics request and returns the names whose deletion it does not confirm. Topics that do not exist count as deleted. */
+/**
+ * Sends one DeleteTopics request and returns the names whose deletion it does not confirm. Topics that do not
+ * exist count as deleted.
+ */
 export async function deleteTopics(
   session: Session,
   connection: Requester,
@@ -32,7 +35,10 @@ export async function deleteTopics(
   return names.filter((name) => !isAbsent(errors.get(name)));
 }
 
-/** Deletes a topic as a step of a case, and returns whether the subject confirms it. After a restart, a broker may not reach its controller at once. */
+/**
+ * Deletes a topic as a step of a case, and returns whether the subject confirms it. After a restart, a broker
+ * may not reach its controller at once.
+ */
 export async function deleteTopic(session: Session, client: Client, name: string): Promise<boolean> {
   let deadlineMs: number | undefined;
   for (;;) {

@@ -1,4 +1,7 @@
-/** Checks a topic that the user has named with `--topic`. With records in it, a case would blame the broker for them. */
+/**
+ * Checks a topic that the user has named with `--topic`. With records in it, a case would blame the broker
+ * for them.
+ */
 import type { Client } from '../client/client.ts';
 import { CaseEnded } from '../endings.ts';
 

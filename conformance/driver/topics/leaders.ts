@@ -1,8 +1,9 @@
 /**
- * Partition leaders on a cluster of several nodes. Cases place their topics on the first node, or on the replicas that they name; requests
- * for partitions that are led by another node go to that node.
+ * Partition leaders on a cluster of several nodes. Cases place their topics on the first node, or on the
+ * replicas that they name; requests for partitions that are led by another node go to that node.
  *
- * Errors  `leaderOf` returns `undefined` if the partition has no leader, or one that is not among the nodes of the run.
+ * Errors  `leaderOf` returns `undefined` if the partition has no leader, or one that is not among the nodes
+ *         of the run.
  */
 
 import type { ResponseOf } from '../../wire/messages.ts';
@@ -16,7 +17,10 @@ import type { Session } from '../subject/session.ts';
 import { thresholds } from '../thresholds.ts';
 import { poll } from '../waits.ts';
 
-/** The fields of a CreateTopics request that assign every partition to these nodes, the preferred leader first. */
+/**
+ * The fields of a CreateTopics request that assign every partition to these nodes, the preferred leader
+ * first.
+ */
 export const assignedTo = (brokerIds: readonly number[], partitions: number): Tree => ({
   numPartitions: -1,
   replicationFactor: -1,
@@ -26,7 +30,10 @@ export const assignedTo = (brokerIds: readonly number[], partitions: number): Tr
   })),
 });
 
-/** The leader of each partition. While Metadata names a node that the runner has stopped, it asks again: the cluster has not noticed yet. A timeout ends the case. */
+/**
+ * The leader of each partition. While Metadata names a node that the runner has stopped, it asks again: the
+ * cluster has not noticed yet. A timeout ends the case.
+ */
 export async function runningLeadersOf(
   session: Session,
   connection: Requester,
@@ -46,8 +53,8 @@ export async function runningLeadersOf(
 }
 
 /**
- * Whether the topic, or this partition of it, lacks a leader although the requirements promise a failover: the runner has stopped one broker,
- * which has one of at least three replicas, and the others are in sync.
+ * Whether the topic, or this partition of it, lacks a leader although the requirements promise a failover:
+ * the runner has stopped one broker, which has one of at least three replicas, and the others are in sync.
  */
 export async function isFailoverOverdue(
   session: Session,

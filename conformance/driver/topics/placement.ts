@@ -1,6 +1,7 @@
 /**
- * Compares a new topic in Metadata with what the case asked for. Where the cluster has placed the first topic of a case itself, the
- * case starts again with its brokers in the order that gives them the expected roles. The client creates later topics again until they fit.
+ * Compares a new topic in Metadata with what the case asked for. Where the cluster has placed the first topic
+ * of a case itself, the case starts again with its brokers in the order that gives them the expected roles.
+ * The client creates later topics again until they fit.
  *
  * Errors  the case is untestable if the topic cannot get the replicas that it needs.
  */
@@ -21,7 +22,11 @@ export interface NewTopic extends TopicOptions, Creation {
   readonly isFirst: boolean;
 }
 
-/** Compares a new topic's partitions and replicas with those that the case asked for, and starts the case again or ends it where needed. Returns the number of replicas, or `undefined` if they are on the wrong brokers. It returns 0 if Metadata lists no partition. */
+/**
+ * Compares a new topic's partitions and replicas with those that the case asked for, and starts the case
+ * again or ends it where needed. Returns the number of replicas, or `undefined` if they are on the wrong
+ * brokers. It returns 0 if Metadata lists no partition.
+ */
 export async function requirePlacement(
   session: Session,
   client: Client,

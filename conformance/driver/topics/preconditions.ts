@@ -1,7 +1,8 @@
 /**
  * What the subject did not set up as one case asked for, and how the case can still get its verdict.
  *
- * Shape   a case sees what was learnt before it began, and what it learns itself, so that its record can be replayed.
+ * Shape   a case sees what was learnt before it began, and what it learns itself, so that its record can be
+ *         replayed.
  */
 
 import { untestable } from '../endings.ts';
@@ -26,7 +27,10 @@ export interface Learnt {
   retention?: boolean;
 }
 
-/** A topic that the cluster has placed itself, and the order of the brokers in which they have the roles that the case expects. */
+/**
+ * A topic that the cluster has placed itself, and the order of the brokers in which they have the roles that
+ * the case expects.
+ */
 export interface Roles {
   readonly topic: string;
   readonly nodes: readonly number[];

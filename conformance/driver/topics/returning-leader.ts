@@ -1,6 +1,7 @@
 /**
  * Some subjects give topics more replicas than a case has asked for. Another replica then takes over during a
- * restart, so that the case would not see what the restarted broker has recovered. A preferred election makes it the leader again.
+ * restart, so that the case would not see what the restarted broker has recovered. A preferred election makes
+ * it the leader again.
  */
 import type { Client } from '../client/client.ts';
 import { CaseEnded } from '../endings.ts';

@@ -23,7 +23,10 @@ export const auxiliarySettings: readonly string[] = [
 export const isDefault = (name: string, value: string | undefined): boolean =>
   configDefinition('4.3.1', 'topic', name)?.default === value;
 
-/** The settings to try in turn while the subject refuses them: all, without one that is dispensable, and without all of these. */
+/**
+ * The settings to try in turn while the subject refuses them: all, without one that is dispensable, and
+ * without all of these.
+ */
 export function settingsToTry({ configs = {}, optionalConfigs }: TopicOptions): Configs[] {
   const all = { ...optionalConfigs, ...configs };
   const dispensable = Object.keys(all).filter(
@@ -54,8 +57,8 @@ const differing = (configs: Configs, described: readonly Tree[]): string[] =>
   );
 
 /**
- * The settings for which the subject describes another value. `created` are those of the CreateTopics response. A setting that is not
- * described counts as in effect.
+ * The settings for which the subject describes another value. `created` are those of the CreateTopics
+ * response. A setting that is not described counts as in effect.
  */
 async function ignoredSettings(
   client: Client,
@@ -82,7 +85,11 @@ async function ignoredSettings(
   }
 }
 
-/** Adds the needed settings that are not in effect to `preconditions.unmetSettings`, and returns the names of all accepted ones that are. It starts the case again when it first finds that a small segment size is not in effect. */
+/**
+ * Adds the needed settings that are not in effect to `preconditions.unmetSettings`, and returns the names of
+ * all accepted ones that are. It starts the case again when it first finds that a small segment size is not
+ * in effect.
+ */
 export async function settingsInEffect(
   client: Client,
   topic: string,

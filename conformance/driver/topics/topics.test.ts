@@ -1,6 +1,6 @@
 /**
- * Tests how topics are created on clusters of several nodes and on brokers with changed defaults, with connections that return fixed
- * responses.
+ * Tests how topics are created on clusters of several nodes and on brokers with changed defaults, with
+ * connections that return fixed responses.
  */
 import { expect, test } from 'vitest';
 import type { Tree } from '../../wire/tree.ts';

@@ -1,11 +1,13 @@
 /**
- * Creates the topics of cases with CreateTopics, or by auto-creation if the subject lacks it. On a single node it waits until every partition
- * has a leader.
+ * Creates the topics of cases with CreateTopics, or by auto-creation if the subject lacks it. On a single
+ * node it waits until every partition has a leader.
  *
- * Shape   on a cluster of several nodes the partitions are assigned to the first node, which cases connect to. If the broker refuses
- *         that request with any error, it is sent again without the assignment.
- * Errors  the case is inconclusive if the topic cannot be created, and untestable if the broker rejects its configuration.
- * Source  OURS: brokers return NOT_LEADER_OR_FOLLOWER for a while after CreateTopics, so ListOffsets is repeated until it succeeds.
+ * Shape   on a cluster of several nodes the partitions are assigned to the first node, which cases connect
+ *         to. If the broker refuses that request with any error, it is sent again without the assignment.
+ * Errors  the case is inconclusive if the topic cannot be created, and untestable if the broker rejects its
+ *         configuration.
+ * Source  OURS: brokers return NOT_LEADER_OR_FOLLOWER for a while after CreateTopics, so ListOffsets is
+ *         repeated until it succeeds.
  */
 
 import { errorName, errorText } from '../../../spec/protocol/errors.ts';
@@ -42,7 +44,10 @@ export interface Creation {
   readonly isAssigned?: boolean;
 }
 
-/** Creates the topic, or only looks up the id of the user's existing one. A failure ends the case: as untestable or inapplicable if the subject does not offer such a topic, and otherwise as inconclusive. */
+/**
+ * Creates the topic, or only looks up the id of the user's existing one. A failure ends the case: as
+ * untestable or inapplicable if the subject does not offer such a topic, and otherwise as inconclusive.
+ */
 export async function createTopic(
   session: Session,
   connection: Requester,
@@ -269,7 +274,10 @@ async function createByMetadata(
   );
 }
 
-/** Repeats ListOffsets until every partition answers without an error. A timeout makes the case inconclusive. Without ListOffsets it returns at once. */
+/**
+ * Repeats ListOffsets until every partition answers without an error. A timeout makes the case inconclusive.
+ * Without ListOffsets it returns at once.
+ */
 async function waitUntilLed(
   session: Session,
   connection: Requester,

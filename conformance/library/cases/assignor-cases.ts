@@ -42,7 +42,10 @@ const fromServer = ({ topics, members, ...row }: ServerRow): Row => ({
   members: members.map(({ current, ...member }) => ({ ...member, owned: current })),
 });
 
-/** The answers of Apache Kafka: those of its consumer, and those of its brokers for the consumer protocol (KIP-848). */
+/**
+ * The answers of Apache Kafka: those of its consumer, and those of its brokers for the consumer protocol
+ * (KIP-848).
+ */
 export const assignmentRows = (): Row[] => [
   ...specJson<{ rows: Row[] }>('vectors/hashes/client-assignors.json').rows,
   ...specJson<{ rows: ServerRow[] }>('vectors/hashes/server-assignors.json').rows.map(fromServer),

@@ -44,7 +44,10 @@ export const argsOf = (round: Round): LibraryArgs<'log.compact'> => ({
   mostKeys: Math.floor(Math.floor(round.mapBytes / slotBytes) * round.loadFactor),
 });
 
-/** An empty value shares its batch with an expired tombstone, and two keys are equal if they are read as UTF-8. */
+/**
+ * An empty value shares its batch with an expired tombstone, and two keys are equal if they are read as
+ * UTF-8.
+ */
 function confusableRecords(): LibraryArgs<'log.compact'> {
   const timestamp = 1_600_000_000_000n;
   const withDeleteHorizon = { attributes: 0x40, baseTimestamp: timestamp + 1_000n };

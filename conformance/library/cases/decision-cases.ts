@@ -1,7 +1,8 @@
 /**
  * Decisions of controllers, voters and replicas. A case has the vectors of one file and one operation.
  *
- * Shape   vectors with eligible leader replicas or pre-votes have cases of their own, so that a subject without these still passes the others.
+ * Shape   vectors with eligible leader replicas or pre-votes have cases of their own, so that a subject
+ *         without these still passes the others.
  */
 import type { DecisionName } from '../../driver/library/decisions.ts';
 import { limitsOf } from '../decision-limits.ts';

@@ -1,7 +1,9 @@
 /**
- * A log that is far larger than a usual index interval. Every offset is read in each state that the log can be in.
+ * A log that is far larger than a usual index interval. Every offset is read in each state that the log can
+ * be in.
  *
- * Units   the first segments have 20,000 bytes. The last one has about 50,000, or twelve intervals of 4,096 bytes.
+ * Units   the first segments have 20,000 bytes. The last one has about 50,000, or twelve intervals of 4,096
+ *         bytes.
  */
 import { rmSync, statSync } from 'node:fs';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
@@ -207,7 +209,10 @@ async function trustsSegment({ stage }: State, offset: bigint): Promise<boolean>
   return readBatches(Buffer.from(bytes, 'base64')).batches[0]?.baseOffset === offset;
 }
 
-/** A log that syncs a segment when it rolls need not check it again. One that finds the damage must also remove all later segments. */
+/**
+ * A log that syncs a segment when it rolls need not check it again. One that finds the damage must also
+ * remove all later segments.
+ */
 const damaged = largeLog(
   'damaged',
   'after a flipped bit',
@@ -302,7 +307,10 @@ const timedBatches = ({ int64 }: Boundary): BatchSpec[] =>
     records: distances.map((distance) => ({ timestamp: int64 + distance, value: 'v'.repeat(1_500) })),
   }));
 
-/** Each batch begins a producer or an epoch. A log that confuses two of them sees a duplicate or a fenced producer. */
+/**
+ * Each batch begins a producer or an epoch. A log that confuses two of them sees a duplicate or a fenced
+ * producer.
+ */
 const producedBatches = ({ int64, int16 }: Boundary): BatchSpec[] =>
   [int64 - 3n, int64, int64 + 1n].flatMap((producerId) =>
     [int16 - 1n, int16, int16 + 1n].map((epoch) => ({
@@ -313,7 +321,10 @@ const producedBatches = ({ int64, int16 }: Boundary): BatchSpec[] =>
     })),
   );
 
-/** A log may refuse a timestamp by its clock, or have no producers. Its adapter need not expect that, and may throw or exit. */
+/**
+ * A log may refuse a timestamp by its clock, or have no producers. Its adapter need not expect that, and may
+ * throw or exit.
+ */
 async function accepts(context: ModelContext, batch: BatchSpec): Promise<boolean> {
   const { stage } = await newLog(logStage(context, checksOf(context, 'of a new log')), segmentBytes);
   return await stage.call('log.append', { batch: toBase64(buildBatch(batch)) }).then(

@@ -1,7 +1,8 @@
 /**
  * A log in a directory: offsets, reads, and what is left after a kill.
  *
- * Shape   `log/torn-tail` and `log/flipped-bit` apply to libraries that store complete batches in files that end in `.log`, as Kafka does.
+ * Shape   `log/torn-tail` and `log/flipped-bit` apply to libraries that store complete batches in files that
+ *         end in `.log`, as Kafka does.
  */
 import { readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -183,7 +184,10 @@ function isLog(bytes: Uint8Array): boolean {
   }
 }
 
-/** Kills the library, damages the file and opens the log again. A flush may move the recovery point, so only a log that buffers gets one. */
+/**
+ * Kills the library, damages the file and opens the log again. A flush may move the recovery point, so only a
+ * log that buffers gets one.
+ */
 async function afterDamage(
   context: LibraryContext,
   damage: (path: string, bytes: Buffer) => void,

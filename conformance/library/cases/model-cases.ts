@@ -1,5 +1,6 @@
 /**
- * Makes cases of the models for libraries: with drawn steps, with drawn steps and kills, and with the steps of a saved scenario.
+ * Makes cases of the models for libraries: with drawn steps, with drawn steps and kills, and with the steps
+ * of a saved scenario.
  *
  * Units   real milliseconds.
  */

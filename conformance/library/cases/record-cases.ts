@@ -35,7 +35,10 @@ interface BatchRow {
   readonly batches: readonly FixtureBatch[];
 }
 
-/** The fixture has only the length and digest of values above 64 bytes, which the library would have to repeat. */
+/**
+ * The fixture has only the length and digest of values above 64 bytes, which the library would have to
+ * repeat.
+ */
 const hasWholeValues = ({ batches }: BatchRow | OldRow): boolean =>
   !JSON.stringify(batches).includes('"sha256"');
 const rows = (): BatchRow[] => fixtureRows<BatchRow>('batches/batches-v2.ndjson.gz').filter(hasWholeValues);
@@ -212,7 +215,10 @@ interface DamagedRow {
   readonly error?: string;
 }
 
-/** The damages whose outcome a requirement decides. `length-huge` is both an incomplete batch and one that no int32 can hold. */
+/**
+ * The damages whose outcome a requirement decides. `length-huge` is both an incomplete batch and one that no
+ * int32 can hold.
+ */
 const damages: readonly (readonly [RegExp, RequirementId])[] = [
   [/^flip-bit/, 'BAT-002'],
   [/^(two-then|only-first|length-(13|0|negative)|magic)/, 'BAT-009'],

@@ -118,8 +118,8 @@ const changesMinimum: Action = (state, emit, setup) => {
 };
 
 /**
- * A broker crashes, keeps any number of its records, registers, and reads the metadata up to its registration.
- * That is one step, because a broker that is down is the same as one that does nothing.
+ * A broker crashes, keeps any number of its records, registers, and reads the metadata up to its
+ * registration. That is one step, because a broker that is down is the same as one that does nothing.
  */
 const restarts: Action = (state, emit, setup) => {
   const crashes = state.brokers.reduce((sum, { brokerEpoch }) => sum + brokerEpoch, 0);

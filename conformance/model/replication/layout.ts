@@ -1,7 +1,9 @@
 /**
- * How the state of a partition is packed. States that differ only in the names of the replicas are packed alike.
+ * How the state of a partition is packed. States that differ only in the names of the replicas are packed
+ * alike.
  *
- * Shape   the replicas are sorted by what does not depend on names. Where that leaves several orders, the smallest result counts.
+ * Shape   the replicas are sorted by what does not depend on names. Where that leaves several orders, the
+ *         smallest result counts.
  */
 import type { Layout } from '../explore.ts';
 import { Packer } from '../packing.ts';

@@ -16,7 +16,9 @@ export interface Question {
 
 const { WeakIsr, StrongIsr } = invariants;
 
-/** Searches the states that the rules can reach, and checks that committed records are where they have to be. */
+/**
+ * Searches the states that the rules can reach, and checks that committed records are where they have to be.
+ */
 export function checkReplication({
   rules,
   bounds = smallBounds,

@@ -1,7 +1,8 @@
 /**
  * The replication rules since KIP-320, each as a function that emits the states it can lead to.
  *
- * Shape   `by` names the replicas that take part, for the text of a counterexample. Requests and answers between two replicas are one step.
+ * Shape   `by` names the replicas that take part, for the text of a counterexample. Requests and answers
+ *         between two replicas are one step.
  * Source  github.com/hachikuji/kafka-specification, modules KafkaReplication and Kip320, restated.
  */
 import {
@@ -47,8 +48,8 @@ const controllerElectsLeader: Rule = (state, emit, bounds) => {
 };
 
 /**
- * A broker fails or shuts down. A leader that leaves has no successor yet, and stays in the ISR if it is its last member.
- * As in the TLA+ model, the ISR may become empty while there is no leader.
+ * A broker fails or shuts down. A leader that leaves has no successor yet, and stays in the ISR if it is its
+ * last member. As in the TLA+ model, the ISR may become empty while there is no leader.
  */
 const controllerShrinksIsr: Rule = (state, emit, bounds) => {
   const { leader, isr } = state.controller;
@@ -76,7 +77,10 @@ const leaderAppends: Rule = (state, emit, { records, logSize }) => {
   });
 };
 
-/** The follower knows the leader in the leader's own epoch, so that neither accepts the other's requests of another epoch. */
+/**
+ * The follower knows the leader in the leader's own epoch, so that neither accepts the other's requests of
+ * another epoch.
+ */
 export const followsInEpoch = ({ replicas }: State, follower: number, leader: number): boolean =>
   replicas[follower]!.leader === leader && replicas[follower]!.leaderEpoch === replicas[leader]!.leaderEpoch;
 
@@ -96,7 +100,10 @@ const followerFetches: Rule = (state, emit) => {
   });
 };
 
-/** The high watermark advances over a record that every member of the ISR has, if `follows` holds for all of them. */
+/**
+ * The high watermark advances over a record that every member of the ISR has, if `follows` holds for all of
+ * them.
+ */
 export const advancesHighWatermark =
   (follows: typeof followsInEpoch): Rule =>
   (state, emit) => {
@@ -132,8 +139,8 @@ export const hasReachedHighWatermark: Admission = ({ replicas }, leader, followe
   endOffset(replicas[follower]!) >= replicas[leader]!.highWatermark;
 
 /**
- * KAFKA-7128: a new leader does not know how far its predecessor had committed. The ISR may only grow once everything from before
- * the leader's epoch is committed.
+ * KAFKA-7128: a new leader does not know how far its predecessor had committed. The ISR may only grow once
+ * everything from before the leader's epoch is committed.
  */
 export const hasCommittedEarlierEpochs: Admission = ({ replicas }, at) => {
   const { log, highWatermark, leaderEpoch } = replicas[at]!;

@@ -1,8 +1,10 @@
 /**
  * The state of one replicated partition, reduced to what decides whether committed records survive.
  *
- * Shape   replicas are numbered from 0. A record is its id and the leader epoch in which it was written; offsets are places in a log.
- * Source  the TLA+ model of Jason Gustafson, github.com/hachikuji/kafka-specification (Apache License 2.0), restated.
+ * Shape   replicas are numbered from 0. A record is its id and the leader epoch in which it was written;
+ *         offsets are places in a log.
+ * Source  the TLA+ model of Jason Gustafson, github.com/hachikuji/kafka-specification (Apache License 2.0),
+ *         restated.
  */
 
 /** Limits that keep the number of states finite. */
@@ -87,7 +89,10 @@ export function withReplica(state: State, replica: number, change: Partial<Repli
   return { ...state, replicas };
 }
 
-/** The records below the high watermark of each leader are on every replica of the ISR that `isrOf` gives for it. */
+/**
+ * The records below the high watermark of each leader are on every replica of the ISR that `isrOf` gives for
+ * it.
+ */
 const committedIsOn =
   (isrOf: (state: State, leader: Replica) => ReplicaSet) =>
   (state: State): boolean =>

@@ -36,7 +36,10 @@ const follows = ({ replicas }: State, follower: number, leader: number): boolean
 
 const truncateToHighWatermark: Truncation = ({ replicas }, _, follower) => replicas[follower]!.highWatermark;
 
-/** KIP-101: the end of the follower's last epoch in the leader's log; the high watermark if the leader does not know it. */
+/**
+ * KIP-101: the end of the follower's last epoch in the leader's log; the high watermark if the leader does
+ * not know it.
+ */
 const endOfLastEpoch: Truncation = ({ replicas }, leader, follower) => {
   const { log, highWatermark } = replicas[follower]!;
   const leaderLog = replicas[leader]!.log;
@@ -81,7 +84,10 @@ function hasSameEpochBefore({ replicas }: State, leader: number, follower: numbe
   return entry !== undefined && entry.epoch === replicas[follower]!.log[offset - 1]?.epoch;
 }
 
-/** The first draft of KIP-320: a fetch carries the epoch of the follower's last record, not the epoch in which it follows. */
+/**
+ * The first draft of KIP-320: a fetch carries the epoch of the follower's last record, not the epoch in which
+ * it follows.
+ */
 const firstDraft: Readonly<Record<string, Rule>> = {
   ...currentRules,
   becomesFollower: becomesFollower(({ replicas }, _, follower) => endOffset(replicas[follower]!)),

@@ -1,4 +1,6 @@
-/** Correct brokers that store records in a format of their own, and build the batches of each Fetch response. */
+/**
+ * Correct brokers that store records in a format of their own, and build the batches of each Fetch response.
+ */
 import { rowsOf } from '../../driver/client/destinations.ts';
 import type { Sent } from '../../driver/security/refusals.ts';
 import { isCommitted } from '../../testkit/records/read-committed.ts';

@@ -1,8 +1,8 @@
 /**
  * The names of limitations, and seeded combinations of them.
  *
- * Shape   a name is `kind` or `kind:what`, or `kind:what:number`; see `limitationForms`. Where requests are not served, the API
- *         `others` stands for all except ApiVersions.
+ * Shape   a name is `kind` or `kind:what`, or `kind:what:number`; see `limitationForms`. Where requests are
+ *         not served, the API `others` stands for all except ApiVersions.
  */
 
 import { apis } from '../../../spec/protocol/api-keys.ts';
@@ -89,7 +89,10 @@ export function limitationNamed(name: string): Limitation | undefined {
   return fixed.get(name) ?? wrongResponseNamed(name, release);
 }
 
-/** The names of `builtin:self/NAME`, with their limitations. All but the first two answer ApiVersions v0, so that a run begins. */
+/**
+ * The names of `builtin:self/NAME`, with their limitations. All but the first two answer ApiVersions v0, so
+ * that a run begins.
+ */
 export const selfTests: ReadonlyMap<string, readonly string[]> = new Map([
   ['mute', ['drops:ApiVersions', 'drops:others']],
   ['parrot', ['echoes:ApiVersions', 'echoes:others']],

@@ -1,4 +1,7 @@
-/** The wrapper that changes the messages between the runner and a subject. All other operations pass unchanged. */
+/**
+ * The wrapper that changes the messages between the runner and a subject. All other operations pass
+ * unchanged.
+ */
 import type { Subject } from '../../driver/subject/operations.ts';
 import { fromBase64, toBase64 } from '../../driver/subject/perform.ts';
 import type { Tree } from '../../wire/tree.ts';

@@ -1,10 +1,15 @@
-/** Designs that differ from Apache Kafka, and on which its clients work. None may violate a MUST of the profile `protocol`. */
+/**
+ * Designs that differ from Apache Kafka, and on which its clients work. None may violate a MUST of the
+ * profile `protocol`.
+ */
 import { rowsOf } from '../../driver/client/destinations.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import { filteredAborts, mergedBatches, recompressedBatches, splitBatches } from './batches.ts';
 import { type Limitation, withRows } from './limitation.ts';
 
-/** The first replica is the preferred leader, synonyms are listed by precedence, and offsets from the newest. */
+/**
+ * The first replica is the preferred leader, synonyms are listed by precedence, and offsets from the newest.
+ */
 const orderedLists = ['replicaNodes', 'replicas', 'synonyms', 'oldStyleOffsets'];
 /** Their results have no names, or are pages of a sorted list. */
 const orderedApis = ['CreateAcls', 'DeleteAcls', 'DescribeTopicPartitions'];
@@ -32,7 +37,10 @@ const anyOrder: Limitation = {
     orderedApis.includes(api) ? body : (withOtherOrder(body, correlationId) as Tree),
 };
 
-/** Metadata lists every running node as a replica in sync, in any order, as a proxy does whose nodes all serve each partition. */
+/**
+ * Metadata lists every running node as a replica in sync, in any order, as a proxy does whose nodes all serve
+ * each partition.
+ */
 const allReplicas: Limitation = {
   apis: ['Metadata'],
   // Its response has no list of nodes to take the replicas from.
@@ -63,7 +71,9 @@ const replicaApis = [
   'UnregisterBroker',
 ];
 
-/** On object storage no operator places replicas or leaders. WarpStream documents that it lacks these APIs. */
+/**
+ * On object storage no operator places replicas or leaders. WarpStream documents that it lacks these APIs.
+ */
 const noReplicaApis: Limitation = {
   apis: [],
   versions: Object.fromEntries(replicaApis.map((api) => [api, { min: 0, max: -1 }])),

@@ -118,7 +118,10 @@ export function onThreeBrokers(inner: Subject): Subject {
   return { ...inner, call: call as Subject['call'] };
 }
 
-/** Each request of this API reaches the broker so much later, while the runner and its other connections go on. */
+/**
+ * Each request of this API reaches the broker so much later, while the runner and its other connections go
+ * on.
+ */
 export function withLateRequests(inner: Subject, api: string, ms: number): Subject {
   const late: { readonly args: Record<string, number>; readonly atMs: number }[] = [];
   const call = async (operation: string, args: Record<string, number>): Promise<object> => {

@@ -1,4 +1,7 @@
-/** Brokers that lack whole features: they end at a stage of the guide, or accept the requests of a feature and ignore their meaning. */
+/**
+ * Brokers that lack whole features: they end at a stage of the guide, or accept the requests of a feature and
+ * ignore their meaning.
+ */
 import { type FeatureId, features } from '../../../spec/features/index.ts';
 import { stages } from '../../../spec/features/stages.ts';
 import { apis } from '../../../spec/protocol/api-keys.ts';
@@ -127,7 +130,10 @@ const capabilitiesOf: Partial<Record<FeatureId, readonly Capability[]>> = {
   membership: ['nodes', 'controllers', 'links', 'wipe'],
 };
 
-/** A broker with the features of so many stages, and no API of a later one. `undefined` if there is no such stage. */
+/**
+ * A broker with the features of so many stages, and no API of a later one. `undefined` if there is no such
+ * stage.
+ */
 export function brokerOfStage(count: number): Limitation | undefined {
   if (stages[count - 1] === undefined) return undefined;
   const built = features.filter(({ id }) =>

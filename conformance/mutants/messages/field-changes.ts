@@ -1,9 +1,10 @@
 /**
  * Gives fields of responses another value: `wrong:FIELD:other` in the catalogue.
  *
- * Shape   a field is named by its API and its path: `Fetch.responses.partitions.highWatermark`. It changes in every response that has it,
- *         in all versions and entries: a number by one, a time by a day, an error code to another, a flag to its opposite, a text by one
- *         more letter. A list or bytes lose their last entry; if they are empty they get one, except for lists of structs.
+ * Shape   a field is named by its API and its path: `Fetch.responses.partitions.highWatermark`. It changes in
+ *         every response that has it, in all versions and entries: a number by one, a time by a day, an error
+ *         code to another, a flag to its opposite, a text by one more letter. A list or bytes lose their last
+ *         entry; if they are empty they get one, except for lists of structs.
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -1,7 +1,8 @@
 /**
  * Forwards a request to the leader or coordinator, where the node would redirect the client.
  *
- * Shape   a request is forwarded once, and only if the node has refused all of its entries. If that fails, the client gets the refusal.
+ * Shape   a request is forwarded once, and only if the node has refused all of its entries. If that fails,
+ *         the client gets the refusal.
  */
 import { NOT_COORDINATOR, NOT_LEADER_OR_FOLLOWER } from '../../../spec/protocol/generated/error-codes.ts';
 import { destinationOf, hasError, keyOf, rowsOf } from '../../driver/client/destinations.ts';

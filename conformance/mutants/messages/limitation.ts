@@ -1,4 +1,7 @@
-/** The format of a faulty broker with changed messages: one way in which it is wrong, unfinished or different on purpose. */
+/**
+ * The format of a faulty broker with changed messages: one way in which it is wrong, unfinished or different
+ * on purpose.
+ */
 
 import { rowsOf } from '../../driver/client/destinations.ts';
 import type { Sent } from '../../driver/security/refusals.ts';
@@ -50,7 +53,10 @@ export function unlessInvalid<Result>(attempt: () => Result): Result | undefined
   }
 }
 
-/** The response with another body, or `undefined` if it cannot be decoded or its version cannot hold the new body. */
+/**
+ * The response with another body, or `undefined` if it cannot be decoded or its version cannot hold the new
+ * body.
+ */
 export function withBody(
   payload: Uint8Array,
   { api, version }: Sent,

@@ -99,7 +99,8 @@ export class LimitedConnection {
     const unserved = this.#unserved(api, version);
     if (unserved === 'drops') return undefined;
     if (unserved === 'closes' || !this.#remaining(api, { min: version, max: version })) {
-      // A broker answers ApiVersions in an unknown version, but closes the connection after an unknown API key.
+      // A broker answers ApiVersions in an unknown version, but closes the connection after an unknown API
+      // key.
       payload.writeInt16BE(unknown, unserved === 'closes' ? 0 : 2);
       return payload;
     }

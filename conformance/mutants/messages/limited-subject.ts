@@ -1,7 +1,8 @@
 /**
  * Wraps a complete cluster so that clients see it with limitations. Requests between its nodes do not change.
  *
- * Shape   it has only capabilities that a subject file can give: files, listeners and controllers would bypass the limitations.
+ * Shape   it has only capabilities that a subject file can give: files, listeners and controllers would
+ *         bypass the limitations.
  */
 import type { Capability, Operations, Subject } from '../../driver/subject/operations.ts';
 import type { Tree } from '../../wire/tree.ts';

@@ -1,11 +1,14 @@
 /**
- * Wraps a correct broker so that its responses get missing, repeated and wrong entries. They can always be decoded.
+ * Wraps a correct broker so that its responses get missing, repeated and wrong entries. They can always be
+ * decoded.
  *
  *     const broker = new WrongAnswers(subject);
  *     broker.begin('7 groups/heartbeats');      // before each case; the text decides what goes wrong
  *
- * Shape   one response of the case is changed in one place; in half of the cases all later responses of its API are changed there too.
- * Errors  after `mostOperations` in one case every operation fails and `isEndless` is true: the case has a loop without a bound.
+ * Shape   one response of the case is changed in one place; in half of the cases all later responses of its
+ *         API are changed there too.
+ * Errors  after `mostOperations` in one case every operation fails and `isEndless` is true: the case has a
+ *         loop without a bound.
  */
 
 import { chanceOf } from '../../driver/chance.ts';

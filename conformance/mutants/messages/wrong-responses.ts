@@ -1,9 +1,9 @@
 /**
  * Faults in the responses of one API, made from their names.
  *
- * Shape   `wrong:FIELD:VALUE` changes a field such as `Fetch.responses.partitions.highWatermark`, with `:empty` or `:failed`
- *         only in such responses. `rejects:API:ERROR` does nothing and returns the error. `header:API` has the other version
- *         of the response header.
+ * Shape   `wrong:FIELD:VALUE` changes a field such as `Fetch.responses.partitions.highWatermark`, with
+ *         `:empty` or `:failed` only in such responses. `rejects:API:ERROR` does nothing and returns the
+ *         error. `header:API` has the other version of the response header.
  */
 import { errorCodes, isErrorName } from '../../../spec/protocol/errors.ts';
 import { errorsIn } from '../../checks/exchanges.ts';

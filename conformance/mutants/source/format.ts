@@ -1,4 +1,7 @@
-/** The format of a faulty broker with changed source. `spec/schemas/mutants.schema.json` describes the same for the files. */
+/**
+ * The format of a faulty broker with changed source. `spec/schemas/mutants.schema.json` describes the same
+ * for the files.
+ */
 import type { VariantName } from '../../model/replication/variants.ts';
 
 /** The text `from`, which occurs exactly once in `file`, becomes `to`. */
@@ -18,7 +21,10 @@ export interface SourceChange extends Replacement {
 export const origins = ['requirement', 'public-fix', 'known', 'held-out', 'planted'] as const;
 export type Origin = (typeof origins)[number];
 
-/** In the order in which they are tried. The last is the cluster of the example, if it also claims the profile `apache`. */
+/**
+ * In the order in which they are tried. The last is the cluster of the example, if it also claims the profile
+ * `apache`.
+ */
 export const clusters = ['equalNodes', 'exampleCluster', 'apacheProfile'] as const;
 export type Cluster = (typeof clusters)[number];
 
@@ -46,14 +52,19 @@ export interface Bug extends SourceChange {
   readonly secondCase?: string;
   /** Why many other cases fail too, if they do. */
   readonly fundamental?: string;
-  /** The case that a search has found, or `null` if none failed. A cluster that is missing was not searched. */
+  /**
+   * The case that a search has found, or `null` if none failed. A cluster that is missing was not searched.
+   */
   readonly foundBy?: Partial<Record<Cluster, string | null>>;
   /** Why no client can tell a broker with this bug from a correct one. */
   readonly invisible?: string;
   /** What a case would need to find this bug, which a client can see. */
   readonly gap?: string;
   readonly simulation?: Simulation;
-  /** The replication rules with the same mistake. Their counterexample must lose a record in the reference too. */
+  /**
+   * The replication rules with the same mistake. Their counterexample must lose a record in the reference
+   * too.
+   */
   readonly model?: VariantName;
 }
 
@@ -65,7 +76,10 @@ export interface Simulation {
   readonly within: number;
   /** A seed that finds it at once, for `npm run test:long`. */
   readonly seed?: number;
-  /** Seeds without this client are skipped, but count. If none is named, the clients of groups are left out, which saves half of the time. */
+  /**
+   * Seeds without this client are skipped, but count. If none is named, the clients of groups are left out,
+   * which saves half of the time.
+   */
   readonly client?: string;
   readonly mode?: 'zk' | 'quorum';
   readonly isTiered?: boolean;

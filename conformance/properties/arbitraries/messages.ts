@@ -6,7 +6,8 @@ import { knownMessage, type MessageName, type MessageValue } from '../../wire/ty
 import { uuidText } from '../../wire/uuid.ts';
 
 /**
- * Generates values of a message with every field of the version, over the whole range of each type. They can be encoded, but need not make sense to a broker.
+ * Generates values of a message with every field of the version, over the whole range of each type. They can
+ * be encoded, but need not make sense to a broker.
  *
  * @example
  * ```ts
@@ -24,7 +25,10 @@ export function messageArbitrary<Name extends MessageName>(
   return aStruct(fields, { version, isDraft: false, hasUnknownTags: false }, 0) as fc.Arbitrary<never>;
 }
 
-/** Like `messageArbitrary`, but it omits some fields, which an encoder must fill in, and adds unknown tagged fields. */
+/**
+ * Like `messageArbitrary`, but it omits some fields, which an encoder must fill in, and adds unknown tagged
+ * fields.
+ */
 export const draftArbitrary = ({ fields, isFlexible }: Message, version: number): fc.Arbitrary<Tree> =>
   aStruct(fields, { version, isDraft: true, hasUnknownTags: isFlexible(version) }, 0);
 

@@ -61,7 +61,8 @@ export function recordArbitrary(): fc.Arbitrary<GeneratedRecord> {
 }
 
 /**
- * Generates valid batches of 1 to 12 of these records: format 2, uncompressed, with base offset 0 and without a producer id.
+ * Generates valid batches of 1 to 12 of these records: format 2, uncompressed, with base offset 0 and without
+ * a producer id.
  *
  * @example
  * ```ts

@@ -1,4 +1,7 @@
-/** Producers interleave their transactions over several segments, and a consumer asks for the aborted ones in any range. */
+/**
+ * Producers interleave their transactions over several segments, and a consumer asks for the aborted ones in
+ * any range.
+ */
 import { lastOffset, type ParsedBatch } from '../../wire/batch.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
 import { stepKind } from '../scenarios/model.ts';

@@ -29,7 +29,10 @@ const textOf = ({ records, crcValid }: ParsedBatch): string =>
 
 const keyAndHeaderBytes = 8;
 
-/** About `length` bytes that begin with the label and are not UTF-8. If there is room, some of them are a key and a header. */
+/**
+ * About `length` bytes that begin with the label and are not UTF-8. If there is room, some of them are a key
+ * and a header.
+ */
 function recordOf(label: string, length: number): RecordSpec {
   const value = Buffer.from(`${label}\xff`.padEnd(length - keyAndHeaderBytes, '\0\n\xc3(\x80'), 'latin1');
   if (length < 2 * keyAndHeaderBytes) return { value };

@@ -1,4 +1,7 @@
-/** A log with keys, tombstones and transactions is cleaned again and again. Each round begins with the batches that the last one has left. */
+/**
+ * A log with keys, tombstones and transactions is cleaned again and again. Each round begins with the batches
+ * that the last one has left.
+ */
 import { oneOf } from '../scenarios/fields.ts';
 import { stepKind } from '../scenarios/model.ts';
 import { cleaningRequirements, expectRound, roundOf, situationsIn } from './cleaning-rules.ts';

@@ -1,8 +1,8 @@
 /**
  * What the requirements demand of one round of the cleaner, for fixed examples and for generated ones.
  *
- * Shape   a cleaner chooses where a full offset map ends the round, the base timestamp of a batch without a delete horizon, and
- *         what happens exactly at a horizon.
+ * Shape   a cleaner chooses where a full offset map ends the round, the base timestamp of a batch without a
+ *         delete horizon, and what happens exactly at a horizon.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { LibraryArgs, LibraryOk } from '../../driver/library/operations.ts';

@@ -1,5 +1,6 @@
 /**
- * The segments that the models of indexes, compaction, transactions and retention give to a library, and the steps that write them.
+ * The segments that the models of indexes, compaction, transactions and retention give to a library, and the
+ * steps that write them.
  *
  * Units   offsets and milliseconds are numbers here, and strings in operations.
  */
@@ -64,7 +65,10 @@ export class DrawnLog {
     return this.segments.flatMap(({ batches }) => batches);
   }
 
-  /** Begins an empty log whose offsets, producer ids and epochs are as large as this number and their types allow. */
+  /**
+   * Begins an empty log whose offsets, producer ids and epochs are as large as this number and their types
+   * allow.
+   */
   restart(start: number): void {
     this.#start = start;
     this.#sequences.clear();
@@ -72,7 +76,10 @@ export class DrawnLog {
     this.endOffset = start;
   }
 
-  /** Producer 0 has no producer id, and 1 and 2 write transactions. In a restarted log their ids differ only above 32 bits. */
+  /**
+   * Producer 0 has no producer id, and 1 and 2 write transactions. In a restarted log their ids differ only
+   * above 32 bits.
+   */
   append(producer: number, records: readonly RecordSpec[], control = false): void {
     const baseSequence = control ? -1 : (this.#sequences.get(producer) ?? 0);
     if (!control) this.#sequences.set(producer, baseSequence + records.length);

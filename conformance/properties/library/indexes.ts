@@ -1,4 +1,7 @@
-/** Indexes grow and are searched at, and one beside, their entries. Those of a drawn segment are built from its batches. */
+/**
+ * Indexes grow and are searched at, and one beside, their entries. Those of a drawn segment are built from
+ * its batches.
+ */
 
 import type { LibraryArgs, LibraryOk } from '../../driver/library/operations.ts';
 import { fromBase64 } from '../../driver/subject/perform.ts';
@@ -75,7 +78,10 @@ const lookUp = stepKind(
   },
 );
 
-/** The entries of the indexes of a closed segment, and what the inspector finds wrong with them, by requirement. */
+/**
+ * The entries of the indexes of a closed segment, and what the inspector finds wrong with them, by
+ * requirement.
+ */
 export function inspectIndexes(args: LibraryArgs<'index.build'>, built: LibraryOk<'index.build'>) {
   const [index, timeIndex] = [fromBase64(built.offsetIndex), fromBase64(built.timeIndex)];
   const name = args.baseOffset.padStart(20, '0');

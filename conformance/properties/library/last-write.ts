@@ -1,8 +1,9 @@
 /**
- * Finds the bytes that a library has appended for one batch, whatever the name and format of its files, and tears them as a crash does.
+ * Finds the bytes that a library has appended for one batch, whatever the name and format of its files, and
+ * tears them as a crash does.
  *
- * Shape   only a write that has done nothing but append is torn. After a rename or an update in place, the order of the library's
- *         steps decides what a crash can leave, and that order is unknown.
+ * Shape   only a write that has done nothing but append is torn. After a rename or an update in place, the
+ *         order of the library's steps decides what a crash can leave, and that order is unknown.
  */
 import { readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -52,7 +53,10 @@ function appendOf(path: string, before?: Buffer, after?: Buffer): Append | undef
 export class LastWrite {
   readonly #directory: string;
   readonly #before: Contents | undefined;
-  /** Every entry gets this time, so that a change shows even if the library undoes it, as with a rollback journal. */
+  /**
+   * Every entry gets this time, so that a change shows even if the library undoes it, as with a rollback
+   * journal.
+   */
   readonly #markSeconds = Math.floor(Date.now() / 1_000) - 1;
 
   /** To be called after a flush, and before the write. */
@@ -70,14 +74,18 @@ export class LastWrite {
     return unlessRemoved(() => this.#changes())?.length !== 0;
   }
 
-  /** Kills the library, and removes `bytes` from the end of the write, but not all of it. Returns whether that was possible. */
+  /**
+   * Kills the library, and removes `bytes` from the end of the write, but not all of it. Returns whether that
+   * was possible.
+   */
   async tear(kill: () => Promise<void>, bytes: number): Promise<boolean> {
     // An imitated kill may remove a lock file.
     const changes = unlessRemoved(() => this.#changes());
     await kill();
     if (!changes?.every((change) => change !== undefined)) return false;
     const [data, ...entries] = changes.toSorted((a, b) => b.length - a.length);
-    // Small appends are index entries, which follow the data. Of two copies of the batch, either may be written first.
+    // Small appends are index entries, which follow the data. Of two copies of the batch, either may be
+    // written first.
     if (data === undefined || data.length < 2 || entries.some(({ length }) => length > data.length / 2))
       return false;
     const end = data.start + Math.max(1, data.length - bytes);

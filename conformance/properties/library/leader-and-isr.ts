@@ -1,4 +1,7 @@
-/** Controllers in ZooKeeper mode succeed each other, and their LeaderAndIsr requests reach restarting brokers late, twice or never. */
+/**
+ * Controllers in ZooKeeper mode succeed each other, and their LeaderAndIsr requests reach restarting brokers
+ * late, twice or never.
+ */
 import * as code from '../../../spec/protocol/generated/error-codes.ts';
 import type { LibraryArgs } from '../../driver/library/operations.ts';
 import { between, listOf, oneOf } from '../scenarios/fields.ts';

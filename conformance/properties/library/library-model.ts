@@ -8,19 +8,29 @@ import type { ParsedBatch } from '../../wire/batch.ts';
 import { between, type Field, oneOf } from '../scenarios/fields.ts';
 import { type AnyModel, type Step, type StepKind, stepKind } from '../scenarios/model.ts';
 
-/** The sets in a decision are in ascending order. The play ends if `call` gets an `error`. After `unsupported` the steps are played again without `optional` parts. */
+/**
+ * The sets in a decision are in ascending order. The play ends if `call` gets an `error`. After `unsupported`
+ * the steps are played again without `optional` parts.
+ */
 export interface LibraryStage extends Comparisons, LibraryCalls, Pick<CaseContext, 'enforces' | 'leaveOut'> {
-  /** Like `call`, but returns `undefined` if the library does not offer or support it. The result of the case says so. */
+  /**
+   * Like `call`, but returns `undefined` if the library does not offer or support it. The result of the case
+   * says so.
+   */
   ask<Name extends LibraryOperationName>(
     operation: Name,
     args: LibraryArgs<Name>,
   ): Promise<LibraryOk<Name> | undefined>;
   offers(operation: LibraryOperationName): boolean;
-  /** For `conditional` requirements: whether the library has just handled the situation that each is about. */
+  /**
+   * For `conditional` requirements: whether the library has just handled the situation that each is about.
+   */
   occurred(situations: Partial<Record<RequirementId, boolean>>): void;
   /** Later requests have their numbers around this boundary. The model keeps its own. */
   renumber(target: { readonly near: Magnitude; readonly place: number }): void;
-  /** A new directory whose log has only this batch, if the library can open one. This may close the open log. */
+  /**
+   * A new directory whose log has only this batch, if the library can open one. This may close the open log.
+   */
   directoryWith(batch: ParsedBatch): Promise<string | undefined>;
 }
 
@@ -31,7 +41,10 @@ export interface LibraryModel<State = unknown>
   readonly operations: readonly LibraryOperationName[];
   /** The library must offer at least one of them. */
   readonly anyOperations?: readonly LibraryOperationName[];
-  /** Their checks also hold while nothing happens, so they are met only after `stage.occurred`. A violation always counts. */
+  /**
+   * Their checks also hold while nothing happens, so they are met only after `stage.occurred`. A violation
+   * always counts.
+   */
   readonly conditional: readonly RequirementId[];
   readonly optional?: OptionalParts;
   begin(stage: LibraryStage): Promise<State>;
@@ -40,7 +53,10 @@ export interface LibraryModel<State = unknown>
 /** For each part that a library may not support, what remains of a step without it. */
 export type OptionalParts = Readonly<Record<string, (step: Step) => Step[]>>;
 
-/** Numbers on both sides of these have the wrong order in a narrower signed type, an unsigned one, as text, and as floating-point numbers. */
+/**
+ * Numbers on both sides of these have the wrong order in a narrower signed type, an unsigned one, as text,
+ * and as floating-point numbers.
+ */
 export const magnitudes = {
   '2^31': { int64: 2n ** 31n, int32: 2n ** 15n, int16: 2n ** 7n },
   '2^32': { int64: 2n ** 32n, int32: 2n ** 16n, int16: 2n ** 8n },
@@ -63,7 +79,10 @@ export const noFinalChecks = async (): Promise<void> => undefined;
 /** An error code, the requirement that demands it, and whether its condition holds. */
 export type Refusal = readonly [requirement: RequirementId, errorCode: number, applies: boolean];
 
-/** Of several errors that apply, any one is correct. Returns the requirement of the refusal, or `undefined` if none applies. */
+/**
+ * Of several errors that apply, any one is correct. Returns the requirement of the refusal, or `undefined` if
+ * none applies.
+ */
 export function expectRefusal(
   { check }: Comparisons,
   what: string,

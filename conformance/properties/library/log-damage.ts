@@ -1,4 +1,7 @@
-/** What a crash leaves at the end of a log. It applies to libraries that append complete batches to a file, as Kafka does. */
+/**
+ * What a crash leaves at the end of a log. It applies to libraries that append complete batches to a file, as
+ * Kafka does.
+ */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RequirementId } from '../../../spec/requirements/index.ts';

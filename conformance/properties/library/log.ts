@@ -77,8 +77,9 @@ const kill = stepKind(2, { flushes }, async (state: State, step) => {
 });
 
 /**
- * Writes a batch, kills the library and damages the end of its file. A crash damages no flushed batch, so only a library that
- * buffers the batch flushes it first. The requirements then still apply to an incomplete batch or zeros in a `.log` file.
+ * Writes a batch, kills the library and damages the end of its file. A crash damages no flushed batch, so
+ * only a library that buffers the batch flushes it first. The requirements then still apply to an incomplete
+ * batch or zeros in a `.log` file.
  */
 const damaging = (name: keyof typeof damages) =>
   stepKind(name === 'cut' ? 2 : 1, { bytes: between(1, 100) }, async (state: State, { bytes }) => {

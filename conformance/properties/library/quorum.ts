@@ -1,7 +1,9 @@
 /**
- * The voters of a metadata quorum campaign, append and fetch, while votes and fetches are delayed, repeated and dropped.
+ * The voters of a metadata quorum campaign, append and fetch, while votes and fetches are delayed, repeated
+ * and dropped.
  *
- * Shape   a log is the epoch of each record. The library decides votes and commits; for one that it does not offer the model follows the rule.
+ * Shape   a log is the epoch of each record. The library decides votes and commits; for one that it does not
+ *         offer the model follows the rule.
  */
 import { FENCED_LEADER_EPOCH } from '../../../spec/protocol/generated/error-codes.ts';
 import type { LibraryArgs, LibraryOk } from '../../driver/library/operations.ts';

@@ -5,7 +5,10 @@ import { crc32c } from '../../wire/crc32c.ts';
 const mostBytes = 24;
 const abbreviatedBytes = 8;
 
-/** As in `'k%FF'`: bytes that are not plain ASCII are percent-encoded. Long values have their length and checksum. */
+/**
+ * As in `'k%FF'`: bytes that are not plain ASCII are percent-encoded. Long values have their length and
+ * checksum.
+ */
 export function bytesText(bytes: Uint8Array | null): string {
   if (bytes === null) return 'null';
   if (bytes.length > mostBytes)

@@ -1,4 +1,7 @@
-/** A log grows, and retention checks it with limits that lie at, or one beside, the size or age of its segments. */
+/**
+ * A log grows, and retention checks it with limits that lie at, or one beside, the size or age of its
+ * segments.
+ */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { LibraryArgs } from '../../driver/library/operations.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
@@ -30,7 +33,9 @@ function rulesOf(args: Args): (readonly [RequirementId, (at: number) => boolean]
   ];
 }
 
-/** The rules may be applied in any order: each demands its own segments, and together they limit the number. */
+/**
+ * The rules may be applied in any order: each demands its own segments, and together they limit the number.
+ */
 function expectDeleted({ stage: { check, occurred } }: DrawnLog, args: Args, deleted: number): void {
   const { segments } = args;
   const countWhile = (goes: (at: number) => boolean): number =>

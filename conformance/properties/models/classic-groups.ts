@@ -1,6 +1,6 @@
 /**
- * Three members of a group with the classic protocol join, sync, send heartbeats, commit and leave, also in the middle of a rebalance. The
- * third is a static member where the subject has them.
+ * Three members of a group with the classic protocol join, sync, send heartbeats, commit and leave, also in
+ * the middle of a rebalance. The third is a static member where the subject has them.
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
@@ -58,7 +58,10 @@ async function joinAsNew(
   stage.check.errorCode('GRP-008.2', 'JoinGroup without a common protocol', answer.errorCode, 23);
 }
 
-/** A follower of a stable group that changes nothing gets its generation again. So does a new process of a static member. */
+/**
+ * A follower of a stable group that changes nothing gets its generation again. So does a new process of a
+ * static member.
+ */
 async function joinUnchanged({ stage, group }: State, one: ClassicMember, version: number): Promise<void> {
   const rule = one.id === '' ? 'GRP-013' : 'GRP-005';
   const { errorCode, generationId, memberId } = await stage.client.call(...one.joinRequest(version));
@@ -141,7 +144,9 @@ const commit = stepKind(8, { member, flaw, version: between(2, 9) }, async (stat
   await verifyOffset(state, errorCode === 0 ? 'GOF-004' : 'GOF-005');
 });
 
-/** The last member stays, because a broker may wait for seconds before the first rebalance of an empty group. */
+/**
+ * The last member stays, because a broker may wait for seconds before the first rebalance of an empty group.
+ */
 const leave = stepKind(3, { member, version: between(0, 5) }, async (state: State, step) => {
   const { stage, group } = state;
   const one = idle(state, step.member);
@@ -214,7 +219,8 @@ const duringHeartbeat = interruptions('heartbeat', {}, async (state: State, _, f
   }
   if (group.leader === undefined) return;
   await verifyDescription(state);
-  // A coordinator may store only the chosen protocol of its members. It learns their others when they join again.
+  // A coordinator may store only the chosen protocol of its members. It learns their others when they join
+  // again.
   await group.rejoin(group.leader);
   await group.settle();
 });

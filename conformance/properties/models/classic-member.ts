@@ -1,4 +1,7 @@
-/** A member of a group with the classic protocol in a model, which chooses the version of each request and may falsify it. */
+/**
+ * A member of a group with the classic protocol in a model, which chooses the version of each request and may
+ * falsify it.
+ */
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { ClassicRequests, subscription } from '../../testkit/groups/classic-requests.ts';
 import type { Request, RequestOf } from '../../wire/messages.ts';

@@ -52,7 +52,8 @@ export class ClassicGroup {
 
   /** Gets a member id where one is needed, and joins. */
   async admit(at: number, one: ClassicMember, version: number): Promise<void> {
-    // A coordinator may delete a group without members between the two requests. Clients then ask for another id.
+    // A coordinator may delete a group without members between the two requests. Clients then ask for another
+    // id.
     for (let attempt = 1; ; attempt++) {
       await this.#takeId(one, version);
       this.members.set(at, one);
@@ -62,7 +63,8 @@ export class ClassicGroup {
       if (answer.errorCode !== unknownMember || attempt === mostJoins) return this.#joined([answer]);
       one.id = '';
     }
-    // Requests on different connections have no order, so the next step must not begin before this one has its effect.
+    // Requests on different connections have no order, so the next step must not begin before this one has
+    // its effect.
     const count = async (): Promise<number> => rowsOf((await this.describe()).members).length;
     await this.#stage.reaches('GRP-022.1', 'the number of members', count, this.members.size);
     await this.rebalanceBegins('GRP-006');

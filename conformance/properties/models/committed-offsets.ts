@@ -262,7 +262,10 @@ async function newTopic({ client }: Stage, name: string): Promise<State['topics'
   return { name, ...(await client.createTopic(name, { partitions: partitions.length })) };
 }
 
-/** Coordinators learn of a deletion with a delay. Each group has an offset of the topic, so that this can be seen. */
+/**
+ * Coordinators learn of a deletion with a delay. Each group has an offset of the topic, so that this can be
+ * seen.
+ */
 const replaceTopic = stepKind(1, { topic: place.topic }, async (state: State, { topic }) => {
   const { stage, topics, groups } = state;
   const { name } = topics[topic]!;

@@ -1,4 +1,7 @@
-/** What the models of compaction share: drawn rows, and the checks of a log that the cleaner may be working on. */
+/**
+ * What the models of compaction share: drawn rows, and the checks of a log that the cleaner may be working
+ * on.
+ */
 
 import type { Content } from '../../testkit/records/batches.ts';
 import {
@@ -66,7 +69,10 @@ export async function restartDuringCleaning(
   await untilServed(client, table.topic);
 }
 
-/** Closes the active segment and waits for the cleaner. Returns the records that are left although they should be gone. */
+/**
+ * Closes the active segment and waits for the cleaner. Returns the records that are left although they should
+ * be gone.
+ */
 export async function leftAfterCleaning(table: Table): Promise<bigint[]> {
   await table.close();
   const survivors = new Set(offsetsOf(table.survivors));

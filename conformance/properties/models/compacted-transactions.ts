@@ -1,4 +1,7 @@
-/** Two transactional producers and one without transactions overwrite a few keys of a compacted topic, while the cleaner works. */
+/**
+ * Two transactional producers and one without transactions overwrite a few keys of a compacted topic, while
+ * the cleaner works.
+ */
 
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -37,7 +40,10 @@ interface State {
   readonly transactions: Map<bigint, Transaction>;
 }
 
-/** A READ_COMMITTED consumer finds the last committed record of each key below the first open transaction, and no other kind. */
+/**
+ * A READ_COMMITTED consumer finds the last committed record of each key below the first open transaction, and
+ * no other kind.
+ */
 async function verify({ stage, table, transactions }: State): Promise<void> {
   const resultOf = ({ offset }: Content): Transaction['result'] =>
     transactions.get(offset)?.result ?? 'committed';

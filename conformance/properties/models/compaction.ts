@@ -1,4 +1,7 @@
-/** A producer writes, overwrites and deletes the rows of a compacted topic, and the broker is stopped while its cleaner may be at work. */
+/**
+ * A producer writes, overwrites and deletes the rows of a compacted topic, and the broker is stopped while
+ * its cleaner may be at work.
+ */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { codecs } from '../../testkit/records/batches.ts';
 import { dataOf, Table } from '../../testkit/records/compacted-topic.ts';

@@ -1,6 +1,6 @@
 /**
- * Three members of a group with the consumer protocol join, leave, change their topics and commit. As clients do, they leave out what has
- * not changed, and give up partitions later than they are told to.
+ * Three members of a group with the consumer protocol join, leave, change their topics and commit. As clients
+ * do, they leave out what has not changed, and give up partitions later than they are told to.
  *
  * Shape   a partition is `<number of its topic>-<its number>`.
  */
@@ -226,7 +226,10 @@ async function verifyDescription(state: State, requirement: RequirementId): Prom
   await reaches(requirement, 'the members in ConsumerGroupDescribe', look, expected.sort());
 }
 
-/** All members do what they are told until each partition has its member. A broker may compute assignments with a delay. */
+/**
+ * All members do what they are told until each partition has its member. A broker may compute assignments
+ * with a delay.
+ */
 async function settleGroup(state: State): Promise<void> {
   const { stage, topics, members } = state;
   const all = [...members.values()];
@@ -246,7 +249,10 @@ async function settleGroup(state: State): Promise<void> {
   await verifyDescription(state, 'CGP-013');
 }
 
-/** The others go on where they were, also in the middle of giving up partitions. A member that gets no answer leaves. */
+/**
+ * The others go on where they were, also in the middle of giving up partitions. A member that gets no answer
+ * leaves.
+ */
 const duringHeartbeat = interruptions('heartbeat', { member, says }, async (state: State, step, fault) => {
   const { stage, groupId, members, topics } = state;
   const one = members.get(step.member);

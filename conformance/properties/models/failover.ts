@@ -1,5 +1,6 @@
 /**
- * Takes the lead of a partition from a broker of three: by an election while the broker runs, or by killing or pausing it.
+ * Takes the lead of a partition from a broker of three: by an election while the broker runs, or by killing
+ * or pausing it.
  *
  * Shape   one broker at most is lost at a time, and all replicas are in sync before.
  */
@@ -59,7 +60,10 @@ export class Failover {
     }
   }
 
-  /** Makes this replica the preferred one, calls `meanwhile`, and asks for its election. Does nothing while a broker is lost. */
+  /**
+   * Makes this replica the preferred one, calls `meanwhile`, and asks for its election. Does nothing while a
+   * broker is lost.
+   */
   async move(
     partition: Partition,
     replica: (leader: number, replicas: readonly number[]) => number | undefined,

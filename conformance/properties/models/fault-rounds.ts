@@ -1,4 +1,7 @@
-/** The rounds of `situations/rounds` as models, so that they are saved, replayed and shrunk like other scenarios. */
+/**
+ * The rounds of `situations/rounds` as models, so that they are saved, replayed and shrunk like other
+ * scenarios.
+ */
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { thresholds } from '../../driver/thresholds.ts';

@@ -1,5 +1,6 @@
 /**
- * A consumer adds, moves and forgets the three partitions of a topic in a fetch session, and lists only what has changed.
+ * A consumer adds, moves and forgets the three partitions of a topic in a fetch session, and lists only what
+ * has changed.
  *
  * Units   a place in a partition is thousandths of its records; each batch has one record.
  */

@@ -1,4 +1,7 @@
-/** Two idempotent producers write to two partitions with several batches in flight, send them again, leave gaps, and change their epochs. */
+/**
+ * Two idempotent producers write to two partitions with several batches in flight, send them again, leave
+ * gaps, and change their epochs.
+ */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { produceBody, readProduce } from '../../driver/client/data-requests.ts';
@@ -146,7 +149,9 @@ async function verify(
 const leaderFor = async ({ stage, topic }: State, by: Writer): Promise<number> =>
   await stage.client.leaderOf(topic, by.partition);
 
-/** All batches are in flight together. After an error that clients retry, the rest is sent again one by one. */
+/**
+ * All batches are in flight together. After an error that clients retry, the rest is sent again one by one.
+ */
 const write = stepKind(14, { ...writer, sizes }, async (state: State, step) => {
   const batches = await build(state, step, step.sizes);
   const requests = await requestsFor(state, step, batches);

@@ -1,7 +1,9 @@
 /**
- * Consumers of one group with the classic protocol: each does what a client would do next, and now and then one leaves, crashes or hangs.
+ * Consumers of one group with the classic protocol: each does what a client would do next, and now and then
+ * one leaves, crashes or hangs.
  *
- * Shape   timeouts decide who is in a generation, so the model predicts no answer. It checks that the consumers never contradict each other.
+ * Shape   timeouts decide who is in a generation, so the model predicts no answer. It checks that the
+ *         consumers never contradict each other.
  * Units   milliseconds; offsets are bigint.
  */
 
@@ -71,7 +73,10 @@ class GroupHistory {
     return history;
   }
 
-  /** Each wait is longer on a distant or slow subject. If one round outlasts the rebalance timeout, the consumers remove each other without end. */
+  /**
+   * Each wait is longer on a distant or slow subject. If one round outlasts the rebalance timeout, the
+   * consumers remove each other without end.
+   */
   async #requireQuickRounds(): Promise<void> {
     const { client, untestable } = this.#stage;
     const mostMs = times.rebalanceTimeoutMs / 2;

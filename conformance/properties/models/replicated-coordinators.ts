@@ -1,7 +1,9 @@
 /**
- * Two transactional producers and a group that commits offsets use three brokers, while their coordinators and the leaders move and are lost.
+ * Two transactional producers and a group that commits offsets use three brokers, while their coordinators
+ * and the leaders move and are lost.
  *
- * Shape   a cluster may abort a transaction that is open during a failover (GUA-035), so each is ended right after one.
+ * Shape   a cluster may abort a transaction that is open during a failover (GUA-035), so each is ended right
+ *         after one.
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';

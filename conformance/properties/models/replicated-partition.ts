@@ -1,8 +1,9 @@
 /**
- * Producers write with acks=−1 to two partitions with three replicas, and consumers read from any broker, while leaders move and brokers are
- * lost. Everything that a client was told must stay true.
+ * Producers write with acks=−1 to two partitions with three replicas, and consumers read from any broker,
+ * while leaders move and brokers are lost. Everything that a client was told must stay true.
  *
- * Shape   it has the producers and the audit of `situations/*`. Unlike there, other steps are drawn while a broker is lost.
+ * Shape   it has the producers and the audit of `situations/*`. Unlike there, other steps are drawn while a
+ *         broker is lost.
  * Units   a place in a partition is thousandths of its known records.
  */
 
@@ -159,7 +160,10 @@ async function regain(state: State): Promise<void> {
   for (const log of workload.logs) log.observe(await log.partition.fetch(lost.node, 0n), 0);
 }
 
-/** The broker stays lost for the next steps. Records are on their way when it is killed, or wait in its sockets while it is paused. */
+/**
+ * The broker stays lost for the next steps. Records are on their way when it is killed, or wait in its
+ * sockets while it is paused.
+ */
 const lose = stepKind(
   3,
   { partition, role: oneOf('leader', 'leader', 'follower'), how: lossField, delayMs: delayField },

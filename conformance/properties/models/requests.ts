@@ -1,7 +1,8 @@
 /**
  * Requests that are generated from the schemas, with the laws that need no second broker.
  *
- * Shape   the model does not say which requests a broker accepts. `ktck compare` saves its steps as scenarios of this model.
+ * Shape   the model does not say which requests a broker accepts. `ktck compare` saves its steps as scenarios
+ *         of this model.
  */
 import { NONE, UNKNOWN_SERVER_ERROR } from '../../../spec/protocol/generated/error-codes.ts';
 import { hasError } from '../../driver/client/destinations.ts';

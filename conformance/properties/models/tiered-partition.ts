@@ -1,5 +1,6 @@
 /**
- * Producers, some with transactions, write a tiered partition while its segments move to the remote tier, and consumers read it anywhere.
+ * Producers, some with transactions, write a tiered partition while its segments move to the remote tier, and
+ * consumers read it anywhere.
  *
  * Shape   new replicas, a topic that is tiered again and damaged objects have fixed cases in `suites/tiered`.
  * Units   a place is thousandths of the records from the log start offset on.
@@ -186,12 +187,16 @@ const fetchCommittedAt = stepKind(5, reading, async (state: TieredState, step) =
   if (from !== undefined) await checkCommitted(state, from, optionsOf(state, step));
 });
 
-/** A marker has the time of its broker, which is later than all times of the model, so a lookup may stop at one. */
+/**
+ * A marker has the time of its broker, which is later than all times of the model, so a lookup may stop at
+ * one.
+ */
 async function checkLookup(state: TieredState, time: bigint): Promise<void> {
   const { stage, topic, log, start } = state;
   const records = remaining(state);
   const expected = records.find(({ timestamp }) => timestamp >= time)?.offset;
-  // Apache Kafka searches only the first segment with such a time, also if that time is of a deleted record or marker (FAULT-4).
+  // Apache Kafka searches only the first segment with such a time, also if that time is of a deleted record
+  // or marker (FAULT-4).
   const deleted = log.filter(({ offset }) => offset < start);
   const mayMiss = BigInt(deleted.length) < start || deleted.some(({ timestamp }) => timestamp >= time);
   if (expected === undefined || (mayMiss && stage.cluster.hasKnownBug('FAULT-4'))) return;

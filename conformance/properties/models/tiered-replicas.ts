@@ -18,13 +18,19 @@ interface State extends TieredState {
   readonly failover: Failover;
 }
 
-/** A follower need not have had the log start offset of its leader (DRC-007), so the records are deleted once more. */
+/**
+ * A follower need not have had the log start offset of its leader (DRC-007), so the records are deleted once
+ * more.
+ */
 async function verifyNewLeader(state: State): Promise<void> {
   if (state.start > 0n) await deleteBefore(state, state.start);
   await verify(state, 'TIR-020');
 }
 
-/** Before that, the former leader can give the end of the log, and the new one then serve a read with a high watermark that is still lower. */
+/**
+ * Before that, the former leader can give the end of the log, and the new one then serve a read with a high
+ * watermark that is still lower.
+ */
 async function untilLeaderIsKnown(partition: Partition): Promise<void> {
   const { brokers } = partition;
   await brokers.waitFor(partition.awaited('the same leader in the Metadata of all brokers'), async () => {

@@ -1,7 +1,9 @@
 /**
- * An administrator creates, grows, configures and deletes two topics, also with validate_only and with requests that are refused.
+ * An administrator creates, grows, configures and deletes two topics, also with validate_only and with
+ * requests that are refused.
  *
- * Shape   brokers learn of a change with a delay, so the model waits for what it expects. After every request it compares both topics.
+ * Shape   brokers learn of a change with a delay, so the model waits for what it expects. After every request
+ *         it compares both topics.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -65,7 +67,10 @@ interface Slot {
   /** The settings that any of its topics has had, and those that a deleted one has had. */
   readonly everSet: Set<string>;
   readonly ofDeleted: Set<string>;
-  /** Apache Kafka brings the settings of a deleted topic back at a restart (AMB-CFG-6). `config/deleted-topic` is about that. */
+  /**
+   * Apache Kafka brings the settings of a deleted topic back at a restart (AMB-CFG-6). `config/deleted-topic`
+   * is about that.
+   */
   readonly mayReturn: Set<string>;
 }
 
@@ -144,7 +149,10 @@ async function verify({ stage, slots }: State, requirement: RequirementId): Prom
   }
 }
 
-/** A broker that has not heard of the last creation or deletion answers with one of these; 17 is for a topic that is still being deleted. */
+/**
+ * A broker that has not heard of the last creation or deletion answers with one of these; 17 is for a topic
+ * that is still being deleted.
+ */
 const outdated: readonly unknown[] = [3, 17, 36];
 
 const errorIn = (answer: Tree | undefined): unknown =>

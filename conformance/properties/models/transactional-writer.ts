@@ -1,8 +1,9 @@
 /**
- * A transactional producer of a model. It adds its partitions itself and keeps its epoch, as clients do up to the versions in `classic`.
+ * A transactional producer of a model. It adds its partitions itself and keeps its epoch, as clients do up to
+ * the versions in `classic`.
  *
- * Errors  a coordinator that refuses a transaction which was open during a restart violates TXN-011. One that never completes a
- *         transaction violates TXN-005. Other refusals make the case inconclusive.
+ * Errors  a coordinator that refuses a transaction which was open during a restart violates TXN-011. One that
+ *         never completes a transaction violates TXN-005. Other refusals make the case inconclusive.
  */
 
 import { CONCURRENT_TRANSACTIONS } from '../../../spec/protocol/generated/error-codes.ts';

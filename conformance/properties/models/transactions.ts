@@ -1,6 +1,6 @@
 /**
- * Two transactional producers and one without transactions write to two partitions, and send offsets of a group. A READ_COMMITTED consumer
- * reads from any record on.
+ * Two transactional producers and one without transactions write to two partitions, and send offsets of a
+ * group. A READ_COMMITTED consumer reads from any record on.
  *
  * Units   a place in a partition is thousandths of its records.
  */
@@ -197,7 +197,10 @@ const end = stepKind(
   },
 );
 
-/** The next transaction begins right behind EndTxn, before its markers are written. The two must not become one. */
+/**
+ * The next transaction begins right behind EndTxn, before its markers are written. The two must not become
+ * one.
+ */
 const endAndBegin = stepKind(
   4,
   { producer, partition, commit, version: endVersion },
@@ -221,7 +224,10 @@ const endAndBegin = stepKind(
   },
 );
 
-/** A new instance of the producer aborts the open transaction, and the former one can no longer add to it or commit it. */
+/**
+ * A new instance of the producer aborts the open transaction, and the former one can no longer add to it or
+ * commit it.
+ */
 const replace = stepKind(2, { producer, version: endVersion }, async (state: State, step) => {
   const { stage, topic, writers } = state;
   await verifyAll(state, usually);

@@ -1,4 +1,7 @@
-/** The topics, groups and transactions that steps can name. Each is prepared when a sequence first names it; other names do not exist. */
+/**
+ * The topics, groups and transactions that steps can name. Each is prepared when a sequence first names it;
+ * other names do not exist.
+ */
 import type { RequestStep, Template } from './templates.ts';
 
 interface Fixture {

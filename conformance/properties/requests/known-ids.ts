@@ -1,4 +1,7 @@
-/** What one sequence has learnt from the responses of its subject. Topics, groups and transactional ids are named as in templates. */
+/**
+ * What one sequence has learnt from the responses of its subject. Topics, groups and transactional ids are
+ * named as in templates.
+ */
 import { MEMBER_ID_REQUIRED, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { rowsOf } from '../../driver/client/destinations.ts';
 import { zeroTopicId } from '../../driver/topics/topics.ts';

@@ -1,5 +1,6 @@
 /**
- * Waits until all brokers have applied the earlier changes of metadata: it changes a setting of an existing spare topic, and waits until that shows.
+ * Waits until all brokers have applied the earlier changes of metadata: it changes a setting of an existing
+ * spare topic, and waits until that shows.
  *
  * Shape   a subject on which the setting does not show gets a fixed pause.
  */
@@ -27,7 +28,8 @@ export class MetadataBarrier {
 
   async pass(): Promise<void> {
     this.#isUsable ??= await this.#open().catch(() => false);
-    // A broker may show a batch of changes before it has applied all of them. The second change is in a later batch.
+    // A broker may show a batch of changes before it has applied all of them. The second change is in a later
+    // batch.
     for (let round = 0; round < 2; round++)
       this.#isUsable &&= await this.#changeAndAwait().catch(() => false);
     if (!this.#isUsable) await this.#client.sleep(pauseMs);

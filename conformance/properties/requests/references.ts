@@ -1,5 +1,6 @@
 /**
- * The values of a template that depend on the subject or on other fields: `$member` is the member of the group that the request names.
+ * The values of a template that depend on the subject or on other fields: `$member` is the member of the
+ * group that the request names.
  *
  * Shape   a reference may have a distance, as in `$epoch-1`.
  */

@@ -90,7 +90,10 @@ export class Sender implements Context {
     return typeof outcome === 'object' ? outcome : {};
   }
 
-  /** Leaves out the parts whose response depends on the placement of partitions or on `auto.create.topics.enable`. */
+  /**
+   * Leaves out the parts whose response depends on the placement of partitions or on
+   * `auto.create.topics.enable`.
+   */
   #repeatable({ api, version, body }: Resolved): Tree {
     if (api === 'Metadata' && version < 4 && body.topics !== null) {
       const exist = rowsOf(body.topics).every(({ name }) => this.known.leaders.has(this.known.nameOf(name)));

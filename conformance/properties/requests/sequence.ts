@@ -1,8 +1,10 @@
 /**
- * Plays generated steps on one subject so that the responses do not depend on timing, and keeps the exchanges.
+ * Plays generated steps on one subject so that the responses do not depend on timing, and keeps the
+ * exchanges.
  *
- * Shape   a step first prepares the fixtures that it names. After a write it waits until the subject is at rest, and describes the
- *         state. A group has one member at a time, so that no JoinGroup or SyncGroup is held.
+ * Shape   a step first prepares the fixtures that it names. After a write it waits until the subject is at
+ *         rest, and describes the state. A group has one member at a time, so that no JoinGroup or SyncGroup
+ *         is held.
  */
 import { MEMBER_ID_REQUIRED, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { hasError, rowsOf } from '../../driver/client/destinations.ts';

@@ -1,7 +1,9 @@
 /**
- * Gives the drawn steps of a comparison the settings that both subjects describe, with values near those that they have.
+ * Gives the drawn steps of a comparison the settings that both subjects describe, with values near those that
+ * they have.
  *
- * Shape   names and values are written into the steps, so that a saved scenario does not depend on its subjects.
+ * Shape   names and values are written into the steps, so that a saved scenario does not depend on its
+ *         subjects.
  */
 import { configDefinition, parseChoices } from '../../../spec/protocol/configs.ts';
 import { rowsOf } from '../../driver/client/destinations.ts';
@@ -40,8 +42,8 @@ export async function describedSettings(sender: Sender, topic: string): Promise<
 }
 
 /**
- * Values that delete no record and stop no broker: a neighbour of a large number, and other spellings of the current value.
- * Only topics and groups get other choices.
+ * Values that delete no record and stop no broker: a neighbour of a large number, and other spellings of the
+ * current value. Only topics and groups get other choices.
  */
 function valuesNear(kind: Kind, name: string, current: string): readonly string[] {
   const { type, valid = '' } = configDefinition('4.3.1', kind, name) ?? {};
@@ -66,7 +68,8 @@ export function sharedSettings(first: DescribedSettings, second: DescribedSettin
     });
     const all = shared.flatMap(({ name, entry, other }) => {
       const isWritable = !entry.readOnly || !other.readOnly;
-      // Paths, addresses, secrets and sizes belong to one deployment, and a broker may not survive those of another.
+      // Paths, addresses, secrets and sizes belong to one deployment, and a broker may not survive those of
+      // another.
       const isAlike =
         entry.value !== null && entry.value === other.value && entry.configSource === other.configSource;
       if (kind === 'broker' && !isAlike && !(name in settings.broker)) return [];
@@ -80,7 +83,10 @@ export function sharedSettings(first: DescribedSettings, second: DescribedSettin
   return { topic: of('topic'), group: of('group'), broker: of('broker') };
 }
 
-/** Replaces each `$setting` and its `$value`. They stay where the subjects share no setting of that kind of resource. */
+/**
+ * Replaces each `$setting` and its `$value`. They stay where the subjects share no setting of that kind of
+ * resource.
+ */
 export function withSharedSettings(drawn: RequestStep, shared: SharedSettings, chance: Chance): RequestStep {
   const chosen = new Map<string, Setting>();
 

@@ -1,8 +1,9 @@
 /**
  * The values of each field of a generated request: those that clients usually send, and edges.
  *
- * Shape   a row applies to `field`, `parent.field` or `Api.field`; the most specific one counts. `@name` gets the prefix of the sequence,
- *         and `$name` is one of references.ts. A step that leaves out a field has its first value, so saved scenarios depend on that.
+ * Shape   a row applies to `field`, `parent.field` or `Api.field`; the most specific one counts. `@name` gets
+ *         the prefix of the sequence, and `$name` is one of references.ts. A step that leaves out a field has
+ *         its first value, so saved scenarios depend on that.
  */
 import { noNode } from '../../driver/security/foreign-changes.ts';
 import type { Field } from '../../wire/schema.ts';

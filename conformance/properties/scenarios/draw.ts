@@ -12,7 +12,10 @@ const loadFastCheck = async (): Promise<FastCheck> => await import('fast-check')
 /** The place of a step in its scenario is drawn below this number. */
 const places = 999_999;
 
-/** Every kind as often as it says, in random order. Faults come in the later two thirds, when there is something to lose. */
+/**
+ * Every kind as often as it says, in random order. Faults come in the later two thirds, when there is
+ * something to lose.
+ */
 export async function drawSteps(model: AnyModel, seed: number, withFaults: boolean): Promise<Step[]> {
   const fc = await loadFastCheck();
   const placed = (kinds: AnyModel['steps'], earliest: number) =>

@@ -1,8 +1,9 @@
 /**
- * The values that a step can have. A field says both how its value is drawn and what a saved scenario may contain.
+ * The values that a step can have. A field says both how its value is drawn and what a saved scenario may
+ * contain.
  *
- * Shape   values are JSON. They refer to earlier steps relatively, never by a number that the subject returned, so that any part of a
- *         scenario is a scenario.
+ * Shape   values are JSON. They refer to earlier steps relatively, never by a number that the subject
+ *         returned, so that any part of a scenario is a scenario.
  */
 import type * as fastCheck from 'fast-check';
 

@@ -1,7 +1,9 @@
 /**
- * Makes cases of models: with drawn steps, with drawn steps and faults, and with the steps of a saved scenario.
+ * Makes cases of models: with drawn steps, with drawn steps and faults, and with the steps of a saved
+ * scenario.
  *
- * Shape   each failure of a drawn scenario is shrunk on new topics, shown step by step, and kept as a file that `--cases` plays again.
+ * Shape   each failure of a drawn scenario is shrunk on new topics, shown step by step, and kept as a file
+ *         that `--cases` plays again.
  * Units   milliseconds of the subject's clock.
  */
 
@@ -15,11 +17,17 @@ import { playSteps } from './play-steps.ts';
 import { counts, judged, playOnce, playPastFailures, shrink, type Venue } from './plays.ts';
 
 const mostAttempts = 150;
-/** On a real clock no step begins later than this after the case began, because the case must end within its limit. `length=whole` lifts this. */
+/**
+ * On a real clock no step begins later than this after the case began, because the case must end within its
+ * limit. `length=whole` lifts this.
+ */
 const lastStepMs = 100_000;
 /** On a real clock: the verdict is known by then. */
 const shrinkingMs = 15_000;
-/** Without `--budget`, by the number of brokers: the real time for rounds of faults, and their number in a simulation. */
+/**
+ * Without `--budget`, by the number of brokers: the real time for rounds of faults, and their number in a
+ * simulation.
+ */
 const roundLimits: Readonly<Record<number, { readonly ms: number; readonly simulated: number }>> = {
   1: { ms: 20_000, simulated: 4 },
   3: { ms: 90_000, simulated: 34 },
@@ -170,7 +178,9 @@ function medianInterval(timesMs: readonly number[]): number {
   return intervals.sort((a, b) => a - b)[Math.floor((intervals.length - 1) / 2)]!;
 }
 
-/** It ends at the first wrong data after a fault, so that the timeline and the scenario end with their cause. */
+/**
+ * It ends at the first wrong data after a fault, so that the timeline and the scenario end with their cause.
+ */
 async function playRounds(context: CaseContext, model: Model): Promise<void> {
   const { client, axis, evidence, openEnded } = context;
   const steps = roundsOf(context, model);

@@ -1,8 +1,9 @@
 /**
  * A model: what a client may expect of one mechanism after any sequence of requests.
  *
- * Shape   `begin` makes the topics and an empty state. Each kind of step sends requests, compares the answers with the state through
- *         `stage.check`, and changes the state. A step that the state or the subject does not allow does nothing.
+ * Shape   `begin` makes the topics and an empty state. Each kind of step sends requests, compares the answers
+ *         with the state through `stage.check`, and changes the state. A step that the state or the subject
+ *         does not allow does nothing.
  */
 
 import type { WithClause } from '../../../spec/requirements/clauses.ts';
@@ -29,7 +30,10 @@ export interface Stage extends CaseContext, Comparisons, Pick<Judge, 'eventually
   showAs(...sent: readonly Step[]): void;
   /** Whether the scenario has a step that disturbs a broker. */
   readonly hasFaults: boolean;
-  /** Settings for a topic with one replica, with which its acknowledged records survive the faults of the scenario (RCV-001). */
+  /**
+   * Settings for a topic with one replica, with which its acknowledged records survive the faults of the
+   * scenario (RCV-001).
+   */
   readonly durable: Readonly<Record<string, string>>;
 }
 
@@ -57,11 +61,20 @@ export interface Model<State = unknown>
     /** For long faults: the short form of the case ends before a further one than so many. */
     readonly inShortForm?: number;
   };
-  /** For a model with long steps: the attempts of shrinking, the new starts after a failure, and the real time after which a drawn scenario is cut short. */
+  /**
+   * For a model with long steps: the attempts of shrinking, the new starts after a failure, and the real time
+   * after which a drawn scenario is cut short.
+   */
   readonly limits?: { readonly attempts: number; readonly newStarts: number; readonly lastStepMs: number };
-  /** For a model whose failures outlast its topics: `ktck fuzz` shrinks them after the round, with a new cluster for each attempt. */
+  /**
+   * For a model whose failures outlast its topics: `ktck fuzz` shrinks them after the round, with a new
+   * cluster for each attempt.
+   */
   readonly attemptsOnNewClusters?: number;
-  /** @internal Further requirements that it checks. They get no verdict unless they fail, and do not select it. */
+  /**
+   * @internal Further requirements that it checks. They get no verdict unless they fail, and do not select
+   * it.
+   */
   readonly mayViolate?: CaseDefinition['checks'];
   begin(stage: Stage): Promise<State>;
   /** The checks after the last step. */

@@ -1,4 +1,7 @@
-/** The plays of one case, on a broker or on a library: it goes on after failures, shrinks them, and turns them into checks. */
+/**
+ * The plays of one case, on a broker or on a library: it goes on after failures, shrinks them, and turns them
+ * into checks.
+ */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
@@ -77,7 +80,10 @@ export const counts = ({ context }: Plays, { error }: Failure): boolean =>
 
 const hasEndedBroker = (failure: Failure): boolean => causeOf(failure) === undefined;
 
-/** A failure that ends a play leaves its state unknown. Any part of a scenario is a scenario, so the rest is played on new topics. */
+/**
+ * A failure that ends a play leaves its state unknown. Any part of a scenario is a scenario, so the rest is
+ * played on new topics.
+ */
 export async function playPastFailures(
   plays: Plays,
   steps: readonly Step[],

@@ -1,9 +1,14 @@
-/** The steps of a play as a report shows them: as they were drawn, unless the model says what they have sent. */
+/**
+ * The steps of a play as a report shows them: as they were drawn, unless the model says what they have sent.
+ */
 import type { Step } from './model.ts';
 
 export class ShownSteps {
   readonly #steps: Step[] = [];
-  /** What `replace` does. The requests before the first step are the same in every play, and a fault is shown as it was drawn. */
+  /**
+   * What `replace` does. The requests before the first step are the same in every play, and a fault is shown
+   * as it was drawn.
+   */
   #mode: 'ignore' | 'replace' | 'add' = 'ignore';
 
   get steps(): Step[] {

@@ -1,6 +1,6 @@
 /**
- * Goal    a new failure, a changed cause and a failure that went away are told apart, in the exit code too, and an update records exactly
- *         the failures that were seen.
+ * Goal    a new failure, a changed cause and a failure that went away are told apart, in the exit code too,
+ *         and an update records exactly the failures that were seen.
  * Method  results made here, compared with baselines that were made from earlier ones.
  */
 

@@ -1,9 +1,9 @@
 /**
  * Known failures: compares results with a baseline.
  *
- * Shape   pure functions. A row has a requirement, a diagnosis, a reason, and the exact names of the cases that
- *         fail in this way. Only where chance decides which case meets a fault does it cover other cases.
- *         It never covers another requirement or a worse consequence.
+ * Shape   pure functions. A row has a requirement, a diagnosis, a reason, and the exact names of the cases
+ *         that fail in this way. Only where chance decides which case meets a fault does it cover other
+ *         cases. It never covers another requirement or a worse consequence.
  */
 
 import { type RequirementId, requirementIds, requirements } from '../../../spec/requirements/index.ts';
@@ -84,7 +84,9 @@ export interface Baseline {
 export type Comparison =
   | { readonly kind: 'known'; readonly rows: readonly BaselineRow[] }
   | { readonly kind: 'gone'; readonly rows: readonly BaselineRow[] }
-  /** The case has not repeated the checks of these rows, its preparation has failed, or its data is unread. */
+  /**
+   * The case has not repeated the checks of these rows, its preparation has failed, or its data is unread.
+   */
   | { readonly kind: 'undecided'; readonly rows: readonly BaselineRow[]; readonly why: string }
   /** `rows` are the failures that were expected in place of these. */
   | {
@@ -93,7 +95,10 @@ export type Comparison =
       readonly failures: readonly FoundFailure[];
     };
 
-/** Compares one result; `undefined` if neither the result nor the baseline has a failure, if the case could not run, or if it shows a known bug. */
+/**
+ * Compares one result; `undefined` if neither the result nor the baseline has a failure, if the case could
+ * not run, or if it shows a known bug.
+ */
 export function compare(baseline: Baseline, result: CaseResult): Comparison | undefined {
   if (result.knownFault) return undefined;
   const name = caseName(result.caseId, result.axes);
@@ -227,7 +232,10 @@ export const recordedFor = ({ checks }: Baseline, { caseId, axes }: CaseResult):
 export const progressSince = (baseline: Baseline, result: CaseResult): CheckProgress =>
   progressOf(isDecided(result) ? recordedFor(baseline, result) : {}, result);
 
-/** Whether the failure is worse than the recorded checks of its case, or has a further one, whatever its diagnosis. */
+/**
+ * Whether the failure is worse than the recorded checks of its case, or has a further one, whatever its
+ * diagnosis.
+ */
 function isRegression(baseline: Baseline, failure: FoundFailure, result: CaseResult): boolean {
   const recorded = recordedFor(baseline, result);
   if (Object.keys(recorded).length === 0) return false;
@@ -253,8 +261,9 @@ const isMilder = (
   cases.every((name) => hasWorsened(ofRequirement(checks?.[name] ?? {}, requirement), failure.checks));
 
 /**
- * Whether the rule of a row no longer counts in this result because the specification has moved it: to a SHOULD, to a profile that is not
- * claimed, or into a requirement of its own. The subject has not changed then, so the run must not fail.
+ * Whether the rule of a row no longer counts in this result because the specification has moved it: to a
+ * SHOULD, to a profile that is not claimed, or into a requirement of its own. The subject has not changed
+ * then, so the run must not fail.
  */
 function hasMoved(row: Failure, { checks, reqs }: CaseResult, { undeclared = [] }: Conditions = {}): boolean {
   if (isOfVerdict(row)) return false;
@@ -385,7 +394,10 @@ function unmarked({ baselineRow, explanations: _explanations, ...result }: CaseR
   };
 }
 
-/** A case that could not run, or that ktck or an adapter broke, says nothing about the failure. A known bug needs no row. */
+/**
+ * A case that could not run, or that ktck or an adapter broke, says nothing about the failure. A known bug
+ * needs no row.
+ */
 export const isDecided = (result: CaseResult): boolean =>
   result.verdict === 'pass' ||
   result.verdict === 'warn' ||

@@ -46,7 +46,10 @@ export interface Change {
   readonly intermittent?: boolean | undefined;
 }
 
-/** Removes failures that went away, and adds new ones if there is a reason for them. Cases that did not run keep their rows. */
+/**
+ * Removes failures that went away, and adds new ones if there is a reason for them. Cases that did not run
+ * keep their rows.
+ */
 export function changed(baseline: Baseline, change: Change): Baseline {
   const decided = new Map(
     change.results.filter(isDecided).map((result) => [caseName(result.caseId, result.axes), result]),

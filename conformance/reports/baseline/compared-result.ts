@@ -1,4 +1,7 @@
-/** Marks a result with what the claims and the baseline have expected. `assess` derives the exit code from these marks. */
+/**
+ * Marks a result with what the claims and the baseline have expected. `assess` derives the exit code from
+ * these marks.
+ */
 import type { Claims } from '../../claims.ts';
 import type { CaseResult } from '../../result.ts';
 import { isSkipped, provesClaim } from '../../verdict/first-tests.ts';

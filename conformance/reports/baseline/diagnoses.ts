@@ -40,7 +40,10 @@ export const keyOf = ({ requirement, diagnosis }: Failure): string => `${require
 
 const endings: readonly string[] = ['crash', 'timeout', 'inconclusive'] satisfies Verdict[];
 
-/** The failures of a result that a baseline may hold: everything that makes the exit code 1 or 2, except faults of ktck, of adapters and of the machine. */
+/**
+ * The failures of a result that a baseline may hold: everything that makes the exit code 1 or 2, except
+ * faults of ktck, of adapters and of the machine.
+ */
 export function failuresOf(result: CaseResult): FoundFailure[] {
   const { verdict, checks, reqs, ending } = result;
   if (ending?.cause === 'machine') return [];
@@ -119,7 +122,10 @@ function partsOf({ diagnosis }: Failure): { how: string; what: string } {
   return { how, what: rest.join(' ') };
 }
 
-/** The failure as people read it. `hasDiagnosis` ignores the name of a matcher, so an ordinary word can take its place. */
+/**
+ * The failure as people read it. `hasDiagnosis` ignores the name of a matcher, so an ordinary word can take
+ * its place.
+ */
 export function inWords(failure: FoundFailure): Failure {
   const { requirement, diagnosis, isEnding } = failure;
   const { what } = partsOf(failure);
@@ -151,7 +157,9 @@ export const isOfUnreadable = (failure: Failure): boolean => partsOf(failure).wh
 /** Whether the row is about a wait that has timed out. */
 export const isOfWait = (row: Failure): boolean => partsOf(row).how === 'timed-out';
 
-/** Whether the row is about a verdict other than `fail`. Its requirement is just the first one of the case. */
+/**
+ * Whether the row is about a verdict other than `fail`. Its requirement is just the first one of the case.
+ */
 export const isOfVerdict = (row: Failure): boolean => [...endings, 'untestable'].includes(partsOf(row).how);
 
 /** Whether the row is about a case that could not be decided. */

@@ -1,7 +1,8 @@
 /**
  * The results that a run lacks because the subject no longer advertises versions that its baseline records.
  *
- * Shape   pure functions. They are derived from the result of the nearest remaining version, so that only one shard has them.
+ * Shape   pure functions. They are derived from the result of the nearest remaining version, so that only one
+ *         shard has them.
  */
 import type { CaseDefinition } from '../../case.ts';
 import { commonRange, specifiedRange, type VersionRange } from '../../driver/subject/ranges.ts';

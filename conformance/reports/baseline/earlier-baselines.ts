@@ -1,4 +1,7 @@
-/** Converts the baseline of an earlier release of ktck when it is read, so that no other code needs to know these forms. */
+/**
+ * Converts the baseline of an earlier release of ktck when it is read, so that no other code needs to know
+ * these forms.
+ */
 import { replacedCases } from '../../runner/replaced-cases.ts';
 import type { Baseline, BaselineRow } from './baseline.ts';
 import { type Failure, isOfVerdict } from './diagnoses.ts';
@@ -10,7 +13,10 @@ export function upgradedBaseline(baseline: Baseline): Baseline {
   return { ...baseline, failures, ...(applicable.length > 0 && { applicable }) };
 }
 
-/** A diagnosis had only its first part, unless it named an error code. Many error codes were compared with `equals`. */
+/**
+ * A diagnosis had only its first part, unless it named an error code. Many error codes were compared with
+ * `equals`.
+ */
 export function withPattern<Row extends Failure>(row: Row): Row {
   const { diagnosis } = row;
   if (!/^[a-z-]+$/.test(diagnosis)) return row;

@@ -1,8 +1,14 @@
-/** Keeps the rows of an earlier release valid where a case for libraries now counts the same answer against another requirement. */
+/**
+ * Keeps the rows of an earlier release valid where a case for libraries now counts the same answer against
+ * another requirement.
+ */
 import { type FailedChecks, harmsRecordsAnew, ofRequirement } from '../../checks/named-checks.ts';
 import { type Failure, type FoundFailure, isCause } from './diagnoses.ts';
 
-/** Any difference from the output of Apache Kafka's cleaner counted against the requirement of the example, which was never CMP-002. */
+/**
+ * Any difference from the output of Apache Kafka's cleaner counted against the requirement of the example,
+ * which was never CMP-002.
+ */
 const formerComparison = /^CMP-(?!002)\d+ the (records|header of batch N) (after the example ".*")$/;
 
 /** A wrong header does not excuse wrong records. */

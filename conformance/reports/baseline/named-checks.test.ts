@@ -1,4 +1,7 @@
-/** Tests that a baseline, `diff` and `verify` agree on partial fixes, and on failures that a known one could hide. */
+/**
+ * Tests that a baseline, `diff` and `verify` agree on partial fixes, and on failures that a known one could
+ * hide.
+ */
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect, test } from 'vitest';
 import challengeSchema from '../../../spec/schemas/challenge.schema.json' with { type: 'json' };

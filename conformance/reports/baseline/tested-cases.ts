@@ -52,6 +52,8 @@ export function markedIfUntested(
   return failures.some(isByChance) ? result : { ...result, expectation: 'new', claimedNotExercised: true };
 }
 
-/** The results of listed cases whose condition did not occur. On an unchanged broker chance has decided that. */
+/**
+ * The results of listed cases whose condition did not occur. On an unchanged broker chance has decided that.
+ */
 export const declinedAmong = (results: readonly CaseResult[], { tested = [] }: Baseline): CaseResult[] =>
   results.filter((each) => each.ending?.cause === 'declined' && tested.some((name) => standsFor(name, each)));

@@ -1,5 +1,6 @@
 /**
- * The rows of a baseline that stand for a whole requirement or API. Users write them, and ktck never changes them.
+ * The rows of a baseline that stand for a whole requirement or API. Users write them, and ktck never changes
+ * them.
  *
  * Shape   pure functions. No such row covers a crash, and the row of an API covers no lost records
  *         and no other harm to acknowledged data.

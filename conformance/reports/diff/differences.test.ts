@@ -1,5 +1,6 @@
 /**
- * Goal    two reports show what became worse, what became better and what cannot be compared, and the exit code follows from it.
+ * Goal    two reports show what became worse, what became better and what cannot be compared, and the exit
+ *         code follows from it.
  * Method  results made here.
  */
 import { expect, test } from 'vitest';

@@ -1,8 +1,10 @@
 /**
- * The differences between two reports: failures that are new, that have another cause, or that went away, and cases without a result now.
+ * The differences between two reports: failures that are new, that have another cause, or that went away, and
+ * cases without a result now.
  *
- * Shape   pure functions. A case is compared by its name with axis values, and each requirement that it violates on its own.
- *         The earlier report acts as a baseline: a failure that its rows do not cover never gives exit code 0.
+ * Shape   pure functions. A case is compared by its name with axis values, and each requirement that it
+ *         violates on its own. The earlier report acts as a baseline: a failure that its rows do not cover
+ *         never gives exit code 0.
  */
 
 import { isGone } from '../../attempts.ts';
@@ -43,10 +45,10 @@ import { withoutKnownWaits } from '../baseline/known-waits.ts';
 import { type Fixes, fixesOf, type Violation } from '../fixed-and-new.ts';
 
 /**
- * `better`: some failed checks hold now, and none is worse. `alike`: the same checks fail in another way that is no worse.
- * `uncovered`: after a fix the case reaches further checks, which fail.
- * `undecided`: one of the runs has not made the checks, or not under the same faults.
- * `intermittent`: one of the reports shows that chance decides. `unconfirmed`: a loss is absent, but from too few runs of its cases.
+ * `better`: some failed checks hold now, and none is worse. `alike`: the same checks fail in another way that
+ * is no worse. `uncovered`: after a fix the case reaches further checks, which fail. `undecided`: one of the
+ * runs has not made the checks, or not under the same faults. `intermittent`: one of the reports shows that
+ * chance decides. `unconfirmed`: a loss is absent, but from too few runs of its cases.
  */
 export type DifferenceKind =
   | 'new'
@@ -156,7 +158,10 @@ export const violationsIn = (results: readonly CaseResult[]): Violation[] =>
     })),
   );
 
-/** 0: nothing became worse. 1: a new failure or another cause. 2: a failure is undecided, or results of the old report are missing. */
+/**
+ * 0: nothing became worse. 1: a new failure or another cause. 2: a failure is undecided, or results of the
+ * old report are missing.
+ */
 export function exitCodeOfDifferences({ failures, onlyOld }: Differences): 0 | 1 | 2 {
   if (failures.some(({ kind }) => kind === 'new' || kind === 'changed')) return 1;
   const isCheckedOnce = failures.some(({ kind }) => kind === 'undecided' || kind === 'uncovered');
@@ -233,7 +238,10 @@ function newlyUndecided(name: string, now: CaseResult, { baseline }: OfRun): Dif
 
 type Pair = readonly [before: readonly FoundFailure[], now: readonly FoundFailure[]];
 
-/** The failures of each requirement, and the early ends. A crash stands for whichever requirement it is compared with. */
+/**
+ * The failures of each requirement, and the early ends. A crash stands for whichever requirement it is
+ * compared with.
+ */
 function pairsOf(before: CaseResult | undefined, now: CaseResult | undefined): Pair[] {
   const [old, recent] = [foundIn(before), foundIn(now)];
   const endOf = (all: FoundFailure[]): FoundFailure[] => all.filter(({ cause }) => cause !== undefined);

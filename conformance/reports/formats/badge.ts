@@ -1,7 +1,8 @@
 /**
  * The data of a badge, as the endpoint badge of shields.io reads it.
  *
- * Shape   counts MUSTs, not cases. Grey if the run was incomplete or tested a selection: such a result says nothing about the whole.
+ * Shape   counts MUSTs, not cases. Grey if the run was incomplete or tested a selection: such a result says
+ *         nothing about the whole.
  */
 
 import type { Report } from '../../result.ts';

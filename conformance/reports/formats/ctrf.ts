@@ -1,7 +1,8 @@
 /**
  * CTRF, a JSON format for test reports that many tools read.
  *
- * Shape   `crash` and `timeout` are `failed` like a violated MUST; what could not be decided is `other`. `rawStatus` is the verdict of ktck.
+ * Shape   `crash` and `timeout` are `failed` like a violated MUST; what could not be decided is `other`.
+ *         `rawStatus` is the verdict of ktck.
  * Source  version 0.0.0 of the format's JSON schema
  */
 

@@ -1,8 +1,8 @@
 /**
  * The results of a run in the terms that test reports share: passed, failed, error, skipped.
  *
- * Shape   one entry for each result, and one for the whole run if it is undecided although no entry failed: a report has a failure or an
- *         error exactly if the exit code says so.
+ * Shape   one entry for each result, and one for the whole run if it is undecided although no entry failed: a
+ *         report has a failure or an error exactly if the exit code says so.
  */
 
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';

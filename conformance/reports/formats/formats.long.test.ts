@@ -1,7 +1,7 @@
 /**
  * Goal    other tools read every format: no result is lost, and a text of the subject stays text.
- * Method  a report with every verdict and with texts that each format could misread, rendered by ktck and parsed by libxml2, ctrf,
- *         tap-parser, prove and marked.
+ * Method  a report with every verdict and with texts that each format could misread, rendered by ktck and
+ *         parsed by libxml2, ctrf, tap-parser, prove and marked.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

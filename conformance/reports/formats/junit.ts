@@ -1,8 +1,10 @@
 /**
  * JUnit XML, for GitLab, Jenkins and most other CI servers.
  *
- * Shape   one `testsuite` for each mechanism; `failure` is a violated MUST, `error` any other end that decides nothing or ends the broker.
- * Source  there is no official definition; spec/schemas/junit.xsd is the part that Jenkins, GitLab and GitHub actions read alike.
+ * Shape   one `testsuite` for each mechanism; `failure` is a violated MUST, `error` any other end that
+ *         decides nothing or ends the broker.
+ * Source  there is no official definition; spec/schemas/junit.xsd is the part that Jenkins, GitLab and GitHub
+ *         actions read alike.
  */
 import type { Report } from '../../result.ts';
 import { byMechanism, countsOf, type Entry, entriesOf } from './entries.ts';
@@ -63,7 +65,9 @@ const references: Readonly<Record<string, string>> = {
   '"': '&quot;',
 };
 
-/** Text for an element or an attribute. XML 1.0 has no form for most control characters: they become U+FFFD. */
+/**
+ * Text for an element or an attribute. XML 1.0 has no form for most control characters: they become U+FFFD.
+ */
 function escaped(text: string): string {
   return wellFormed(text)
     .replace(/[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, '\ufffd')

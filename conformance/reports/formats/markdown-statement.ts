@@ -1,4 +1,7 @@
-/** The compatibility statement in Markdown: on one screen, or with clients and reasons as a section of the summary. */
+/**
+ * The compatibility statement in Markdown: on one screen, or with clients and reasons as a section of the
+ * summary.
+ */
 
 import type { Report } from '../../result.ts';
 import {

@@ -1,8 +1,9 @@
 /**
  * A summary in Markdown, for the page of a GitHub workflow, a merge request or an issue.
  *
- * Shape   the features, with a baseline as the compatibility statement; then the table of clients, the causes of failures, then at most fifty failures. Text of the subject stands in code spans, where Markdown, HTML and mentions do
- *         not work. GitHub refuses a summary of more than 1 MiB.
+ * Shape   the features, with a baseline as the compatibility statement; then the table of clients, the causes
+ *         of failures, then at most fifty failures. Text of the subject stands in code spans, where Markdown,
+ *         HTML and mentions do not work. GitHub refuses a summary of more than 1 MiB.
  */
 
 import type { Report } from '../../result.ts';

@@ -1,8 +1,8 @@
 /**
  * TAP, for `prove`, `tap` and everything else that reads the Test Anything Protocol.
  *
- * Shape   one test point for each entry; verdict, message and details follow as YAML. The document is valid TAP 14, but says version 13:
- *         `prove` before 3.48 fails on any other.
+ * Shape   one test point for each entry; verdict, message and details follow as YAML. The document is valid
+ *         TAP 14, but says version 13: `prove` before 3.48 fails on any other.
  * Source  https://testanything.org/tap-version-14-specification.html
  */
 import type { Report } from '../../result.ts';
@@ -10,7 +10,8 @@ import { harmless } from '../../wire/harmless.ts';
 import { type Entry, entriesOf } from './entries.ts';
 import { oneLine, wellFormed } from './plain-text.ts';
 
-const knownFailure = 'TODO'; // Exempt from the search for unfinished work: TAP has no other directive for a test point that may fail.
+// Exempt from the search for unfinished work: TAP has no other directive for a test point that may fail.
+const knownFailure = 'TODO';
 
 /** The report as one TAP document. */
 export function renderTap(report: Report): string {
@@ -43,7 +44,10 @@ const longestText = 10_000;
 const shortened = (text: string): string =>
   text.length > longestText ? `${text.slice(0, longestText)}…` : text;
 
-/** A string of JSON is one of YAML, except for characters that YAML does not print. `##` may begin a command for a CI server. */
+/**
+ * A string of JSON is one of YAML, except for characters that YAML does not print. `##` may begin a command
+ * for a CI server.
+ */
 const quoted = (text: string): string =>
   JSON.stringify(wellFormed(shortened(text))).replace(
     /[\u007f-\u009f\p{Bidi_Control}\u2028\u2029\ufeff\ufffe\uffff]|#(?=#)/gu,

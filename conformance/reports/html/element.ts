@@ -1,4 +1,7 @@
-/** One element of the page. Thinner than preact's own `h`: tags are words, attributes are plain, and the result has one type. */
+/**
+ * One element of the page. Thinner than preact's own `h`: tags are words, attributes are plain, and the
+ * result has one type.
+ */
 import { type ComponentChildren, h as create, type VNode } from 'preact';
 
 export type Attributes = Readonly<Record<string, unknown>>;

@@ -1,7 +1,9 @@
 /**
- * `report.html`: one self-contained file that needs no network. Overview, requirements, cases with evidence, and the run itself.
+ * `report.html`: one self-contained file that needs no network. Overview, requirements, cases with evidence,
+ * and the run itself.
  *
- * Shape   rendered once by preact to text; a small inline script routes by the hash and filters. The same report gives the same bytes.
+ * Shape   rendered once by preact to text; a small inline script routes by the hash and filters. The same
+ *         report gives the same bytes.
  */
 
 import type { VNode } from 'preact';
@@ -54,7 +56,10 @@ export function renderHtml(report: Report, frames: ReadonlyMap<string, Uint8Arra
   return documentOf(title, body);
 }
 
-/** A browser that runs scripts reads this element as plain text, so that a page costs nothing until it is shown. */
+/**
+ * A browser that runs scripts reads this element as plain text, so that a page costs nothing until it is
+ * shown.
+ */
 const deferred = (page: VNode): VNode =>
   h('noscript', { 'data-route': (page.props as Attributes)['data-route'] }, page);
 

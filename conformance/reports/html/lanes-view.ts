@@ -1,7 +1,9 @@
 /**
- * The picture of a timeline: a lane for each node, roles and faults as bands, and the account as numbered steps.
+ * The picture of a timeline: a lane for each node, roles and faults as bands, and the account as numbered
+ * steps.
  *
- * Shape   requests take milliseconds and failovers seconds, so the axis gives each step room and shortens waits.
+ * Shape   requests take milliseconds and failovers seconds, so the axis gives each step room and shortens
+ *         waits.
  * Units   those of the view box.
  */
 import type { VNode } from 'preact';

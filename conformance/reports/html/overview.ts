@@ -1,4 +1,7 @@
-/** The first page: the result in one sentence, the failures, the features, the table of clients, and the skipped tests. */
+/**
+ * The first page: the result in one sentence, the failures, the features, the table of clients, and the
+ * skipped tests.
+ */
 
 import type { VNode } from 'preact';
 import { grouped } from '../../driver/grouped.ts';

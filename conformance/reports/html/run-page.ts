@@ -1,4 +1,7 @@
-/** The page about the run itself: the subject, the tool, the machine, and the versions that the subject advertises. */
+/**
+ * The page about the run itself: the subject, the tool, the machine, and the versions that the subject
+ * advertises.
+ */
 import type { VNode } from 'preact';
 import { nameOfCapability } from '../../driver/subject/capability-names.ts';
 import type { Report } from '../../result.ts';

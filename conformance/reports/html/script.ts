@@ -1,4 +1,7 @@
-/** The report's own script: routes by the hash, filters lists, copies commands. Without it every page is simply shown below the other. */
+/**
+ * The report's own script: routes by the hash, filters lists, copies commands. Without it every page is
+ * simply shown below the other.
+ */
 export const script = `
 const main = document.querySelector('main');
 const base = document.title;

@@ -1,4 +1,7 @@
-/** The style and the script of timelines. A click on a step opens its frames; one on a time opens a node's output there. */
+/**
+ * The style and the script of timelines. A click on a step opens its frames; one on a time opens a node's
+ * output there.
+ */
 export const timelineStyle = `
 .timeline { margin:.4rem 0 1rem; --tone:var(--soft); } .timeline > summary { overflow-wrap:anywhere; }
 .timeline .write, .timeline .state { --tone:var(--good); } .timeline .role { --tone:var(--link); }

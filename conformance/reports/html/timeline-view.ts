@@ -1,4 +1,7 @@
-/** What happened in a failed case: the picture, the account with its frames, the records, and the nodes' output. */
+/**
+ * What happened in a failed case: the picture, the account with its frames, the records, and the nodes'
+ * output.
+ */
 import type { VNode } from 'preact';
 import { fromBase64 } from '../../driver/subject/perform.ts';
 import type { Evidence } from '../../result.ts';

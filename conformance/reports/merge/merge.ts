@@ -1,7 +1,8 @@
 /**
  * Joins reports, for example those of all shards of a run, into one, as if one run had made it.
  *
- * Shape   pure functions. `faultIn` first says why reports do not belong together, with the names of their files.
+ * Shape   pure functions. `faultIn` first says why reports do not belong together, with the names of their
+ *         files.
  * Units   the times of a case count from the start of the earliest shard.
  */
 
@@ -58,8 +59,8 @@ function subjectFacts({ subject }: Header): Facts {
 }
 
 /**
- * Whether an API has other versions in both runs. Each run lists what its first cluster advertised, and a cluster with nodes that are only
- * controllers can have more APIs.
+ * Whether an API has other versions in both runs. Each run lists what its first cluster advertised, and a
+ * cluster with nodes that are only controllers can have more APIs.
  */
 function haveOtherVersions(one: Header, other: Header): boolean {
   const known = other.subject.identity.apiVersions;

@@ -1,7 +1,8 @@
 /**
  * Waits for a case within its time limit, and finds out why it has ended early.
  *
- * Units   the time limit is real milliseconds, without the time in which nodes stop and start or the case is throttled.
+ * Units   the time limit is real milliseconds, without the time in which nodes stop and start or the case is
+ *         throttled.
  * Errors  an unexpected exception is a fault of the kit until unusable-answers.ts finds otherwise;
  *         an operation that failed although the subject is running is a `harness-fault`.
  */
@@ -31,7 +32,11 @@ function stopwatch(clock: 'virtual' | 'real'): () => number {
   };
 }
 
-/** Waits for the case, and returns how it has ended early: by an exception, at its time limit or with the run. A complete case gives no fields. `conclude` is called at the time limit, and if the run ends first. It sets `run.renewTimeLimit`, and does not stop a case that is still running. */
+/**
+ * Waits for the case, and returns how it has ended early: by an exception, at its time limit or with the run.
+ * A complete case gives no fields. `conclude` is called at the time limit, and if the run ends first. It sets
+ * `run.renewTimeLimit`, and does not stop a case that is still running.
+ */
 export async function outcomeOf(
   running: Promise<void>,
   run: CaseRun,
@@ -99,7 +104,10 @@ async function endingAtTimeLimit(run: CaseRun, limitMs: number): Promise<Ending>
   );
 }
 
-/** Probes the nodes that the runner has not stopped, and returns the ending `gone` if one does not answer. Its message begins with `before`. */
+/**
+ * Probes the nodes that the runner has not stopped, and returns the ending `gone` if one does not answer. Its
+ * message begins with `before`.
+ */
 async function silenceEnding({ watched }: CaseRun, before?: string): Promise<Ending | undefined> {
   const liveness = await probeAll(watched).catch(() => undefined);
   if (!liveness || liveness.alive) return undefined;
@@ -107,7 +115,10 @@ async function silenceEnding({ watched }: CaseRun, before?: string): Promise<End
   return goneEnding(liveness, message);
 }
 
-/** Returns the ending `gone` if a node that the runner has not stopped has ended or no longer listens. After a check that saw a closed connection, a silent node counts too. */
+/**
+ * Returns the ending `gone` if a node that the runner has not stopped has ended or no longer listens. After a
+ * check that saw a closed connection, a silent node counts too.
+ */
 export async function crashEnding(run: CaseRun): Promise<Ending | undefined> {
   // A process that is ending closes its connections, and may still accept new ones.
   const wasClosed = run.trace.observations.some(

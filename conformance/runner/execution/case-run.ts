@@ -231,7 +231,12 @@ export class CaseRun {
     return { ...cluster, restart };
   }
 
-  /** Adds a check to the trace, and tells the waits about it. A violated MUST is reported, and halts the subject if debugging asks for that. The check is dropped if the subject is halted, or `canCheck` has excluded its requirement. If a failed valid request has caused the failure, it throws `CaseEnded` with that request instead, or only notes the request in a drawn case. */
+  /**
+   * Adds a check to the trace, and tells the waits about it. A violated MUST is reported, and halts the
+   * subject if debugging asks for that. The check is dropped if the subject is halted, or `canCheck` has
+   * excluded its requirement. If a failed valid request has caused the failure, it throws `CaseEnded` with
+   * that request instead, or only notes the request in a drawn case.
+   */
   #record(observation: Observation): void {
     const { passed, requirement } = observation;
     const { caseSubject, client, execution } = this;
@@ -265,7 +270,10 @@ export class CaseRun {
 export const topicStemOf = ({ id }: CaseDefinition, axis: AxisValues): string =>
   `${digest(id + JSON.stringify(axis)).slice(0, 6)}-${id.split('/').at(-1)!.slice(0, 120)}`;
 
-/** Returns a function that maps a suffix to the case's topic name, and the set of the names so far. A name has the run's prefix, unless an existing topic of the user replaces it; the set omits that one. */
+/**
+ * Returns a function that maps a suffix to the case's topic name, and the set of the names so far. A name has
+ * the run's prefix, unless an existing topic of the user replaces it; the set omits that one.
+ */
 function topicNames({ definition, axis, prefix, session }: Execution): {
   next: (suffix?: string) => string;
   given: Set<string>;

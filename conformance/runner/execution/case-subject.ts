@@ -1,8 +1,10 @@
 /**
- * Wraps the subject for one case: rejects calls after the case has ended, and records which nodes the runner itself stopped.
+ * Wraps the subject for one case: rejects calls after the case has ended, and records which nodes the runner
+ * itself stopped.
  *
  * Units   `restartMs` is real milliseconds.
- * Errors  after `close()` every operation throws `CaseEnded`, so that a case that exceeded its time limit cannot disturb the next one.
+ * Errors  after `close()` every operation throws `CaseEnded`, so that a case that exceeded its time limit
+ *         cannot disturb the next one.
  */
 import { CaseEnded, type Ending } from '../../driver/endings.ts';
 import { type BoundaryFault, boundaryFaults } from '../../driver/subject/boundary-faults.ts';
@@ -24,7 +26,10 @@ export class CaseSubject {
   /** While it is set, each operation ends the case, so that the cluster stays as it is. */
   isHalted = false;
   #isOpen = true;
-  /** Nodes that the runner has not started, that it stopped or paused, or is stopping or starting at this moment. */
+  /**
+   * Nodes that the runner has not started, that it stopped or paused, or is stopping or starting at this
+   * moment.
+   */
   readonly #down: Set<number>;
   #restartMs = 0;
   #hasDisturbed = false;
@@ -94,7 +99,10 @@ export class CaseSubject {
     return this.#hasDisturbed;
   }
 
-  /** Whether the runner stopped or paused this node, or is starting it, so that its silence is no failure of the subject. */
+  /**
+   * Whether the runner stopped or paused this node, or is starting it, so that its silence is no failure of
+   * the subject.
+   */
   readonly isStopped = (node: number): boolean => this.#down.has(node);
 
   /** Whether the case has at any time caused a fault of the network, a disk or the remote tier. */
@@ -105,7 +113,10 @@ export class CaseSubject {
     return this.#down.size > 0;
   }
 
-  /** Returns an inconclusive ending if something else has started a node that the case had stopped. On a real clock it first asks the adapter about each stopped node. */
+  /**
+   * Returns an inconclusive ending if something else has started a node that the case had stopped. On a real
+   * clock it first asks the adapter about each stopped node.
+   */
   async undoneStop(): Promise<Ending | undefined> {
     if (this.subject.clock === 'real')
       for (const node of this.#down) await this.subject.call('node.alive', { node }).catch(() => undefined);

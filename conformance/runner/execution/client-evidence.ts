@@ -1,4 +1,7 @@
-/** What a report shows of a client that did not pass: its deciding requests with their bytes, and a timeline for each symptom. */
+/**
+ * What a report shows of a client that did not pass: its deciding requests with their bytes, and a timeline
+ * for each symptom.
+ */
 
 import { isViolation } from '../../checks/checks.ts';
 import { exchangeOf } from '../../checks/exchanges.ts';
@@ -34,7 +37,10 @@ function focusOf({ blamedFor, clients }: TestBed, check: CheckResult | undefined
 const clientOf = (testBed: TestBed, check: CheckResult | undefined): RunningClient =>
   focusOf(testBed, check)?.client ?? testBed.blamedFor.get(check?.key) ?? testBed.shownClient;
 
-/** The check with its symptom and a request of the client, in place of all that was concluded from the runner's requests. A check that is no violation stays as it is. */
+/**
+ * The check with its symptom and a request of the client, in place of all that was concluded from the
+ * runner's requests. A check that is no violation stays as it is.
+ */
 export function aboutTheClient(check: CheckResult, testBed: TestBed): CheckResult {
   if (!isViolation(check)) return check;
   const { exchange: _, afterErrors, followsFrom, followUpOf, isAfterFault, ...own } = check;

@@ -1,7 +1,9 @@
 /**
- * Runs a case for clients once, with its own processes, proxy, topic and group, and keeps only the observations that the client has earned.
+ * Runs a case for clients once, with its own processes, proxy, topic and group, and keeps only the
+ * observations that the client has earned.
  *
- * Errors  a broken adapter is a `harness-fault`. If a broker ends, the case is inconclusive: that is not the client's fault.
+ * Errors  a broken adapter is a `harness-fault`. If a broker ends, the case is inconclusive: that is not the
+ *         client's fault.
  */
 
 import type { CaseContext } from '../../case.ts';
@@ -89,7 +91,11 @@ export const disturbed = (trace: Trace, reason: string): Trace => ({
   ending: { kind: 'inconclusive', cause: 'not-reached', reason },
 });
 
-/** Removes the observations that do not count for the client. Nothing counts before the client has received the situations of the case, and no pass counts in a case that has ended early. A failed broker makes the trace inconclusive, and only checks that found wrong data stay. */
+/**
+ * Removes the observations that do not count for the client. Nothing counts before the client has received
+ * the situations of the case, and no pass counts in a case that has ended early. A failed broker makes the
+ * trace inconclusive, and only checks that found wrong data stay.
+ */
 function withCountedObservations(trace: Trace, { unreached }: RunningClient): Trace {
   const { ending, fault, observations } = trace;
   if (ending?.kind === 'gone' || ending?.kind === 'unexpected')

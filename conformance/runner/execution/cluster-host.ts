@@ -1,5 +1,6 @@
 /**
- * One subject and the cluster that it runs at the moment. A run has several of them where the subject can hold several clusters.
+ * One subject and the cluster that it runs at the moment. A run has several of them where the subject can
+ * hold several clusters.
  *
  * Shape   `start` replaces the cluster by a fresh one; `session` is the cluster as the cases see it.
  * Errors  a cluster that does not start, or does not answer, is `SubjectUnavailable`.
@@ -89,7 +90,10 @@ export class ClusterHost {
     return this.#hasStarted;
   }
 
-  /** Stops the present cluster, starts a fresh one with `wanted` controllers, and returns its round trip in milliseconds. It throws `SubjectUnavailable` if that fails, or the host is closed. */
+  /**
+   * Stops the present cluster, starts a fresh one with `wanted` controllers, and returns its round trip in
+   * milliseconds. It throws `SubjectUnavailable` if that fails, or the host is closed.
+   */
   async start(config: Config, brokers = 1, wanted?: number, secured = false): Promise<number> {
     const { timeoutScale, claims } = this.#options;
     const { clock } = this.subject;
@@ -143,7 +147,10 @@ export class ClusterHost {
     }
   }
 
-  /** Runs the version probe, unless there is none or it is done. Afterwards it replaces a cluster that the probe has ended, if it can, and a simulated one, so that a seed always gives a case the same events. */
+  /**
+   * Runs the version probe, unless there is none or it is done. Afterwards it replaces a cluster that the
+   * probe has ended, if it can, and a simulated one, so that a seed always gives a case the same events.
+   */
   async probeVersions(): Promise<void> {
     const { probe } = this.#options;
     if (!probe || probe.isDone) return;
@@ -165,7 +172,10 @@ export class ClusterHost {
     return this.#isUnused && isSame;
   }
 
-  /** Takes the running cluster if it is unused and has this configuration, or else starts a new one, and marks it as used. Returns the reason if it does not start. */
+  /**
+   * Takes the running cluster if it is unused and has this configuration, or else starts a new one, and marks
+   * it as used. Returns the reason if it does not start.
+   */
   async prepare(
     config: Config,
     brokers = 1,
@@ -178,7 +188,10 @@ export class ClusterHost {
     return isReady ? undefined : await this.#tryStart(config, brokers, controllers, secured);
   }
 
-  /** Undoes what cases have done to the nodes: by a new cluster, unless the subject reuses it. Returns the reason where that fails. */
+  /**
+   * Undoes what cases have done to the nodes: by a new cluster, unless the subject reuses it. Returns the
+   * reason where that fails.
+   */
   async renew(): Promise<string | undefined> {
     return await this.#tryStart(this.#config, this.#brokers, this.#controllers);
   }

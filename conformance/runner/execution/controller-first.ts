@@ -1,6 +1,6 @@
 /**
- * Makes the controller of a cluster in ZooKeeper mode its first node. Cases place partitions there and cut off the other brokers: the leader
- * could not change its ISR if one of those were the controller.
+ * Makes the controller of a cluster in ZooKeeper mode its first node. Cases place partitions there and cut
+ * off the other brokers: the leader could not change its ISR if one of those were the controller.
  */
 import { KafkaClient } from '../../driver/client/kafka-client.ts';
 import { Transcript } from '../../driver/client/transcript.ts';

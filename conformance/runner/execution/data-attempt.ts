@@ -1,4 +1,7 @@
-/** Joins the checker of acknowledged data to one attempt of a case: the final read after it, and the facts for its result. */
+/**
+ * Joins the checker of acknowledged data to one attempt of a case: the final read after it, and the facts for
+ * its result.
+ */
 
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import { requirements } from '../../../spec/requirements/index.ts';
@@ -126,7 +129,11 @@ export class DataAttempt {
     if (isRead || this.isKept || data.journal.hasWritten) await this.conclude();
   };
 
-  /** Tells the listener about wrong data that no retry can clear, before the attempt has its result; in the rounds of faults, about any certain failure. It renews the verdict on the data, stores the evidence and sets `isAnnounced`. In a simulation it does nothing. */
+  /**
+   * Tells the listener about wrong data that no retry can clear, before the attempt has its result; in the
+   * rounds of faults, about any certain failure. It renews the verdict on the data, stores the evidence and
+   * sets `isAnnounced`. In a simulation it does nothing.
+   */
   readonly announce = (trace: Trace): void => {
     const { definition, axis } = this.#attempted;
     const { options, subject } = this.#surroundings;
@@ -204,7 +211,10 @@ export class DataAttempt {
     return this.#verdict.outcome === 'violated';
   }
 
-  /** Takes the verdict on the data so far, and lets the user hold the cluster as the read has found it. Unreadable data is no violation if the machine's disk was full. */
+  /**
+   * Takes the verdict on the data so far, and lets the user hold the cluster as the read has found it.
+   * Unreadable data is no violation if the machine's disk was full.
+   */
   async conclude(): Promise<void> {
     // A correct broker takes a log offline when the disk of the machine is full.
     const trouble = this.data.unreadable && this.#surroundings.options.troubleBetween?.(0, performance.now());
@@ -216,7 +226,11 @@ export class DataAttempt {
     await debugging?.isHeldAfter(this.#attempted, { observations: this.#verdict.observations, counters: {} });
   }
 
-  /** Returns the current verdict on the data as facts for the result, and stores the evidence of wrong or unread data. It is called again after each restart. If the topics are kept, it also frees the frames of the journal. */
+  /**
+   * Returns the current verdict on the data as facts for the result, and stores the evidence of wrong or
+   * unread data. It is called again after each restart. If the topics are kept, it also frees the frames of
+   * the journal.
+   */
   facts(isPending: boolean): DataFacts {
     const { definition } = this.#attempted;
     const { claims, listener } = this.#surroundings.options;

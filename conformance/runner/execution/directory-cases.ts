@@ -1,8 +1,9 @@
 /**
- * Verdicts on a data directory, one for each requirement: the findings of the inspector in the form of a report.
+ * Verdicts on a data directory, one for each requirement: the findings of the inspector in the form of a
+ * report.
  *
- * Shape   a requirement is checked if the directory has a file that it is about. An error is a violation, a warning a `warn`; notes are
- *         ordinary states and do not count.
+ * Shape   a requirement is checked if the directory has a file that it is about. An error is a violation, a
+ *         warning a `warn`; notes are ordinary states and do not count.
  */
 
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';

@@ -1,5 +1,6 @@
 /**
- * Which frames show a failure: the exchange each failed expectation was made on, and the last frames where the case was cut short.
+ * Which frames show a failure: the exchange each failed expectation was made on, and the last frames where
+ * the case was cut short.
  *
  * Shape   frames are stored by the report folder; a failed field's byte range stands beside its frame.
  * Units   ranges count from the start of the payload, without the four bytes of length.
@@ -24,7 +25,10 @@ export interface FrameStore {
   store(bytes: Uint8Array): { path: string; sha256: string };
 }
 
-/** Stores the frames that show why a case has not passed, and returns them as evidence. With `everything` it takes up to 1,000 frames, whatever the verdict. */
+/**
+ * Stores the frames that show why a case has not passed, and returns them as evidence. With `everything` it
+ * takes up to 1,000 frames, whatever the verdict.
+ */
 export function evidenceOf(
   executed: Pick<Executed, 'trace' | 'frames'>,
   judgement: Judgement,

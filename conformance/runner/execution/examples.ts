@@ -1,7 +1,8 @@
 /**
  * Runs the independent examples of a case, so that one that fails or is unsupported does not hide the others.
  *
- * Shape   only the first example that times out waits in full. Later ones have short deadlines, and are left out if they miss them.
+ * Shape   only the first example that times out waits in full. Later ones have short deadlines, and are left
+ *         out if they miss them.
  * Errors  the case ends as its worst example would have ended it. A lost broker ends it at once.
  */
 
@@ -41,14 +42,20 @@ const worstFirst: readonly Ending['kind'][] = [
 ];
 const ofPreparation: readonly Cause[] = ['no-topic', 'refused', 'not-reached'];
 
-/** Whether later examples can still run. They cannot if the subject is gone, or the ending is inconclusive for another cause than a preparation. */
+/**
+ * Whether later examples can still run. They cannot if the subject is gone, or the ending is inconclusive for
+ * another cause than a preparation.
+ */
 const endsOnlyExample = (ending: Ending): boolean =>
   ending.kind === 'inconclusive' ? ofPreparation.includes(ending.cause) : ending.kind !== 'gone';
 
 export class Examples {
   readonly #case: Surroundings;
   readonly #endings: Ending[] = [];
-  /** The unanswered requests that may still take effect, each with the numbers of checks and endings until its timeout. */
+  /**
+   * The unanswered requests that may still take effect, each with the numbers of checks and endings until its
+   * timeout.
+   */
   readonly #pending: (Timeout & { readonly checks: number; readonly endings: number })[] = [];
   #timeouts = 0;
   #seenWaits = 0;
@@ -57,7 +64,11 @@ export class Examples {
     this.#case = surroundings;
   }
 
-  /** Runs `work` for each example, and goes on after one has ended early. It throws `CaseEnded` after the last example if one has stopped the case or, with `areRequired`, has ended early. After too many timeouts it throws without running the rest. */
+  /**
+   * Runs `work` for each example, and goes on after one has ended early. It throws `CaseEnded` after the last
+   * example if one has stopped the case or, with `areRequired`, has ended early. After too many timeouts it
+   * throws without running the rest.
+   */
   async run<Example>(
     examples: Iterable<Example>,
     work: (example: Example) => Promise<unknown>,
@@ -106,7 +117,10 @@ export class Examples {
     if (client.waits.unchecked === cutShort) client.waits.unchecked = undefined;
   }
 
-  /** Runs one example. If it fails, this records its ending and prepares for the next one. It throws if the failure ends the whole case. */
+  /**
+   * Runs one example. If it fails, this records its ending and prepares for the next one. It throws if the
+   * failure ends the whole case.
+   */
   async #runOne(work: () => Promise<unknown>): Promise<void> {
     const { client, missing, observations } = this.#case;
     const checksBefore = observations.length;
@@ -132,7 +146,10 @@ export class Examples {
     return ending;
   }
 
-  /** Abandons the connections that lack a response after a failed example, and shortens later deadlines if it has timed out. It throws `CaseEnded` if a state that all examples need has not come. */
+  /**
+   * Abandons the connections that lack a response after a failed example, and shortens later deadlines if it
+   * has timed out. It throws `CaseEnded` if a state that all examples need has not come.
+   */
   #recover(ending?: Ending): void {
     const { client, missing, observations } = this.#case;
     const unanswered = [...missing.connections.values()].flatMap((timeout) => timeout ?? []);

@@ -1,6 +1,6 @@
 /**
- * Tests which failures of a node are reported as a crash of the subject: not a node that the runner stopped, but one that ended by itself
- * or refuses to start.
+ * Tests which failures of a node are reported as a crash of the subject: not a node that the runner stopped,
+ * but one that ended by itself or refuses to start.
  */
 import { describe, expect, test } from 'vitest';
 import { type CaseDefinition, defineCase } from '../../case.ts';

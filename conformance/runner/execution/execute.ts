@@ -19,7 +19,9 @@ import { unmetPreconditionsOf } from './unmet-preconditions.ts';
 /** The observations and the transcript of one execution. */
 export interface Executed {
   readonly trace: Trace;
-  /** The position in the transcript at which each observation was made, in the order of `trace.observations`. */
+  /**
+   * The position in the transcript at which each observation was made, in the order of `trace.observations`.
+   */
   readonly positions: readonly number[];
   /** The position at which the case ended; later frames delete its topics. */
   readonly endPosition: number;
@@ -35,7 +37,10 @@ export interface Executed {
   readonly scenarios?: readonly { readonly model: string }[];
 }
 
-/** Runs the case, and again if it has found another way to set up its topics (driver/topics/preconditions.ts). An exception of the case becomes part of the trace. */
+/**
+ * Runs the case, and again if it has found another way to set up its topics (driver/topics/preconditions.ts).
+ * An exception of the case becomes part of the trace.
+ */
 export async function execute(execution: Execution): Promise<Executed> {
   const { session } = execution;
   const leftovers: string[] = [];
@@ -59,7 +64,11 @@ export async function execute(execution: Execution): Promise<Executed> {
   }
 }
 
-/** Runs the case once, excuses the checks of unmet preconditions, and cleans up. It clears `preconditions.again` if the case may not start again. The hooks that check the data or hold the cluster run only if no new start follows. */
+/**
+ * Runs the case once, excuses the checks of unmet preconditions, and cleans up. It clears
+ * `preconditions.again` if the case may not start again. The hooks that check the data or hold the cluster
+ * run only if no new start follows.
+ */
 async function executeOnce(execution: Execution, preconditions: Preconditions): Promise<Executed> {
   const run = new CaseRun(execution, preconditions);
   const { caseSubject, client, transcript, session } = run;
@@ -120,12 +129,16 @@ async function runAndTrace(run: CaseRun): Promise<Trace> {
   if (outcome.fault || (outcome.ending && outcome.ending.kind !== 'stopped')) return seen;
   if (seen.observations.every(({ passed }) => passed))
     return waits.unchecked ? { ...seen, ending: waits.unchecked } : seen;
-  // If the broker has ended, perhaps because of a case that ran at the same time, a failed check is reported as a crash.
+  // If the broker has ended, perhaps because of a case that ran at the same time, a failed check is reported
+  // as a crash.
   const crash = definition.destructive ? undefined : await crashEnding(run);
   return crash ? { ...seen, ending: crash } : seen;
 }
 
-/** Marks the failed checks that follow a request with a retriable error, which the case has taken to be still waiting. To find that error it may first read the pending responses of a rebalance. */
+/**
+ * Marks the failed checks that follow a request with a retriable error, which the case has taken to be still
+ * waiting. To find that error it may first read the pending responses of a rebalance.
+ */
 async function withUnreadError(
   { client, transcript, execution, positions }: CaseRun,
   seen: Trace,
@@ -145,7 +158,11 @@ async function withUnreadError(
   return { ...seen, observations, unsettledError };
 }
 
-/** Calls the hooks `isHeldAfter` and `afterCase` while the case is halted: one that has exceeded its time limit is still running, and must not disturb the cluster. On a held cluster it stays halted, and `afterCase` is not called. */
+/**
+ * Calls the hooks `isHeldAfter` and `afterCase` while the case is halted: one that has exceeded its time
+ * limit is still running, and must not disturb the cluster. On a held cluster it stays halted, and
+ * `afterCase` is not called.
+ */
 async function callHooksAfterCase(
   { execution, caseSubject, names, client }: CaseRun,
   trace: Trace,
@@ -183,8 +200,9 @@ async function cleanUp(
 }
 
 /**
- * Deletes the topics of the case over new connections, and returns those that are still there. Some of the names are those of groups, or of
- * topics that were refused. Where Metadata does not tell, the topics count that the client has created.
+ * Deletes the topics of the case over new connections, and returns those that are still there. Some of the
+ * names are those of groups, or of topics that were refused. Where Metadata does not tell, the topics count
+ * that the client has created.
  */
 export async function tidyUp(
   session: Session,

@@ -1,4 +1,7 @@
-/** Builds the header of a report: versions of runner and cases, the subject, the environment and the options of the run. */
+/**
+ * Builds the header of a report: versions of runner and cases, the subject, the environment and the options
+ * of the run.
+ */
 import { arch, cpus, platform } from 'node:os';
 import { requirements } from '../../../spec/requirements/index.ts';
 import { ownRequirements } from '../../../spec/requirements/own.ts';

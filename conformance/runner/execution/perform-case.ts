@@ -1,7 +1,8 @@
 /**
  * Runs a library case once and returns its observations, with the requests and answers of the failed ones.
  *
- * Errors  a broken adapter is a `harness-fault`, an unexpected exception a `kit-fault`; neither counts against the library.
+ * Errors  a broken adapter is a `harness-fault`, an unexpected exception a `kit-fault`; neither counts
+ *         against the library.
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';

@@ -1,4 +1,7 @@
-/** Starts the three brokers behind the proxy, and their coordinators, so that no case waits for an internal topic. */
+/**
+ * Starts the three brokers behind the proxy, and their coordinators, so that no case waits for an internal
+ * topic.
+ */
 import { KafkaClient } from '../../driver/client/kafka-client.ts';
 import { Transcript } from '../../driver/client/transcript.ts';
 import { type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';

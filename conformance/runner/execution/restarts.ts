@@ -1,8 +1,9 @@
 /**
- * Takes what ordinary cases leave on their shared cluster as the workload for a restart and a kill of all nodes.
+ * Takes what ordinary cases leave on their shared cluster as the workload for a restart and a kill of all
+ * nodes.
  *
- * Shape   one attempt of each case keeps its topics, and gets its result after the last read. So a difference fails the
- *         case that has made the state, and a run of this case alone repeats it.
+ * Shape   one attempt of each case keeps its topics, and gets its result after the last read. So a difference
+ *         fails the case that has made the state, and a run of this case alone repeats it.
  */
 
 import type { AcknowledgedData } from '../../acknowledged/acknowledged-data.ts';
@@ -56,7 +57,11 @@ function stopsOf({ capabilities, refusesRestart }: Session['subject']): ('clean'
   ];
 }
 
-/** Restarts all nodes cleanly and then after a kill, as far as the subject supports that, and reads the kept data before and after each restart. Returns why a node has not started again. `onRead` gets the data after each read. It also writes new records before each restart. */
+/**
+ * Restarts all nodes cleanly and then after a kill, as far as the subject supports that, and reads the kept
+ * data before and after each restart. Returns why a node has not started again. `onRead` gets the data after
+ * each read. It also writes new records before each restart.
+ */
 export async function restartWith(
   host: ClusterHost,
   kept: readonly CaseData[],

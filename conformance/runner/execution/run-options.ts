@@ -60,7 +60,9 @@ export interface Pass {
 
 export interface RunOptions {
   readonly subject: Subject;
-  /** The selected cases. `select` and `skip` are also needed, because their patterns can restrict axis values. */
+  /**
+   * The selected cases. `select` and `skip` are also needed, because their patterns can restrict axis values.
+   */
   readonly cases: readonly CaseDefinition[];
   readonly select: readonly string[];
   readonly skip?: readonly string[];
@@ -80,7 +82,10 @@ export interface RunOptions {
   readonly existingTopics?: readonly string[];
   /** Puts the cases that can run into an order; by default they are one pass. */
   readonly plan?: (cases: readonly CaseDefinition[]) => readonly Pass[];
-  /** Tells a bug of a case from answers that it cannot use (unusable-answers.ts). Absent where the subject is the reference. */
+  /**
+   * Tells a bug of a case from answers that it cannot use (unusable-answers.ts). Absent where the subject is
+   * the reference.
+   */
   readonly openReference?: OpenReference | undefined;
   /** Without one, every advertised version is taken to work. */
   readonly probe?: VersionProbe | undefined;

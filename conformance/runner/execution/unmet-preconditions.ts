@@ -1,5 +1,6 @@
 /**
- * Finds out which assumptions of a case were not true. verdict/preconditions.ts decides which checks depend on them.
+ * Finds out which assumptions of a case were not true. verdict/preconditions.ts decides which checks depend
+ * on them.
  *
  * Shape   the subject is only asked after a case has gone wrong.
  */
@@ -30,7 +31,10 @@ const retentionSettings: readonly string[] = [
   'retention.ms',
 ];
 
-/** Returns the preconditions that the case has lacked: the first one found in its cluster or its waits, and each topic setting that was not in effect. To find them it may probe the cluster and create topics. */
+/**
+ * Returns the preconditions that the case has lacked: the first one found in its cluster or its waits, and
+ * each topic setting that was not in effect. To find them it may probe the cluster and create topics.
+ */
 export async function unmetPreconditionsOf(run: CaseRun, seen: Trace): Promise<UnmetPrecondition[]> {
   const first =
     (await undoneStop(run)) ??
@@ -115,7 +119,11 @@ function restriction({ client, execution, context }: CaseRun, seen: Trace): Unme
   return { label: isAheadOfReplicas ? 'early-read' : 'restriction', ending, changesLog: isAheadOfReplicas };
 }
 
-/** Returns an unmet precondition if a control topic shows that the awaited retention or compaction does not happen, or only with larger segments. It tests that on the cluster, and only if missing work could explain the trace. */
+/**
+ * Returns an unmet precondition if a control topic shows that the awaited retention or compaction does not
+ * happen, or only with larger segments. It tests that on the cluster, and only if missing work could explain
+ * the trace.
+ */
 async function missingWork(run: CaseRun, seen: Trace): Promise<UnmetPrecondition | undefined> {
   const { id, waitsFor = [] } = run.execution.definition;
   if (run.caseSubject.hasStoppedNode() || !mayLackWork(seen)) return undefined;

@@ -1,8 +1,10 @@
 /**
- * Decides whether a case that has thrown, or has left a requirement unchecked, has a bug or got answers that it cannot use.
+ * Decides whether a case that has thrown, or has left a requirement unchecked, has a bug or got answers that
+ * it cannot use.
  *
- * Shape   the case runs once more, on the reference broker. If it goes wrong there too, it is a `kit-fault`. Otherwise the subject's answers
- *         were the cause: the case fails if one of its checks or a check of its responses had failed, and is inconclusive if not.
+ * Shape   the case runs once more, on the reference broker. If it goes wrong there too, it is a `kit-fault`.
+ *         Otherwise the subject's answers were the cause: the case fails if one of its checks or a check of
+ *         its responses had failed, and is inconclusive if not.
  */
 
 import type { CaseDefinition } from '../../case.ts';
@@ -28,7 +30,10 @@ interface Judged {
   readonly seed: number;
 }
 
-/** Judges one run of a case. After a `kit-fault` it runs the case on the reference, and a fault that does not recur there is put down to unusable answers of the subject. Without a reference it stays. */
+/**
+ * Judges one run of a case. After a `kit-fault` it runs the case on the reference, and a fault that does not
+ * recur there is put down to unusable answers of the subject. Without a reference it stays.
+ */
 export async function judgeExecution(
   judged: Judged,
   { trace }: Executed,

@@ -1,8 +1,8 @@
 /**
  * Finds out once which advertised versions get no usable response, so that no other case waits for them.
  *
- * Shape   it performs the case `metadata/usable-versions` without a result. A failure is the first attempt of that case, which runs
- *         again for its evidence. All hosts of a run share one probe.
+ * Shape   it performs the case `metadata/usable-versions` without a result. A failure is the first attempt of
+ *         that case, which runs again for its evidence. All hosts of a run share one probe.
  */
 
 import type { CaseDefinition } from '../../case.ts';
@@ -20,7 +20,10 @@ import { execute } from './execute.ts';
 
 export const probingCase = 'metadata/usable-versions';
 
-/** Each API with unanswered versions takes some seconds, so a command can show it before the next one is tried. */
+/**
+ * Each API with unanswered versions takes some seconds, so a command can show it before the next one is
+ * tried.
+ */
 export interface ProbeListener {
   began?(session: Session): void;
   found(line: string): void;

@@ -93,7 +93,11 @@ export class CaseAttempts {
     return await this.#parts.underWay.run((cutOff) => this.#attempt(host, planned, { place, given, cutOff }));
   }
 
-  /** Executes the case, judges it, stores its evidence and adds it to the record. If the subject has refused to create a topic, it starts again with one of the user's. If the run has ended and the attempt has seen nothing, it throws. After an interruption it records only an attempt with wrong data. */
+  /**
+   * Executes the case, judges it, stores its evidence and adds it to the record. If the subject has refused
+   * to create a topic, it starts again with one of the user's. If the run has ended and the attempt has seen
+   * nothing, it throws. After an interruption it records only an attempt with wrong data.
+   */
   async #attempt(host: ClusterHost, planned: Planned, setting: Setting): Promise<FinishedAttempt> {
     const { definition, axis } = planned;
     const { place, given, cutOff } = setting;
@@ -262,7 +266,10 @@ export class CaseAttempts {
     host.leftovers += executed.leftovers.length;
   }
 
-  /** Takes one of the user's unused topics, if the case ended because the subject did not create one. If none is left, a repetition gets its own again. */
+  /**
+   * Takes one of the user's unused topics, if the case ended because the subject did not create one. If none
+   * is left, a repetition gets its own again.
+   */
   #topicInPlaceOf(caseName: string, ending: Ending | undefined): Session['existingTopic'] {
     if (ending === undefined || !('refusedTopic' in ending) || ending.refusedTopic === undefined)
       return undefined;

@@ -1,8 +1,9 @@
 /**
  * Runs groups of cases on the clusters of a subject, as many at a time as the subject and the machine allow.
  *
- * Shape   the clusters together have as many nodes as the run has jobs, and start one after the other. While processors and memory
- *         have room, there are more of them, and their starts overlap: many brokers spend a start waiting for an election.
+ * Shape   the clusters together have as many nodes as the run has jobs, and start one after the other. While
+ *         processors and memory have room, there are more of them, and their starts overlap: many brokers
+ *         spend a start waiting for an election.
  * Units   real milliseconds.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -14,10 +15,16 @@ import type { RunOptions } from '../execution/run-options.ts';
 const mostNodesPerJob = 6;
 /** Until the load of a new node shows. */
 const settleMs = 200;
-/** A cluster that waits for reuse takes processor time from the others: in this time about as much as a new start. */
+/**
+ * A cluster that waits for reuse takes processor time from the others: in this time about as much as a new
+ * start.
+ */
 const longestIdleMs = 30_000;
 
-/** Work for one cluster. `run` returns `false` if it has done nothing, because the host cannot start a cluster beside the others. */
+/**
+ * Work for one cluster. `run` returns `false` if it has done nothing, because the host cannot start a cluster
+ * beside the others.
+ */
 export interface Task {
   readonly nodes: number;
   /** The number of its pass, from 0. */
@@ -136,9 +143,13 @@ export class ClusterPool {
     this.#running.add(running);
   }
 
-  /** Runs a task on an idle or a new host, and returns whether it was done. If not, the host is dropped, and no further one is opened. Otherwise the host stops its cluster, if that was used, and becomes idle. */
+  /**
+   * Runs a task on an idle or a new host, and returns whether it was done. If not, the host is dropped, and
+   * no further one is opened. Otherwise the host stops its cluster, if that was used, and becomes idle.
+   */
   async #run(task: Task): Promise<boolean> {
-    // The first host is never dropped, so it has priority. Otherwise the index is -1: the one that was used last.
+    // The first host is never dropped, so it has priority. Otherwise the index is -1: the one that was used
+    // last.
     const [idle] = this.#idle.splice(this.#idle.indexOf(this.first), 1);
     const host = idle ?? (await this.#open());
     if (await task.run(host).finally(() => host.onStarted?.())) {
@@ -153,7 +164,10 @@ export class ClusterPool {
     return false;
   }
 
-  /** Opens another subject, and returns its host, which has no cluster yet. If the pool has closed meanwhile, that subject is stopped at once. */
+  /**
+   * Opens another subject, and returns its host, which has no cluster yet. If the pool has closed meanwhile,
+   * that subject is stopped at once.
+   */
   async #open(): Promise<ClusterHost> {
     this.#starting++;
     const host = new ClusterHost(await this.#openAnother!(), this.#options);

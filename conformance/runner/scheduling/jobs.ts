@@ -1,5 +1,6 @@
 /**
- * Limits the cases that work at the same time. A case that only waits passes its job on, and goes on without one.
+ * Limits the cases that work at the same time. A case that only waits passes its job on, and goes on without
+ * one.
  *
  * Shape   a case waits while it sleeps, and while it makes no call.
  * Units   real milliseconds.
@@ -19,7 +20,10 @@ export class Jobs {
   readonly #hasRoom: () => boolean;
   readonly #onLongWait: () => void;
 
-  /** `onLongWait` is called while a case still waits long after its beginning, or after its last stop or start of a node. */
+  /**
+   * `onLongWait` is called while a case still waits long after its beginning, or after its last stop or start
+   * of a node.
+   */
   constructor(count: number, hasRoom: () => boolean, onLongWait: () => void) {
     this.#onLongWait = onLongWait;
     this.#permits = new Permits(count);
@@ -89,7 +93,10 @@ export class Job {
     this.#onLongWait = onLongWait;
   }
 
-  /** Wraps the subject, so that this job is released when its case only waits, and a long wait calls `onLongWait`. In a simulation, or after the release, it returns the subject as it is. */
+  /**
+   * Wraps the subject, so that this job is released when its case only waits, and a long wait calls
+   * `onLongWait`. In a simulation, or after the release, it returns the subject as it is.
+   */
   watching(subject: Subject): Subject {
     if (subject.clock === 'virtual' || this.#isReleased) return subject;
     this.#timer ??= setInterval(() => this.#sample(), sampleMs).unref();

@@ -1,4 +1,7 @@
-/** The attempts whose topics stay on a shared cluster for its restart (restarts.ts). The record gets the outcome of their reads. */
+/**
+ * The attempts whose topics stay on a shared cluster for its restart (restarts.ts). The record gets the
+ * outcome of their reads.
+ */
 
 import type { CaseData } from '../../acknowledged/case-data.ts';
 import { Reader, withoutResult } from '../../acknowledged/reader.ts';
@@ -23,7 +26,10 @@ export class KeptAttempts {
     this.#parts = parts;
   }
 
-  /** Lets an attempt that has kept its topics wait for the restart. Other attempts are ignored. On a subject that keeps topics, they count as leftovers until they are deleted. */
+  /**
+   * Lets an attempt that has kept its topics wait for the restart. Other attempts are ignored. On a subject
+   * that keeps topics, they count as leftovers until they are deleted.
+   */
   add(attempt: FinishedAttempt): void {
     if (attempt.kept === undefined) return;
     const { data } = attempt.kept;
@@ -34,7 +40,11 @@ export class KeptAttempts {
     for (const topic of topics) this.#parts.record.leftovers.add(topic);
   }
 
-  /** Reopens and returns the tests whose data has gone with a cluster that another case had crashed, so that they run again. Otherwise the order of the cases would decide which failures the restart shows. The record forgets a passed attempt that was the only one of its test. */
+  /**
+   * Reopens and returns the tests whose data has gone with a cluster that another case had crashed, so that
+   * they run again. Otherwise the order of the cases would decide which failures the restart shows. The
+   * record forgets a passed attempt that was the only one of its test.
+   */
   takeReplaced(): FinishedAttempt[] {
     const { record } = this.#parts;
     const newest = new Map(
@@ -48,7 +58,11 @@ export class KeptAttempts {
     return replaced;
   }
 
-  /** Restarts the cluster with the kept data, records what each case reads back, and deletes the topics. If data stays unread, it discards the cluster in place of the deletion. A run that was stopped omits the restart, and one that was cut off also the deletion. */
+  /**
+   * Restarts the cluster with the kept data, records what each case reads back, and deletes the topics. If
+   * data stays unread, it discards the cluster in place of the deletion. A run that was stopped omits the
+   * restart, and one that was cut off also the deletion.
+   */
   async finish(): Promise<void> {
     const { record, options } = this.#parts;
     const host = this.#host;
@@ -105,7 +119,10 @@ export class KeptAttempts {
     this.#parts.record.add(own, { data: { ...facts, whyUnread, leftOut } });
   }
 
-  /** Deletes the kept topics that would outlive the cluster, and updates the leftovers of the record. It does nothing if no cluster runs. */
+  /**
+   * Deletes the kept topics that would outlive the cluster, and updates the leftovers of the record. It does
+   * nothing if no cluster runs.
+   */
   async #deleteTopics(): Promise<void> {
     if (!this.#host.runs()) return;
     const { leftovers } = this.#parts.record;

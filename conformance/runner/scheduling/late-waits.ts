@@ -1,7 +1,9 @@
 /**
- * The waits that have lasted longer than a failover. A run prints them at once, and is undecided if its time ends while one is open.
+ * The waits that have lasted longer than a failover. A run prints them at once, and is undecided if its time
+ * ends while one is open.
  *
- * Shape   a wait is open until its state comes or its attempt ends. Only a state whose absence can fail the case counts.
+ * Shape   a wait is open until its state comes or its attempt ends. Only a state whose absence can fail the
+ *         case counts.
  * Units   real milliseconds.
  */
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';

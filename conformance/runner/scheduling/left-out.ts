@@ -6,7 +6,11 @@ import { timeIsUp } from './run-record.ts';
 
 const without: readonly Verdict[] = ['inapplicable', 'untestable'];
 
-/** The outcome of a run that was to end in time: cases that did not run were left out, which is no fault. If none ran, the limit was too short and the outcome stays incomplete. The outcome of a run that has ended for another reason stays as it is. */
+/**
+ * The outcome of a run that was to end in time: cases that did not run were left out, which is no fault. If
+ * none ran, the limit was too short and the outcome stays incomplete. The outcome of a run that has ended for
+ * another reason stays as it is.
+ */
 export function endedInTime(
   outcome: RunOutcome,
   selected: readonly CaseFacts[],

@@ -1,7 +1,8 @@
 /**
  * Keeps the versions of a case from waiting for the same deadline one after the other.
  *
- * Shape   after a case has waited long without passing, its other axis values run at the same time, unless it needs a cluster to itself.
+ * Shape   after a case has waited long without passing, its other axis values run at the same time, unless it
+ *         needs a cluster to itself.
  * Units   real milliseconds, scaled like the deadlines.
  */
 import type { CaseDefinition } from '../../case.ts';

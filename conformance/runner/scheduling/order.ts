@@ -1,8 +1,8 @@
 /**
  * The order of a run: what finds most bugs in the least time comes first.
  *
- * Shape   pure functions. `finds.json` has, for each case or result, the number of known bugs and of mutants that it finds;
- *         `npm run update` writes it. Cases that share a cluster are ranked together.
+ * Shape   pure functions. `finds.json` has, for each case or result, the number of known bugs and of mutants
+ *         that it finds; `npm run update` writes it. Cases that share a cluster are ranked together.
  * Units   milliseconds.
  */
 
@@ -14,7 +14,10 @@ import { type AxisValues, type Group, parsePatterns, sizeOf, wantsAxis } from '.
 import finds from './finds.json' with { type: 'json' };
 import { isOtherVersion } from './long-waits.ts';
 
-/** A mutant was written for its case, so it says less about unknown bugs than a bug that was written without one. */
+/**
+ * A mutant was written for its case, so it says less about unknown bugs than a bug that was written without
+ * one.
+ */
 const mutantsPerBug = 10;
 /** What a node adds to the time of a group, by its start and its stop. */
 const nodeMs = 1_000;
@@ -30,7 +33,10 @@ const firstRestart = 'guarantees/whole-restart';
 export const firstFailover = 'guarantees/killed-leader';
 const firstWipe = 'guarantees/empty-disk';
 
-/** Quick faults, a restart of all nodes, and a failover after each kind of fault. No result matters more, so they run first. */
+/**
+ * Quick faults, a restart of all nodes, and a failover after each kind of fault. No result matters more, so
+ * they run first.
+ */
 export const firstCases: readonly string[] = [
   faultRounds,
   firstRestart,
@@ -68,7 +74,10 @@ function worthOf({ id }: CaseFacts): number {
 export const productiveResults = ({ id }: CaseFacts): string[] =>
   (findsByCase.get(id) ?? []).map(([name]) => name).filter((name) => name !== id);
 
-/** The values that find known bugs, or else the first one in its newest version. A column of the table of clients keeps all its values. */
+/**
+ * The values that find known bugs, or else the first one in its newest version. A column of the table of
+ * clients keeps all its values.
+ */
 export function bestValues(definition: CaseDefinition, values: readonly AxisValues[]): AxisValues[] {
   if (columnOf(definition.id)) return [...values];
   const patterns = parsePatterns(productiveResults(definition));
@@ -145,7 +154,10 @@ export function withQuickStart(ordered: readonly Group[], hasSeveralClusters: bo
   return faults.length > 0 && quick ? [...new Set([...faults, quick, ...ordered])] : [...ordered];
 }
 
-/** For a whole run on several clusters: the less productive half starts with its longest groups, so that none of them runs alone at the end. */
+/**
+ * For a whole run on several clusters: the less productive half starts with its longest groups, so that none
+ * of them runs alone at the end.
+ */
 export function withShortEnd(ordered: readonly Group[], msOf: TimeOf, jobs: number): Group[] {
   const half = Math.max(
     ordered.filter(({ cases }) => cases.some(isFirst)).length,

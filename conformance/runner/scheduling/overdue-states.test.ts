@@ -8,7 +8,10 @@ import { make, verdictsOf, withSkippedSleeps } from '../testing/scheduled-cases.
 describe.each(['waitFor', 'eventually'])('a state that %s awaits', (how) => {
   const never = Number.POSITIVE_INFINITY;
 
-  /** Each case gets its state after so many seconds. Returns the verdicts, each with the seconds of its last wait. */
+  /**
+   * Each case gets its state after so many seconds. Returns the verdicts, each with the seconds of its last
+   * wait.
+   */
   async function waited(states: [number, string?][], more = {}): Promise<string[]> {
     const { subject, clock } = withSkippedSleeps();
     const seconds: number[] = [];

@@ -1,9 +1,9 @@
 /**
  * Waits in full only once for the state that a requirement promises.
  *
- * Shape   a requirement is overdue when a case has violated it after a full wait, and that result is final. Later
- *         cases wait less for it. A shortened wait can fail nothing but an overdue requirement: with any other
- *         outcome the case runs again and waits in full.
+ * Shape   a requirement is overdue when a case has violated it after a full wait, and that result is final.
+ *         Later cases wait less for it. A shortened wait can fail nothing but an overdue requirement: with
+ *         any other outcome the case runs again and waits in full.
  * Units   real milliseconds.
  */
 

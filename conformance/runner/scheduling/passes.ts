@@ -1,9 +1,9 @@
 /**
  * The passes of a run that may end at any moment.
  *
- * Shape   pure functions. First each case runs with its best axis values, and the last pass has all other values. Quick cases have a pass
- *         of their own, so that their cluster is restarted in time. On a cluster, the rounds of faults and the first tests
- *         precede them. Within a pass, order.ts decides.
+ * Shape   pure functions. First each case runs with its best axis values, and the last pass has all other
+ *         values. Quick cases have a pass of their own, so that their cluster is restarted in time. On a
+ *         cluster, the rounds of faults and the first tests precede them. Within a pass, order.ts decides.
  * Units   milliseconds
  */
 

@@ -1,11 +1,13 @@
 /**
- * Runs cases on one cluster, several at a time, and continues on a new cluster after a case has ended the subject.
+ * Runs cases on one cluster, several at a time, and continues on a new cluster after a case has ended the
+ * subject.
  *
- * Shape   cases that ran beside a crash run again, one at a time: only the case that ended the subject is reported as `crash` or
- *         `timeout`. When the subject does not come back, its remaining cases are untestable, with the reason. A destructive case that
- *         failed may have left stopped nodes and cut links, so a new cluster follows that, too. A case that needs a repetition
- *         runs again after the others, and one that has shared its faults runs again alone. The record gets every attempt.
- *         Where the subject has several clusters, the cases that have not begun do not wait for any of this.
+ * Shape   cases that ran beside a crash run again, one at a time: only the case that ended the subject is
+ *         reported as `crash` or `timeout`. When the subject does not come back, its remaining cases are
+ *         untestable, with the reason. A destructive case that failed may have left stopped nodes and cut
+ *         links, so a new cluster follows that, too. A case that needs a repetition runs again after the
+ *         others, and one that has shared its faults runs again alone. The record gets every attempt. Where
+ *         the subject has several clusters, the cases that have not begun do not wait for any of this.
  */
 
 import { isGone } from '../../attempts.ts';
@@ -68,7 +70,11 @@ export class CaseRunner {
     this.#attempts = new CaseAttempts(parts);
   }
 
-  /** Runs the cases on this host, at most `width` at a time besides those that only wait, with their repetitions. It then restarts the cluster with the data that they have kept. Other clusters may take cases from a shared queue. */
+  /**
+   * Runs the cases on this host, at most `width` at a time besides those that only wait, with their
+   * repetitions. It then restarts the cluster with the data that they have kept. Other clusters may take
+   * cases from a shared queue.
+   */
   async runAll(
     host: ClusterHost,
     planned: readonly Planned[],
@@ -190,7 +196,11 @@ export class CaseRunner {
     else repetitions.push(again(found));
   }
 
-  /** Runs cases from the queue until it is empty, the cluster cannot be used any more or the run is stopped. Returns the cases that lost the subject, and whether an attempt has spoiled the cluster. It may hand the rest of the queue to another cluster. */
+  /**
+   * Runs cases from the queue until it is empty, the cluster cannot be used any more or the run is stopped.
+   * Returns the cases that lost the subject, and whether an attempt has spoiled the cluster. It may hand the
+   * rest of the queue to another cluster.
+   */
   async #runUntilGone(work: Work): Promise<{ suspects: FinishedAttempt[]; isSpoiled: boolean }> {
     const { host, queue, width, handOver } = work;
     const { record, jobs } = this.#parts;
@@ -218,20 +228,29 @@ export class CaseRunner {
     return { suspects, isSpoiled };
   }
 
-  /** Takes the other values of a case that has failed slowly out of the queue, if they can run at the same time. */
+  /**
+   * Takes the other values of a case that has failed slowly out of the queue, if they can run at the same
+   * time.
+   */
   #takeSiblings({ definition }: Planned, queue: Planned[]): Planned[] {
     if (definition.destructive || definition.mayCrash || !this.#parts.record.mayGoOn()) return [];
     const siblings = queue.filter((each) => each.definition === definition).slice(0, mostAtOnce);
     return takeFrom(queue, (each) => siblings.includes(each));
   }
 
-  /** Whether the only suspect is certain to have ended the subject: it is simulated or destructive, has had the cluster to itself, or has ended the subject before. Otherwise an earlier request may be the cause. */
+  /**
+   * Whether the only suspect is certain to have ended the subject: it is simulated or destructive, has had
+   * the cluster to itself, or has ended the subject before. Otherwise an earlier request may be the cause.
+   */
   #isCause({ subject }: ClusterHost, attempt: FinishedAttempt): boolean {
     const { destructive = false, id } = attempt.definition;
     return subject.clock === 'virtual' || destructive || this.#alone.has(attempt) || this.#causes.has(id);
   }
 
-  /** Records the suspects, replaces the cluster, and runs them again if the cause is unclear. Otherwise it completes the most likely one. Returns the reason if no new cluster could be started. */
+  /**
+   * Records the suspects, replaces the cluster, and runs them again if the cause is unclear. Otherwise it
+   * completes the most likely one. Returns the reason if no new cluster could be started.
+   */
   async #afterCrash(
     work: Work,
     suspects: readonly FinishedAttempt[],
@@ -259,7 +278,12 @@ export class CaseRunner {
     return why;
   }
 
-  /** Runs the suspects again one by one, so that only the case that ended the subject is reported as `crash` or `timeout`. Each starts as soon as the one before it only waits; after another crash the newest comes first, and they do not overlap until one has failed slowly. Once the cause is found, the others go back into the queue. Returns the reason if no cluster runs afterwards. */
+  /**
+   * Runs the suspects again one by one, so that only the case that ended the subject is reported as `crash`
+   * or `timeout`. Each starts as soon as the one before it only waits; after another crash the newest comes
+   * first, and they do not overlap until one has failed slowly. Once the cause is found, the others go back
+   * into the queue. Returns the reason if no cluster runs afterwards.
+   */
   async #repeatAlone(
     work: Work,
     suspects: readonly FinishedAttempt[],
@@ -290,7 +314,10 @@ export class CaseRunner {
     return repeated.some(spoilsCluster) ? await work.host.replace() : undefined;
   }
 
-  /** Records cases that cannot run because there is no cluster. They are inconclusive if ktck starts the subject. Otherwise they are untestable, and no further group of cases runs. */
+  /**
+   * Records cases that cannot run because there is no cluster. They are inconclusive if ktck starts the
+   * subject. Otherwise they are untestable, and no further group of cases runs.
+   */
   leaveOut(host: ClusterHost, planned: readonly Planned[], why: string): void {
     const { record } = this.#parts;
     if (host.subject.capabilities.has('lifecycle')) {

@@ -1,8 +1,9 @@
 /**
  * Runs the selected cases on a client library, several at a time on one cluster.
  *
- * Shape   a case whose operations or features the adapter does not offer is inapplicable. A result that a busy machine may have caused is
- *         retried, and verdict/result-of.ts decides between the attempts. A pass needs a client that works without faults.
+ * Shape   a case whose operations or features the adapter does not offer is inapplicable. A result that a
+ *         busy machine may have caused is retried, and verdict/result-of.ts decides between the attempts. A
+ *         pass needs a client that works without faults.
  * Units   real milliseconds.
  */
 
@@ -89,7 +90,10 @@ class ClientRun {
     this.#options = options;
   }
 
-  /** Runs a case and returns its result. If timing may have decided it, it is retried: at once, or by the caller after the other cases. Returns `undefined` if the run has ended during the first attempt. */
+  /**
+   * Runs a case and returns its result. If timing may have decided it, it is retried: at once, or by the
+   * caller after the other cases. Returns `undefined` if the run has ended during the first attempt.
+   */
   async resultOf(planned: Planned): Promise<Outcome> {
     const first = await this.#attempt(planned);
     // The run has ended before the case, which counts as left out, so --continue runs it.
@@ -163,7 +167,11 @@ class ClientRun {
     });
   }
 
-  /** Takes back a failure that the runner may have caused, and a pass of a client that does not work anyway. A process that has ended only after a fault becomes a crash of the client. To decide, it may run the client without faults. */
+  /**
+   * Takes back a failure that the runner may have caused, and a pass of a client that does not work anyway. A
+   * process that has ended only after a fault becomes a crash of the client. To decide, it may run the client
+   * without faults.
+   */
   async #fairTrace(definition: ClientCase, attempt: Attempt): Promise<Trace> {
     const { trace, testBed } = attempt;
     if (dependsOnTime(attempt) && wasTooSlow(attempt)) {

@@ -81,7 +81,11 @@ async function repeatAlone<Case>(
   for (const result of afterCrash) record.complete(result.caseId, result.axes);
 }
 
-/** Runs the cases together with shared faults, and completes those whose results are final. Returns the dismissed and failed ones that were not sent to another cluster. `isSpoiled` says that a case has not passed, so the cluster must be replaced. */
+/**
+ * Runs the cases together with shared faults, and completes those whose results are final. Returns the
+ * dismissed and failed ones that were not sent to another cluster. `isSpoiled` says that a case has not
+ * passed, so the cluster must be replaced.
+ */
 async function runCohort<Case>(
   barrier: FaultBarrier,
   cases: readonly Case[],

@@ -1,4 +1,7 @@
-/** The loop of runs on libraries and clients: it selects axis values, refuses or runs each case, and stops early if asked to. */
+/**
+ * The loop of runs on libraries and clients: it selects axis values, refuses or runs each case, and stops
+ * early if asked to.
+ */
 import type { CaseFacts } from '../../case.ts';
 import { Permits } from '../../driver/permits.ts';
 import type { CaseResult } from '../../result.ts';

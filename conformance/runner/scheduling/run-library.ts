@@ -135,7 +135,10 @@ async function resultOf(
     : { ...result, testedAs: { address: subject.address, release: claims.release, mode: 'zk' } };
 }
 
-/** Stores the first requests and answers as text, and the library's standard error, and returns them as evidence. */
+/**
+ * Stores the first requests and answers as text, and the library's standard error, and returns them as
+ * evidence.
+ */
 function evidenceOf(
   exchanges: readonly Exchange[],
   output: string,

@@ -1,5 +1,6 @@
 /**
- * Collects the facts of all attempts, has a case judged when it is complete, and decides whether the run continues.
+ * Collects the facts of all attempts, has a case judged when it is complete, and decides whether the run
+ * continues.
  *
  * Units   `elapsedMs` is real milliseconds since the run began.
  */
@@ -99,7 +100,11 @@ export class RunRecord {
     this.lateWaits.noteEnded(name);
   }
 
-  /** Notes an attempt, or what has become known about it. It counts even if the case never runs again. The case gets its result at once if that is due. The call is ignored after `close`, and so are further facts about a case that has its result. */
+  /**
+   * Notes an attempt, or what has become known about it. It counts even if the case never runs again. The
+   * case gets its result at once if that is due. The call is ignored after `close`, and so are further facts
+   * about a case that has its result.
+   */
   add(attempt: CaseResult, facts: Partial<AttemptFacts>): void {
     const name = nameOf(attempt);
     if (this.#isClosed || (this.#names.has(name) && facts.own === undefined)) return;
@@ -156,7 +161,9 @@ export class RunRecord {
     return this.#complete.delete(nameOf(attempt));
   }
 
-  /** Forgets the attempt if it is the only one of its case, and has passed. Returns whether it was forgotten. */
+  /**
+   * Forgets the attempt if it is the only one of its case, and has passed. Returns whether it was forgotten.
+   */
   withdraw(attempt: CaseResult): boolean {
     const name = nameOf(attempt);
     if (attempt.verdict !== 'pass' || this.#attempts.get(name)?.size !== 1) return false;
@@ -169,7 +176,10 @@ export class RunRecord {
     return [...(this.#attempts.get(name)?.values() ?? [])];
   }
 
-  /** Gives a case its final result if it is complete and awaits no restart. Until then it tells the listener about failures. With `--fail-fast` a failure does not wait for the restart. */
+  /**
+   * Gives a case its final result if it is complete and awaits no restart. Until then it tells the listener
+   * about failures. With `--fail-fast` a failure does not wait for the restart.
+   */
   #judgeIfDue(name: string): void {
     const attempts = this.#factsOf(name);
     if (attempts.length === 0) return;
@@ -225,7 +235,10 @@ export class RunRecord {
     return this.#names.has(caseName(caseId, axis));
   }
 
-  /** Records a case as untestable because the subject is gone and does not come back. No further group of cases runs. */
+  /**
+   * Records a case as untestable because the subject is gone and does not come back. No further group of
+   * cases runs.
+   */
   refuseAsGone(definition: CaseDefinition, axis: AxisValues, reason: string): void {
     this.noteGone(reason);
     this.#leftOut.add(definition.id);
@@ -263,14 +276,18 @@ export class RunRecord {
    */
   #finalizeUnfinished(attempts: readonly AttemptFacts[]): void {
     const result = resultOf(attempts);
-    // Only the report of a run with a time limit lists unfinished cases. From any other, `--continue` would take them as complete.
+    // Only the report of a run with a time limit lists unfinished cases. From any other, `--continue` would
+    // take them as complete.
     const isUnlisted = this.#options.signal?.aborted && !this.isTimeUp;
     const runsAgain = this.#running.has(nameOf(result)) && !attempts[0]!.cutOff;
     const isOpen = unremarkable.includes(result.verdict) && (isUnlisted || runsAgain);
     if (!isVoid(result) && !isOpen) this.#finalize(result);
   }
 
-  /** Ends the record, after giving their results to the unfinished cases whose attempts count. If the run was stopped or the subject is gone, it returns how many cases did not run, and why. */
+  /**
+   * Ends the record, after giving their results to the unfinished cases whose attempts count. If the run was
+   * stopped or the subject is gone, it returns how many cases did not run, and why.
+   */
   close(): NotRun | undefined {
     for (const attempts of this.#attempts.values()) this.#finalizeUnfinished([...attempts.values()]);
     this.#isClosed = true;

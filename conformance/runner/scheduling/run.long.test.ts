@@ -1,6 +1,6 @@
 /**
- * Tests how a crash of the subject affects cases that run at the same time, with a subject that ends on an unknown request: once the
- * runner can start it again, once it cannot.
+ * Tests how a crash of the subject affects cases that run at the same time, with a subject that ends on an
+ * unknown request: once the runner can start it again, once it cannot.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
@@ -18,7 +18,10 @@ const requestsMetadata: CaseDefinition['run'] = async ({ client, expect: checked
   checked('META-001', kind, 'the reply').equals('answer');
 };
 
-/** Five cases: one runs first, then three at the same time, the second of which ends the subject, then one more. */
+/**
+ * Five cases: one runs first, then three at the same time, the second of which ends the subject, then one
+ * more.
+ */
 function casesWithOneCrash(): CaseDefinition[] {
   let arrived = 0;
   let go: () => void = () => undefined;

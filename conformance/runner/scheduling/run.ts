@@ -1,7 +1,9 @@
 /**
- * Runs the selected cases: each group on its own cluster, several clusters at a time if the subject supports it.
+ * Runs the selected cases: each group on its own cluster, several clusters at a time if the subject supports
+ * it.
  *
- * Shape   `new Run(options).go()`; `listener` receives every event, so that reports are written during the run.
+ * Shape   `new Run(options).go()`; `listener` receives every event, so that reports are written during the
+ *         run.
  * Errors  `SubjectUnavailable` if the first cluster cannot be opened; later failures become verdicts.
  */
 
@@ -105,7 +107,8 @@ export class Run {
     this.#jobs = subject.clock === 'virtual' ? 1 : Math.max(1, options.jobs);
     this.#record = new RunRecord(options);
     this.#pool = new ClusterPool(options, this.#jobs);
-    // A running broker may have topics of an earlier run, so names contain time and process id. On a simulated one only the seed counts.
+    // A running broker may have topics of an earlier run, so names contain time and process id. On a
+    // simulated one only the seed counts.
     const salt = subject.clock === 'real' && !subject.virtualMs ? `${Date.now()}-${process.pid}` : '';
     const prefix = `${prefixOf(subject.limits)}${digest(`${seed}${salt}`).slice(0, 8)}-`;
     const jobs = new Jobs(this.#jobs, options.hasRoom ?? (() => false), () => this.#pool.preferUrgent());
@@ -130,7 +133,10 @@ export class Run {
     return performance.now() + share * (endMs - performance.now());
   }
 
-  /** Runs all cases that the subject admits, records the others as skipped, stops the clusters, and returns the outcome. It throws `SubjectUnavailable` if the first cluster does not start. */
+  /**
+   * Runs all cases that the subject admits, records the others as skipped, stops the clusters, and returns
+   * the outcome. It throws `SubjectUnavailable` if the first cluster does not start.
+   */
   async go(): Promise<RunOutcome> {
     const { subject, claims, allowCrash, cases } = this.#options;
     const refused: [CaseDefinition, Refusal][] = [];
@@ -264,7 +270,10 @@ export class Run {
       : [...new Set([begun, ...groups])];
   }
 
-  /** Reports what the probe has found. If its case has failed and was not selected, returns the tasks that run it for its evidence, except in a shard. */
+  /**
+   * Reports what the probe has found. If its case has failed and was not selected, returns the tasks that run
+   * it for its evidence, except in a shard.
+   */
   #tasksOfProbe(): Task[] {
     const { probe, isShard, cases, listener } = this.#options;
     if (!probe) return [];
@@ -329,7 +338,10 @@ export class Run {
     };
   }
 
-  /** Adds a last task that runs half of the queue on a further cluster, for cases that run one after the other. It does nothing for a shared group, a single case, or a subject with only one cluster. */
+  /**
+   * Adds a last task that runs half of the queue on a further cluster, for cases that run one after the
+   * other. It does nothing for a shared group, a single case, or a subject with only one cluster.
+   */
   #spreadOverClusters(group: PlannedGroup, queue: Planned[]): void {
     if (!this.#pool.hasSeveralClusters || group.shared || queue.length < 2) return;
     const work: Task['run'] = async (host) => {
@@ -346,7 +358,11 @@ export class Run {
     this.#pool.runLast(task);
   }
 
-  /** Runs cases that were handed over or postponed on a new cluster. If that does not start, it records them as left out, and still returns `true`. It returns `false` only if the host has never started a cluster, so that another host has to run them. */
+  /**
+   * Runs cases that were handed over or postponed on a new cluster. If that does not start, it records them
+   * as left out, and still returns `true`. It returns `false` only if the host has never started a cluster,
+   * so that another host has to run them.
+   */
   async #runPart(host: ClusterHost, group: PlannedGroup, planned: readonly Planned[]): Promise<boolean> {
     await host.discard();
     const why = await host.prepare(group.config, group.nodes, group.controllers, group.secured);
@@ -356,7 +372,11 @@ export class Run {
     return true;
   }
 
-  /** Prepares the group's cluster and runs its remaining cases, or records why they cannot run. Returns `false` if another host has to run the group. In a brief pass on several clusters, a failed start only leaves the cases to the last pass. */
+  /**
+   * Prepares the group's cluster and runs its remaining cases, or records why they cannot run. Returns
+   * `false` if another host has to run the group. In a brief pass on several clusters, a failed start only
+   * leaves the cases to the last pass.
+   */
   async #runGroup(host: ClusterHost, group: PlannedGroup): Promise<boolean> {
     const { cases, isBrief, config, nodes, controllers, secured } = group;
     const open = cases.filter(({ id }) => !this.#isTaken(id));
@@ -370,7 +390,8 @@ export class Run {
 
     const why = await host.prepare(config, nodes, controllers, secured);
     if (why !== undefined && !host.hasStarted) {
-      // The first cluster has started without settings. If this one cannot, the subject may have a fixed port or folder.
+      // The first cluster has started without settings. If this one cannot, the subject may have a fixed port
+      // or folder.
       const hasSettings = Object.keys(config).length > 0;
       if (!hasSettings || (await host.prepare({})) !== undefined) return false;
     }
@@ -425,7 +446,10 @@ export class Run {
     return open.map((axis) => ({ definition, axis }));
   }
 
-  /** Waits for the work, or until the run's signal aborts, which it notes in the record. It does not cancel the work. */
+  /**
+   * Waits for the work, or until the run's signal aborts, which it notes in the record. It does not cancel
+   * the work.
+   */
   async #orInterrupted(working: Promise<unknown>): Promise<void> {
     const { signal } = this.#options;
     if (!signal) return void (await working);

@@ -1,8 +1,9 @@
 /**
  * Divides the selected cases among several runs: `--shard 2/3`.
  *
- * Shape   pure functions. The longest case goes to the shard with the least to do so far, so that all shards take about the same time. Cases
- *         that share faults count as one. The same cases and durations give the same shards everywhere.
+ * Shape   pure functions. The longest case goes to the shard with the least to do so far, so that all shards
+ *         take about the same time. Cases that share faults count as one. The same cases and durations give
+ *         the same shards everywhere.
  */
 import type { CaseDefinition, CaseOutline } from '../../case.ts';
 import { digest } from '../../driver/chance.ts';

@@ -1,8 +1,10 @@
 /**
- * Lets cases that run at the same time on one cluster share their faults: each stop, start, pause or cut is a barrier, and is done once.
+ * Lets cases that run at the same time on one cluster share their faults: each stop, start, pause or cut is a
+ * barrier, and is done once.
  *
- * Shape   a case sees exactly the faults that it has asked for, only later. When all cases have arrived, those that ask for something else
- *         than most are dismissed: they end before the fault, and run again in another cohort. So are those that keep the others waiting.
+ * Shape   a case sees exactly the faults that it has asked for, only later. When all cases have arrived,
+ *         those that ask for something else than most are dismissed: they end before the fault, and run again
+ *         in another cohort. So are those that keep the others waiting.
  * Units   real milliseconds.
  */
 import { CaseEnded } from '../../driver/endings.ts';
@@ -38,7 +40,10 @@ export interface Participant {
   readonly subject: Subject;
   /** It was ended by the barrier. Only checks that had failed before count. */
   isDismissed: boolean;
-  /** It needed the first fault of the others at another node. With new names it may get a leader or coordinator on theirs. */
+  /**
+   * It needed the first fault of the others at another node. With new names it may get a leader or
+   * coordinator on theirs.
+   */
   mayRejoin?: boolean;
   /** It has kept the others waiting, and would do so again. */
   isLate?: boolean;
@@ -118,7 +123,10 @@ export class FaultBarrier {
     return participant;
   }
 
-  /** Removes a participant, so that the others no longer wait for it. That may start their next fault. The last one to leave ends each `awaitEnd`. */
+  /**
+   * Removes a participant, so that the others no longer wait for it. That may start their next fault. The
+   * last one to leave ends each `awaitEnd`.
+   */
   leave(participant: Participant): void {
     this.#present.delete(participant);
     if (this.#present.size === 0) for (const resolve of this.#awaitingEnd.splice(0)) resolve();
@@ -161,7 +169,10 @@ export class FaultBarrier {
     }
   }
 
-  /** Dismisses the participants that have not reached the barrier in time. Each ends only at its next sleep or fault. */
+  /**
+   * Dismisses the participants that have not reached the barrier in time. Each ends only at its next sleep or
+   * fault.
+   */
   #dismissLate(): void {
     for (const participant of this.#present) {
       if (participant.pending.length > 0 || participant.isDismissed) continue;

@@ -1,7 +1,9 @@
 /**
- * A subject that ends when it gets a request of an unknown kind, for tests of what the runner does after a crash.
+ * A subject that ends when it gets a request of an unknown kind, for tests of what the runner does after a
+ * crash.
  *
- * Shape   it answers ApiVersions at once and Metadata after a while, so that several cases can wait when it ends.
+ * Shape   it answers ApiVersions at once and Metadata after a while, so that several cases can wait when it
+ *         ends.
  * Units   real milliseconds; `time.advance` returns at once.
  */
 import type {

@@ -7,7 +7,10 @@ import { crashingSubject } from './crashing.ts';
 
 export const claims = { profiles: ['protocol'], release: '4.3.1' } as const;
 
-/** Creates a fake subject that appends its starts and stops to `log`. Its nodes do not really stop. `gate` holds back each sleep. */
+/**
+ * Creates a fake subject that appends its starts and stops to `log`. Its nodes do not really stop. `gate`
+ * holds back each sleep.
+ */
 export function noting(log: string[], gate?: Promise<void>): Subject {
   const inner = crashingSubject({ lifecycle: true });
   const call: Subject['call'] = async (operation, args) => {

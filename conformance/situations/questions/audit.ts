@@ -1,8 +1,9 @@
 /**
  * Checks one partition at its leader against everything that its clients have sent and were told.
  *
- * Shape   the high watermark and the last stable offset may come to their values with a delay. Retention, compaction and elections go on
- *         during an audit, so an answer that does not fit the log counts only if the log is the same afterwards.
+ * Shape   the high watermark and the last stable offset may come to their values with a delay. Retention,
+ *         compaction and elections go on during an audit, so an answer that does not fit the log counts only
+ *         if the log is the same afterwards.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -18,7 +19,11 @@ import { type Comparison, type Derivation, derivedAnswers, requirementOf } from 
 /** After this time a write decides whether records are lost, or whether the high watermark is late. */
 const quietMs = 2_000;
 
-/** Reads the partition from its leader, and checks its start, records, timestamps, transactions and derived answers. Returns the derivations that have compared something. It may write a record. It ends the work if the log cannot be read, or fails a check without having caught up. */
+/**
+ * Reads the partition from its leader, and checks its start, records, timestamps, transactions and derived
+ * answers. Returns the derivations that have compared something. It may write a record. It ends the work if
+ * the log cannot be read, or fails a check without having caught up.
+ */
 export async function auditLog(
   workload: Workload,
   log: KnownLog,
@@ -72,7 +77,11 @@ async function checkDerived(
   return derivations.filter((_, at) => answers[at]!.length > 0);
 }
 
-/** Reads the partition from its leader, and checks only its start and its records. Returns how many of these are acknowledged, or `undefined` if no leader serves the whole log. It resets `log.startAtLeast` to 0, so deleted records may have returned. */
+/**
+ * Reads the partition from its leader, and checks only its start and its records. Returns how many of these
+ * are acknowledged, or `undefined` if no leader serves the whole log. It resets `log.startAtLeast` to 0, so
+ * deleted records may have returned.
+ */
 export async function readBack(log: KnownLog): Promise<number | undefined> {
   const snapshot = await snapshotOf(log);
   if (typeof snapshot === 'string' || snapshot.end < log.end) return undefined;
@@ -89,7 +98,11 @@ export async function readBack(log: KnownLog): Promise<number | undefined> {
 const hasCaughtUp = (log: KnownLog, found: Snapshot | string, stableFrom: bigint | undefined): boolean =>
   typeof found !== 'string' && found.end >= log.end && found.stable >= (stableFrom ?? found.end);
 
-/** Reads snapshots until one has caught up or the time is over, and returns the last, or why none could be read. After two seconds it writes a record, which moves a late high watermark, unless the partition is idle. */
+/**
+ * Reads snapshots until one has caught up or the time is over, and returns the last, or why none could be
+ * read. After two seconds it writes a record, which moves a late high watermark, unless the partition is
+ * idle.
+ */
 async function awaitCaughtUpSnapshot(
   { judge, plain }: Workload,
   log: KnownLog,
@@ -121,7 +134,10 @@ const startRules = {
   retention: 'RET-002',
 } as const;
 
-/** Checks that the log start offset lies within the bounds that deletions and retention explain. It sets `log.wasCleaned` if retention has moved the start. */
+/**
+ * Checks that the log start offset lies within the bounds that deletions and retention explain. It sets
+ * `log.wasCleaned` if retention has moved the start.
+ */
 function checkStart(log: KnownLog, { start }: Snapshot): void {
   // Retention by size leaves at least the last segment.
   const atMost = log.state.cleanup === 'retention' && log.end > 0n ? log.end : log.startAtMost;
@@ -137,7 +153,10 @@ function checkStart(log: KnownLog, { start }: Snapshot): void {
   log.wasCleaned ||= log.state.cleanup === 'retention' && start > 0n;
 }
 
-/** Checks the records for wrong checksums, wrong order, duplicates, changes and losses. It sets `log.wasCleaned` if compaction has removed a record. */
+/**
+ * Checks the records for wrong checksums, wrong order, duplicates, changes and losses. It sets
+ * `log.wasCleaned` if compaction has removed a record.
+ */
 function checkRecords(log: KnownLog, { leader, start, batches, records }: Snapshot): void {
   const damaged = batches.filter(({ crcValid }) => !crcValid).map(({ baseOffset }) => baseOffset);
   log.advise('FET-015', `the batches of ${log.name} with a wrong checksum`, damaged, []);

@@ -9,7 +9,10 @@ import { committedOffset } from '../workload/group.ts';
 import { undisturbed } from '../workload/rules.ts';
 import { noResponse } from '../workload/writers.ts';
 
-/** Checks that the group keeps its member and its committed offsets, also those of transactions. After a wrong committed offset it removes the group from the workload. */
+/**
+ * Checks that the group keeps its member and its committed offsets, also those of transactions. After a wrong
+ * committed offset it removes the group from the workload.
+ */
 export function groups(scene: Scene): Moments {
   const { workload, brokers, judge } = scene;
   const expectOffset = async (

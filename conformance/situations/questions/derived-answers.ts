@@ -1,8 +1,9 @@
 /**
  * Asks a leader for all that follows from the batches which it has just returned.
  *
- * Shape   a difference is only noted: it counts if the partition has not changed meanwhile. Each call takes other samples of the log.
- *         A question without an answer is repeated for as long as a failover takes, and is a difference then.
+ * Shape   a difference is only noted: it counts if the partition has not changed meanwhile. Each call takes
+ *         other samples of the log. A question without an answer is repeated for as long as a failover takes,
+ *         and is a difference then.
  */
 
 import { isDeepStrictEqual } from 'node:util';

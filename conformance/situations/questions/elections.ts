@@ -1,4 +1,7 @@
-/** A tool that balances leaders asks for elections at any time: while a broker is away, and before it has caught up. */
+/**
+ * A tool that balances leaders asks for elections at any time: while a broker is away, and before it has
+ * caught up.
+ */
 
 import { PREFERRED_LEADER_NOT_AVAILABLE } from '../../../spec/protocol/generated/error-codes.ts';
 import { controllerErrors } from '../../driver/client/retriable-errors.ts';

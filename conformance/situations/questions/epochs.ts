@@ -23,7 +23,8 @@ export async function epochEnds({
   const changes = batches
     .slice(1)
     .map((next, at) => ({ last: batches[at]!, next }))
-    .filter(({ last }) => lastOffset(last) >= log.startAtMost) // Deleted records can return without their epochs.
+    // Deleted records can return without their epochs.
+    .filter(({ last }) => lastOffset(last) >= log.startAtMost)
     .filter(({ last, next }) => last.partitionLeaderEpoch !== next.partitionLeaderEpoch);
   for (const { last, next } of new Set([...sample(changes, 2), ...changes.slice(-3)])) {
     const epoch = last.partitionLeaderEpoch;

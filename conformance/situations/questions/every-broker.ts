@@ -37,7 +37,10 @@ export const ledElsewhere = async (
 export function metadata(scene: Scene): Moments {
   const { workload, brokers, judge } = scene;
   const leaders = new Map<string, number>();
-  /** The last leaders while all brokers ran. Only a preferred one is replaced for no other reason than its loss. */
+  /**
+   * The last leaders while all brokers ran. Only a preferred one is replaced for no other reason than its
+   * loss.
+   */
   const before = new Map<string, number>();
 
   return {
@@ -128,7 +131,8 @@ export function followers(scene: Scene): Moments {
             await fetchAll(node, await followed(), ({ end }) => end),
             ({ errorCode, highWatermark, logStartOffset = 0n }, log) =>
               errorCode !== errorCodes.NONE ||
-              // After a truncation, a follower of Apache Kafka learns the high watermark only with the next record.
+              // After a truncation, a follower of Apache Kafka learns the high watermark only with the next
+              // record.
               log.state.isIdle ||
               (highWatermark >= log.end && logStartOffset >= log.startAtLeast),
           );

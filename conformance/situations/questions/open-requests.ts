@@ -67,7 +67,10 @@ export async function oldConnections(scene: Scene): Promise<Moments> {
   };
 }
 
-/** Lets a Fetch wait at the end of the partition while `work` appends to it. Returns false only if that Fetch stays unanswered although a new one gets records, and `undefined` if it could not be sent or was refused. */
+/**
+ * Lets a Fetch wait at the end of the partition while `work` appends to it. Returns false only if that Fetch
+ * stays unanswered although a new one gets records, and `undefined` if it could not be sent or was refused.
+ */
 export async function readDuring(
   log: KnownLog,
   isolationLevel: number,

@@ -1,8 +1,8 @@
 /**
  * Topics are deleted, created again and given more partitions while a situation is held.
  *
- * Shape   each change is requested once, and counts only if the cluster has confirmed it. A new partition joins the
- *         workload, so that all other questions are asked about it too.
+ * Shape   each change is requested once, and counts only if the cluster has confirmed it. A new partition
+ *         joins the workload, so that all other questions are asked about it too.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -93,7 +93,10 @@ export function timedOutWrites({ workload, brokers }: Scene): Moments {
   };
 }
 
-/** Once one leader has refused a batch above the already lowered max.message.bytes, checks that every leader does, also one that was away during the change. */
+/**
+ * Once one leader has refused a batch above the already lowered max.message.bytes, checks that every leader
+ * does, also one that was away during the change.
+ */
 export function sizeLimit(scene: Scene): Moments {
   const { workload, brokers } = scene;
   let isApplied = false;

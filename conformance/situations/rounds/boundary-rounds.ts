@@ -34,7 +34,10 @@ export class BoundaryRounds {
     return true;
   }
 
-  /** Lists the offered entries whose faults can reach the nodes. Those that lose data need three replicas in sync. */
+  /**
+   * Lists the offered entries whose faults can reach the nodes. Those that lose data need three replicas in
+   * sync.
+   */
   async #findPossible(): Promise<BoundaryName[]> {
     const steps = this.#steps;
     const possible: BoundaryName[] = [];
@@ -50,7 +53,9 @@ export class BoundaryRounds {
     return this.#plays.get(name) ?? 0;
   }
 
-  /** Returns the wanted entry until one is impossible, and from then on one of those that were played least. */
+  /**
+   * Returns the wanted entry until one is impossible, and from then on one of those that were played least.
+   */
   #choose(wanted: BoundaryName, possible: readonly BoundaryName[]): BoundaryName | undefined {
     this.#hasReplaced ||= !possible.includes(wanted);
     if (!this.#hasReplaced) return wanted;

@@ -104,8 +104,8 @@ export class BoundarySteps {
   }
 
   /**
-   * Restarts the node while `away` are down, so that the cluster depends on it, and compares the state. If the
-   * cluster does not serve in this way, it is repaired first, and the result is false.
+   * Restarts the node while `away` are down, so that the cluster depends on it, and compares the state. If
+   * the cluster does not serve in this way, it is repaired first, and the result is false.
    */
   async dependOn(node: number, away: readonly number[]): Promise<boolean> {
     if (this.progress.hasWrongData) return false;
@@ -159,7 +159,9 @@ export class BoundarySteps {
     });
   }
 
-  /** Kills a node at the moment of a fault at its disk, or after a time. Returns whether the moment has come. */
+  /**
+   * Kills a node at the moment of a fault at its disk, or after a time. Returns whether the moment has come.
+   */
   async killAt(fault: BoundaryFault, { load, powerLoss }: Strike): Promise<boolean> {
     const { cluster, session, faults, clients, progress } = this;
     const timeoutMs = load !== 'requests' && cluster.burst ? statedStrikeMs : strikeMs;

@@ -12,7 +12,9 @@ import type { BoundarySteps } from './boundary-steps.ts';
 export interface Cast {
   /** The node that is disturbed. */
   readonly node: number;
-  /** The other nodes in two halves, each of which makes a majority with `node`. Of one broker both are empty. */
+  /**
+   * The other nodes in two halves, each of which makes a majority with `node`. Of one broker both are empty.
+   */
   readonly partners: readonly number[];
   readonly spares: readonly number[];
   /** Selects among connections, services and the variants of a fault. */
@@ -41,7 +43,9 @@ const killsInRound = 3;
 
 const hasPeers: NonNullable<BoundaryEntry['suits']> = ({ cluster }) => cluster.nodes.length > 1;
 
-/** Holds bytes that the node sends, and releases them later. Every other time the node has restarted by then. */
+/**
+ * Holds bytes that the node sends, and releases them later. Every other time the node has restarted by then.
+ */
 const heldAtPeers = (kind: BoundaryKind): BoundaryEntry => ({
   kind,
   suits: hasPeers,
@@ -101,7 +105,9 @@ const behindAddress = (kind: BoundaryKind): BoundaryEntry => ({
   },
 });
 
-/** Lets the node acknowledge writes after its recovery, and then makes it the only running node that has them. */
+/**
+ * Lets the node acknowledge writes after its recovery, and then makes it the only running node that has them.
+ */
 async function dependTwice(steps: BoundarySteps, { node, partners, spares }: Cast): Promise<void> {
   await steps.dependOn(node, spares);
   await steps.dependOn(node, partners);

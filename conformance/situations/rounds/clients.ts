@@ -84,7 +84,10 @@ export class Clients implements ClientState {
     await Promise.all(this.staggered.map((kind) => kind.begin()));
   }
 
-  /** Begins a phase: asks each of the nodes all the time, and writes to those that should serve until one does. */
+  /**
+   * Begins a phase: asks each of the nodes all the time, and writes to those that should serve until one
+   * does.
+   */
   watch(nodes: readonly number[], serving: readonly number[]): void {
     const phase = ++this.#session.phase;
     this.writer = undefined;

@@ -1,7 +1,9 @@
 /**
- * The committed offsets of the rounds: of a group that commits in every round, and of one that is left untouched.
+ * The committed offsets of the rounds: of a group that commits in every round, and of one that is left
+ * untouched.
  *
- * Shape   the checker of acknowledged data decides only about the last commit, so the answers of new coordinators are compared here.
+ * Shape   the checker of acknowledged data decides only about the last commit, so the answers of new
+ *         coordinators are compared here.
  */
 import { nonAsciiId } from '../../driver/client/ids.ts';
 import { firstErrorOf } from '../../driver/responses/wrong-response.ts';
@@ -65,7 +67,9 @@ export class Group {
     return offset === this.#offset;
   }
 
-  /** Checks the offset of a group without a commit since the first fault. Returns whether the node has one. */
+  /**
+   * Checks the offset of a group without a commit since the first fault. Returns whether the node has one.
+   */
   async expectUnchanged(node: number): Promise<boolean> {
     const actual = await this.fetch(node);
     if (actual === undefined) return false;

@@ -1,9 +1,9 @@
 /**
  * Compares the state of the stepping clients at each serving node, before the next fault can heal it.
  *
- * Shape   a node that lags, or has not noticed its replacement, may answer from an old state. So a wrong answer
- *         counts only if it lasts after all faults have ended: for a few seconds at the leader or coordinator
- *         that all nodes name, and otherwise for as long as a stall.
+ * Shape   a node that lags, or has not noticed its replacement, may answer from an old state. So a wrong
+ *         answer counts only if it lasts after all faults have ended: for a few seconds at the leader or
+ *         coordinator that all nodes name, and otherwise for as long as a stall.
  */
 import { show } from '../../driver/checks/values.ts';
 import { thresholds } from '../../driver/thresholds.ts';
@@ -20,7 +20,9 @@ interface Recovery {
   repair(): Promise<void>;
 }
 
-/** A role may have no holder while a node is away. After so many rounds the faults end, and one is required. */
+/**
+ * A role may have no holder while a node is away. After so many rounds the faults end, and one is required.
+ */
 const mostUnservedRounds = 3;
 const longestPauseMs = 1_000;
 
@@ -70,7 +72,10 @@ export class StateComparison {
     );
   }
 
-  /** Whether a node has answered wrongly, or a question that must be served has had no answer for several rounds. */
+  /**
+   * Whether a node has answered wrongly, or a question that must be served has had no answer for several
+   * rounds.
+   */
   #isWrong(answer: Answer): boolean {
     const { node, client, question } = answer;
     if (node !== undefined) return !isRight(answer);
@@ -81,7 +86,10 @@ export class StateComparison {
     return client.unservedRounds >= mostUnservedRounds && !mayStayUnserved;
   }
 
-  /** Waits for the wrong answers to become right, and ends all faults if they do not. It reports the first that lasts of each kind of client, and retires that kind. */
+  /**
+   * Waits for the wrong answers to become right, and ends all faults if they do not. It reports the first
+   * that lasts of each kind of client, and retires that kind.
+   */
   async #decide(): Promise<void> {
     if (await this.#settles()) return;
     await this.#recovery.repair();
@@ -98,7 +106,10 @@ export class StateComparison {
     }
   }
 
-  /** Repeats the wrong questions for a few seconds. Returns whether all become right, or wrong data makes them irrelevant. */
+  /**
+   * Repeats the wrong questions for a few seconds. Returns whether all become right, or wrong data makes them
+   * irrelevant.
+   */
   async #settles(): Promise<boolean> {
     const session = this.#session;
     const limitMs = Math.max(thresholds.settleMs, session.judge.cluster.scaled(thresholds.settleMs));
@@ -124,7 +135,9 @@ export class StateComparison {
     return stall === undefined ? [] : this.#lasting;
   }
 
-  /** Repeats the questions of the clients with wrong answers, and returns whether none of these has lasted. */
+  /**
+   * Repeats the questions of the clients with wrong answers, and returns whether none of these has lasted.
+   */
   async #askAgain(): Promise<boolean> {
     const routes = new Routes(this.#session, this.#nodes);
     const before = this.#lasting;

@@ -1,4 +1,6 @@
-/** The table of the faults of the rounds. A new fault is one entry here, and one value of `how` in round.ts. */
+/**
+ * The table of the faults of the rounds. A new fault is one entry here, and one value of `how` in round.ts.
+ */
 import type { CaseContext } from '../../case.ts';
 import type { DelayOf, LastingFaults } from '../../testkit/cluster/lasting-faults.ts';
 import type { Round } from './round.ts';
@@ -27,7 +29,9 @@ export interface Aftermath {
   /** Notes whether a node has lost data that it must get back. */
   setDegraded(isDegraded: boolean): void;
   wipe(): Promise<unknown>;
-  /** Ends all faults, and waits for all replicas. Commits stay required only if the others have served them. */
+  /**
+   * Ends all faults, and waits for all replicas. Commits stay required only if the others have served them.
+   */
   recover(): Promise<unknown>;
 }
 

@@ -1,8 +1,9 @@
 /**
- * Follows the progress of a cluster between faults: waits for it where it is required, and compares the state.
+ * Follows the progress of a cluster between faults: waits for it where it is required, and compares the
+ * state.
  *
- * Shape   an ISR may refuse writes where a majority serves, and the reverse. So a write is required only after
- *         all faults have ended.
+ * Shape   an ISR may refuse writes where a majority serves, and the reverse. So a write is required only
+ *         after all faults have ended.
  * Units   milliseconds.
  */
 import { thresholds } from '../../driver/thresholds.ts';
@@ -25,7 +26,10 @@ const leastPatienceMs = 4_000;
 const mostUnreadRounds = 2;
 
 export class Progress {
-  /** Gets a stall that has already lasted for several rounds. It returns the function to call if the stall ends. */
+  /**
+   * Gets a stall that has already lasted for several rounds. It returns the function to call if the stall
+   * ends.
+   */
   onStall: ((requirement: string, text: string) => (() => void) | undefined) | undefined;
   /** Whether the time is better spent on further faults than on waiting for a replica. */
   isShortOfTime = (): boolean => false;
@@ -120,7 +124,10 @@ export class Progress {
     return Math.max(leastPatienceMs, 1.5 * Math.min(this.#failoverMs, failoverMs) || failoverMs);
   }
 
-  /** Returns whether a node acknowledges a write, or claims to lead, in about the time of a failover. It records that time and the new leader, and ends the delays of links. */
+  /**
+   * Returns whether a node acknowledges a write, or claims to lead, in about the time of a failover. It
+   * records that time and the new leader, and ends the delays of links.
+   */
   async awaitProgress({ how, until, restart }: Round, { out, others }: Roles): Promise<boolean> {
     const { isCutOff, laterCut, measuresFailover } = faultTable[how];
     const clients = this.#clients;
@@ -160,7 +167,9 @@ export class Progress {
     await this.require(promised('GUA-061', `a new topic while only node ${out[0]} is lost`), isCreated);
   }
 
-  /** Compares the state at the serving nodes, and lets the clients change it. A wrong answer ends all faults. */
+  /**
+   * Compares the state at the serving nodes, and lets the clients change it. A wrong answer ends all faults.
+   */
   async finishRound(
     { until, hasBurst }: Pick<Round, 'until' | 'hasBurst'>,
     nodes: readonly number[],
@@ -233,7 +242,10 @@ export class Progress {
     return isInSync();
   }
 
-  /** Polls the nodes, and returns a function that says whether each has described all partitions with records or the state of coordinators in this way. */
+  /**
+   * Polls the nodes, and returns a function that says whether each has described all partitions with records
+   * or the state of coordinators in this way.
+   */
   allShow(nodes: readonly number[], holds: (partition: PartitionView) => boolean): () => boolean {
     const names = [...this.#session.durableTopics, '__consumer_offsets', '__transaction_state'];
     return this.#atEach(nodes, async (node) => {
@@ -243,7 +255,10 @@ export class Progress {
     });
   }
 
-  /** Polls each node in the background, and returns a function that says whether the condition has held at all of them. */
+  /**
+   * Polls each node in the background, and returns a function that says whether the condition has held at all
+   * of them.
+   */
   #atEach(nodes: readonly number[], holdsAt: (node: number) => Promise<boolean>): () => boolean {
     const tasks = nodes.map((node) => this.#session.repeat(() => holdsAt(node)));
     return () => tasks.every((isDone) => isDone());

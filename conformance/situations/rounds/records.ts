@@ -105,7 +105,10 @@ export class Records {
     this.#positions.delete(node);
   }
 
-  /** Fetches all that the node has not served yet, except bursts. It checks for changed and skipped records, and notes errors and the last stable offset. */
+  /**
+   * Fetches all that the node has not served yet, except bursts. It checks for changed and skipped records,
+   * and notes errors and the last stable offset.
+   */
   async read(node: number, isolationLevel = 0): Promise<void> {
     const positions = this.#positions.get(node) ?? [0, 0];
     this.#positions.set(node, positions);
@@ -175,7 +178,10 @@ export class Records {
     });
   }
 
-  /** Produces a batch, and returns whether it is acknowledged. A success also checks the latest offset that the node has stated before. */
+  /**
+   * Produces a batch, and returns whether it is acknowledged. A success also checks the latest offset that
+   * the node has stated before.
+   */
   async #send(node: number, records: Uint8Array, timeoutMs: number): Promise<boolean> {
     const request = this.#session.partition.produceRequest(records, { timeoutMs });
     const row = producedRow(await this.#session.ask(node, request, timeoutMs + 1_000));

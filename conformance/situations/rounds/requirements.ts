@@ -37,7 +37,9 @@ export const afterFailover: readonly RequirementId[] = [
   'TOP-006',
 ];
 
-/** The requirement that takes the place of each where all nodes are killed together. Others do not apply then. */
+/**
+ * The requirement that takes the place of each where all nodes are killed together. Others do not apply then.
+ */
 export const afterRestart: Readonly<Record<string, RequirementId>> = {
   ...Object.fromEntries(general.map((id) => [id, id])),
   'GUA-010': 'GUA-091',

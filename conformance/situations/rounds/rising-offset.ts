@@ -1,8 +1,9 @@
 /**
  * An offset that no new leader or coordinator may return lower than a former one has.
  *
- * Shape   a node that has not noticed its replacement may answer from its old state. So a node is held only to the offsets from before
- *         it last refused a request, and a lower answer counts only if the node goes on to acknowledge a write.
+ * Shape   a node that has not noticed its replacement may answer from its old state. So a node is held only
+ *         to the offsets from before it last refused a request, and a lower answer counts only if the node
+ *         goes on to acknowledge a write.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { Comparison, RoundSession } from './session.ts';

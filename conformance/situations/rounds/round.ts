@@ -1,7 +1,8 @@
 /**
  * One round of faults, as data.
  *
- * Shape   nodes are named by their roles, so that any part of a sequence is a sequence. The first value of a field is the simplest.
+ * Shape   nodes are named by their roles, so that any part of a sequence is a sequence. The first value of a
+ *         field is the simplest.
  */
 
 const times = <const Value>(count: number, value: Value): Value[] => Array(count).fill(value);
@@ -28,9 +29,15 @@ export const roundValues = {
   /** The writes that the node gets and cannot replicate, and those that each other node gets. */
   writes: [0, 1, 5, 60, 60, 60],
   otherWrites: [0, 0, 1, 5],
-  /** On the links of the other nodes, until they acknowledge a write. It makes each step of their recovery last longer. */
+  /**
+   * On the links of the other nodes, until they acknowledge a write. It makes each step of their recovery
+   * last longer.
+   */
   delayMs: [0, 0, 0, 80],
-  /** The next round begins after one record and topic, after all clients have worked, or as soon as a leader is named. */
+  /**
+   * The next round begins after one record and topic, after all clients have worked, or as soon as a leader
+   * is named.
+   */
   until: ['write', ...times(5, 'clients'), 'election'],
   hasBurst: [...times(6, false), true],
 } as const;
@@ -71,8 +78,8 @@ export function drawRoundGroups(random: (bound: number) => number): Round[][] {
 }
 
 /**
- * Cuts off a leader with many writes, and lets the next election need it. Its successor gets few writes, so the
- * outdated log is the longest. After a restart the nodes know only what they have on their disks.
+ * Cuts off a leader with many writes, and lets the next election need it. Its successor gets few writes, so
+ * the outdated log is the longest. After a restart the nodes know only what they have on their disks.
  */
 function withOutdatedLeader(round: Round): Round[] {
   return [
@@ -81,7 +88,10 @@ function withOutdatedLeader(round: Round): Round[] {
   ];
 }
 
-/** A node that has recovered wrongly does no harm until the cluster depends on it, which independent draws seldom arrange. */
+/**
+ * A node that has recovered wrongly does no harm until the cluster depends on it, which independent draws
+ * seldom arrange.
+ */
 function withDependentRound(round: Round, random: (bound: number) => number): Round[] {
   const { how, hasBurst } = round;
   const next = { ...round, aloneMs: 0, busy: 0, writes: 1, until: 'clients' } as const;

@@ -104,7 +104,9 @@ export class Rounds {
     await this.progress.finishRound(round, roles.others);
   }
 
-  /** Plays one round at a boundary of a node, or a plain kill if none is possible in the time that is left. */
+  /**
+   * Plays one round at a boundary of a node, or a plain kill if none is possible in the time that is left.
+   */
   async playAtBoundary({ fault, at, choice }: BoundaryRound): Promise<void> {
     const plain: Round = { ...simplestRound, out: at, until: 'clients' };
     const castFor = async (name: string): Promise<Cast> => {
@@ -131,8 +133,8 @@ export class Rounds {
   }
 
   /**
-   * Gives each node its role in the round. Of five nodes, those with a replica come first. A node that is only
-   * a controller restarts instead of staying out.
+   * Gives each node its role in the round. Of five nodes, those with a replica come first. A node that is
+   * only a controller restarts instead of staying out.
    */
   async #rolesOf(round: Round): Promise<Roles> {
     const { controllers } = this.#judge.cluster;

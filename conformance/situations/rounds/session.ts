@@ -1,4 +1,6 @@
-/** What the clients of the rounds have in common: their partition, their connections, and where they report. */
+/**
+ * What the clients of the rounds have in common: their partition, their connections, and where they report.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { errorsOfLostState, faultErrors } from '../../../spec/protocol/fault-errors.ts';
@@ -154,7 +156,9 @@ export class RoundSession extends ConcurrentClient {
     this.pending.push([requirement, label, actual, expected, { after, ...meaning }]);
   }
 
-  /** Checks that clients go on after the error of a response, unless it also occurred before the first fault. */
+  /**
+   * Checks that clients go on after the error of a response, unless it also occurred before the first fault.
+   */
   #checkError(node: number, api: Api, response: Tree): void {
     const listed: readonly unknown[] | undefined = faultErrors[api as keyof typeof faultErrors];
     const code = listed && firstErrorOf(response);

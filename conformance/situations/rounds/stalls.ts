@@ -1,9 +1,9 @@
 /**
  * Waits for progress that a requirement promises, and decides when its absence is a failure.
  *
- * Shape   a stall is certain once it has outlasted `waits.failoverMs` and ten times the longest failover so far,
- *         while all running nodes answered promptly. Any other one times out as the waits of other cases do, and
- *         counts only if a retry repeats it.
+ * Shape   a stall is certain once it has outlasted `waits.failoverMs` and ten times the longest failover so
+ *         far, while all running nodes answered promptly. Any other one times out as the waits of other cases
+ *         do, and counts only if a retry repeats it.
  * Units   milliseconds. Only pauses count, so a busy machine gets more time.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';

@@ -1,8 +1,8 @@
 /**
  * The topics of the rounds. Two clients create each at the same time, at different nodes.
  *
- * Shape   a request without a final answer may take effect at any later time. So each attempt has a new name, and a topic is deleted
- *         only if both of its creations were answered.
+ * Shape   a request without a final answer may take effect at any later time. So each attempt has a new name,
+ *         and a topic is deleted only if both of its creations were answered.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
@@ -32,7 +32,10 @@ export class Topics {
     this.#existing.set(session.partition.topic, { nodes: new Set() });
   }
 
-  /** Creates one new topic at all these nodes at once, and checks that at most one creation succeeds. Returns whether the controller has decided. */
+  /**
+   * Creates one new topic at all these nodes at once, and checks that at most one creation succeeds. Returns
+   * whether the controller has decided.
+   */
   async create(nodes: readonly number[], numPartitions = 1): Promise<boolean> {
     const { client, topicName } = this.#session.judge;
     const api = 'CreateTopics';
@@ -92,7 +95,10 @@ export class Topics {
     return response;
   }
 
-  /** Says how the node differs from the acknowledged creations and deletions, or from its old setting. Before the first fault it records that setting. */
+  /**
+   * Says how the node differs from the acknowledged creations and deletions, or from its old setting. Before
+   * the first fault it records that setting.
+   */
   async differenceAt(node: number): Promise<string | undefined> {
     const setting = await this.#settingAt(node);
     if (this.#session.phase === 0) this.#settings.set(node, setting);

@@ -134,7 +134,10 @@ class Transactor {
     return this.isOpen;
   }
 
-  /** Commits or aborts the transaction, and waits for its marker where that is needed. Returns whether that has succeeded. */
+  /**
+   * Commits or aborts the transaction, and waits for its marker where that is needed. Returns whether that
+   * has succeeded.
+   */
   async #end(coordinator: number, leader: number): Promise<boolean> {
     const request = this.#producer.endRequest(this.commitsNext);
     this.isOpen = false;

@@ -1,5 +1,6 @@
 /**
- * Holds a situation in which at most one broker is away: waits for the failover, lets the clients go on, and asks.
+ * Holds a situation in which at most one broker is away: waits for the failover, lets the clients go on, and
+ * asks.
  *
  * Shape   only the loss of one broker of a cluster in sync promises a failover.
  */
@@ -108,7 +109,11 @@ async function probeCoordinators(scene: Scene): Promise<void> {
     judge.leaveOut('groups and transactions during a failover, for lack of coordinators');
 }
 
-/** Holds the fault: waits for the failover, lets the clients go on, and asks the questions. A cluster that stalls meanwhile is still asked afterwards. A short scene only writes one batch after the failover. It does nothing when it is called within another held situation. */
+/**
+ * Holds the fault: waits for the failover, lets the clients go on, and asks the questions. A cluster that
+ * stalls meanwhile is still asked afterwards. A short scene only writes one batch after the failover. It does
+ * nothing when it is called within another held situation.
+ */
 export async function hold(scene: Scene): Promise<void> {
   const { workload, options } = scene;
   if (scene.isOverlapping) return;

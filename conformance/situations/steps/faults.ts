@@ -63,7 +63,11 @@ export async function keepAway(scene: Scene, how: 'kill' | 'stop' | 'pause'): Pr
   await hold(scene);
 }
 
-/** Takes the victim away, and empties its disk. The disk is emptied only after the failover: in ZooKeeper mode a broker that returns before it has left the ISR counts as in sync. It gives up the unreplicated partitions and coordinators, and wipes nothing after a failed failover. */
+/**
+ * Takes the victim away, and empties its disk. The disk is emptied only after the failover: in ZooKeeper mode
+ * a broker that returns before it has left the ISR counts as in sync. It gives up the unreplicated partitions
+ * and coordinators, and wipes nothing after a failed failover.
+ */
 export async function wipe(scene: Scene, how: 'kill' | 'stop'): Promise<void> {
   const { workload, victim } = scene;
   await keepAway(scene, how);
@@ -74,7 +78,11 @@ export async function wipe(scene: Scene, how: 'kill' | 'stop'): Promise<void> {
   if (noEffect !== undefined) scene.miss(`a wipe that removes data: ${noEffect}`);
 }
 
-/** Cuts the victim's power, and lets it return at once or after the failover. In ZooKeeper mode it never returns at once, for the same reason as after a wipe. A return after the failover uses `returnAsLastReplica` if the subject can pause nodes; otherwise the caller brings the victim back. */
+/**
+ * Cuts the victim's power, and lets it return at once or after the failover. In ZooKeeper mode it never
+ * returns at once, for the same reason as after a wipe. A return after the failover uses
+ * `returnAsLastReplica` if the subject can pause nodes; otherwise the caller brings the victim back.
+ */
 export async function losePower(scene: Scene, returns: 'at once' | 'after the failover'): Promise<void> {
   scene.workload.rules = afterLoss('GUA-085');
   await loseWithRequests(scene, 'power', scene.victim);
@@ -98,7 +106,11 @@ function giveUpUnreplicated(scene: Scene): void {
     log.isRetired ||= log.state.replicas === 1 && log.replicas.includes(victim);
 }
 
-/** Pauses the only other replica of some partitions, brings the victim back, and tries elections and writes. The victim must not lead these partitions. The other broker stays paused. It does nothing after a failed failover. */
+/**
+ * Pauses the only other replica of some partitions, brings the victim back, and tries elections and writes.
+ * The victim must not lead these partitions. The other broker stays paused. It does nothing after a failed
+ * failover.
+ */
 export async function returnAsLastReplica(scene: Scene): Promise<void> {
   if (scene.workload.endings.has('failover')) return;
   await scene.lose('pause', scene.other);

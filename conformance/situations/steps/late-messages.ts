@@ -1,7 +1,9 @@
 /**
- * Late messages between nodes: one direction of a link holds its bytes during an event, and delivers them afterwards.
+ * Late messages between nodes: one direction of a link holds its bytes during an event, and delivers them
+ * afterwards.
  *
- * Shape   no progress is required while the link is held. The bytes are not read, so any protocol between nodes will do.
+ * Shape   no progress is required while the link is held. The bytes are not read, so any protocol between
+ *         nodes will do.
  */
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
@@ -11,7 +13,10 @@ import { topicPartitionsOf } from '../workload/requests.ts';
 import { areCutsEffective, effectiveCut } from './faults.ts';
 import { writeOnce } from './unreplicated.ts';
 
-/** As the disturbed broker sees it. It sends requests and responses to its peer, because each follows the other. */
+/**
+ * As the disturbed broker sees it. It sends requests and responses to its peer, because each follows the
+ * other.
+ */
 type Direction = 'to-peer' | 'to-controller' | 'from-controller';
 type Event = (scene: Scene) => Promise<unknown>;
 
@@ -26,7 +31,10 @@ function linksOf({ judge, victim, other }: Scene, direction: Direction): [from: 
   );
 }
 
-/** Cuts the victim's links in one direction, writes and causes the event, and then delivers the held bytes. Without such links, or if cuts have no effect, it only notes that the situation was missed. */
+/**
+ * Cuts the victim's links in one direction, writes and causes the event, and then delivers the held bytes.
+ * Without such links, or if cuts have no effect, it only notes that the situation was missed.
+ */
 export async function holdDuring(scene: Scene, direction: Direction, event: Event): Promise<void> {
   const { cluster, client } = scene.judge;
   const links = linksOf(scene, direction);

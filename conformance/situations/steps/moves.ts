@@ -33,7 +33,12 @@ type Choice = (candidates: readonly number[], leader: number, log: KnownLog) => 
 export const toNext: Choice = (candidates, leader) =>
   candidates.toSorted((a, b) => a - b).find((node) => node > leader) ?? Math.min(...candidates);
 
-/** Moves each leader to the replica that `choose` picks, by a reassignment and a preferred election. Returns the logs whose new leader the running brokers name. The broker `late` may be elected, and is not asked. If an attempt moves no leader while all brokers run, it clears `workload.movesLeaders`, and later calls do nothing. */
+/**
+ * Moves each leader to the replica that `choose` picks, by a reassignment and a preferred election. Returns
+ * the logs whose new leader the running brokers name. The broker `late` may be elected, and is not asked. If
+ * an attempt moves no leader while all brokers run, it clears `workload.movesLeaders`, and later calls do
+ * nothing.
+ */
 export async function moveLeaders(workload: Workload, choose: Choice, late?: number): Promise<KnownLog[]> {
   const { brokers } = workload;
   if (!workload.movesLeaders) return [];

@@ -85,7 +85,10 @@ export async function loseWithRequests(scene: Scene, how: Loss, ...nodes: number
   for (const connection of connections) await connection.close();
 }
 
-/** Pauses followers of the leader, which then gets records that they lack. It checks that these are acknowledged or shown only without the followers in the ISR, and leaves the followers paused. */
+/**
+ * Pauses followers of the leader, which then gets records that they lack. It checks that these are
+ * acknowledged or shown only without the followers in the ISR, and leaves the followers paused.
+ */
 export async function strand(scene: Scene, leader: number, followers: readonly number[]): Promise<void> {
   const logs = await ledBy(scene.brokers, scene.workload.intact, leader);
   const followed = logs.filter(({ replicas }) => replicas.some((id) => followers.includes(id)));
@@ -204,7 +207,11 @@ async function sendWithoutWaiting(
   await scene.judge.client.sleep(shortTimeoutMs);
 }
 
-/** Aborts the first producer's open transaction at this leader with WriteTxnMarkers. No coordinator can abort a transaction while its own followers are away, but an operator can. It does nothing without such a transaction or the APIs, and reads the response only after the repair. */
+/**
+ * Aborts the first producer's open transaction at this leader with WriteTxnMarkers. No coordinator can abort
+ * a transaction while its own followers are away, but an operator can. It does nothing without such a
+ * transaction or the APIs, and reads the response only after the repair.
+ */
 async function abortAt(scene: Scene, leader: number, all: Logs): Promise<void> {
   const { workload, brokers } = scene;
   const [writer] = workload.transactional;

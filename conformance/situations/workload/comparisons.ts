@@ -1,4 +1,7 @@
-/** The kinds of checks that models and the workload make. A failure shows the nearest allowed value as the expected one. */
+/**
+ * The kinds of checks that models and the workload make. A failure shows the nearest allowed value as the
+ * expected one.
+ */
 import type { Quantity } from '../../driver/checks/meaning.ts';
 import type { Check, Checks } from './judge.ts';
 

@@ -1,4 +1,7 @@
-/** The consumer group of the workload: one member that commits offsets for all partitions. Without JoinGroup it commits as no member. */
+/**
+ * The consumer group of the workload: one member that commits offsets for all partitions. Without JoinGroup
+ * it commits as no member.
+ */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import type { Coordinator } from '../../testkit/cluster/coordinator.ts';
@@ -18,7 +21,10 @@ const assignment = Uint8Array.of(0, 0, 0, 0, 0, 0, 255, 255, 255, 255);
 
 export class Group {
   readonly coordinator: Coordinator;
-  /** For each partition the last acknowledged offset, and those whose commit had to be repeated: the first request may come late. */
+  /**
+   * For each partition the last acknowledged offset, and those whose commit had to be repeated: the first
+   * request may come late.
+   */
   readonly offsets = new Map<Partition, { readonly last: bigint; readonly repeated: readonly bigint[] }>();
   readonly #check: Check;
   readonly #member: ClassicRequests;
@@ -47,7 +53,10 @@ export class Group {
     this.offsets.set(partition, { last: offset, repeated });
   }
 
-  /** Sends a heartbeat and checks its result, or joins if the member has no session that is certain to last. It does nothing if the subject lacks the APIs of members. */
+  /**
+   * Sends a heartbeat and checks its result, or joins if the member has no session that is certain to last.
+   * It does nothing if the subject lacks the APIs of members.
+   */
   async heartbeat(rules: Rules): Promise<void> {
     const { client } = this.coordinator.brokers;
     if (!['JoinGroup', 'SyncGroup', 'Heartbeat'].every((api) => client.versions(api))) return;

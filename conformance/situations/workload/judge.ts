@@ -14,9 +14,14 @@ export type Check = (
 
 /** What the workload and the models use in place of `expect`. */
 export interface Checks {
-  /** After a difference the state is unknown. It ends the play of a model, unless both are errors that refuse the request. */
+  /**
+   * After a difference the state is unknown. It ends the play of a model, unless both are errors that refuse
+   * the request.
+   */
   readonly check: Check;
-  /** For a SHOULD, or a response that changes nothing: the work goes on, so that it hides no other failure. */
+  /**
+   * For a SHOULD, or a response that changes nothing: the work goes on, so that it hides no other failure.
+   */
   readonly advise: Check;
 }
 

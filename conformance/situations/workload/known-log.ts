@@ -1,7 +1,9 @@
 /**
- * What the clients of the workload know about one partition: the batches that they have sent, and the offsets that they were told.
+ * What the clients of the workload know about one partition: the batches that they have sent, and the offsets
+ * that they were told.
  *
- * Shape   each record has a value of its own. Only idempotent producers send a batch again, so no value may be stored twice.
+ * Shape   each record has a value of its own. Only idempotent producers send a batch again, so no value may
+ *         be stored twice.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -53,7 +55,10 @@ export class KnownLog {
   readonly partition: Partition;
   readonly state: State;
   replicas: readonly number[];
-  /** The highest that its producers use. Up to this one, transactional producers add their partitions themselves. */
+  /**
+   * The highest that its producers use. Up to this one, transactional producers add their partitions
+   * themselves.
+   */
   produceVersion = 11;
   wasReassigned = false;
   /** It is newer than the metadata of some broker, which may still have a deleted topic of this name. */
@@ -99,7 +104,10 @@ export class KnownLog {
     this.#judge = judge;
   }
 
-  /** Reports a check of this log, and retires the log after a difference, because later ones would follow from it. It does nothing for a log that is already retired. */
+  /**
+   * Reports a check of this log, and retires the log after a difference, because later ones would follow from
+   * it. It does nothing for a log that is already retired.
+   */
   readonly check = withComparisons((requirement, what, actual, expected, meaning) => {
     if (this.isRetired) return;
     this.isRetired = !isDeepStrictEqual(actual, expected);

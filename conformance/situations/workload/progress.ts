@@ -1,4 +1,7 @@
-/** What the clients do before a situation and while it is held, so that a broker has something to lose or to miss. */
+/**
+ * What the clients do before a situation and while it is held, so that a broker has something to lose or to
+ * miss.
+ */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { isRetriable } from '../../driver/client/retriable-errors.ts';
 import { succeeded } from '../../testkit/cluster/partition-requests.ts';
@@ -12,7 +15,10 @@ export const loweredLimit = 2_048;
 /** The first cleaning removes aborted records, and a later one their markers. */
 const cleanings = 3;
 
-/** Lets the first `count` transactional producers, in reverse order, write records and add an offset to their transactions, which they begin if necessary. An ending is kept in `workload.endings`. */
+/**
+ * Lets the first `count` transactional producers, in reverse order, write records and add an offset to their
+ * transactions, which they begin if necessary. An ending is kept in `workload.endings`.
+ */
 export async function openTransactions(workload: Workload, count = 2): Promise<void> {
   const logs = workload.available.filter(({ state }) => state.producers === 'transactional');
   await workload.attempt('transactions', async () => {
@@ -86,7 +92,12 @@ export async function writeLargeBatches({ plain, topics }: Workload, logs: Logs)
   }
 }
 
-/** Deletes a share of the records from `from` on, up to the middle of a batch. It stays below the last stable offset, so that a new replica still learns of each open transaction. It also spares the last batch of each idempotent producer, so it may delete nothing. Transactional producers that have batches in the log and no open transaction drop their epoch. */
+/**
+ * Deletes a share of the records from `from` on, up to the middle of a batch. It stays below the last stable
+ * offset, so that a new replica still learns of each open transaction. It also spares the last batch of each
+ * idempotent producer, so it may delete nothing. Transactional producers that have batches in the log and no
+ * open transaction drop their epoch.
+ */
 export async function deleteRecords(
   workload: Workload,
   log: KnownLog,

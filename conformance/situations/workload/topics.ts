@@ -89,7 +89,10 @@ export class Topics {
     return topics;
   }
 
-  /** Merges the usual settings, min.insync.replicas and those of the state, and returns the ones that the subject accepts. It probes the subject once for each new value. */
+  /**
+   * Merges the usual settings, min.insync.replicas and those of the state, and returns the ones that the
+   * subject accepts. It probes the subject once for each new value.
+   */
   async configsOf(state: State, shape: TopicShape): Promise<Configs> {
     const minimum = state.replicas > 1 && { 'min.insync.replicas': String(state.minimum) };
     const wanted = Object.entries({

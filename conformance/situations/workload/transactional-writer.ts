@@ -131,7 +131,10 @@ export class TransactionalWriter extends Writer {
     return ['WriteTxnMarkers', this.brokers.client.version('WriteTxnMarkers', 1), { markers }];
   }
 
-  /** Adds an offset for partition 0 of this topic to the open transaction. It does nothing if no transaction is open, or if it already has an offset. */
+  /**
+   * Adds an offset for partition 0 of this topic to the open transaction. It does nothing if no transaction
+   * is open, or if it already has an offset.
+   */
   async commitOffset(topic: string): Promise<void> {
     if (this.transaction === undefined || this.#pendingOffset !== undefined) return;
     await this.#unlessOvertaken(async () => {
@@ -143,7 +146,11 @@ export class TransactionalWriter extends Writer {
     });
   }
 
-  /** Commits or aborts the open transaction, after repeating its unacknowledged batches. A transaction that an operator has aborted is never committed. If a lost request explains an error, it takes a new epoch instead. */
+  /**
+   * Commits or aborts the open transaction, after repeating its unacknowledged batches. A transaction that an
+   * operator has aborted is never committed. If a lost request explains an error, it takes a new epoch
+   * instead.
+   */
   async end(wantsCommit: boolean): Promise<void> {
     const { transaction } = this;
     if (transaction === undefined) return;

@@ -101,7 +101,10 @@ export class Workload {
     if (!ofGroup) judge.leaveOut('groups, which the subject does not serve');
   }
 
-  /** Creates a producer with a new producer id, without adding it to `idempotent`. Returns `undefined` if the subject issues no id. */
+  /**
+   * Creates a producer with a new producer id, without adding it to `idempotent`. Returns `undefined` if the
+   * subject issues no id.
+   */
   async newIdempotentWriter(): Promise<Writer | undefined> {
     const { brokers } = this;
     if (!this.offers('InitProducerId')) return undefined;
@@ -207,7 +210,10 @@ export class Workload {
     if (lost.length > 0) throw new CaseEnded({ kind: 'stopped' });
   }
 
-  /** Waits until nothing is pending. For a requirement that is violated anyway, only as long as a failover takes. A timeout ends the work, with lost records if a topic has vanished. */
+  /**
+   * Waits until nothing is pending. For a requirement that is violated anyway, only as long as a failover
+   * takes. A timeout ends the work, with lost records if a topic has vanished.
+   */
   async untilNone(awaited: Awaited, pending: () => Promise<readonly unknown[]>): Promise<void> {
     const { brokers } = this;
     const limits = { timeoutMs: brokers.failoverMs, intervalMs: 200 };

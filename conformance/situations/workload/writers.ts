@@ -1,7 +1,9 @@
 /**
- * The producers of the workload. They follow leaders and coordinators through any fault, and note in the logs what they are told.
+ * The producers of the workload. They follow leaders and coordinators through any fault, and note in the logs
+ * what they are told.
  *
- * Shape   an idempotent producer has one unacknowledged batch at most in each partition, and repeats it before it sends the next one.
+ * Shape   an idempotent producer has one unacknowledged batch at most in each partition, and repeats it
+ *         before it sends the next one.
  * Units   milliseconds.
  */
 
@@ -29,7 +31,9 @@ import {
 import { undisturbed } from './rules.ts';
 import { isTombstone } from './state.ts';
 
-/** Timestamps are later than those of markers, which would otherwise be the answer to most lookups by time. */
+/**
+ * Timestamps are later than those of markers, which would otherwise be the answer to most lookups by time.
+ */
 const aheadMs = 600_000n;
 /** Longer than tombstones are kept, and shorter than the state of a producer. */
 const ageMs = 28_800_000n;
@@ -58,7 +62,9 @@ export interface BatchOptions {
   readonly acks?: number;
   /** The size of a header of each record. */
   readonly paddingBytes?: number;
-  /** Its timestamps are above those of later batches, so that a replica shows whether it has forgotten them. */
+  /**
+   * Its timestamps are above those of later batches, so that a replica shows whether it has forgotten them.
+   */
   readonly isLate?: boolean;
   /** The batch breaks the sequence of its producer, which goes on as if it had not been made. */
   readonly flaw?: 'gap' | 'old-epoch';
@@ -106,13 +112,20 @@ export class Writer {
     this.identity = identity;
   }
 
-  /** Builds the next batch of each log for a caller that sends them. They count as sent from now on, and advance the sequence unless they have a flaw. */
+  /**
+   * Builds the next batch of each log for a caller that sends them. They count as sent from now on, and
+   * advance the sequence unless they have a flaw.
+   */
   async nextAll(logs: Logs, size: number, options: BatchOptions = {}): Promise<ByLog<SentBatch>> {
     const now = await wallClock(this.brokers.client);
     return new Map(logs.map((log) => [log, this.#nextBatch(log, size, now, options)]));
   }
 
-  /** Writes one batch of `size` records to each log that is neither retired nor stalled: with one request to each leader, and then with single retries. A log that stalls or refuses its batch is left without an acknowledgement. */
+  /**
+   * Writes one batch of `size` records to each log that is neither retired nor stalled: with one request to
+   * each leader, and then with single retries. A log that stalls or refuses its batch is left without an
+   * acknowledgement.
+   */
   async writeAll(all: Logs, size: number, acks = -1): Promise<void> {
     const logs = all.filter(({ isRetired, isStalled }) => !isRetired && !isStalled);
     for (const log of logs) await this.settle(log);
@@ -177,7 +190,11 @@ export class Writer {
     for (const log of known) if (!stored.includes(log)) await this.retry(log, 1);
   }
 
-  /** Sends the batch again that is `back` from the end of the last five; 1 is the last. It skips a batch whose offset is unknown or may be deleted. With `knowsOnlyLast` or compaction, the broker may refuse all but the last. */
+  /**
+   * Sends the batch again that is `back` from the end of the last five; 1 is the last. It skips a batch whose
+   * offset is unknown or may be deleted. With `knowsOnlyLast` or compaction, the broker may refuse all but
+   * the last.
+   */
   async retry(log: KnownLog, back: number, knowsOnlyLast = log.rules !== undisturbed): Promise<void> {
     await this.settle(log);
     const own = this.batches.get(log) ?? [];
@@ -219,7 +236,11 @@ export class Writer {
     return made;
   }
 
-  /** Sends one Produce to each leader, and returns the logs that have stored their batch. Once all lost brokers are back, and outside a transaction, it marks each log as stalled or not by whether its write timed out or got no response. */
+  /**
+   * Sends one Produce to each leader, and returns the logs that have stored their batch. Once all lost
+   * brokers are back, and outside a transaction, it marks each log as stalled or not by whether its write
+   * timed out or got no response.
+   */
   async #sendToLeaders(batches: ByLog<SentBatch>, timeoutMs?: number): Promise<KnownLog[]> {
     const views = await describe(this.brokers, [...batches.keys()]);
     const stored: KnownLog[] = [];
@@ -235,7 +256,10 @@ export class Writer {
     return stored;
   }
 
-  /** Sends a batch to the current leader until its result is not retriable, and checks that it was accepted. `mayBeForgotten` also allows OUT_OF_ORDER_SEQUENCE_NUMBER. It sends nothing to a retired or stalled log. */
+  /**
+   * Sends a batch to the current leader until its result is not retriable, and checks that it was accepted.
+   * `mayBeForgotten` also allows OUT_OF_ORDER_SEQUENCE_NUMBER. It sends nothing to a retired or stalled log.
+   */
   async #deliver(
     log: KnownLog,
     next: () => Promise<SentBatch>,

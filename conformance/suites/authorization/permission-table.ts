@@ -1,8 +1,8 @@
 /**
  * The table of APIs and the permissions that they need, with one request for each row.
  *
- * Shape   a request that is allowed changes nothing but the case's own topic, group and transactional id: it is invalid, names
- *         something that does not exist, or only validates.
+ * Shape   a request that is allowed changes nothing but the case's own topic, group and transactional id: it
+ *         is invalid, names something that does not exist, or only validates.
  * Source  observed on Apache Kafka 4.3.1 and 3.9.2
  */
 

@@ -38,7 +38,10 @@ export async function createResources({
 
 const refusals: ReadonlySet<unknown> = new Set(Object.values(refusalCodes));
 
-/** The authorization errors anywhere in a response. The settings of a new topic have a requirement of their own. */
+/**
+ * The authorization errors anywhere in a response. The settings of a new topic have a requirement of their
+ * own.
+ */
 function refusalsIn(value: Value | undefined): Value[] {
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return [];
   const { errorCode, partitionErrorCode } = value as Tree;
@@ -49,7 +52,10 @@ function refusalsIn(value: Value | undefined): Value[] {
 export interface Trial {
   /** The error code of a refusal, or none. */
   readonly expected: readonly number[];
-  /** Sends the request. Gives the codes in the row's field if a refusal is expected, and otherwise all authorization errors. */
+  /**
+   * Sends the request. Gives the codes in the row's field if a refusal is expected, and otherwise all
+   * authorization errors.
+   */
   readonly send: () => Promise<Value[]>;
 }
 

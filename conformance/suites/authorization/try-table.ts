@@ -29,7 +29,10 @@ const impliedBy: Partial<Record<Operation, readonly Operation[]>> = {
 const gives = (granted: Operation | undefined, needed: Operation): boolean =>
   granted !== undefined && (granted === needed || impliedBy[needed]?.includes(granted) === true);
 
-/** Beside a topic, group or transactional id the user may do everything with the other two. Beside the cluster it has nothing. */
+/**
+ * Beside a topic, group or transactional id the user may do everything with the other two. Beside the cluster
+ * it has nothing.
+ */
 export async function tryTable(
   context: CaseContext,
   requirement: RequirementId,

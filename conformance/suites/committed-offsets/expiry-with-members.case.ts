@@ -51,7 +51,8 @@ export default defineCase({
     await (await rebalancing.member(options)).sendJoin();
     await slow!.heartbeatUntilError();
     await commitBriefly(rebalancing, slow!);
-    // These offsets are the later ones: when one of them is gone, those of the other group have been looked at.
+    // These offsets are the later ones: when one of them is gone, those of the other group have been looked
+    // at.
     const [member] = await stable.stable(options);
     for (const round of ['first', 'second']) {
       await commitBriefly(stable, member!);

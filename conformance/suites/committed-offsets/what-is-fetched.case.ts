@@ -3,7 +3,9 @@ import { findGroup } from '../../testkit/groups/classic-member.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
 
-/** Topic → [partition, offset, error code, metadata if there is no offset], in the order of the partitions. */
+/**
+ * Topic → [partition, offset, error code, metadata if there is no offset], in the order of the partitions.
+ */
 const shown = (topics: Tree[string] | undefined): Readonly<Record<string, unknown>> =>
   Object.fromEntries(
     (topics as readonly Tree[]).map(({ name, topicId, partitions }) => [

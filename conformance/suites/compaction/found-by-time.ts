@@ -2,7 +2,10 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Table } from '../../testkit/records/compacted-topic.ts';
 
-/** Expects a lookup by time to find the first remaining record of a cleaned table that has this timestamp or a later one. */
+/**
+ * Expects a lookup by time to find the first remaining record of a cleaned table that has this timestamp or a
+ * later one.
+ */
 export async function expectFoundByTime(
   { client, expect }: CaseContext,
   table: Table,

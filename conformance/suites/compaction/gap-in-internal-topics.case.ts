@@ -28,7 +28,8 @@ export default defineCase({
     await storeOffsets(client, group, [{ topic, offset: 5n }]);
     await producer.add(topic);
 
-    // So the files look after the cleaner has removed the last batch, and a crash has emptied the active segment.
+    // So the files look after the cleaner has removed the last batch, and a crash has emptied the active
+    // segment.
     await cluster.restart(node, 'kill', async (disk) => {
       for (const directory of await namesIn(disk, '')) {
         const [, name, partition] = internalPartition.exec(directory) ?? [];

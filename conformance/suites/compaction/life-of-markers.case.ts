@@ -8,7 +8,9 @@ import { type Log, replayed, writeScript } from '../../testkit/records/log-scrip
 import { deleteHorizonMs, lastOffset, type ParsedBatch } from '../../wire/batch.ts';
 import { untilDirtyOffset } from './cleaner-checkpoint.ts';
 
-/** The last transactions of `a` and `b` have data, and those of `c` and `d` end with the next producer epoch. */
+/**
+ * The last transactions of `a` and `b` have data, and those of `c` and `d` end with the next producer epoch.
+ */
 const script = 'a1 b2 a- i1 b+ c1 a2 b1 c+ b- a+ d! i2 c2 a1 b1 a1 c! a- b+ b+ b-';
 
 /** Data is removed, then its marker gets a delete horizon, then that is removed, and then nothing changes. */

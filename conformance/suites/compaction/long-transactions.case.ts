@@ -37,7 +37,8 @@ export default defineCase({
         ['shared', `lost${at}`],
         [`own${at}`, 'lost'],
       ]);
-      // It begins after the other aborted transaction, and ends before it. In one segment, every cleaning meets both.
+      // It begins after the other aborted transaction, and ends before it. In one segment, every cleaning
+      // meets both.
       if (at === 0) await brief.send([['shared', 'brief']]);
       await table.close();
     }

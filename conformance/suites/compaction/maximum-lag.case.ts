@@ -24,13 +24,15 @@ export default defineCase({
     await old.sendRecords(at(3n * hourMs));
     await old.sendRecords(at(3n * hourMs - 1n));
     old.closedBelow = BigInt(old.sent.length);
-    // Only the time between the records makes the segment roll; without that the old records are never cleaned.
+    // Only the time between the records makes the segment roll; without that the old records are never
+    // cleaned.
     await old.sendRecords(at(0n));
     await old.cleaned('CMP-012', 'remaining offsets of records that are older than the lag');
     const cleanedOnce = old.survivingOffsets;
     await old.close();
 
-    // The old records are not in the first segment of this log. Its cleaning also shows that the cleaner has run again.
+    // The old records are not in the first segment of this log. Its cleaning also shows that the cleaner has
+    // run again.
     const behind = await Table.create(context, topicName('behind'), configs);
     await behind.sendRecords(at(0n));
     await behind.close();

@@ -3,7 +3,9 @@ import { setTopicConfigs } from '../../testkit/admin/configs.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { notYetCompacted, recordOffsets, Table } from '../../testkit/records/compacted-topic.ts';
 
-/** The smallest dedupe buffer that Apache Kafka accepts, and more keys than the about 41,000 that fit into it. */
+/**
+ * The smallest dedupe buffer that Apache Kafka accepts, and more keys than the about 41,000 that fit into it.
+ */
 const memoryBytes = 1_100_000;
 const keys = 46_000;
 /** One in this many keys gets a second value. */

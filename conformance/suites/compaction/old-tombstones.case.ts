@@ -6,7 +6,10 @@ import type { Message } from '../../testkit/records/legacy-messages.ts';
 
 const retentionMs = 2_000;
 
-/** Twelve records with a tombstone in each piece, and one so large that the segment is not joined with the next. */
+/**
+ * Twelve records with a tombstone in each piece, and one so large that the segment is not joined with the
+ * next.
+ */
 function piecesAt(now: bigint): Piece[] {
   const gone = (number: number): Message => ({ key: `gone${number}`, value: null, timestamp: now });
   const kept = (key: string): Message => ({ key, value: 'here', timestamp: now });

@@ -4,7 +4,10 @@ import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 
-/** An idempotent producer whose two batches of three records were replaced by newer records in a closed segment. */
+/**
+ * An idempotent producer whose two batches of three records were replaced by newer records in a closed
+ * segment.
+ */
 interface ReplacedProducer {
   readonly table: Table;
   readonly producerId: bigint;

@@ -21,7 +21,10 @@ const replacedInRounds = [
   [1, 2, 8, 15, 19],
 ];
 
-/** Timestamps after the modification time of every segment avoid the fault of `compaction/search-past-empty-segment`. */
+/**
+ * Timestamps after the modification time of every segment avoid the fault of
+ * `compaction/search-past-empty-segment`.
+ */
 const aheadMs = 1_800_000n;
 
 export default defineCase({

@@ -34,7 +34,8 @@ export default defineCase({
         `remaining offsets ${name}`,
       );
       table.expectWhole(cleaned, name);
-      // The loss has been reported. In the remaining log, a marker may follow the records of another transaction.
+      // The loss has been reported. In the remaining log, a marker may follow the records of another
+      // transaction.
       if (dataOf(cleaned).length < table.survivingOffsets.length) return;
 
       const found = (await committedIn(client, table.topic)).map(({ offset }) => offset);

@@ -31,7 +31,8 @@ export default defineCase({
         some.map((key) => ({ key: Buffer.from(key, 'latin1'), value, timestamp })),
         { codec: 'gzip' },
       );
-    // The first keys are replaced before the many others come, so that a map of keys must keep them while it grows.
+    // The first keys are replaced before the many others come, so that a map of keys must keep them while it
+    // grows.
     for (const keys of [['', ...similar, ...notText], short]) {
       await send(keys, 'first');
       await send(keys.filter((_, at) => at % 3 === 0).reverse(), '');

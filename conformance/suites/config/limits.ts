@@ -1,4 +1,7 @@
-/** Tables of changes at and beside the limits of settings. They are sent with validate_only, so that nothing changes. */
+/**
+ * Tables of changes at and beside the limits of settings. They are sent with validate_only, so that nothing
+ * changes.
+ */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import { errorsOf, SET } from '../../testkit/admin/configs.ts';

@@ -10,7 +10,9 @@ import { Table } from '../../testkit/records/compacted-topic.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 import { earliest } from '../../testkit/records/retention.ts';
 
-/** The settings that only change when and how work is done. Timeouts and limits of clients are not among them. */
+/**
+ * The settings that only change when and how work is done. Timeouts and limits of clients are not among them.
+ */
 const kinds = {
   delays: /^(log|connection|replica)\..*(delay|backoff)\.ms$/,
   intervals: /\.(check|cleanup)\.interval\.(ms|seconds)$|^log\.(flush|index)\.interval\.|window\.(num|size)/,

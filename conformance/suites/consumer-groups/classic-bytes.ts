@@ -37,7 +37,9 @@ export const assignmentOf = (
     ...(userData === undefined ? absent : [...int32(userData.length), ...userData]),
   ]);
 
-/** Partitions in the assignment of a member with the classic protocol: version, topics with their partitions. */
+/**
+ * Partitions in the assignment of a member with the classic protocol: version, topics with their partitions.
+ */
 export function assigned(bytes: Uint8Array): string[] {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const names: string[] = [];

@@ -37,7 +37,8 @@ export default defineCase({
       expect('WIRE-021', read.highWatermark, 'high watermark returned with the error').equals(-1n);
     const written = await client.produce(name, 0, await aBatch(client));
     expect('TOP-010.2', written.errorCode, 'error code of a Produce', ofPartition).notEquals(NONE);
-    // In ZooKeeper mode the replica answers ListOffsets until StopReplica arrives, which is after UpdateMetadata.
+    // In ZooKeeper mode the replica answers ListOffsets until StopReplica arrives, which is after
+    // UpdateMetadata.
     const listed = await untilError(async () => await client.listOffset(name, 0, -1n));
     expect('TOP-010.2', listed.errorCode, 'error code of ListOffsets', ofPartition).notEquals(NONE);
     if (version >= 6 && canCheck({ Metadata: 10 })) {

@@ -20,7 +20,10 @@ async function partitionsByDirectory({ client }: CaseContext, topic: string): Pr
   );
 }
 
-/** Produces until the broker notices the failure; writes to the page cache still succeed. Returns the number of accepted batches. */
+/**
+ * Produces until the broker notices the failure; writes to the page cache still succeed. Returns the number
+ * of accepted batches.
+ */
 async function untilOffline(context: CaseContext, topic: string, partition: number): Promise<number> {
   const { client, expect } = context;
   let sent = 0;

@@ -109,7 +109,10 @@ async function nextState({ client }: CaseContext, { follower, state }: Leaderles
   );
 }
 
-/** Another process of the broker; `previousBrokerEpoch` says with which epoch the one before has stopped cleanly. */
+/**
+ * Another process of the broker; `previousBrokerEpoch` says with which epoch the one before has stopped
+ * cleanly.
+ */
 async function registered({ client }: CaseContext, broker: FakeBroker, previousBrokerEpoch: bigint) {
   await client.waitFor(
     preparation('the registration of the next process'),

@@ -4,8 +4,8 @@ import { promised } from '../../driver/waits.ts';
 import { untilListed, untilPartition } from '../../testkit/cluster/replicas.ts';
 
 /**
- * Starts the stale replica, and waits until the stopped one no longer leads. Brokers that keep the metadata themselves have no majority
- * before this start; any other cluster notices the loss first.
+ * Starts the stale replica, and waits until the stopped one no longer leads. Brokers that keep the metadata
+ * themselves have no majority before this start; any other cluster notices the loss first.
  */
 export async function startStaleReplica(
   { client, cluster }: CaseContext,

@@ -8,7 +8,10 @@ import { expectResponse } from '../../testkit/records/replies.ts';
 
 const rackId = 'far';
 
-/** Where the logs of the two followers begin and end, the offset of the consumer, and the number of the preferred one. */
+/**
+ * Where the logs of the two followers begin and end, the offset of the consumer, and the number of the
+ * preferred one.
+ */
 const rows: readonly (readonly [
   first: readonly bigint[],
   second: readonly bigint[],

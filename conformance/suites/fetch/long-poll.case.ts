@@ -47,7 +47,8 @@ export default defineCase({
       ]).equals([NONE, 1]);
     });
     expect('FET-007.1', waited, 'milliseconds with less than min_bytes', 'duration').atLeast(399);
-    // A broker that only ignores min_bytes still waits here, so this check shows that it has waiting requests.
+    // A broker that only ignores min_bytes still waits here, so this check shows that it has waiting
+    // requests.
     const atEnd = await elapsedOf(() => client.fetch(topic, 0, 1n, { minBytes: 1, maxWaitMs: 400 }));
     expect('PURG-002.1', atEnd, 'milliseconds at the end of the log', 'duration').atLeast(399);
 

@@ -13,7 +13,10 @@ const supporting = (...names: readonly string[]): MemberOptions => ({
   protocols: names.map((name) => ({ name, metadata: subscription(name) })),
 });
 
-/** What the second member lists in each generation, whether the group is stable before, and the protocol that follows. */
+/**
+ * What the second member lists in each generation, whether the group is stable before, and the protocol that
+ * follows.
+ */
 const steps: readonly (readonly [readonly string[], boolean, string])[] = [
   [['old', 'own'], true, 'old'],
   [['old', 'any'], false, 'old'],

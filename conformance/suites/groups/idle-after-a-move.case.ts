@@ -55,7 +55,9 @@ async function sendCommits(context: Context, groups: readonly string[], node: nu
   return connections;
 }
 
-/** Moves all groups while a paused follower holds back their commits, which it then gets during the loading. */
+/**
+ * Moves all groups while a paused follower holds back their commits, which it then gets during the loading.
+ */
 async function moveGroups(
   context: Context,
   groups: readonly string[],

@@ -38,7 +38,8 @@ export default defineCase({
     const assignment = text((await follower.sync()).assignment);
     expect('GRP-005.1', assignment, 'assignment of the follower').equals(`m${place}`);
 
-    follower.options = { protocols: [{ name: 'range', metadata: subscription('KTCK') }] }; // As many bytes as before.
+    // As many bytes as before.
+    follower.options = { protocols: [{ name: 'range', metadata: subscription('KTCK') }] };
     await follower.sendJoin();
     const changed = await leader.heartbeatUntilError();
     expect('GRP-005.2', changed, 'Heartbeat after a follower changed its topics').isError(

@@ -56,7 +56,10 @@ class CoordinatorMoves {
     if (next === former) untestable(`the reassignment of ${name} does not move the coordinator`);
   }
 
-  /** Later cases may get this cluster, and need all replicas. An error here must not replace the ending of the case. */
+  /**
+   * Later cases may get this cluster, and need all replicas. An error here must not replace the ending of the
+   * case.
+   */
   async undo(): Promise<void> {
     try {
       for (const original of this.#original.values()) await this.#reassign(original);
@@ -142,7 +145,8 @@ async function checkMoves(context: Context, moves: CoordinatorMoves): Promise<vo
     await producer.write(topic, value);
     await moves.move('transaction', producer.transactionalId);
     const former = producer;
-    // The former coordinator may learn of the change a moment later than the broker that FindCoordinator has asked.
+    // The former coordinator may learn of the change a moment later than the broker that FindCoordinator has
+    // asked.
     const look = async (): Promise<unknown> => await former.tryAddOne(topic);
     expect(
       'TXN-032',

@@ -16,7 +16,9 @@ import {
 import { fetchOffset, offsetApis } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
 
-/** An API, the highest version that has this form, a request, and for a change whether the coordinator has it. */
+/**
+ * An API, the highest version that has this form, a request, and for a change whether the coordinator has it.
+ */
 type Row = readonly [api: string, atMost: number, body: Tree, hasEffect?: () => Promise<boolean>];
 
 const hasOffset =
@@ -76,7 +78,10 @@ function resultIn(response: Tree): unknown {
   return group.groupState ?? onlyRow(group.topics)?.committedOffset ?? null;
 }
 
-/** The other broker is chosen for each request, because the group may move. A move during the request may explain a difference. */
+/**
+ * The other broker is chosen for each request, because the group may move. A move during the request may
+ * explain a difference.
+ */
 async function expectRedirectedOrForwarded(
   { client, cluster, expect, recentExchanges }: CaseContext,
   groupId: string,

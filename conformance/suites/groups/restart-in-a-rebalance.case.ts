@@ -14,7 +14,9 @@ const pollMs = 20;
 
 type Step = 'JoinGroup' | 'SyncGroup' | 'Heartbeat';
 
-/** A member that goes on as clients do: it looks for the coordinator, and joins again after any other error. */
+/**
+ * A member that goes on as clients do: it looks for the coordinator, and joins again after any other error.
+ */
 class Consumer {
   assignment: string | undefined;
   readonly member: Member;

@@ -4,7 +4,9 @@ import { findGroup, groupApis, subscription } from '../../testkit/groups/classic
 import { fetchStableOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { describeSorted } from '../../testkit/groups/describe-groups.ts';
 
-/** Long enough for the steps before the kill. A coordinator that has loaded a group begins its sessions anew. */
+/**
+ * Long enough for the steps before the kill. A coordinator that has loaded a group begins its sessions anew.
+ */
 const silentMs = 15_000;
 /** Only the rebalance timeout can remove such a member while the case runs. */
 const slow = { sessionTimeoutMs: 300_000, rebalanceTimeoutMs: 6_000 };

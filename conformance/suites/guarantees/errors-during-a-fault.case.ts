@@ -74,7 +74,8 @@ export default defineCase({
       }
     };
 
-    // A wrong error that needs no fault violates another requirement. The transaction must stay unused until the fault.
+    // A wrong error that needs no fault violates another requirement. The transaction must stay unused until
+    // the fault.
     await askAll([...(await ofPartition(roles.led, 'before')), ...ofMembers], (api, errorCode) => {
       if (errorCode !== NONE && !faultErrors[api].some((each) => each === errorName(Number(errorCode))))
         checked.add(`${api} ${errorCode}`);

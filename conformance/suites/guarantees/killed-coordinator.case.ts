@@ -59,7 +59,10 @@ async function askAboutMembers(
   return wrong;
 }
 
-/** Behind a node that forwards requests, any of them may be on the lost broker. Every node has looked up their coordinators. */
+/**
+ * Behind a node that forwards requests, any of them may be on the lost broker. Every node has looked up their
+ * coordinators.
+ */
 async function groupsOnEachNode(
   { topicName }: CaseContext,
   brokers: Brokers,

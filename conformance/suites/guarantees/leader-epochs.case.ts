@@ -11,7 +11,10 @@ import { Traffic } from '../../testkit/records/traffic.ts';
 
 type Row = { readonly errorCode: number } | undefined;
 
-/** The requests with current_leader_epoch: since which version, and which requirement covers it without an election. */
+/**
+ * The requests with current_leader_epoch: since which version, and which requirement covers it without an
+ * election.
+ */
 const fencedRequests: readonly {
   readonly api: string;
   readonly since: number;

@@ -20,7 +20,10 @@ const timeoutMs = 500;
 
 const retriedValue = 'retried';
 
-/** The first batch of an idempotent producer. A leader that recognises its retry must not take it for replicated. */
+/**
+ * The first batch of an idempotent producer. A leader that recognises its retry must not take it for
+ * replicated.
+ */
 async function firstBatchOf(partition: Partition, node: number): Promise<Uint8Array> {
   const { producerId, producerEpoch } = await producerIdFrom(partition.brokers, node);
   return batch([await partition.recordOf(retriedValue)], { producerId, producerEpoch, baseSequence: 0 });
@@ -80,7 +83,8 @@ export default defineCase({
     await traffic.readAt(leader);
     const latestAlone = (await latestAt(leader)) ?? 0n;
 
-    // A leader that has promised nothing has nothing to lose. On shared storage it may rightly have promised everything.
+    // A leader that has promised nothing has nothing to lose. On shared storage it may rightly have promised
+    // everything.
     const hasPromised =
       latestAlone > safeEnd ||
       [...traffic.acknowledged, ...traffic.read].some(({ offset }) => offset >= safeEnd);

@@ -13,7 +13,10 @@ const headStartMs = 1_000;
 const withFirst = (first: number, nodes: readonly number[]): number[] =>
   nodes.toSorted((one, other) => Number(other === first) - Number(one === first));
 
-/** A request reaches the controller when nothing can leave it any more, so its log may get records that no other node has. */
+/**
+ * A request reaches the controller when nothing can leave it any more, so its log may get records that no
+ * other node has.
+ */
 async function cutOff(
   { client, cluster, offers, topicName }: CaseContext,
   brokers: Brokers,

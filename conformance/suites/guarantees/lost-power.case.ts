@@ -16,7 +16,9 @@ async function described(brokers: Brokers, topic: string, node?: number): Promis
   return view?.errorCode === NONE ? { id: view.topicId, partitions: view.partitions.length } : undefined;
 }
 
-/** The active controller, if the other voters are a majority. They must have synced too, so it returns last. */
+/**
+ * The active controller, if the other voters are a majority. They must have synced too, so it returns last.
+ */
 async function lastToReturn({ client, cluster }: CaseContext): Promise<number[]> {
   const voters = cluster.linksCarryMetadata ? cluster.nodes : cluster.controllers;
   const active = voters.length >= 3 ? await controllerOf(client) : undefined;

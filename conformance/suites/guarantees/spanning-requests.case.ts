@@ -33,7 +33,10 @@ interface Trial {
   round: number;
 }
 
-/** Six entries that the cluster places itself, as it does behind a proxy, and among them one that does not exist. */
+/**
+ * Six entries that the cluster places itself, as it does behind a proxy, and among them one that does not
+ * exist.
+ */
 async function createEntries(context: CaseContext, { lists }: SpanningRequest): Promise<Entry[]> {
   const brokers = new Brokers(context);
   const places: Pick<Entry, 'topic' | 'id' | 'partition'>[] = [];

@@ -1,8 +1,8 @@
 /**
  * Each API of clients whose request lists partitions, groups or transactional ids of several nodes (GUA-095).
  *
- * Shape   `prepare` gives an entry a state of its own, so that the result of another entry would show. `result` is the same for
- *         every request, whatever else it lists.
+ * Shape   `prepare` gives an entry a state of its own, so that the result of another entry would show.
+ *         `result` is the same for every request, whatever else it lists.
  */
 import type { Client } from '../../driver/client/client.ts';
 import { fetchBody, listOffsetsBody, produceBody } from '../../driver/client/data-requests.ts';

@@ -1,4 +1,6 @@
-/** Creates and deletes topics while a node is lost, and checks afterwards that every broker knows the result. */
+/**
+ * Creates and deletes topics while a node is lost, and checks afterwards that every broker knows the result.
+ */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
@@ -28,7 +30,10 @@ export class TopicChanges {
   readonly #topics = new Map<string, Fields>();
   /** The fields that were reported as wrong, and are not awaited again. */
   readonly #wrong = new Set<string>();
-  /** The topics whose creation had an attempt without an answer. A new controller may have put a partition on the lost node. */
+  /**
+   * The topics whose creation had an attempt without an answer. A new controller may have put a partition on
+   * the lost node.
+   */
   readonly #retried = new Set<string>();
   /** Whether the first topic has shown the setting, so that the cluster neither refuses nor ignores it. */
   #hasSetting: boolean | undefined;
@@ -55,7 +60,10 @@ export class TopicChanges {
     this.#last = created;
   }
 
-  /** Returns the name if the topic may be deleted. Otherwise an attempt without an answer could create it again. */
+  /**
+   * Returns the name if the topic may be deleted. Otherwise an attempt without an answer could create it
+   * again.
+   */
   async #create(): Promise<string | undefined> {
     const brokers = this.#brokers;
     const name = this.#context.topicName(`change-${this.#topics.size}`);
@@ -79,7 +87,10 @@ export class TopicChanges {
     return this.#retried.has(name) ? undefined : name;
   }
 
-  /** Validates a creation of each deleted topic. In ZooKeeper mode a deletion ends only when the lost broker has returned. */
+  /**
+   * Validates a creation of each deleted topic. In ZooKeeper mode a deletion ends only when the lost broker
+   * has returned.
+   */
   async expectNamesFree(): Promise<void> {
     const { client, expect } = this.#context;
     for (const [name] of [...this.#topics].filter(([, wanted]) => wanted === unknownTopic)) {

@@ -12,7 +12,10 @@ import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
 
-/** Each transaction writes its name into every partition, and commits this offset for the partition with its number. */
+/**
+ * Each transaction writes its name into every partition, and commits this offset for the partition with its
+ * number.
+ */
 const [committed, aborted, open] = [0, 1, 2];
 const offset = 7n;
 const partitionCount = 3;
@@ -42,7 +45,10 @@ interface KillSteps {
   readonly untilWhole: () => Promise<void>;
 }
 
-/** Kills the broker that has each role, one at a time. Each function returns that broker. The last one stays lost. */
+/**
+ * Kills the broker that has each role, one at a time. Each function returns that broker. The last one stays
+ * lost.
+ */
 async function killEach(
   brokers: Brokers,
   roles: readonly (() => Promise<number>)[],
@@ -94,7 +100,9 @@ async function expectServed({ client, expect }: CaseContext, coordinator: Coordi
     .orStop();
 }
 
-/** Which parts of a transaction work without any fault. The others are reported, and show nothing after one. */
+/**
+ * Which parts of a transaction work without any fault. The others are reported, and show nothing after one.
+ */
 async function workingParts(
   { expect: { undeclared }, topicName }: CaseContext,
   partition: Partition,

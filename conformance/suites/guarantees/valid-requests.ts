@@ -1,4 +1,7 @@
-/** Valid requests of producers, consumers and groups that depend on one broker, and that can be sent again and again. */
+/**
+ * Valid requests of producers, consumers and groups that depend on one broker, and that can be sent again and
+ * again.
+ */
 import type { faultErrors } from '../../../spec/protocol/fault-errors.ts';
 import type { CaseContext } from '../../case.ts';
 import { fetchBody, listOffsetsBody } from '../../driver/client/data-requests.ts';
@@ -63,7 +66,10 @@ export async function ofGroup(context: CaseContext, { node, led }: Roles): Promi
   ];
 }
 
-/** The first batch and the first offsets of a transaction go to other brokers, which may have to ask its coordinator. */
+/**
+ * The first batch and the first offsets of a transaction go to other brokers, which may have to ask its
+ * coordinator.
+ */
 export async function ofTransactions(
   context: CaseContext,
   { node, followed }: Roles,

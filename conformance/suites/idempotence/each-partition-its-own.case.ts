@@ -39,7 +39,8 @@ export default defineCase({
     await append(one, 2, 0);
     await append(other, 1, 0);
 
-    // After an error a producer raises its epoch itself, while batches for other partitions are still in flight (KIP-360).
+    // After an error a producer raises its epoch itself, while batches for other partitions are still in
+    // flight (KIP-360).
     const { errorCode } = await one.send(0, { epoch: one.producerEpoch + 1 });
     if (errorCode === NONE) await append(one, 1, 1);
     else context.leaveOut('an epoch that the producer raises itself');

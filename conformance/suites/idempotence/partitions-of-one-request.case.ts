@@ -16,7 +16,8 @@ export default defineCase({
     const producer = await client.initProducerId();
     const now = await wallClock(client);
     const logs = partitions.map((): string[] => []);
-    // In the later requests the first entry has a lower sequence number than one entry, and a higher one than the other.
+    // In the later requests the first entry has a lower sequence number than one entry, and a higher one than
+    // the other.
     for (const [round, counts] of [
       [2, 4, 1],
       [1, 1, 1],

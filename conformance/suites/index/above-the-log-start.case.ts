@@ -6,7 +6,10 @@ import { wallClock } from '../../testkit/records/appends.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
 import { lookUp, type Stored, storeTimes } from './stored.ts';
 
-/** The age of each record in seconds, batch by batch. The last record is the newest, so every lookup has one to find. */
+/**
+ * The age of each record in seconds, batch by batch. The last record is the newest, so every lookup has one
+ * to find.
+ */
 const agesS = [[90, 70, 80], [95], [60, 85, 65], [75, 50], [55, 88, 40]];
 
 export default defineCase({

@@ -6,7 +6,10 @@ import { special, untilServed } from '../../testkit/records/list-offsets.ts';
 import { createInSeveralSegments } from '../../testkit/records/segments.ts';
 import { expectFound, lookUp, type Place, type Stored, storeTimes } from './stored.ts';
 
-/** The time of each batch in seconds: before a clean restart, before a kill, and after it. Five batches fill a segment. */
+/**
+ * The time of each batch in seconds: before a clean restart, before a kill, and after it. Five batches fill a
+ * segment.
+ */
 const shapes: Readonly<Record<string, readonly (readonly number[])[]>> = {
   rising: [
     [1, 2, 3, 4, 5, 6, 7, 8, 9],

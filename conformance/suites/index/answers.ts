@@ -35,7 +35,8 @@ export async function fillUnevenly(client: Client, topic: string, batches: numbe
 }
 
 /**
- * Fetches at every `step`th offset, and looks up the timestamp of each of these records and the millisecond after it.
+ * Fetches at every `step`th offset, and looks up the timestamp of each of these records and the millisecond
+ * after it.
  */
 export async function answersOf(
   client: Client,

@@ -48,7 +48,8 @@ export default defineCase({
     evidence('unreplicated');
 
     await untilInSync(client, topic, [leader, other], 'ISR-001');
-    // Metadata can show the new ISR before the leader has the controller's response. Until then the leader still appends.
+    // Metadata can show the new ISR before the leader has the controller's response. Until then the leader
+    // still appends.
     const first = await send('c', -1, 15_000);
     const wasAppended =
       first.errorCode === REQUEST_TIMED_OUT || first.errorCode === NOT_ENOUGH_REPLICAS_AFTER_APPEND;

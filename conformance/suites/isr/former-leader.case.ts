@@ -25,7 +25,10 @@ interface Waiting {
   readonly deletion: Connection;
 }
 
-/** The partition has one committed record. Returns when the leader has a second one, and has deleted the first. */
+/**
+ * The partition has one committed record. Returns when the leader has a second one, and has deleted the
+ * first.
+ */
 async function leaveWaiting(
   { client }: CaseContext,
   [leader]: Roles,

@@ -28,7 +28,8 @@ export default defineCase({
     for (const controller of cluster.controllers) await cluster.cut(leader, controller);
     await cluster.cut(leader, slow);
     await storeAtLeader(client, topic, 1, 'b');
-    await client.sleep(2 * lagMs); // The leader proposes the change after one and a half times the lag at the latest.
+    // The leader proposes the change after one and a half times the lag at the latest.
+    await client.sleep(2 * lagMs);
     const connection = await client.connect(leader);
     const read = async () => await client.fetch(topic, 0, 0n, { connection, maxWaitMs: 0 });
     const { highWatermark: held } = await read();

@@ -24,7 +24,8 @@ export default defineCase({
     const { leaderEpoch } = await partitionState(client, topic);
     const elsewhere = { leader: 999, leaderEpoch: leaderEpoch + 5 };
     const send = async (changed: ControlHeader) => {
-      // A broker that obeyed this would fence the leader epoch from before. It would ignore a leader that is not live.
+      // A broker that obeyed this would fence the leader epoch from before. It would ignore a leader that is
+      // not live.
       if (axis.request === 'LeaderAndIsr')
         return await controller.leaderAndIsr(topic, { ...elsewhere, leader: node }, changed);
       if (axis.request === 'UpdateMetadata')

@@ -24,7 +24,8 @@ export default defineCase({
     const version = Number(axis.version);
     await client.createTopic(topic);
     const now = await wallClock(client);
-    // The converted records are smaller, because the old formats have no headers, so the response has free space at its end.
+    // The converted records are smaller, because the old formats have no headers, so the response has free
+    // space at its end.
     const headers = [{ key: 'left', value: 'behind'.repeat(20) }];
     const modern = records(50, now, 'some-value-').map((one) => ({ ...one, headers }));
     for (const codec of ['none', 'gzip', 'none'] as const)

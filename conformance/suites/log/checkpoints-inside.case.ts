@@ -57,7 +57,8 @@ export default defineCase({
     });
     await untilServed(client, topic);
     const { offset: end } = await client.listOffset(topic, 0, special.latest);
-    // After its start release 2.8 waits half a minute before it writes them. The next check fails if they stay above the end.
+    // After its start release 2.8 waits half a minute before it writes them. The next check fails if they
+    // stay above the end.
     for (const name of checkpoints)
       await client.within(
         90_000,

@@ -21,7 +21,10 @@ interface Topics {
   readonly sequenced: string;
 }
 
-/** Empties one partition, raises the high watermark of another beyond its end, and damages each producer snapshot of a third. */
+/**
+ * Empties one partition, raises the high watermark of another beyond its end, and damages each producer
+ * snapshot of a third.
+ */
 async function damage({ evidence }: CaseContext, disk: NodeDisk, topics: Topics): Promise<void> {
   for (const name of await filesOf(disk, topics.emptied)) {
     if (/^\d{20}\./.test(name)) await disk.remove(`${topics.emptied}-0/${name}`);
@@ -44,7 +47,8 @@ export default defineCase({
   checks: ['RCV-013', 'RCV-014', 'CKP-005'],
   needs: ['disk', 'lifecycle'],
   apis: { InitProducerId: 0 },
-  // After a kill the broker recovers the producer state from the log; after a clean stop it uses only the snapshots.
+  // After a kill the broker recovers the producer state from the log; after a clean stop it uses only the
+  // snapshots.
   axes: { how: ['kill', 'clean'] },
   destructive: true,
   minEvidence: { snapshots: 2, refused: 2 },

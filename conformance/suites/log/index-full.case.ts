@@ -3,7 +3,10 @@ import { indexedSegmentsOf } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
 
-/** The maximum index size: six entries of the offset index, or four of the time index, one of which stays free. */
+/**
+ * The maximum index size: six entries of the offset index, or four of the time index, one of which stays
+ * free.
+ */
 const segmentIndexBytes = 48;
 
 /** Milliseconds between two batches, and the offsets at which segments begin. */

@@ -9,9 +9,15 @@ import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { expectEnd, served } from '../../testkit/records/log-contents.ts';
 import { segmentSetting } from '../../testkit/records/segments.ts';
 
-/** The number of batches that are acknowledged one by one, and of those that are in flight when the broker is killed. */
+/**
+ * The number of batches that are acknowledged one by one, and of those that are in flight when the broker is
+ * killed.
+ */
 const [acknowledgedBatches, inFlight] = [30, 5];
-/** The acknowledged batches fill more than a regular segment, because a broker may raise a smaller size without showing it. */
+/**
+ * The acknowledged batches fill more than a regular segment, because a broker may raise a smaller size
+ * without showing it.
+ */
 const valueBytes = 20_000;
 const shortened = (value: unknown): string => String(value).replace(/x+/, ({ length }) => `(${length} x)`);
 

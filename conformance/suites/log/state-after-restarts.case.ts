@@ -56,7 +56,9 @@ async function expectAsWritten(context: CaseContext, { topic, log }: Written): P
   }
 }
 
-/** Continues after a clean stop with another index interval, so that a rebuilt index would have other entries. */
+/**
+ * Continues after a clean stop with another index interval, so that a rebuilt index would have other entries.
+ */
 async function continueAfterCleanStop(context: CaseContext, all: readonly Written[]): Promise<void> {
   const { client, cluster, expect } = context;
   const change = [[interval, SET, String(secondIntervalBytes)] as const];

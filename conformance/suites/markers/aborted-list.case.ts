@@ -48,7 +48,9 @@ const named = ({ producerId, first }: Written): string => `${producerId}@${first
 
 const largeValueBytes = 100_000;
 
-/** Its marker is in another segment than its first record, even if the broker has raised the size of segments. */
+/**
+ * Its marker is in another segment than its first record, even if the broker has raised the size of segments.
+ */
 async function expectLongTransactionListed(context: CaseContext, version: number): Promise<void> {
   const topic = context.topicName('large');
   await createInSeveralSegments(context, topic, regularSegmentBytes);

@@ -6,7 +6,10 @@ import { readCommitted } from '../../testkit/producers/markers.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { endsOnceStable, TxnWriter } from '../../testkit/producers/writers.ts';
 
-/** More than the default of index.interval.bytes, so that a broker can tell where a response of one batch ends. */
+/**
+ * More than the default of index.interval.bytes, so that a broker can tell where a response of one batch
+ * ends.
+ */
 const recordBytes = 5_000;
 
 export default defineCase({

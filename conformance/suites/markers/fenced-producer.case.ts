@@ -21,7 +21,8 @@ export default defineCase({
       untestable('the subject does not abort the transaction of a fenced producer with a higher epoch');
 
     const end = await endOffset(client, topic);
-    // Without the transactional bit the leader cannot ask the coordinator, and knows the epoch only from the marker.
+    // Without the transactional bit the leader cannot ask the coordinator, and knows the epoch only from the
+    // marker.
     await context.eachExample([true, false], async (transactional) => {
       const { errorCode } = await fenced.send(2, { transactional });
       const what = `error code of a ${transactional ? 'transactional' : 'plain'} batch of the old epoch`;

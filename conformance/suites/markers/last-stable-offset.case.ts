@@ -5,7 +5,10 @@ import { offsetsRead } from '../../testkit/producers/markers.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { endsOnceStable, storePlain, TxnWriter } from '../../testkit/producers/writers.ts';
 
-/** Expects this last stable offset from every API that returns it, and this log end offset for read_uncommitted. */
+/**
+ * Expects this last stable offset from every API that returns it, and this log end offset for
+ * read_uncommitted.
+ */
 async function expectStable(
   context: CaseContext,
   id: RequirementId,

@@ -2,7 +2,10 @@
 import type { CaseContext } from '../../case.ts';
 import { readCommitted } from '../../testkit/producers/markers.ts';
 
-/** One line for each offset below `end`: the offsets that a Fetch from there returns, and the aborted transactions that it lists. */
+/**
+ * One line for each offset below `end`: the offsets that a Fetch from there returns, and the aborted
+ * transactions that it lists.
+ */
 export async function views(context: CaseContext, topic: string, end: bigint): Promise<string[]> {
   const seen: string[] = [];
   for (let from = 0n; from < end; from++) {

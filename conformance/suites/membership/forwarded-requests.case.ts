@@ -6,7 +6,9 @@ import { FakeBroker } from '../../testkit/peers/fake-broker.ts';
 import type { RequestOf } from '../../wire/messages.ts';
 import { decodeResponse, encodeRequest } from '../../wire/request.ts';
 
-/** The user ANONYMOUS as Kafka's default principal builder writes it: version 0, type, name, without a token. */
+/**
+ * The user ANONYMOUS as Kafka's default principal builder writes it: version 0, type, name, without a token.
+ */
 const anonymous = new Uint8Array([0, 0, 5, ...Buffer.from('User'), 10, ...Buffer.from('ANONYMOUS'), 0, 0]);
 const correlationId = 4_711;
 const version = 7;

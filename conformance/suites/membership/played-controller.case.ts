@@ -83,7 +83,10 @@ async function sendHeartbeats({ client, cluster, expect }: CaseContext, quorum: 
 const requestIn = ({ body }: Received): ReturnType<typeof decodeRequest> =>
   decodeRequest(body.requestData as Uint8Array);
 
-/** The response to an Envelope in which the controller refuses everything, with an error that the broker would not return itself. */
+/**
+ * The response to an Envelope in which the controller refuses everything, with an error that the broker would
+ * not return itself.
+ */
 function refusalOf(envelope: Received, shift = 0): Tree {
   const { api, version, header, body } = requestIn(envelope);
   const errorCode = INVALID_CONFIG;

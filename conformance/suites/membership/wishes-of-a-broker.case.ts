@@ -77,7 +77,10 @@ export default defineCase({
   },
 });
 
-/** Stops the broker that leads the topic, while the other one has not applied the change of the leader for some time. */
+/**
+ * Stops the broker that leads the topic, while the other one has not applied the change of the leader for
+ * some time.
+ */
 async function stopLeader(
   { client, expect, evidence }: CaseContext,
   broker: FakeBroker,

@@ -14,7 +14,10 @@ const features = [{ name: feature, minSupportedVersion: 1, maxSupportedVersion: 
 const listeners = [{ name: 'CONTROLLER', host: '127.0.0.1', port: 9, securityProtocol: 0 }];
 const [upgrade, safeDowngrade] = [1, 2];
 
-/** The versions of RegisterBrokerRecord and of the records of partitions, and whether the level has brought records or fields. */
+/**
+ * The versions of RegisterBrokerRecord and of the records of partitions, and whether the level has brought
+ * records or fields.
+ */
 const levels = [
   { level: 7, broker: 1, partition: 0, hasChanged: true },
   { level: 8, broker: 2, partition: 0, hasChanged: true },

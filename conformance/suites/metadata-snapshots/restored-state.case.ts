@@ -15,7 +15,9 @@ import type { Tree } from '../../wire/tree.ts';
 
 const mostChanges = 100;
 
-/** Changes the metadata until the latest snapshot of the controller contains all that was committed before. */
+/**
+ * Changes the metadata until the latest snapshot of the controller contains all that was committed before.
+ */
 async function untilInSnapshot(context: CaseContext, filler: string): Promise<void> {
   const { client, untestable } = context;
   const { leader, epoch, highWatermark } = await untilLed(context);
@@ -29,8 +31,9 @@ async function untilInSnapshot(context: CaseContext, filler: string): Promise<vo
 }
 
 /**
- * Leaves a partition that recovers from an unclean election, and one with an eligible leader replica beside the leader `other`.
- * Returns a function that gives the error codes of an AlterPartition that only a recovering leader may send, for several partition epochs.
+ * Leaves a partition that recovers from an unclean election, and one with an eligible leader replica beside
+ * the leader `other`. Returns a function that gives the error codes of an AlterPartition that only a
+ * recovering leader may send, for several partition epochs.
  */
 async function loseBroker(context: CaseContext, other: number): Promise<() => Promise<number[]>> {
   const { client, topicName } = context;

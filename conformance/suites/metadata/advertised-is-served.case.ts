@@ -68,19 +68,22 @@ export default defineCase({
       if (!request.isValid(version)) return;
       const reply = await sendAlone(client, plainPayload(api, version));
       const served = isAnswer(api, version, reply);
-      // AMB-META-1: a broker may advertise Produce v0 to v2 for old clients, but close the connection on such a request.
+      // AMB-META-1: a broker may advertise Produce v0 to v2 for old clients, but close the connection on such
+      // a request.
       const excused = api === 'Produce' && version < 3 && reply.kind === 'closed';
       const what = `reply to ${api} v${version} of the advertised ${min} to ${max}`;
       expect('META-002.2', reply, what).holds(() => served || excused, 'a valid response of this version');
       evidence('versions');
     });
-    if (api === 'ApiVersions') return; // META-001 covers the response to an ApiVersions version above the range.
+    // META-001 covers the response to an ApiVersions version above the range.
+    if (api === 'ApiVersions') return;
     // A broker of a newer release advertises versions that the specification does not define.
     const newest = versionsOf(request.validVersions).findLast((version) => version <= max) ?? max;
     await eachExample(
       [max + 1, min - 1].filter((each) => each !== -1 || min === 0),
       async (version) => {
-        // The request is valid where the version exists, so that the rejection does not come from an invalid body.
+        // The request is valid where the version exists, so that the rejection does not come from an invalid
+        // body.
         const form = request.isValid(version) ? version : newest;
         const reply = await sendAlone(client, plainPayload(api, form, { apiVersion: version }));
         expect('META-002.2', reply, `reply to ${api} v${version}`, { trigger: 'invalid' }).holds(

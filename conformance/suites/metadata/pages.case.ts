@@ -13,7 +13,8 @@ export default defineCase({
     await client.createTopic(second, { partitions: 2 });
     await client.createTopic(first, { partitions: 3 });
     const all = [`${first}-0`, `${first}-1`, `${first}-2`, `${second}-0`, `${second}-1`];
-    // A page ends inside a topic, at the end of a topic, and at the end of all. A missing topic lies between the two.
+    // A page ends inside a topic, at the end of a topic, and at the end of all. A missing topic lies between
+    // the two.
     await eachExample([1, 2, 3, 5], async (limit) => {
       const pages = await allPages(client, [second, missing, first], { limit, mostPages: all.length + 3 });
       const sizes = pages.map((page) => partitionNames(page).length);

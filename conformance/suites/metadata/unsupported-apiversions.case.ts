@@ -31,7 +31,8 @@ export default defineCase({
     const reply = await connection.receiveFrame();
     expect('META-001.1', reply, `response to ApiVersions v${version}`).isAnswer().orStop();
     if (reply.kind !== 'frame') return;
-    // The error code follows the correlation id in every version. Without the error, the rest has another format.
+    // The error code follows the correlation id in every version. Without the error, the rest has another
+    // format.
     const errorCode = new Reader(reply.frame, 4).int16();
     expect('META-001', errorCode, 'errorCode').isError('UNSUPPORTED_VERSION').orStop();
     const answer = decodeResponse('ApiVersions', 0, reply.frame);

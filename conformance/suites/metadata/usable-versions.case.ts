@@ -1,4 +1,7 @@
-/** The runner also performs this case before all others, which then avoid the versions that it has failed (runner/execution/version-probe.ts). */
+/**
+ * The runner also performs this case before all others, which then avoid the versions that it has failed
+ * (runner/execution/version-probe.ts).
+ */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { fetchBody, listOffsetsBody, produceBody } from '../../driver/client/data-requests.ts';

@@ -1,9 +1,11 @@
 /**
- * Sends one request in the advertised versions of its API, and checks that each gets a readable response, with or without an error.
- * Where other versions do better, a version also fails if it returns UNSUPPORTED_VERSION or gives an entry another name.
+ * Sends one request in the advertised versions of its API, and checks that each gets a readable response,
+ * with or without an error. Where other versions do better, a version also fails if it returns
+ * UNSUPPORTED_VERSION or gives an entry another name.
  *
- * Shape   if the usual versions are answered at once, no other is sent. Otherwise all are sent together, each on its own connection,
- *         so that the answered ones show how slow the broker is. The next API is tried while the others are still awaited.
+ * Shape   if the usual versions are answered at once, no other is sent. Otherwise all are sent together, each
+ *         on its own connection, so that the answered ones show how slow the broker is. The next API is tried
+ *         while the others are still awaited.
  * Units   milliseconds; a round lasts one second.
  */
 import { UNSUPPORTED_VERSION } from '../../../spec/protocol/generated/error-codes.ts';
@@ -27,7 +29,10 @@ export interface Trial<Name extends Api> {
   /** A version that many cases use, besides the highest. */
   readonly usual?: number;
   readonly upTo?: number | undefined;
-  /** The request is about something unknown or may wait for other nodes, so a fault in all versions says nothing about ordinary requests. */
+  /**
+   * The request is about something unknown or may wait for other nodes, so a fault in all versions says
+   * nothing about ordinary requests.
+   */
   readonly isUnusual?: boolean;
 }
 

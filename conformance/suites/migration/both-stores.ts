@@ -1,7 +1,8 @@
 /**
  * Compares what ZooKeeper has and what the played brokers were told with what the case expects.
  *
- * Shape   the case changes `entities`, `liveBrokers` and the cluster, and then calls one of the methods, which wait.
+ * Shape   the case changes `entities`, `liveBrokers` and the cluster, and then calls one of the methods,
+ *         which wait.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
@@ -48,7 +49,9 @@ export class BothStores {
     this.#notifications = new Notifications(zookeeper);
   }
 
-  /** Lets the played brokers work until `look` returns the wanted value, and ends the case if it never does. */
+  /**
+   * Lets the played brokers work until `look` returns the wanted value, and ends the case if it never does.
+   */
   async expect(
     id: RequirementId,
     what: string,
@@ -59,7 +62,9 @@ export class BothStores {
     this.#context.expect(id, found, what).equals(wanted).orStop();
   }
 
-  /** ZooKeeper has these partitions, and each live played broker knows all partitions as ZooKeeper has them. */
+  /**
+   * ZooKeeper has these partitions, and each live played broker knows all partitions as ZooKeeper has them.
+   */
   async expectPartitions(id: RequirementId, when: string, wanted: Wanted): Promise<void> {
     const look = async (): Promise<Wanted> => partOf(await storedPartitions(this.zookeeper), wanted);
     await this.expect(id, `partitions in ZooKeeper ${when}`, look, wanted);
@@ -75,7 +80,9 @@ export class BothStores {
     }
   }
 
-  /** ZooKeeper has exactly `entities`, and brokers were notified of those at these paths since the last call. */
+  /**
+   * ZooKeeper has exactly `entities`, and brokers were notified of those at these paths since the last call.
+   */
   async expectEntities(id: RequirementId, when: string, changed: readonly string[]): Promise<void> {
     const look = async (): Promise<unknown> => await storedEntities(this.zookeeper);
     await this.expect(id, `entities in ZooKeeper ${when}`, look, comparableEntities(this.entities));
@@ -88,7 +95,10 @@ export class BothStores {
     await this.expect('MIG-022', `changed znodes without a notification ${when}`, unnotified, []);
   }
 
-  /** Serves the fake brokers before each read, and pauses a tenth longer each time. Returns the last value for the check that follows. */
+  /**
+   * Serves the fake brokers before each read, and pauses a tenth longer each time. Returns the last value for
+   * the check that follows.
+   */
   async #until<Value>(read: () => Promise<Value>, isDone: (value: Value) => boolean): Promise<Value> {
     const { client } = this.#context;
     let pauseMs = firstPauseMs;

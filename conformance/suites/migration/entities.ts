@@ -1,4 +1,7 @@
-/** What ZooKeeper has before the copy, and the requests that change it afterwards, each with the znodes that it must lead to. */
+/**
+ * What ZooKeeper has before the copy, and the requests that change it afterwards, each with the znodes that
+ * it must lead to.
+ */
 
 import { BROKER, DELETE, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { ofClient, set } from '../../testkit/security/quotas.ts';

@@ -1,7 +1,9 @@
 /**
- * A broker in ZooKeeper mode that the case plays during a migration. It registers at the KRaft controller, and keeps what that one tells it.
+ * A broker in ZooKeeper mode that the case plays during a migration. It registers at the KRaft controller,
+ * and keeps what that one tells it.
  *
- * Shape   requests arrive only while `serve` runs. Those of a controller in ZooKeeper mode are answered and forgotten.
+ * Shape   requests arrive only while `serve` runs. Those of a controller in ZooKeeper mode are answered and
+ *         forgotten.
  */
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
@@ -116,7 +118,9 @@ export class FakeMigratingBroker {
     return this.#replicas.get(name)?.partitionEpoch;
   }
 
-  /** As the leader of `topic/number`, asks for another ISR of a recovered partition. Returns the error code. */
+  /**
+   * As the leader of `topic/number`, asks for another ISR of a recovered partition. Returns the error code.
+   */
   async changeIsr(name: string, isr: readonly FakeMigratingBroker[]): Promise<number> {
     const {
       topicId,

@@ -1,7 +1,9 @@
 /**
- * All that ZooKeeper has of a cluster, in a form that can be compared, and znodes as a cluster in ZooKeeper mode writes them.
+ * All that ZooKeeper has of a cluster, in a form that can be compared, and znodes as a cluster in ZooKeeper
+ * mode writes them.
  *
- * Shape   partitions by `topic/number`; other entities by the path of their znode. An entity without settings is the same as none.
+ * Shape   partitions by `topic/number`; other entities by the path of their znode. An entity without settings
+ *         is the same as none.
  */
 import { jsonOf, type ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
@@ -135,7 +137,10 @@ export const token = (tokenId: string, expiryTimestamp: number): Tree => ({
   tokenId,
 });
 
-/** Without what depends on who has written the znode: the order of ACLs, the notation of numbers, the salt of a credential. */
+/**
+ * Without what depends on who has written the znode: the order of ACLs, the notation of numbers, the salt of
+ * a credential.
+ */
 function comparable(znode: Tree): Tree | undefined {
   if (znode.tokenId !== undefined) return znode;
   const acls = rowsOf(znode.acls).map(

@@ -5,7 +5,10 @@ import { wallClock } from '../../testkit/records/appends.ts';
 import { type Codec, codecs } from '../../testkit/records/batches.ts';
 import { firstAtOrAfter, timed } from '../../testkit/records/list-offsets.ts';
 
-/** The age of each record in seconds, in the order of offsets. Neither batches nor records are in the order of time. */
+/**
+ * The age of each record in seconds, in the order of offsets. Neither batches nor records are in the order of
+ * time.
+ */
 const agesS = [
   [95, 99, 91, 97],
   [80, 85],

@@ -17,7 +17,8 @@ export default defineCase({
     const version = Number(axis.version);
     const before = await wallClock(client);
     for (let i = 0; i < 2; i++) {
-      // If the broker supports DeleteRecords, the log start offset is moved into the first batch, because 0 proves little.
+      // If the broker supports DeleteRecords, the log start offset is moved into the first batch, because 0
+      // proves little.
       if (i > 0 && client.versions('DeleteRecords')) await deleteRecords(client, topic, 1n);
       const start = (await client.listOffset(topic, 0, special.earliest)).offset;
       const bytes = batch(records(2, before - 60_000n));

@@ -14,7 +14,10 @@ const identifying =
 const compared =
   /^(errorCode|(base|end|committed)?[oO]ffset|(high|low)Watermark|numPartitions|value|metadata|isFutureKey|(group|transaction)State)$/;
 
-/** One line for each compared field, as in `…-t 0 baseOffset=3`. Each of `partitions` is named by its position there. */
+/**
+ * One line for each compared field, as in `…-t 0 baseOffset=3`. Each of `partitions` is named by its position
+ * there.
+ */
 function resultsIn(row: Tree, partitions: readonly Value[] = [], path = ''): string[] {
   const fields = Object.entries(row);
   const names = fields

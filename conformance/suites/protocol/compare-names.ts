@@ -1,4 +1,7 @@
-/** Stores a value under one name, and looks for it under names that a database or a file system takes as equal. */
+/**
+ * Stores a value under one name, and looks for it under names that a database or a file system takes as
+ * equal.
+ */
 import type { CaseContext } from '../../case.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { requireApis } from '../../testkit/cluster/versions.ts';

@@ -1,6 +1,7 @@
 /**
  * For each API with a list: entries that are in different states, and the request for some of them.
- * For quotas, credentials and markers, QTA-026, AUN-018, AUN-020 and MARK-014 state the result of each entry, and their cases mix them.
+ * For quotas, credentials and markers, QTA-026, AUN-018, AUN-020 and MARK-014 state the result of each entry,
+ * and their cases mix them.
  */
 
 import type { CaseContext } from '../../case.ts';
@@ -69,7 +70,10 @@ const ofPartitions =
     return { partitions, entries: entriesOf(partitions), body: (some) => body(name('t'), some) };
   };
 
-/** The entries are a topic with one partition, a missing one, and one with two partitions and another retention. */
+/**
+ * The entries are a topic with one partition, a missing one, and one with two partitions and another
+ * retention.
+ */
 const ofTopics =
   (entryOf: (name: string, at: number) => Value, body: Entries['body']): Prepare =>
   async ({ client }, name) => {

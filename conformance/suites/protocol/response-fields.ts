@@ -1,11 +1,13 @@
 /**
  * Compares fields of responses with expected values, in every version of an API.
  *
- *     await inEachVersion(context, 'RSP-001', 'DeleteRecords', { body, expected: { 'topics.name': [topic] } });
+ *     await inEachVersion(context, 'RSP-001', 'DeleteRecords', { body, expected: { 'topics.name': [topic] }
+ *     });
  *
- * Shape   a path such as `topics.partitions.errorCode` stands for its values in all entries, in any order. Fields that a version lacks are
- *         left out, in the request and in the comparison. A request is repeated until its response is as expected, because a broker may
- *         learn of a change a moment later. The first version with a difference ends the case.
+ * Shape   a path such as `topics.partitions.errorCode` stands for its values in all entries, in any order.
+ *         Fields that a version lacks are left out, in the request and in the comparison. A request is
+ *         repeated until its response is as expected, because a broker may learn of a change a moment later.
+ *         The first version with a difference ends the case.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';

@@ -27,7 +27,8 @@ export default defineCase({
     for (let offset = 0n; offset < BigInt(rounds); offset++) {
       const append = () => sendProduce(client, producer, { topic, records, acks: 1 });
       const wait = () => sendFetch(client, consumer, { topic, offset, maxWaitMs: longWaitMs });
-      // Sends both requests without a pause, in both orders, so that the broker handles them at the same time.
+      // Sends both requests without a pause, in both orders, so that the broker handles them at the same
+      // time.
       await Promise.all(random(2) === 0 ? [append(), wait()] : [wait(), append()]);
       const woken = await consumer.receive(patienceMs);
       // A refused Produce wakes no Fetch, and the runner sees that only in its response.

@@ -1,4 +1,7 @@
-/** The steps of `quorum/played-followers` in which the real controller stands for election, loses its leadership, and votes. */
+/**
+ * The steps of `quorum/played-followers` in which the real controller stands for election, loses its
+ * leadership, and votes.
+ */
 
 import {
   FENCED_LEADER_EPOCH,
@@ -149,7 +152,9 @@ export async function winElection(context: CaseContext, quorum: FakeQuorum): Pro
   ).equals(['LEADER_CHANGE', node, sorted([node, first.id, second.id]), sorted([node, first.id])]);
 }
 
-/** Another voter takes over while changes of topics, the removal of a voter and a Fetch wait at the leader. */
+/**
+ * Another voter takes over while changes of topics, the removal of a voter and a Fetch wait at the leader.
+ */
 export async function loseChanges(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { client, expect } = context;
   const { node, log } = quorum;

@@ -59,7 +59,10 @@ export async function untilApplied(
   );
 }
 
-/** The next request of the real controller that `change` has an answer for gets it. Returns the Fetch that follows. */
+/**
+ * The next request of the real controller that `change` has an answer for gets it. Returns the Fetch that
+ * follows.
+ */
 export async function answerOnce(
   quorum: FakeQuorum,
   api: string,

@@ -1,4 +1,7 @@
-/** The steps of `quorum/played-followers` in which the real controller leads: it adds voters, commits, and loses its majority. */
+/**
+ * The steps of `quorum/played-followers` in which the real controller leads: it adds voters, commits, and
+ * loses its majority.
+ */
 
 import {
   INVALID_PARTITIONS,

@@ -43,7 +43,8 @@ export default defineCase({
       refusal('another topic', {}, { topicId: uuidOf('another topic') }),
     ]);
 
-    // The log of a replica ends between two batches. For an offset inside a batch Apache Kafka notes the base offset.
+    // The log of a replica ends between two batches. For an offset inside a batch Apache Kafka notes the base
+    // offset.
     const { partition } = await observer.fetch({ ...position, fetchOffset: highWatermark - 1n });
     const [lastBatch] = parseBatches((partition.records ?? new Uint8Array(0)) as Uint8Array, {
       tolerant: true,

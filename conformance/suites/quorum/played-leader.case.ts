@@ -137,7 +137,9 @@ async function takeDamagedResponses(context: CaseContext, quorum: FakeQuorum): P
   }
 }
 
-/** The follower has an epoch that the next leader lacks, and that one has an epoch that the follower lacks. */
+/**
+ * The follower has an epoch that the next leader lacks, and that one has an epoch that the follower lacks.
+ */
 async function diverge(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { cluster, expect } = context;
   const { log, node, epoch, highWatermark: shared } = quorum;
@@ -226,7 +228,10 @@ async function missLeader({ client, expect }: CaseContext, quorum: FakeQuorum): 
   ).equals([node, epoch]);
 }
 
-/** The played leader completes one metadata transaction, and the real controller is elected in the middle of the next. */
+/**
+ * The played leader completes one metadata transaction, and the real controller is elected in the middle of
+ * the next.
+ */
 async function leaveTransactionOpen(
   { client, expect, topicName }: CaseContext,
   quorum: FakeQuorum,

@@ -1,4 +1,6 @@
-/** The snapshots of a real controller among played voters: the one that it fetches, and those that it writes. */
+/**
+ * The snapshots of a real controller among played voters: the one that it fetches, and those that it writes.
+ */
 import { SNAPSHOT_NOT_FOUND, UNKNOWN_SERVER_ERROR } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { BROKER, TOPIC } from '../../testkit/admin/configs.ts';
@@ -51,7 +53,10 @@ async function interruptSnapshot(context: CaseContext, quorum: FakeQuorum, endOf
   await expectCopied(context, quorum, 'SNP-009');
 }
 
-/** The snapshot lacks a topic and a broker, and has other settings and a later leader epoch. Controller and broker load it while they run. */
+/**
+ * The snapshot lacks a topic and a broker, and has other settings and a later leader epoch. Controller and
+ * broker load it while they run.
+ */
 export async function loadSnapshot(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { client, cluster, expect, topicName } = context;
   const { log } = quorum;

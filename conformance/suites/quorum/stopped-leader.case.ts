@@ -4,7 +4,10 @@ import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
 import { followersOf, quorumAtRest } from '../../testkit/peers/voters.ts';
 
 const noDirectory = 'AAAAAAAAAAAAAAAAAAAAAA';
-/** For the last responses of the leader. One that comes after EndQuorumEpoch makes a follower wait for its whole timeout again. */
+/**
+ * For the last responses of the leader. One that comes after EndQuorumEpoch makes a follower wait for its
+ * whole timeout again.
+ */
 const arrivalMs = 1_000;
 
 export default defineCase({

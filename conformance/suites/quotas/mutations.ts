@@ -1,4 +1,7 @@
-/** Creates, grows and deletes topics under client ids of the case, each time on a new connection to the controller that Metadata names. */
+/**
+ * Creates, grows and deletes topics under client ids of the case, each time on a new connection to the
+ * controller that Metadata names.
+ */
 import { NONE, THROTTLING_QUOTA_EXCEEDED } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { rowsOf } from '../../driver/client/destinations.ts';

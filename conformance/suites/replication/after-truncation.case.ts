@@ -69,14 +69,20 @@ export default defineCase({
   },
 });
 
-/** Two brokers. In ZooKeeper mode neither is the controller, which could tell the other one nothing over a cut link. */
+/**
+ * Two brokers. In ZooKeeper mode neither is the controller, which could tell the other one nothing over a cut
+ * link.
+ */
 async function followersOf({ client, cluster }: CaseContext): Promise<[number, number]> {
   const elected = cluster.zookeeper && (await storedController(await ZooKeeper.open({ client, cluster })));
   const others = cluster.nodes.filter((node) => !elected || node !== elected.brokerId);
   return [others[0]!, others[1]!];
 }
 
-/** The offset of partition 0 in a checkpoint of the log directory: −1 if none is written, `undefined` if the file is invalid. */
+/**
+ * The offset of partition 0 in a checkpoint of the log directory: −1 if none is written, `undefined` if the
+ * file is invalid.
+ */
 async function offsetIn(disk: NodeDisk, file: string, topic: string): Promise<number | undefined> {
   const text = await textOf(disk, file);
   const rows = text ? checkpointRows(text, 3) : [];

@@ -29,7 +29,10 @@ import { createInSeveralSegments } from '../../testkit/records/segments.ts';
 const segmentBytes = 800;
 const recordOf = (value: string, timestamp: bigint) => [{ key: 'k'.repeat(250), value, timestamp }];
 
-/** Begins a transaction at this coordinator, and returns a function that stores its first batch without waiting for a follower. */
+/**
+ * Begins a transaction at this coordinator, and returns a function that stores its first batch without
+ * waiting for a follower.
+ */
 async function transactionAt(context: CaseContext, node: number, topic: string, timestamp: bigint) {
   const { client, topicName, untestable } = context;
   const coordinator = await Coordinator.on(node, new Brokers(context), 'transaction', topicName, 'lost');
@@ -52,7 +55,10 @@ interface Separation {
   end(): Promise<void>;
 }
 
-/** Keeps the leader `first` and its follower apart. Without links only one runs at a time, and is elected uncleanly. */
+/**
+ * Keeps the leader `first` and its follower apart. Without links only one runs at a time, and is elected
+ * uncleanly.
+ */
 async function separate(
   context: CaseContext,
   topic: string,

@@ -8,7 +8,10 @@ import { batch, concat, records } from '../../testkit/records/batches.ts';
 import { endOf, markerBatch } from '../../testkit/records/log-scripts.ts';
 import { parseBatches } from '../../wire/batch.ts';
 
-/** What compaction leaves: gaps between and inside batches, a batch without records, and more offsets than one segment can hold. */
+/**
+ * What compaction leaves: gaps between and inside batches, a batch without records, and more offsets than one
+ * segment can hold.
+ */
 function cleaned(now: bigint, partitionLeaderEpoch: number): Uint8Array {
   const at = (baseOffset: bigint, lastOffsetDelta: number) => ({
     baseOffset,

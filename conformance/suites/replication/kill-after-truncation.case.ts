@@ -64,7 +64,8 @@ export default defineCase({
     await cluster.mend(old, next);
     if (baseOffset !== 1n) untestable('the batch has reached the next leader');
 
-    // A roll saves the state at the log end offset. After a gap, the next segment begins above it, at the offset of the stale state.
+    // A roll saves the state at the log end offset. After a gap, the next segment begins above it, at the
+    // offset of the stale state.
     await write('b', 'b', 10_000);
     await write('c', 'c');
     await client.waitFor(
@@ -73,7 +74,8 @@ export default defineCase({
       (values) => !values.includes('replaced'),
       { timeoutMs: patienceFor(cluster.waits.compactionMs) },
     );
-    await errorsOf(client, [[TOPIC, topic, [['segment.ms', SET, String(hourMs)]]]]); // The follower rolls only at the gap.
+    // The follower rolls only at the gap.
+    await errorsOf(client, [[TOPIC, topic, [['segment.ms', SET, String(hourMs)]]]]);
     await cluster.start(old);
     await untilInSync(client, topic, replicas, 'GUA-009');
 

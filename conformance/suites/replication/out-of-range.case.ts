@@ -3,7 +3,10 @@ import { defineCase } from '../../case.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
 
-/** Log start offset and log end offset of the leader, and the next fetch offset of a follower that has four records. */
+/**
+ * Log start offset and log end offset of the leader, and the next fetch offset of a follower that has four
+ * records.
+ */
 const logs = [
   [0n, 4, 4n],
   [1n, 6, 4n],

@@ -1,7 +1,8 @@
 /**
  * A leader of several partitions that the case plays. It keeps the fetch session of a real follower.
  *
- * Shape   partitions are named `<topic>-<index>`. Each has one batch of leader epoch 0 for each offset, all of them committed.
+ * Shape   partitions are named `<topic>-<index>`. Each has one batch of leader epoch 0 for each offset, all
+ *         of them committed.
  */
 
 import { OFFSET_OUT_OF_RANGE, UNKNOWN_TOPIC_ID } from '../../../spec/protocol/generated/error-codes.ts';
@@ -101,7 +102,10 @@ export class SessionLeader {
     this.#session.clear();
   }
 
-  /** Answers requests until the follower has all logs, for at most 20 seconds. The case then compares `known` with `wanted`. */
+  /**
+   * Answers requests until the follower has all logs, for at most 20 seconds. The case then compares `known`
+   * with `wanted`.
+   */
   async serve(): Promise<void> {
     const { client } = this.#context;
     const serveOnce = async (): Promise<boolean> => {

@@ -14,7 +14,9 @@ import { segmentSetting } from '../../testkit/records/segments.ts';
 /** The first segment has the first six batches, the second the next six. */
 const first = 'a2 i2 b1 b- i3 a- c1 b2 p1 c+ a1 d! b- i1 c2 a+ b1 c-';
 
-/** How many batches the leader of the next epoch has in common with the follower, and those that it appends. */
+/**
+ * How many batches the leader of the next epoch has in common with the follower, and those that it appends.
+ */
 const steps: readonly (readonly [kept: number, script: string, where: string])[] = [
   [17, 'c+ b- d1 i2 d-', 'before a marker'],
   [12, 'b+ a- i1 c1 p2 c- a1 a-', 'at the start of a segment'],
@@ -23,7 +25,10 @@ const steps: readonly (readonly [kept: number, script: string, where: string])[]
   [0, 'b1 i2 a1 b- a- p1 i1 c1 p2 c-', 'at the start of the log'],
 ];
 
-/** Lets the follower copy this log and learn that it is committed, and compares its state and its segments with it. */
+/**
+ * Lets the follower copy this log and learn that it is committed, and compares its state and its segments
+ * with it.
+ */
 async function follow(context: CaseContext, leader: FakeLeader, log: Log, what: string): Promise<void> {
   const { client, cluster, expect } = context;
   const [topic, end] = [leader.topic, endOf(log)];

@@ -52,7 +52,8 @@ export default defineCase({
     if (highWatermark === 1n) evidence('committed');
 
     await cluster.stop(first, 'kill');
-    // In ZooKeeper mode the next leader may be the controller. Then the last replica does not learn of the election.
+    // In ZooKeeper mode the next leader may be the controller. Then the last replica does not learn of the
+    // election.
     const isElected = ({ leader }: PartitionState): boolean => leader === next;
     await client.within(electionMs, async () => await partitionState(client, topic), isElected);
     const connection = await client.connect(last);

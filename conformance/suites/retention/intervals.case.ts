@@ -40,7 +40,8 @@ export default defineCase({
     const configs = { 'retention.ms': String(dayMs), 'file.delete.delay.ms': String(delayMs) };
     await createSegmented(context, first, configs);
     const { beforeMs } = await expire(context, first);
-    // The check that has deleted from the first topic may still run, and would also find a topic that existed when it began.
+    // The check that has deleted from the first topic may still run, and would also find a topic that existed
+    // when it began.
     await createSegmented(context, second, configs);
     const { afterMs } = await expire(context, second);
     // A check that was late is followed sooner by the next one.

@@ -8,7 +8,10 @@ import {
   produceAged,
 } from '../../testkit/records/retention.ts';
 
-/** Name, limits, and the expected earliest offset of a log with five segments, three of which are two days old. */
+/**
+ * Name, limits, and the expected earliest offset of a log with five segments, three of which are two days
+ * old.
+ */
 const topicsOf = (batchBytes: number): readonly (readonly [string, string, string, bigint])[] => [
   ['neither', '-1', '-1', 0n],
   ['age', String(dayMs), '-1', 3n],

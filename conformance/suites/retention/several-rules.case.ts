@@ -52,7 +52,8 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     deletedBelow: 2n,
     start: 2n,
   },
-  // The first segment is too large for retention by size, so no retention check can remove it before DeleteRecords.
+  // The first segment is too large for retention by size, so no retention check can remove it before
+  // DeleteRecords.
   'start-of-large-segment': {
     requirement: 'RET-002',
     firstSize: 1.45,

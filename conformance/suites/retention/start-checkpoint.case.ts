@@ -12,7 +12,10 @@ const config = { 'log.flush.start.offset.checkpoint.interval.ms': '300' };
 /** Several intervals. No response shows that a checkpoint was written. */
 const checkpointMs = 2_000;
 
-/** Waits until the checkpoint has this log start offset, at most a minute, since other brokers may store it elsewhere. */
+/**
+ * Waits until the checkpoint has this log start offset, at most a minute, since other brokers may store it
+ * elsewhere.
+ */
 async function untilWritten({ client, cluster }: CaseContext, topic: string, start: bigint): Promise<void> {
   const disk = cluster.disk(cluster.nodes[0]!);
   await client.within(

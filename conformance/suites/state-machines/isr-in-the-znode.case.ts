@@ -89,7 +89,8 @@ export default defineCase({
       sorted([node, follower]),
     );
 
-    // Another node writes the znode. A leader that has removed the follower again before is not stopped by that.
+    // Another node writes the znode. A leader that has removed the follower again before is not stopped by
+    // that.
     const path = statePath(topic);
     const data = JSON.stringify({ ...jsonOf(await zookeeper.get(path)), leader: follower, leader_epoch: 1 });
     if ((await zookeeper.tryChange({ set: path, data, version: grown!.partitionEpoch })) === undefined) {

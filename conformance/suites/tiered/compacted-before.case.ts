@@ -4,7 +4,10 @@ import { expectRows, rowsOf } from '../../testkit/tiered/rows.ts';
 import { hasLocalRetention, localBytes, tieredConfigs, tieringPauses } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
-/** Later records replace them: inside a segment, at the start of one, and at the ends of all that become remote. */
+/**
+ * Later records replace them: inside a segment, at the start of one, and at the ends of all that become
+ * remote.
+ */
 const replaced = [4, 6, 9, 10, 14, 19];
 const keyOf = (index: number): string => (replaced.includes(index) || index === 20 ? 'same' : `k${index}`);
 

@@ -29,7 +29,8 @@ export default defineCase({
       'log start offset with a retention of 28 batches',
     ).equals(5n);
 
-    // Under a total limit, Apache Kafka 4.3.1 has deleted one segment more while it copied. That is not the subject of this case.
+    // Under a total limit, Apache Kafka 4.3.1 has deleted one segment more while it copied. That is not the
+    // subject of this case.
     await topic.change({ 'remote.log.copy.disable': 'false', [localBytes]: '1', 'retention.bytes': '-1' });
     expect('TIR-017', await topic.untilOffset(special.latestTiered, 29n), 'highest copied offset afterwards')
       .equals(29n)

@@ -14,7 +14,10 @@ import type { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 /** The APIs for these steps. */
 export const movingApis = { ...electingApis, OffsetForLeaderEpoch: 2 };
 
-/** Reassigns the partition to a broker that has no replica of it. Returns whether that broker has become its only replica and its leader. */
+/**
+ * Reassigns the partition to a broker that has no replica of it. Returns whether that broker has become its
+ * only replica and its leader.
+ */
 export async function moveToNewReplica(
   { client, untestable }: CaseContext,
   { name }: TieredTopic,
@@ -31,7 +34,10 @@ export async function moveToNewReplica(
   return state.leader === node;
 }
 
-/** What clients learn about the leader epochs of the records from this offset on, which were written one to a batch. */
+/**
+ * What clients learn about the leader epochs of the records from this offset on, which were written one to a
+ * batch.
+ */
 export async function epochsOf(
   { client }: CaseContext,
   topic: TieredTopic,

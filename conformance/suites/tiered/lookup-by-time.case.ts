@@ -7,7 +7,10 @@ import { firstAtOrAfter } from '../../testkit/records/list-offsets.ts';
 import { tieringLimits } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
-/** Seconds after the first record: they rise, apart from some that are early and some that are late, also across batches and segments. */
+/**
+ * Seconds after the first record: they rise, apart from some that are early and some that are late, also
+ * across batches and segments.
+ */
 const secondsOf = (index: number): bigint => BigInt(10 * index + [0, 25, -12, 3, -7, 0, 70][index % 7]!);
 
 export default defineCase({

@@ -1,4 +1,7 @@
-/** Finds the remote objects of a topic: by their content on any subject, or by the names that Apache Kafka's plug-in gives them. */
+/**
+ * Finds the remote objects of a topic: by their content on any subject, or by the names that Apache Kafka's
+ * plug-in gives them.
+ */
 
 import type { CaseContext } from '../../case.ts';
 import { OperationFailed } from '../../driver/endings.ts';
@@ -22,7 +25,10 @@ function emptyIfGone(error: unknown): Uint8Array {
   throw error;
 }
 
-/** The objects that hold the record with this number. The case is untestable if there is none, as when the subject encrypts them. */
+/**
+ * The objects that hold the record with this number. The case is untestable if there is none, as when the
+ * subject encrypts them.
+ */
 export async function objectsWith(
   context: CaseContext,
   topic: TieredTopic,
@@ -64,7 +70,10 @@ export async function namedObjects(context: CaseContext, topic: TieredTopic): Pr
   return objects;
 }
 
-/** Waits until no object of a segment below this offset is left, and returns the base offsets of the segments that have one. */
+/**
+ * Waits until no object of a segment below this offset is left, and returns the base offsets of the segments
+ * that have one.
+ */
 export async function untilRemovedBelow(
   context: CaseContext,
   topic: TieredTopic,

@@ -5,7 +5,10 @@ import { rowsOf } from '../../testkit/tiered/rows.ts';
 import { boundaryOf, hasLocalRetention } from '../../testkit/tiered/tier.ts';
 import { minuteMs, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
-/** Those that changed what a Fetch has: transactions, the log start offset, sessions, flexible fields and topic ids. */
+/**
+ * Those that changed what a Fetch has: transactions, the log start offset, sessions, flexible fields and
+ * topic ids.
+ */
 const versions = [4, 5, 7, 12, 13];
 
 async function expectEveryOffset(

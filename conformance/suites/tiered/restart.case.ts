@@ -8,7 +8,10 @@ import { rowsOf } from '../../testkit/tiered/rows.ts';
 import { tieringLimits } from '../../testkit/tiered/tier.ts';
 import { afterTiering, mostlyRemote, type TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
-/** Asks at once and without a pause of its own, until the remote record is served. No answer before that may move a consumer. */
+/**
+ * Asks at once and without a pause of its own, until the remote record is served. No answer before that may
+ * move a consumer.
+ */
 async function expectNoPartialAnswer(context: CaseContext, topic: TieredTopic, index: number): Promise<void> {
   const { client, expect } = context;
   const offset = BigInt(index);

@@ -2,7 +2,10 @@ import { defineCase } from '../../case.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
 import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
-/** Bytes above those of 13 batches, and the range of the log start offset of 23: less than a segment more may stay. */
+/**
+ * Bytes above those of 13 batches, and the range of the log start offset of 23: less than a segment more may
+ * stay.
+ */
 const limits = [
   { more: 0, least: 6n, most: 10n },
   { more: 1, least: 5n, most: 9n },

@@ -3,7 +3,9 @@ import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
 import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
-/** Lowers retention.bytes to each number of batches in turn. Less than a segment more than the last may stay. */
+/**
+ * Lowers retention.bytes to each number of batches in turn. Less than a segment more than the last may stay.
+ */
 async function expectKept(
   context: CaseContext,
   topic: TieredTopic,
@@ -41,7 +43,8 @@ export default defineCase({
     await topic.untilRemote(40n);
     await expectKept(context, topic, 38, 33);
 
-    // Apache Kafka counts a segment twice at the end of its copy, and counts one that DeleteRecords has passed until it is removed.
+    // Apache Kafka counts a segment twice at the end of its copy, and counts one that DeleteRecords has
+    // passed until it is removed.
     await topic.change({ 'retention.bytes': '-1' });
     await deleteRecords(context.client, topic.name, 25n);
     await topic.write(15);

@@ -7,7 +7,9 @@ import { movingApis } from './leaders.ts';
 import { namedObjects, untilRemovedBelow } from './objects.ts';
 import { segmentsInMetadata } from './segment-metadata.ts';
 
-/** Where each leader begins to write: inside a segment, at the start of one, and at the last offset of one. */
+/**
+ * Where each leader begins to write: inside a segment, at the start of one, and at the last offset of one.
+ */
 const starts = [0n, 7n, 10n, 14n];
 
 export default defineCase({

@@ -6,7 +6,10 @@ import type { Configs } from '../../testkit/tiered/tier.ts';
 
 export type Trial = readonly [configs: Configs, error: 'NONE' | 'INVALID_CONFIG'];
 
-/** Expects the error of each trial. Nothing is changed; `topic` is an existing one that has none of these settings. */
+/**
+ * Expects the error of each trial. Nothing is changed; `topic` is an existing one that has none of these
+ * settings.
+ */
 export async function expectTrials(
   { client, expect, topicName, eachExample }: CaseContext,
   id: RequirementId,

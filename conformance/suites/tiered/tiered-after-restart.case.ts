@@ -35,7 +35,8 @@ export default defineCase({
         await context.eachExample([0n, 8n, transactions.end - 2n], async (from) => {
           await expectCommitted(context, topic, transactions, from, what);
         });
-        // The records of the transactions are later than all others, so only those before the first one can be found.
+        // The records of the transactions are later than all others, so only those before the first one can
+        // be found.
         expect(
           'TIR-031',
           await topic.offset(topic.timestampOf(1)),

@@ -49,7 +49,8 @@ export default defineCase({
     // The partitions keep their leader, so that only the coordinator has to recover.
     const leader = cluster.nodes.find((node) => node !== coordinator)!;
     await client.createTopic(topic, { partitions: partitions.length, replicas: [leader] });
-    // The checks can always fail, but they meet the requirement only after a kill between EndTxn and its markers.
+    // The checks can always fail, but they meet the requirement only after a kill between EndTxn and its
+    // markers.
     let isVacuous = true;
     const crash = async (end?: () => Promise<unknown>): Promise<void> => {
       const node = await client.coordinatorOf('transaction', producer.transactionalId);
@@ -60,7 +61,8 @@ export default defineCase({
       await untilServed(client, topic);
       evidence('restarts');
     };
-    // A marker for a partition without a leader is the subject of TXN-020, and Apache Kafka loses it (AMB-TXN-1).
+    // A marker for a partition without a leader is the subject of TXN-020, and Apache Kafka loses it
+    // (AMB-TXN-1).
     const moveCoordinatorOffLeader = async (): Promise<void> => {
       const isOnLeader = async (): Promise<boolean> =>
         (await client.coordinatorOf('transaction', producer.transactionalId)) === leader;

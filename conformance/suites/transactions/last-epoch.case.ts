@@ -15,7 +15,10 @@ const lastEpoch = 32_766;
 /** Behind version and producer id. */
 const epochAt = 2 + 8;
 
-/** Asking for so many epochs takes minutes, so the case writes the last record of the id again, with another epoch. */
+/**
+ * Asking for so many epochs takes minutes, so the case writes the last record of the id again, with another
+ * epoch.
+ */
 async function storeEpoch({ client, untestable }: CaseContext, id: string, epoch: number): Promise<void> {
   const { length } = await partitionsOf(client, internal);
   if (length === 0) untestable(`the subject has no topic ${internal}`);

@@ -32,7 +32,8 @@ export default defineCase({
     await other.end(true);
     const values = await committedValues(client, topic, 1);
     expect('TXN-010.1', values, 'committed records after the timeout', 'records').equals(['in time 0']);
-    // The abort has no deadline. But with one timeout for all transactions, the older one has been aborted too.
+    // The abort has no deadline. But with one timeout for all transactions, the older one has been aborted
+    // too.
     if (patient) {
       const kept = await endedWith(client, patient.followCoordinator(), true);
       expect(

@@ -19,7 +19,10 @@ export async function brokerSetting(
   }
 }
 
-/** Ends the case unless the broker creates topics on Metadata. If it does not state the setting, a new topic is tried. */
+/**
+ * Ends the case unless the broker creates topics on Metadata. If it does not state the setting, a new topic
+ * is tried.
+ */
 export async function requireAutoCreation(context: CaseContext): Promise<void> {
   const { client, topicName, untestable } = context;
   const setting = await brokerSetting(context, 'auto.create.topics.enable');

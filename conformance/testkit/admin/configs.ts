@@ -53,8 +53,8 @@ interface DescribeOptions {
 export type ChangedResource = readonly [type: number, name: string, changes: readonly Change[]];
 
 /**
- * Unusual but valid settings in server.properties: retention without a time limit, a setting of a plug-in, and
- * a default that topics reject.
+ * Unusual but valid settings in server.properties: retention without a time limit, a setting of a plug-in,
+ * and a default that topics reject.
  */
 export const unusualFile = {
   'log.retention.hours': '-1',
@@ -207,7 +207,10 @@ export async function waitForConfig(
   );
 }
 
-/** Creates the topic with the first of these settings that the broker accepts, with the value 7000. Returns its name. */
+/**
+ * Creates the topic with the first of these settings that the broker accepts, with the value 7000. Returns
+ * its name.
+ */
 export async function createWithSomeSetting(
   client: Client,
   topic: string,

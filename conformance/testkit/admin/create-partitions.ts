@@ -1,7 +1,8 @@
 /**
  * Sends CreatePartitions requests, and reads their responses.
  *
- * Shape   a topic, its new number of partitions, and for manual assignments the brokers of each new partition.
+ * Shape   a topic, its new number of partitions, and for manual assignments the brokers of each new
+ *         partition.
  */
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';

@@ -11,7 +11,10 @@ export async function absentBroker(context: CaseContext): Promise<number> {
   return broker.id;
 }
 
-/** Begins and cancels a reassignment of partition 0 to one more broker, which raises the leader epoch, and returns that. */
+/**
+ * Begins and cancels a reassignment of partition 0 to one more broker, which raises the leader epoch, and
+ * returns that.
+ */
 export async function nextLeaderEpoch(
   { client }: Pick<CaseContext, 'client'>,
   topic: string,

@@ -139,7 +139,8 @@ export async function expectMoved(
   const { client, expect } = context;
   const moved = await hasMoved(client, to, topic);
   expect(requirement, moved, `the replica is served from ${to}`).equals(true).orStop();
-  // Apache Kafka renames the old directory for deletion only after it serves the new one, so both can exist for a moment.
+  // Apache Kafka renames the old directory for deletion only after it serves the new one, so both can exist
+  // for a moment.
   const places = await client.eventually(
     () => placesOf(context, topic),
     ({ length }) => length <= 1,

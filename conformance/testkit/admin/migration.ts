@@ -42,7 +42,10 @@ export async function migrationIn(zookeeper: ZooKeeper): Promise<Migration> {
   };
 }
 
-/** Waits until the metadata are copied by a controller of a later quorum epoch than this one, and ends the case if that never happens. */
+/**
+ * Waits until the metadata are copied by a controller of a later quorum epoch than this one, and ends the
+ * case if that never happens.
+ */
 export async function expectCopied(
   { client, expect }: Pick<CaseContext, 'client' | 'expect'>,
   zookeeper: ZooKeeper,

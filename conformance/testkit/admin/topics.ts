@@ -1,7 +1,8 @@
 /**
  * Sends CreateTopics and DeleteTopics requests, and reads their responses.
  *
- * Shape   `aTopic(name)` is a topic with one partition; `create` returns results by name, because their order has no meaning.
+ * Shape   `aTopic(name)` is a topic with one partition; `create` returns results by name, because their order
+ *         has no meaning.
  */
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';

@@ -32,9 +32,15 @@ const minRecoveryTimeoutMs = 60_000;
 export class Brokers extends FailoverClient {
   /** The internal topics whose replicas were seen in sync since the last broker returned. */
   readonly replicatedTopics = new Set<string>();
-  /** The topics for which the cluster has accepted three replicas. Metadata may list fewer, as on shared storage. */
+  /**
+   * The topics for which the cluster has accepted three replicas. Metadata may list fewer, as on shared
+   * storage.
+   */
   readonly durableTopics = new Set<string>();
-  /** Metadata has not shown all replicas in sync, and the case has gone on. No failover is promised then, but no record may be lost. */
+  /**
+   * Metadata has not shown all replicas in sync, and the case has gone on. No failover is promised then, but
+   * no record may be lost.
+   */
   hasIncompleteIsr = false;
   /** Whether one replica is as durable as three, once the subject has stated or shown that. */
   hasSharedStorage: boolean | undefined;
@@ -132,7 +138,10 @@ export class Brokers extends FailoverClient {
     this.#lastReturn = 'resume';
   }
 
-  /** Waits for replicas in sync. If they never are, it reports that once, and from then on waits only until `isLed`. */
+  /**
+   * Waits for replicas in sync. If they never are, it reports that once, and from then on waits only until
+   * `isLed`.
+   */
   async waitForIsr<Value>(
     awaited: Awaited,
     read: () => Promise<Value | undefined>,

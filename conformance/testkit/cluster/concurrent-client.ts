@@ -1,8 +1,10 @@
 /**
  * A client for many tasks that wait at the same time, on a real or a virtual clock.
  *
- * Shape   each request has a connection to itself. Any wait advances a virtual clock, so there one loop waits for all tasks.
- * Errors  a request without a response gives `undefined`. The first exception of a task is thrown by every later `sleep`.
+ * Shape   each request has a connection to itself. Any wait advances a virtual clock, so there one loop waits
+ *         for all tasks.
+ * Errors  a request without a response gives `undefined`. The first exception of a task is thrown by every
+ *         later `sleep`.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Client, Connection, Reply } from '../../driver/client/client.ts';

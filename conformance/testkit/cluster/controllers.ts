@@ -5,7 +5,8 @@
  *     const controller = await ControllerConnection.open(context, leader);
  *     const { errorCode } = await controller.call('BrokerHeartbeat', body);
  *
- * Errors  a cluster whose controllers are also brokers ends the case as untestable: clients do not reach them.
+ * Errors  a cluster whose controllers are also brokers ends the case as untestable: clients do not reach
+ *         them.
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { FetchRequest } from '../../../spec/protocol/generated/message-types.ts';
@@ -73,7 +74,10 @@ export class ControllerConnection {
     return await this.#connection.request(api, this.version(api), body, options);
   }
 
-  /** Sends a request and reads its response after `meanwhile`, so that a simulated broker lets no time pass before. */
+  /**
+   * Sends a request and reads its response after `meanwhile`, so that a simulated broker lets no time pass
+   * before.
+   */
   async callDuring<Name extends Api>(
     api: Name,
     body: RequestOf<Name>,
@@ -91,7 +95,10 @@ export class ControllerConnection {
   }
 }
 
-/** The active controller, as far as clients are told. In KRaft mode Metadata names any broker, and DescribeQuorum the right node. */
+/**
+ * The active controller, as far as clients are told. In KRaft mode Metadata names any broker, and
+ * DescribeQuorum the right node.
+ */
 export async function controllerOf(client: Client): Promise<number> {
   const quorum = client.versions('DescribeQuorum') && (await client.call('DescribeQuorum', 0, ofMetadataLog));
   const partition = quorum?.topics[0]?.partitions[0];
@@ -177,7 +184,10 @@ export const leaderAmong = async (
     (quorum) => quorum !== undefined,
   );
 
-/** Waits until one of these controllers, by default any, leads the quorum. A timeout ends the case as `awaited` says. */
+/**
+ * Waits until one of these controllers, by default any, leads the quorum. A timeout ends the case as
+ * `awaited` says.
+ */
 export async function untilLed(
   context: Surroundings,
   among = context.cluster.controllers,

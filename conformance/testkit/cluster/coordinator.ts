@@ -1,7 +1,8 @@
 /**
  * The coordinator of a group or of a transactional id, which a client looks for again after each error.
  *
- * Errors  a cluster that is set up to keep the state of its coordinators on one broker has promised no failover: the case is untestable.
+ * Errors  a cluster that is set up to keep the state of its coordinators on one broker has promised no
+ *         failover: the case is untestable.
  */
 
 import type { CaseContext } from '../../case.ts';
@@ -118,7 +119,10 @@ export class Coordinator {
     return (await this.trySuccessor()) ?? endAfterTimeout(awaited, 'in FindCoordinator');
   }
 
-  /** The same for a case that checks the result. It also waits with one replica, which is enough on shared storage. */
+  /**
+   * The same for a case that checks the result. It also waits with one replica, which is enough on shared
+   * storage.
+   */
   async trySuccessor(): Promise<number | undefined> {
     const node = await this.brokers.afterFailover(async () => await this.find());
     if (node !== undefined) return node;
@@ -139,7 +143,10 @@ export class Coordinator {
     return value;
   }
 
-  /** Describes a topic of the state with too few replicas. Ends the case if the cluster has therefore promised no failover. */
+  /**
+   * Describes a topic of the state with too few replicas. Ends the case if the cluster has therefore promised
+   * no failover.
+   */
   async #lackOfReplicas(): Promise<string | undefined> {
     const { topic, setting } = kinds[this.#kind];
     const view = await viewOf(this.brokers, topic);

@@ -124,7 +124,10 @@ export async function untilInSync(brokers: Brokers, topic: string): Promise<View
   return views[0]!;
 }
 
-/** Creates a topic with three replicas that prefers its records to its availability, and waits until they are in sync. */
+/**
+ * Creates a topic with three replicas that prefers its records to its availability, and waits until they are
+ * in sync.
+ */
 export async function createDurableTopic(
   brokers: Brokers,
   name: string,
@@ -142,7 +145,10 @@ interface NewTopic {
   readonly configs?: Configs;
   /** They are left out if the cluster refuses them. */
   readonly optionalConfigs?: Configs;
-  /** Called for each attempt without a final answer. The cluster may still perform it, also after the topic was deleted. */
+  /**
+   * Called for each attempt without a final answer. The cluster may still perform it, also after the topic
+   * was deleted.
+   */
   readonly onOpenAttempt?: () => void;
 }
 
@@ -159,7 +165,10 @@ export async function acceptedConfigs(brokers: Brokers, topic: NewTopic): Promis
 const notCreated = (errorCode: number): string =>
   `the topic that the case needs could not be created: ${errorName(errorCode) ?? errorCode}`;
 
-/** A controller fences brokers for late heartbeats. Its refusal of replicas then says nothing about what it supports. */
+/**
+ * A controller fences brokers for late heartbeats. Its refusal of replicas then says nothing about what it
+ * supports.
+ */
 async function hasFencedBroker(brokers: Brokers): Promise<boolean> {
   const answer = await brokers.askAny('Metadata', brokers.client.version('Metadata', 4), { topics: [] });
   return answer !== undefined && answer.brokers.length < brokers.running.length;
@@ -191,7 +200,10 @@ export async function createTopic(brokers: Brokers, topic: NewTopic): Promise<vo
     throw new CaseEnded({ kind: 'inconclusive', cause: 'no-topic', reason: notCreated(errorCode) });
 }
 
-/** Sends CreateTopics, and returns its error code. On shared storage, one replica stands in for three refused ones. */
+/**
+ * Sends CreateTopics, and returns its error code. On shared storage, one replica stands in for three refused
+ * ones.
+ */
 export async function errorOfCreation(
   brokers: Brokers,
   topic: NewTopic,

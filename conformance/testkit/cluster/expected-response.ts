@@ -10,7 +10,9 @@ const passingErrors: ReadonlySet<unknown> = new Set([
   ...controllerErrors,
 ]);
 
-/** Returns the response. If it has a retriable error, the attempt is inconclusive, and the case runs again. */
+/**
+ * Returns the response. If it has a retriable error, the attempt is inconclusive, and the case runs again.
+ */
 export function requireSettled<Response extends Value>(api: string, response: Response): Response {
   if (!hasError(response, passingErrors)) return response;
   const reason = `${api} returned a retriable error in place of the result that the case needs`;

@@ -15,7 +15,10 @@ export async function describedState(
   return found.isFenced ? 'fenced' : 'serving';
 }
 
-/** For a case about placement. A broker that is fenced on a busy machine gets no new replicas, so the case is then untestable. */
+/**
+ * For a case about placement. A broker that is fenced on a busy machine gets no new replicas, so the case is
+ * then untestable.
+ */
 export async function withAllBrokers<Result>(
   { client, cluster, untestable }: CaseContext,
   createTopics: () => Promise<Result>,

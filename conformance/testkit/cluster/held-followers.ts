@@ -1,13 +1,16 @@
 /**
- * Keeps followers from replicating, with the means that the subject has: a cut link, else a pause, else a kill.
+ * Keeps followers from replicating, with the means that the subject has: a cut link, else a pause, else a
+ * kill.
  *
  *     const [leader, other, slow] = await rolesOf(context);
  *     const hold = await holdBack(context, topic, [slow]);
  *     await storeAtLeader(client, topic, 1);
  *     await hold.release();
  *
- * Shape   a follower stays in the ISR until it lags. If it is paused or killed, the end of its session removes it too.
- * Errors  the case is untestable if it needs a follower in the ISR that has left it, or a cut that has no effect.
+ * Shape   a follower stays in the ISR until it lags. If it is paused or killed, the end of its session
+ *         removes it too.
+ * Errors  the case is untestable if it needs a follower in the ISR that has left it, or a cut that has no
+ *         effect.
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
@@ -19,8 +22,9 @@ import { controllerOf } from './controllers.ts';
 import { listedBrokers, partitionState, untilInSync } from './replicas.ts';
 
 /**
- * Bytes for a paused process wait in its socket. A follower that pulls has one request waiting, and after this time the leader has answered
- * it without records. A leader that pushes can fill the socket, so such a cluster is tested by killing the others.
+ * Bytes for a paused process wait in its socket. A follower that pulls has one request waiting, and after
+ * this time the leader has answered it without records. A leader that pushes can fill the socket, so such a
+ * cluster is tested by killing the others.
  */
 export const followerFetchMs = 700;
 /** A write that a cut does not hold back is replicated within this time. */
@@ -45,7 +49,10 @@ export async function rolesOf({ client, cluster }: CaseContext): Promise<Roles> 
   return [leader!, other!, held];
 }
 
-/** `replica.lag.time.max.ms`. A subject that does not describe it is taken to notice a lag as soon as a lost broker. */
+/**
+ * `replica.lag.time.max.ms`. A subject that does not describe it is taken to notice a lag as soon as a lost
+ * broker.
+ */
 export const lagTimeOf = async (context: CaseContext): Promise<number> =>
   Number(await brokerSetting(context, 'replica.lag.time.max.ms')) ||
   (context.cluster.waits.failoverMs ?? 30_000);
@@ -55,7 +62,10 @@ export interface Hold {
   requireInSync(): Promise<void>;
   /** Ends the case if an election has given the followers a leader from which they are not cut off. */
   requireSameLeader(): Promise<void>;
-  /** Ends the case if a follower that was only cut off has lost its session, which removes it from the ISR too. */
+  /**
+   * Ends the case if a follower that was only cut off has lost its session, which removes it from the ISR
+   * too.
+   */
   requireSessions(): Promise<void>;
   /** Kills the leader, and lets the followers run without what it has sent them. */
   killLeader(): Promise<void>;

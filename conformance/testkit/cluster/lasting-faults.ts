@@ -96,7 +96,10 @@ export class LastingFaults {
     for (const node of before) if (!this.#isolated.includes(node)) await this.#cluster.rejoin(node);
   }
 
-  /** Resumes and starts all other nodes. It does not wait for a start, which may need a node that is still away. */
+  /**
+   * Resumes and starts all other nodes. It does not wait for a start, which may need a node that is still
+   * away.
+   */
   async bringBackExcept(away: readonly number[]): Promise<void> {
     const { nodes, controllers, resume } = this.#cluster;
     for (const node of this.paused) if (!away.includes(node) && this.paused.delete(node)) await resume(node);

@@ -31,7 +31,9 @@ export interface LeaderHint {
   readonly from: string;
 }
 
-/** `given` demands that there is a hint, `right` that it agrees with Metadata. Counts the evidence `hints`. */
+/**
+ * `given` demands that there is a hint, `right` that it agrees with Metadata. Counts the evidence `hints`.
+ */
 export async function expectLeaderHint(
   { client, expect, evidence }: CaseContext,
   { given, right }: { readonly given: RequirementId; readonly right: RequirementId },

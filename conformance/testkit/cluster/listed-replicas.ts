@@ -1,4 +1,7 @@
-/** Recognises a proxy that lists all its nodes as replicas. Its Metadata shows neither a reassignment nor the preferred leader. */
+/**
+ * Recognises a proxy that lists all its nodes as replicas. Its Metadata shows neither a reassignment nor the
+ * preferred leader.
+ */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
@@ -10,7 +13,10 @@ type Context = Pick<CaseContext, 'client' | 'cluster' | 'enforces' | 'topicName'
 
 const known = new WeakMap<Client, boolean>();
 
-/** Whether a new topic violates TOP-062 in this way. A subject that claims `isr` has to list the assigned replicas. */
+/**
+ * Whether a new topic violates TOP-062 in this way. A subject that claims `isr` has to list the assigned
+ * replicas.
+ */
 export async function listsEveryNode(context: Context, brokers = new Brokers(context)): Promise<boolean> {
   const { client, cluster, enforces, topicName } = context;
   const reportsFactor = (client.versions('CreateTopics')?.max ?? 0) >= 5;

@@ -1,5 +1,6 @@
 /**
- * Builds Metadata requests and reads their responses. The order of topics and brokers in a response has no meaning.
+ * Builds Metadata requests and reads their responses. The order of topics and brokers in a response has no
+ * meaning.
  */
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import type { Client } from '../../driver/client/client.ts';
@@ -42,7 +43,10 @@ const withoutPlacement = ({ partitions }: MetadataTopic): Tree[] =>
 export const brokersOf = ({ brokers }: Pick<MetadataResponse, 'brokers'>): MetadataResponse['brokers'] =>
   brokers.toSorted((a, b) => a.nodeId - b.nodeId);
 
-/** Repeats the request until `isDone` accepts the response. After 20 seconds it returns the last one for the check that follows. */
+/**
+ * Repeats the request until `isDone` accepts the response. After 20 seconds it returns the last one for the
+ * check that follows.
+ */
 export const metadataUntil = async (
   client: Client,
   version: number,

@@ -9,8 +9,8 @@ import { nonAsciiId } from '../../driver/client/ids.ts';
 export const internal = '__consumer_offsets';
 
 /**
- * Makes the broker create the topic: by FindCoordinator, then by auto-creation. The case ends as untestable if neither
- * works.
+ * Makes the broker create the topic: by FindCoordinator, then by auto-creation. The case ends as untestable
+ * if neither works.
  */
 export async function ensureInternalTopic({ client, topicName, untestable }: CaseContext): Promise<void> {
   const metadata = client.version('Metadata', 8);

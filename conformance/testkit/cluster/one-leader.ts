@@ -35,8 +35,8 @@ export async function createWithOneLeader(
 }
 
 /**
- * Lets the cluster place a topic, and returns `count` partitions that one node serves. Behind a proxy they may be on several brokers,
- * which a manual assignment would prevent.
+ * Lets the cluster place a topic, and returns `count` partitions that one node serves. Behind a proxy they
+ * may be on several brokers, which a manual assignment would prevent.
  */
 export async function createForOneNode(
   context: CaseContext,
@@ -62,7 +62,9 @@ export async function createForOneNode(
   }
 }
 
-/** Creates topics until one broker leads `partitions` partitions in each of `count` topics, and returns these. */
+/**
+ * Creates topics until one broker leads `partitions` partitions in each of `count` topics, and returns these.
+ */
 export async function createOnOneLeader(
   { client, cluster, topicName }: Pick<CaseContext, 'client' | 'cluster' | 'topicName'>,
   count: number,
@@ -88,7 +90,9 @@ export async function createOnOneLeader(
   }
 }
 
-/** Creates a topic with one partition for each suffix, all with one leader. It tries other names if necessary. */
+/**
+ * Creates a topic with one partition for each suffix, all with one leader. It tries other names if necessary.
+ */
 export async function createLedTogether<const Suffixes extends readonly string[]>(
   { client, topicName, untestable }: Pick<CaseContext, 'client' | 'topicName' | 'untestable'>,
   suffixes: Suffixes,

@@ -1,4 +1,7 @@
-/** A second set of broker settings, for the `optionalConfig` of a sample of cases. None may change what clients see. */
+/**
+ * A second set of broker settings, for the `optionalConfig` of a sample of cases. None may change what
+ * clients see.
+ */
 export const otherSettings = {
   'metadata.log.max.record.bytes.between.snapshots': '4000',
   'num.replica.fetchers': '3',

@@ -1,7 +1,8 @@
 /**
  * Single requests about one partition, to a broker that the case chooses.
  *
- * Shape   each method returns the partition's row of the response, or `undefined` if there is no response or no such row.
+ * Shape   each method returns the partition's row of the response, or `undefined` if there is no response or
+ *         no such row.
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import {

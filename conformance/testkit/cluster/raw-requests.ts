@@ -1,8 +1,8 @@
 /**
  * Builds requests as bytes, so that cases can send invalid ones.
  *
- * Shape   `plainPayload(api, version)` is a valid request without effect; `sendAlone` sends a payload on a new
- *         connection.
+ * Shape   `plainPayload(api, version)` is a valid request without effect; `sendAlone` sends a payload on a
+ *         new connection.
  * Errors  a closed connection and a timeout are returned as values.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
@@ -63,15 +63,22 @@ export async function sendAlone(client: Client, payload: Uint8Array): Promise<Ra
   return reply;
 }
 
-/** Whether the broker rejected the request: it closed the connection, or the response has an error code (AMB-WIRE-1). */
+/**
+ * Whether the broker rejected the request: it closed the connection, or the response has an error code
+ * (AMB-WIRE-1).
+ */
 export function isRefusal(reply: RawReply): boolean {
   if (reply.kind !== 'frame') return reply.kind === 'closed';
   const view = new DataView(reply.frame.buffer, reply.frame.byteOffset, reply.frame.byteLength);
-  // The error code follows the correlation id, an optional number of tagged fields and an optional throttle time.
+  // The error code follows the correlation id, an optional number of tagged fields and an optional throttle
+  // time.
   return [4, 5, 8, 9].some((at) => at + 2 <= view.byteLength && [35, 42].includes(view.getInt16(at)));
 }
 
-/** Expects a rejection for requirement `id`, and a closed connection for WIRE-006. Returns whether the request was rejected. */
+/**
+ * Expects a rejection for requirement `id`, and a closed connection for WIRE-006. Returns whether the request
+ * was rejected.
+ */
 export function expectMalformed(expect: Expect, id: RequirementId, reply: RawReply, about: string): boolean {
   expect('WIRE-006', reply, about).isClosed();
   const because = 'a closed connection, or a response with an error code';

@@ -13,7 +13,10 @@ export const servesAsFollower = async (
   client.version('Fetch') >= 11 &&
   (await client.fetch(topic, 0, 0n, { connection, maxWaitMs: 0 })).errorCode !== NOT_LEADER_OR_FOLLOWER;
 
-/** A connection on which this in-sync replica serves its records. If it must lead for that, the leader is killed. */
+/**
+ * A connection on which this in-sync replica serves its records. If it must lead for that, the leader is
+ * killed.
+ */
 export async function servingReplica(context: CaseContext, topic: string, node: number): Promise<Connection> {
   const { client, cluster, untestable } = context;
   const connection = await client.connect(node);

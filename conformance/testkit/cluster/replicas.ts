@@ -1,8 +1,9 @@
 /**
- * Partitions with several replicas: their state in Metadata, and a reader that follows elections like common clients.
+ * Partitions with several replicas: their state in Metadata, and a reader that follows elections like common
+ * clients.
  *
- * Errors  `until…` ends the case after a timeout: it fails the requirement that promises the state, and is otherwise inconclusive.
- *         `eventual…` returns the last state for the check that follows.
+ * Errors  `until…` ends the case after a timeout: it fails the requirement that promises the state, and is
+ *         otherwise inconclusive. `eventual…` returns the last state for the check that follows.
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
@@ -30,7 +31,9 @@ export interface PartitionState {
   readonly offline: readonly number[];
 }
 
-/** Broker ids as they stand in a `PartitionState`. The first node of a cluster need not have the lowest one. */
+/**
+ * Broker ids as they stand in a `PartitionState`. The first node of a cluster need not have the lowest one.
+ */
 export const sorted = (ids: unknown): number[] => [...(ids as readonly number[])].sort((a, b) => a - b);
 
 /** The partition as one broker describes it, by default the one that the client uses. */
@@ -118,7 +121,10 @@ export const untilPartition = async (
 ): Promise<PartitionState> =>
   await client.waitFor(awaited, async () => await partitionState(client, topic), isDone);
 
-/** Waits until exactly these brokers are in the ISR. By default they run, and the other replicas are lost or stopped. */
+/**
+ * Waits until exactly these brokers are in the ISR. By default they run, and the other replicas are lost or
+ * stopped.
+ */
 export async function untilInSync(
   client: Client,
   topic: string,
@@ -166,7 +172,10 @@ export const untilLeaderKnown = async (
     (state) => (leader === undefined ? state.leader !== -1 : state.leader === leader),
   );
 
-/** Reads partition 0 up to this offset, from its leader or over the given connection, and retries after retriable errors. The case checks the result. */
+/**
+ * Reads partition 0 up to this offset, from its leader or over the given connection, and retries after
+ * retriable errors. The case checks the result.
+ */
 export async function readUpTo(
   client: Client,
   topic: string,

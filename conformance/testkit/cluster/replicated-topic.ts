@@ -6,7 +6,10 @@ import { wallClock } from '../records/appends.ts';
 import { batch, records } from '../records/batches.ts';
 import { untilInSync } from './replicas.ts';
 
-/** Creates a topic with a replica on every broker, writes the records `a0`, `a1`, … with acks=all, and waits for the full ISR. */
+/**
+ * Creates a topic with a replica on every broker, writes the records `a0`, `a1`, … with acks=all, and waits
+ * for the full ISR.
+ */
 export async function replicatedTopic(
   { client, cluster, topicName }: CaseContext,
   { count, minInSync }: { readonly count: number; readonly minInSync?: number },

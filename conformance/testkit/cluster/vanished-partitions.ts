@@ -2,7 +2,10 @@ import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generat
 import type { FailoverClient } from '../../driver/client/failover-client.ts';
 import { byName, topicNamed } from './metadata.ts';
 
-/** The partitions that do not exist according to every running broker. One that has just started may not know them yet. */
+/**
+ * The partitions that do not exist according to every running broker. One that has just started may not know
+ * them yet.
+ */
 export async function vanishedAmong<Place extends { readonly topic: string; readonly index: number }>(
   brokers: FailoverClient,
   places: readonly Place[],

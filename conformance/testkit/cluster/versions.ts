@@ -9,8 +9,8 @@ import { CaseEnded } from '../../driver/endings.ts';
 export const fewVersions = ['lowest', 'usual', 'highest'] as const;
 
 /**
- * For each API: the first version that the requirements cover, and the last one that has topic names or is not
- * yet flexible.
+ * For each API: the first version that the requirements cover, and the last one that has topic names or is
+ * not yet flexible.
  */
 const known = {
   Fetch: { from: 4, usual: 12 },

@@ -1,8 +1,8 @@
 /**
  * Shows that a request waits at the broker, before a case causes the event that must complete it.
  *
- * Shape   silence alone may mean that the request has not arrived. So a later request of the same API must be answered first,
- *         and the silence must then last longer than that request took.
+ * Shape   silence alone may mean that the request has not arrived. So a later request of the same API must be
+ *         answered first, and the silence must then last longer than that request took.
  */
 import type { CaseContext } from '../../case.ts';
 

@@ -34,8 +34,9 @@ export const controllerData = (brokerid: number): string =>
 export const absentController = controllerData(999);
 
 /**
- * Writes the id of an absent broker to `/controller`, or other data, so that the cluster has no controller until the znode is deleted.
- * Returns what CreateTopics answers when the former controller has noticed it. If the znode were deleted earlier, the controller would miss the change.
+ * Writes the id of an absent broker to `/controller`, or other data, so that the cluster has no controller
+ * until the znode is deleted. Returns what CreateTopics answers when the former controller has noticed it. If
+ * the znode were deleted earlier, the controller would miss the change.
  */
 export async function withoutController(
   { client, zookeeper }: ZkClients,

@@ -1,4 +1,7 @@
-/** Topics of a cluster in ZooKeeper mode: their creation with any replicas, and the znodes of their partitions. */
+/**
+ * Topics of a cluster in ZooKeeper mode: their creation with any replicas, and the znodes of their
+ * partitions.
+ */
 
 import type { Client } from '../../driver/client/client.ts';
 import { jsonOf, type ZooKeeper } from '../../driver/client/zookeeper.ts';
@@ -11,8 +14,8 @@ export interface ZkClients {
 }
 
 /**
- * Creates a topic by its znode, and waits until Metadata shows a leader. Unlike in CreateTopics, partitions may have different numbers of
- * replicas. Brokers may be absent, but not those of all partitions.
+ * Creates a topic by its znode, and waits until Metadata shows a leader. Unlike in CreateTopics, partitions
+ * may have different numbers of replicas. Brokers may be absent, but not those of all partitions.
  */
 export async function createAssigned(
   { client, zookeeper }: ZkClients,
@@ -92,7 +95,10 @@ export const eventualStored = async (
     (state) => state !== undefined && isDone(state),
   );
 
-/** Waits for a stored state, by default for the first one, which STM-003 promises. A timeout ends the case as `awaited` says. */
+/**
+ * Waits for a stored state, by default for the first one, which STM-003 promises. A timeout ends the case as
+ * `awaited` says.
+ */
 export const untilStored = async (
   { client, zookeeper }: ZkClients,
   topic: string,

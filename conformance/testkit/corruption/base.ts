@@ -1,8 +1,9 @@
 /**
- * The log that every crash image damages: twelve batches of one idempotent producer in several small segments.
+ * The log that every crash image damages: twelve batches of one idempotent producer in several small
+ * segments.
  *
- * Shape   `BaseLog.write` creates the topic and its batches. `batch(sequence)` continues the producer's sequence or leaves a gap;
- *         `batchWithoutProducer()` has no producer id.
+ * Shape   `BaseLog.write` creates the topic and its batches. `batch(sequence)` continues the producer's
+ *         sequence or leaves a gap; `batchWithoutProducer()` has no producer id.
  */
 import { errorText } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';

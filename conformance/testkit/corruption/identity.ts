@@ -42,7 +42,10 @@ const directoryId =
 
 const nodeLine = /^node\.id=(.*)$/m;
 
-/** The properties in version 1 with one line each, because an earlier image may have left them in another format. */
+/**
+ * The properties in version 1 with one line each, because an earlier image may have left them in another
+ * format.
+ */
 function normalised(text: string): string {
   const { properties } = readProperties(new TextEncoder().encode(text));
   const value = (key: string): string | undefined => properties.get(key)?.value;

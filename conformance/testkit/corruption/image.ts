@@ -1,10 +1,12 @@
 /**
- * Crash images: each describes how the files of a stopped broker are damaged, and the state that is required after the next start.
+ * Crash images: each describes how the files of a stopped broker are damaged, and the state that is required
+ * after the next start.
  *
- * Shape   all images damage the same log (base.ts): one partition of twelve batches in several small segments.
+ * Shape   all images damage the same log (base.ts): one partition of twelve batches in several small
+ *         segments.
  * Units   batches are counted from 0.
- * Source  chapters 12 and 13 of the specification; the crash points are those of kafka@1eb7644, LogLoader#load and
- *         LocalLog#replaceSegments.
+ * Source  chapters 12 and 13 of the specification; the crash points are those of kafka@1eb7644,
+ *         LogLoader#load and LocalLog#replaceSegments.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { PartitionFiles } from './partition-files.ts';
@@ -17,7 +19,10 @@ export const baseEnd = BigInt(base.batches * base.recordsEach);
 
 /** The required state after the next start. Without any field, all records are served. */
 export interface ExpectedState {
-  /** `refused`: the broker must not start, and must serve all records once the damage is undone. `either`: it may start or not. */
+  /**
+   * `refused`: the broker must not start, and must serve all records once the damage is undone. `either`: it
+   * may start or not.
+   */
   readonly start?: 'refused' | 'either';
   /** Any part of the records may be served, unchanged and at their original offsets. */
   readonly anyPart?: true;
@@ -25,7 +30,10 @@ export interface ExpectedState {
   readonly keeps?: number;
   /** The first batch that is served; by default 0. */
   readonly from?: number;
-  /** Batches that are missing although later ones are served, because the replacement segment does not contain them. */
+  /**
+   * Batches that are missing although later ones are served, because the replacement segment does not contain
+   * them.
+   */
   readonly without?: readonly number[];
   /** Batches that are served with a wrong checksum. */
   readonly corrupt?: readonly number[];
@@ -59,7 +67,10 @@ export interface Image {
   readonly after: 'kill' | 'stop';
   /** The image damages files that all partitions share, so it needs its own start. */
   readonly alone?: true;
-  /** The expected state holds only where the node is the whole cluster: otherwise it takes the metadata from its controllers. */
+  /**
+   * The expected state holds only where the node is the whole cluster: otherwise it takes the metadata from
+   * its controllers.
+   */
   readonly wholeCluster?: true;
   damage(files: PartitionFiles): Promise<void>;
   readonly expected: ExpectedState;

@@ -1,7 +1,8 @@
 /**
  * Indexes that are missing, truncated or wrong, after a kill and after a clean stop.
  *
- * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogLoader.java#loadSegmentFiles; KAFKA-7283
+ * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogLoader.java#loadSegmentFiles;
+ *         KAFKA-7283
  */
 import { afterBoth, type Image } from './image.ts';
 import type { PartitionFiles } from './partition-files.ts';
@@ -20,7 +21,10 @@ const every = (suffixes: readonly string[]): Work => {
 const lost = (id: string, title: string, damage: Work): Image[] =>
   afterBoth({ id, title, requirement: 'IDX-004', damage, expected: {} });
 
-/** After a clean stop Apache Kafka replaces a lost time index by an empty one, so lookups by timestamp miss records of the segment. */
+/**
+ * After a clean stop Apache Kafka replaces a lost time index by an empty one, so lookups by timestamp miss
+ * records of the segment.
+ */
 const withoutTimes = (image: Image): Image =>
   image.after === 'stop' ? { ...image, expected: { times: 'unknown' } } : image;
 

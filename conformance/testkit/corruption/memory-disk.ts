@@ -1,7 +1,8 @@
 /**
  * The files of a stopped node in memory, so that tests can damage and inspect copies of them.
  *
- * Shape   `MemoryDisk.of(disk)` reads all files once. Copies share the bytes, which are never changed in place.
+ * Shape   `MemoryDisk.of(disk)` reads all files once. Copies share the bytes, which are never changed in
+ *         place.
  * Errors  reading a missing file throws `Unreadable` with its path.
  */
 import type { NodeDisk } from '../../driver/subject/cluster.ts';

@@ -1,10 +1,12 @@
 /**
- * Changes the files of a partition and of its log directory while the broker is stopped. Records every change, so that it can be undone
- * and compared with the findings of the inspector.
+ * Changes the files of a partition and of its log directory while the broker is stopped. Records every
+ * change, so that it can be undone and compared with the findings of the inspector.
  *
- * Shape   names are relative to the partition's directory; names that begin with `../` are in the log directory.
+ * Shape   names are relative to the partition's directory; names that begin with `../` are in the log
+ *         directory.
  * Units   `Damage` is a range of byte positions; `to` is exclusive.
- * Errors  those of the disk operations. If the log has fewer segments or batches than an image needs, the case ends as untestable.
+ * Errors  those of the disk operations. If the log has fewer segments or batches than an image needs, the
+ *         case ends as untestable.
  */
 
 import { untestable } from '../../driver/endings.ts';
@@ -184,7 +186,10 @@ export class PartitionFiles {
   }
 }
 
-/** The range from the first to the last byte that differs. If the lengths differ, it reaches to the end of the longer file. */
+/**
+ * The range from the first to the last byte that differs. If the lengths differ, it reaches to the end of the
+ * longer file.
+ */
 function differing(before: Uint8Array, after: Uint8Array): [number, number] {
   const shorter = Math.min(before.length, after.length);
   let from = 0;

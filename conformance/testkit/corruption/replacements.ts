@@ -1,7 +1,9 @@
 /**
- * A crash at each step of a segment replacement, as the log cleaner does it: one new segment without batch 1 replaces the first two.
+ * A crash at each step of a segment replacement, as the log cleaner does it: one new segment without batch 1
+ * replaces the first two.
  *
- * Shape   the new segment has the base offset of the first one. Images that need a second replacement also rewrite the third segment.
+ * Shape   the new segment has the base offset of the first one. Images that need a second replacement also
+ *         rewrite the third segment.
  * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LocalLog.java#replaceSegments
  */
 import { joinBytes } from '../../wire/bytes.ts';
@@ -11,7 +13,8 @@ import type { PartitionFiles } from './partition-files.ts';
 type Work = (files: PartitionFiles) => Promise<void>;
 
 const untouched: ExpectedState = { gone: /\.(cleaned|swap|deleted)$/ };
-const replaced: ExpectedState = { without: [1], gone: /\.(cleaned|log\.swap|deleted)$/ }; // Release 2.8 leaves the .swap of an index.
+// Release 2.8 leaves the .swap of an index.
+const replaced: ExpectedState = { without: [1], gone: /\.(cleaned|log\.swap|deleted)$/ };
 
 /** The bytes of the new segment. */
 function merged(files: PartitionFiles): Uint8Array {
@@ -36,7 +39,10 @@ async function writeNew(files: PartitionFiles, suffix: string): Promise<void> {
   await files.write(`${files.name(0, 'timeindex')}${suffix}`, timesOf(files));
 }
 
-/** Writes the third segment with a suffix and without its first batch, so that a broker that wrongly uses it loses a batch. */
+/**
+ * Writes the third segment with a suffix and without its first batch, so that a broker that wrongly uses it
+ * loses a batch.
+ */
 async function renewThird(files: PartitionFiles, suffix: string): Promise<void> {
   const kept = files.segment(2).stream.batches.slice(1);
   await files.write(`${files.name(2, 'log')}${suffix}`, joinBytes(kept.map(({ bytes }) => bytes)));

@@ -1,8 +1,9 @@
 /**
- * Builds cases from crash images: writes the log, stops the broker, damages the files, starts it again, and checks responses and files.
+ * Builds cases from crash images: writes the log, stops the broker, damages the files, starts it again, and
+ * checks responses and files.
  *
- * Shape   each image has its own topic. All topics are damaged before the same start, because starts take long. Messages contain the id of
- *         the image in brackets.
+ * Shape   each image has its own topic. All topics are damaged before the same start, because starts take
+ *         long. Messages contain the id of the image in brackets.
  * Errors  if the broker refuses to start once the damage is undone, the case ends as a crash of the subject.
  */
 
@@ -25,7 +26,9 @@ import { BaseLog } from './base.ts';
 import { base, type Image } from './image.ts';
 import { PartitionFiles } from './partition-files.ts';
 
-/** A case for these images. It runs once after a kill and once after a clean stop, if the images need both. */
+/**
+ * A case for these images. It runs once after a kill and once after a clean stop, if the images need both.
+ */
 export function imageCase(id: string, why: string, images: readonly Image[]): CaseDefinition {
   return defineCase({
     id,
@@ -66,7 +69,10 @@ const hasOtherVoters = ({ nodes, controllers, zookeeper }: Cluster): boolean =>
 
 const isAlone = ({ alone, expected }: Image): boolean => alone === true || expected.start !== undefined;
 
-/** Does all damage before one start. If the broker refuses this start, each image is checked alone to find the cause. */
+/**
+ * Does all damage before one start. If the broker refuses this start, each image is checked alone to find the
+ * cause.
+ */
 async function checkTogether(context: CaseContext, damagedLogs: readonly DamagedLog[]): Promise<void> {
   if (damagedLogs.length === 0) return;
   const node = context.cluster.nodes[0]!;
@@ -98,13 +104,18 @@ async function damaged(
   return damagedFiles;
 }
 
-/** Removes the recovery points, so that all damage lies above them, whether or not the broker has written a checkpoint. */
+/**
+ * Removes the recovery points, so that all damage lies above them, whether or not the broker has written a
+ * checkpoint.
+ */
 async function forgetRecoveryPoints(disk: NodeDisk): Promise<void> {
   if ((await textOf(disk, recoveryPoints)) !== undefined)
     await disk.write(recoveryPoints, checkpointBytes([]));
 }
 
-/** Checks one image with its own start. If the broker does not start, the damage is undone for the next image. */
+/**
+ * Checks one image with its own start. If the broker does not start, the damage is undone for the next image.
+ */
 async function checkAlone(context: CaseContext, damagedLog: DamagedLog): Promise<void> {
   const { cluster, expect } = context;
   const { image } = damagedLog;
@@ -138,7 +149,10 @@ async function startIsRefused(context: CaseContext, node: number, topic?: string
   }
 }
 
-/** In ZooKeeper mode a broker reads its high watermarks only when it has become a leader, so it answers first and ends then. */
+/**
+ * In ZooKeeper mode a broker reads its high watermarks only when it has become a leader, so it answers first
+ * and ends then.
+ */
 async function endsBeforeServing(
   { client, cluster }: CaseContext,
   node: number,
@@ -229,7 +243,10 @@ async function expectIdentity({ client, cluster, expect }: CaseContext, image: I
   expect(requirement, state.leaderEpoch, `[${id}] epoch of the leader`).equals(epochs.at(-1));
 }
 
-/** Exactly the remaining records are served. Of batches that are served damaged, only the wrong checksum is checked. */
+/**
+ * Exactly the remaining records are served. Of batches that are served damaged, only the wrong checksum is
+ * checked.
+ */
 async function expectRecords(
   { client, expect }: CaseContext,
   { id, requirement, expected }: Image,

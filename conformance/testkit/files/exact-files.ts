@@ -48,7 +48,10 @@ export const snapshotsOf = async ({ cluster }: CaseContext, topic: string): Prom
     .filter((name) => /^\d{20}\.snapshot$/.test(name))
     .map((name) => BigInt(name.slice(0, 20)));
 
-/** A Fetch of one batch of a closed segment lists no transaction that begins behind the index entry after the next batch. */
+/**
+ * A Fetch of one batch of a closed segment lists no transaction that begins behind the index entry after the
+ * next batch.
+ */
 export async function expectShortLists(
   context: CaseContext,
   topic: string,

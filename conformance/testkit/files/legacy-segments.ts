@@ -40,7 +40,10 @@ export const plain = (magic: Format, specs: readonly Message[], base: bigint): P
   seen: seenOf(magic, specs, base),
 });
 
-/** A wrapper as a broker stores it. Its inner offsets are absolute in format 0 and relative in format 1; its own is that of the last message. */
+/**
+ * A wrapper as a broker stores it. Its inner offsets are absolute in format 0 and relative in format 1; its
+ * own is that of the last message.
+ */
 export function packed(
   magic: Format,
   codec: 'gzip' | 'snappy' | 'lz4',
@@ -69,13 +72,17 @@ export const everyShape = (now: bigint): Piece[] => [
   stamped({ key: 'k', value: 'stamped', timestamp: now + 3n }, 18n),
 ];
 
-/** Stops the node, writes the first segment of partition 0 of each topic, and waits until all partitions answer again. */
+/**
+ * Stops the node, writes the first segment of partition 0 of each topic, and waits until all partitions
+ * answer again.
+ */
 export async function plant(
   { client, cluster }: CaseContext,
   how: 'clean' | 'kill',
   segments: ReadonlyMap<string, Uint8Array>,
 ): Promise<void> {
-  // The first write creates partition.metadata. Without it a killed broker would treat the log as a stray replica.
+  // The first write creates partition.metadata. Without it a killed broker would treat the log as a stray
+  // replica.
   if (how === 'kill')
     for (const topic of segments.keys()) await client.store(topic, 0, batch([{ key: 'k', value: 'first' }]));
   await cluster.restart(cluster.nodes[0]!, how, async (disk) => {

@@ -84,7 +84,10 @@ export const baseOffsetsOf = async (
 ): Promise<bigint[]> =>
   (await segmentsOf(cluster.disk(cluster.nodes[0]!), topic, partition)).map(({ base }) => base);
 
-/** Waits until the node has this many batches, as a preparation. A follower makes the directory of a partition a moment after the topic exists. */
+/**
+ * Waits until the node has this many batches, as a preparation. A follower makes the directory of a partition
+ * a moment after the topic exists.
+ */
 export async function untilStored(
   { client, cluster }: Pick<CaseContext, 'client' | 'cluster'>,
   node: number,
@@ -169,7 +172,10 @@ export async function checkpointOffset(
   return row && BigInt(row[2]!);
 }
 
-/** The rows of leader-epoch-checkpoint once this epoch is in it. A running broker may write it later than the records. */
+/**
+ * The rows of leader-epoch-checkpoint once this epoch is in it. A running broker may write it later than the
+ * records.
+ */
 export const epochRows = async (
   { client, cluster }: Pick<CaseContext, 'client' | 'cluster'>,
   topic: string,

@@ -6,9 +6,11 @@
  *     await a.join();                                        // with the round for its id
  *     await a.sync({ [a.id]: bytes('a') });
  *
- * Shape   requests use the highest common version unless the case sets one. `send…` does not wait, `…ed` receives the response.
+ * Shape   requests use the highest common version unless the case sets one. `send…` does not wait, `…ed`
+ *         receives the response.
  * Units   milliseconds.
- * Errors  a broker without group APIs ends the case as inapplicable; a coordinator that does not come as inconclusive.
+ * Errors  a broker without group APIs ends the case as inapplicable; a coordinator that does not come as
+ *         inconclusive.
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
@@ -47,7 +49,9 @@ export const admittedAtOnce = 'the coordinator admits a new member without MEMBE
 const maxJoins = 10;
 const retryBackoffMs = 100;
 
-/** Repeats a commit that the case needs while the coordinator is not ready. `commit` returns the error codes. */
+/**
+ * Repeats a commit that the case needs while the coordinator is not ready. `commit` returns the error codes.
+ */
 export async function untilCommitted(
   client: Client,
   commit: () => Promise<readonly unknown[]>,
@@ -365,8 +369,9 @@ async function admit(newcomer: Member, present: readonly Member[]): Promise<void
 }
 
 /**
- * Between the request for its id and the next one the first member is not in the group, so a coordinator may delete the group as unused.
- * JoinGroup gets COORDINATOR_NOT_AVAILABLE during the deletion, and UNKNOWN_MEMBER_ID after it. Clients then ask for another id.
+ * Between the request for its id and the next one the first member is not in the group, so a coordinator may
+ * delete the group as unused. JoinGroup gets COORDINATOR_NOT_AVAILABLE during the deletion, and
+ * UNKNOWN_MEMBER_ID after it. Clients then ask for another id.
  */
 async function rejoinIfGroupDeleted(client: Client, member: Member): Promise<void> {
   for (let attempt = 0; attempt < maxJoins; attempt++) {
@@ -396,7 +401,10 @@ export async function findGroup(
   return node === undefined ? untestable('no coordinator can be found') : new Group(client, id, node);
 }
 
-/** For checks that assume one coordinator. The returned step ends the case as inconclusive if the group has moved. */
+/**
+ * For checks that assume one coordinator. The returned step ends the case as inconclusive if the group has
+ * moved.
+ */
 export async function watchCoordinator(client: Client, groupId: string): Promise<() => Promise<void>> {
   const first = await client.coordinatorOf('group', groupId);
   return async () => {

@@ -1,4 +1,7 @@
-/** The requests of a member of a group with the classic protocol, in any version. `Member` sends them on a connection of its own. */
+/**
+ * The requests of a member of a group with the classic protocol, in any version. `Member` sends them on a
+ * connection of its own.
+ */
 import type { Request, RequestOf } from '../../wire/messages.ts';
 import { offsetsOf } from './commits.ts';
 

@@ -1,7 +1,9 @@
 /**
- * Commits ever higher offsets for a group without members, and remembers which of them a coordinator may return.
+ * Commits ever higher offsets for a group without members, and remembers which of them a coordinator may
+ * return.
  *
- * Shape   a partition has one commit at a time. A commit that got an error or no answer may take effect at any later time.
+ * Shape   a partition has one commit at a time. A commit that got an error or no answer may take effect at
+ *         any later time.
  */
 
 import { NONE, UNSTABLE_OFFSET_COMMIT } from '../../../spec/protocol/generated/error-codes.ts';
@@ -22,7 +24,10 @@ export const commitApis = { ...topicApis, FindCoordinator: 0, OffsetCommit: 2, O
 const noOffset = -1n;
 const firstWithRequireStable = 7;
 
-/** RequireStable, where the version has it. Without it a new coordinator may answer from a high watermark that lags (AMB-GOF-2). */
+/**
+ * RequireStable, where the version has it. Without it a new coordinator may answer from a high watermark that
+ * lags (AMB-GOF-2).
+ */
 export const requireStableIn = (version: number): { requireStable?: true } =>
   version < firstWithRequireStable ? {} : { requireStable: true };
 
@@ -102,7 +107,10 @@ export class Commits {
     });
   }
 
-  /** Checks each partition in a response to `fetchRequest`. Returns whether all agree with the acknowledged commits. */
+  /**
+   * Checks each partition in a response to `fetchRequest`. Returns whether all agree with the acknowledged
+   * commits.
+   */
   expectIn(answer: ResponseOf<'OffsetFetch'>, expect: Expect, id: RequirementId, where: string): boolean {
     const outcomes = this.#partitions.map((partition) => {
       const found = offsetIn(answer, partition);
@@ -112,7 +120,10 @@ export class Commits {
     return outcomes.every(({ passed }) => passed);
   }
 
-  /** Whether the commits can be read without any fault. Otherwise that is reported, and they show nothing after one. */
+  /**
+   * Whether the commits can be read without any fault. Otherwise that is reported, and they show nothing
+   * after one.
+   */
   async areReadable({ undeclared }: CaseExpect): Promise<boolean> {
     return this.expectIn(await this.fetch(), undeclared, 'GOF-004', 'after its commit');
   }
@@ -132,7 +143,10 @@ export class Commits {
     return await this.#brokers.waitFor(awaited, async () => await this.tryFetch());
   }
 
-  /** One OffsetFetch at the coordinator. `undefined` also while a commit waits for its replicas: a consumer asks again then. */
+  /**
+   * One OffsetFetch at the coordinator. `undefined` also while a commit waits for its replicas: a consumer
+   * asks again then.
+   */
   async tryFetch(): Promise<ResponseOf<'OffsetFetch'> | undefined> {
     const answer = await this.#coordinator.tryAsk(this.fetchRequest);
     return answer && errorCodeOf('OffsetFetch', answer) !== UNSTABLE_OFFSET_COMMIT ? answer : undefined;

@@ -52,7 +52,10 @@ export async function commit(
   return offsets.map(({ topic, partition = 0 }) => codes.get(`${partition} ${keys.get(topic)}`));
 }
 
-/** Like `commit`. If the broker takes commits only from members, which GOF-006 reports, a member joins, commits and leaves. */
+/**
+ * Like `commit`. If the broker takes commits only from members, which GOF-006 reports, a member joins,
+ * commits and leaves.
+ */
 export async function commitOrJoin(
   ...[client, groupId, offsets, version, changes]: Parameters<typeof commit>
 ): Promise<(number | undefined)[]> {

@@ -5,7 +5,8 @@
  *     await a.beat();                                   // joins
  *     await settle(context, [a, b], 4);                 // until they have four partitions together
  *
- * Shape   partitions are texts such as `orders-0`. `beat` sends everything that a request can say, and takes over the answer.
+ * Shape   partitions are texts such as `orders-0`. `beat` sends everything that a request can say, and takes
+ *         over the answer.
  * Units   milliseconds.
  * Errors  a broker without this protocol ends the case as inapplicable.
  */
@@ -181,8 +182,8 @@ const maxBeats = 160;
 const calmBeats = 6;
 
 /**
- * The members send heartbeats until they have this many partitions together and nothing changes any more. `watch` sees each answer. Returns
- * whether they came so far.
+ * The members send heartbeats until they have this many partitions together and nothing changes any more.
+ * `watch` sees each answer. Returns whether they came so far.
  */
 export async function settle(
   { client }: Pick<CaseContext, 'client'>,

@@ -1,9 +1,11 @@
 /**
- * A broker that the case plays: it registers at the controller and sends what brokers send there, right or wrong.
+ * A broker that the case plays: it registers at the controller and sends what brokers send there, right or
+ * wrong.
  *
- * Shape   it advertises the given address, by default that of a real broker, which answers that it has no such replica. `FakeLeader`
- *         listens itself.
- * Errors  the case is untestable if no node is only a controller, because brokers do not serve these requests.
+ * Shape   it advertises the given address, by default that of a real broker, which answers that it has no
+ *         such replica. `FakeLeader` listens itself.
+ * Errors  the case is untestable if no node is only a controller, because brokers do not serve these
+ *         requests.
  */
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
@@ -118,8 +120,8 @@ export class FakeBroker {
   }
 
   /**
-   * Sends a heartbeat that claims to have read one more record of the metadata log than the last one. The record of a repeated
-   * registration may lie any distance behind the broker epoch.
+   * Sends a heartbeat that claims to have read one more record of the metadata log than the last one. The
+   * record of a repeated registration may lie any distance behind the broker epoch.
    */
   async heartbeat(changed: RequestOf<'BrokerHeartbeat'> = {}): Promise<BrokerHeartbeatResponse> {
     this.#readSince += 1n;
@@ -143,8 +145,8 @@ export class FakeBroker {
   }
 
   /**
-   * Asks to change partition 0 of a topic, by default to an ISR of this broker alone; returns the error code of the response, or else that
-   * of the partition.
+   * Asks to change partition 0 of a topic, by default to an ISR of this broker alone; returns the error code
+   * of the response, or else that of the partition.
    */
   async alterPartition(
     topicId: string,
@@ -198,8 +200,8 @@ interface MetadataFetch {
 }
 
 /**
- * The configuration for cases with brokers that they play: these send no heartbeats after their first ones, and other brokers need not wait
- * for them when they stop.
+ * The configuration for cases with brokers that they play: these send no heartbeats after their first ones,
+ * and other brokers need not wait for them when they stop.
  */
 export const fakeBrokerConfig = {
   'broker.session.timeout.ms': '600000',
@@ -234,8 +236,9 @@ async function surroundingsOf({ client, cluster }: CaseContext): Promise<Surroun
 }
 
 /**
- * Creates a topic with one partition on these brokers, of which the case may play some, and waits until `inSync` are its ISR and its leader
- * serves it. Metadata names a leader a moment before it does. A timeout is inconclusive unless a requirement promises this ISR.
+ * Creates a topic with one partition on these brokers, of which the case may play some, and waits until
+ * `inSync` are its ISR and its leader serves it. Metadata names a leader a moment before it does. A timeout
+ * is inconclusive unless a requirement promises this ISR.
  */
 export async function createOn(
   { client, cluster }: Pick<CaseContext, 'client' | 'cluster'>,

@@ -1,12 +1,14 @@
 /**
- * The leader of a partition, played by the case: a real follower fetches from it a log that the case makes up.
+ * The leader of a partition, played by the case: a real follower fetches from it a log that the case makes
+ * up.
  *
  *     const leader = await FakeLeader.of(context, topicName());
  *     leader.epochs = [0, 0, 0]; // three records of leader epoch 0
  *     await leader.untilCopied();
  *
- * Shape   partition 0 of a new topic. Requests arrive only during a wait, and get the answers of a correct leader. The Fetch that ends a
- *         wait is answered by the next one, from the log as it was when that Fetch arrived.
+ * Shape   partition 0 of a new topic. Requests arrive only during a wait, and get the answers of a correct
+ *         leader. The Fetch that ends a wait is answered by the next one, from the log as it was when that
+ *         Fetch arrived.
  * Errors  `waitFor` and `eventually` time out after a minute, as those of the client do.
  */
 
@@ -77,7 +79,9 @@ export class FakeLeader {
     this.#absent = absent;
   }
 
-  /** Registers a broker, and creates a topic that it leads and that the first broker of the cluster follows. */
+  /**
+   * Registers a broker, and creates a topic that it leads and that the first broker of the cluster follows.
+   */
   static async of(
     context: CaseContext,
     topic: string,
@@ -100,7 +104,10 @@ export class FakeLeader {
     });
   }
 
-  /** Answers the Fetch that ended the last wait, with these fields of the partition in place of the right ones. */
+  /**
+   * Answers the Fetch that ended the last wait, with these fields of the partition in place of the right
+   * ones.
+   */
   async answerWith(fields: Fetched): Promise<void> {
     for (const [request] of this.#answers.splice(0))
       await this.#listener.answer(request, this.#answerTo(request, fields));
@@ -120,7 +127,10 @@ export class FakeLeader {
     await this.#broker.register('first', { listeners: listenersAt(this.#listener) });
   }
 
-  /** Serves until a new Fetch comes from such a position, by default from any, and returns the position for the check that follows. */
+  /**
+   * Serves until a new Fetch comes from such a position, by default from any, and returns the position for
+   * the check that follows.
+   */
   async eventually(isDone: (position: Position) => boolean = () => true): Promise<Position | undefined> {
     const seen = this.positions.length;
     const read = async () => this.positions.slice(seen).find(isDone);

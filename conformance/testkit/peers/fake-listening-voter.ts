@@ -1,7 +1,8 @@
 /**
- * A voter that the case plays, and that the other voters reach: it takes the place of a real one, whose listener it replaces.
+ * A voter that the case plays, and that the other voters reach: it takes the place of a real one, whose
+ * listener it replaces.
  *
- *     const voter = await FakeListeningVoter.open(context);   // one real controller is left, and has restarted
+ *     const voter = await FakeListeningVoter.open(context); // one real controller is left, and has restarted
  *     const vote = await voter.until('Vote');
  *
  * Shape   requests arrive only while `until` waits. It grants every vote.
@@ -85,7 +86,10 @@ export class FakeListeningVoter {
     return new FakeListeningVoter({ client, key, node, listener, sender, apiKeys });
   }
 
-  /** Answers requests until one of this API has come, or `hasEnded`, and returns its partition for the check that follows. */
+  /**
+   * Answers requests until one of this API has come, or `hasEnded`, and returns its partition for the check
+   * that follows.
+   */
   async until(api: string, hasEnded = async () => false): Promise<Tree | undefined> {
     const { client, listener } = this.#parts;
     const seen = this.received.length;
@@ -110,7 +114,10 @@ export class FakeListeningVoter {
     ).partition;
   }
 
-  /** Tells the real controller that this voter leads the epoch, and answers its Fetch requests with these fields. */
+  /**
+   * Tells the real controller that this voter leads the epoch, and answers its Fetch requests with these
+   * fields.
+   */
   async lead(leaderEpoch: number, fetched: Tree): Promise<void> {
     const { sender, key, listener } = this.#parts;
     this.fetched = { ...fetched, currentLeader: { leaderId: key.id, leaderEpoch } };

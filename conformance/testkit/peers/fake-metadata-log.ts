@@ -1,5 +1,6 @@
 /**
- * The metadata log of voters that the case plays: a copy of the real one, which the case can continue, cut, and replace by a snapshot.
+ * The metadata log of voters that the case plays: a copy of the real one, which the case can continue, cut,
+ * and replace by a snapshot.
  *
  * Units   offsets count records, ends are exclusive.
  */

@@ -18,7 +18,10 @@ export interface Received extends NodeRequest {
 /** A request that gets `silence` is looked at again later. */
 export type Answer = Tree | typeof silence | typeof hangUp;
 
-/** The response to Vote, BeginQuorumEpoch or EndQuorumEpoch of a voter that accepts the epoch; `fields` are those of the partition. */
+/**
+ * The response to Vote, BeginQuorumEpoch or EndQuorumEpoch of a voter that accepts the epoch; `fields` are
+ * those of the partition.
+ */
 export function electionAnswer({ partition }: Received, fields: Tree = {}): Tree {
   const known = {
     leaderId: partition.leaderId ?? -1,

@@ -1,11 +1,13 @@
 /**
- * A quorum of one real controller and two voters that the case plays. They can follow it, vote, and lead it and the real broker.
+ * A quorum of one real controller and two voters that the case plays. They can follow it, vote, and lead it
+ * and the real broker.
  *
  *     const quorum = await FakeQuorum.join(context);
  *     await quorum.lead(quorum.voters[0]);
  *     const fetch = await quorum.next(quorum.voters[0], 'Fetch');
  *
- * Shape   the fake voters work only while a method waits. Without other `answers` they refuse votes and accept everything else.
+ * Shape   the fake voters work only while a method waits. Without other `answers` they refuse votes and
+ *         accept everything else.
  * Errors  the case is untestable if the voters cannot be changed.
  */
 import {
@@ -47,7 +49,10 @@ export const withFakeQuorum = {
 export const idsOf = (rows: unknown, field: string): number[] =>
   sorted(rowsOf(rows).map((row) => Number(row[field])));
 
-/** A wait takes about a minute: a round of work without requests takes 40 ms, and the later rounds have a pause. */
+/**
+ * A wait takes about a minute: a round of work without requests takes 40 ms, and the later rounds have a
+ * pause.
+ */
 const [quickRounds, maxRounds, pauseMs] = [400, 600, 200];
 /** A Fetch without new records is held for this many rounds. */
 const heldRounds = 5;
@@ -113,7 +118,10 @@ export class FakeQuorum {
     return quorum;
   }
 
-  /** Lets the fake voters work until `isDone` accepts a value, and returns the last one for the check that follows. */
+  /**
+   * Lets the fake voters work until `isDone` accepts a value, and returns the last one for the check that
+   * follows.
+   */
   async eventually<Value>(
     read: () => Value | Promise<Value>,
     isDone: (value: Value) => boolean = Boolean,
@@ -134,7 +142,10 @@ export class FakeQuorum {
     return { pause, intervalMs: 100, timeoutMs: 100 * maxRounds };
   }
 
-  /** The next request of the API that arrives at the voter. Of Fetch and FetchSnapshot only those of the real controller count. */
+  /**
+   * The next request of the API that arrives at the voter. Of Fetch and FetchSnapshot only those of the real
+   * controller count.
+   */
   async next(
     voter: FakeQuorumMember,
     api: string,

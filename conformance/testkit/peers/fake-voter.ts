@@ -1,11 +1,13 @@
 /**
- * A voter of the controller quorum that the case plays: it sends one controller what other voters send, right or wrong.
+ * A voter of the controller quorum that the case plays: it sends one controller what other voters send, right
+ * or wrong.
  *
  *     const voter = await FakeVoter.open(context, { id: 4, node: 3 });
  *     const { errorCode, partition } = await voter.vote({ replicaEpoch: 9 });
  *
- * Shape   each request is as a voter without records would send it, except for the fields that the case replaces: first those of the
- *         partition, then those of the request. It has no listener: nobody can follow it.
+ * Shape   each request is as a voter without records would send it, except for the fields that the case
+ *         replaces: first those of the partition, then those of the request. It has no listener: nobody can
+ *         follow it.
  * Units   offsets and epochs are those of the metadata log.
  */
 import type { CaseContext } from '../../case.ts';

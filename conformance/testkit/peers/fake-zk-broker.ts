@@ -1,10 +1,12 @@
 /**
- * A broker of a cluster in ZooKeeper mode that the case plays: it registers in ZooKeeper, and receives and answers the controller's requests.
+ * A broker of a cluster in ZooKeeper mode that the case plays: it registers in ZooKeeper, and receives and
+ * answers the controller's requests.
  *
  *     const fake = await FakeZkBroker.register(context, 901);
  *     await fake.untilReceived('LeaderAndIsr', 'MEM-008');
  *
- * Shape   requests arrive only while it waits or serves. They get the answers of a correct broker, unless `answerTo` gives others.
+ * Shape   requests arrive only while it waits or serves. They get the answers of a correct broker, unless
+ *         `answerTo` gives others.
  * Errors  `waitFor` and `eventually` time out after a minute, as those of the client do.
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';

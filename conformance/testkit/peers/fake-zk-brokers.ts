@@ -1,4 +1,7 @@
-/** Several brokers that a case plays in ZooKeeper mode: their registration, their proposals as leaders, and what the controller stores for them. */
+/**
+ * Several brokers that a case plays in ZooKeeper mode: their registration, their proposals as leaders, and
+ * what the controller stores for them.
+ */
 
 import type { CaseContext } from '../../case.ts';
 import type { Client, NodeRequest } from '../../driver/client/client.ts';

@@ -64,7 +64,10 @@ export class FakeZkController {
     return new FakeZkController(client, await client.connect(node), zookeeper, { node, epoch, brokerEpoch });
   }
 
-  /** The fields that LeaderAndIsr and UpdateMetadata have in common, as the znode has them, and the partition epoch. */
+  /**
+   * The fields that LeaderAndIsr and UpdateMetadata have in common, as the znode has them, and the partition
+   * epoch.
+   */
   async stateOf(topic: string, partitionIndex = 0): Promise<readonly [Tree, number]> {
     const path = `/brokers/topics/${topic}`;
     const znode = await this.zookeeper.get(`${path}/partitions/${partitionIndex}/state`);
@@ -74,7 +77,10 @@ export class FakeZkController {
     return [{ partitionIndex, controllerEpoch: this.epoch, ...state }, znode!.version];
   }
 
-  /** Sends the partitions of a topic, each with these fields replaced; `changed` replaces fields of the request. */
+  /**
+   * Sends the partitions of a topic, each with these fields replaced; `changed` replaces fields of the
+   * request.
+   */
   async leaderAndIsr(topic: string, states: Partitions, changed: ControlHeader = {}): Promise<ErrorCodes> {
     const { topicId, ...header } = { topicId: await this.#client.topicId(topic), ...changed };
     const partitionStates = await this.#partitions(topic, states, (partitionEpoch) => ({

@@ -1,4 +1,7 @@
-/** Fetches as a follower that the case plays. The leader takes the fetch offset for the log end offset of the follower. */
+/**
+ * Fetches as a follower that the case plays. The leader takes the fetch offset for the log end offset of the
+ * follower.
+ */
 import type { CaseContext } from '../../case.ts';
 import type { FetchResult } from '../../driver/client/client.ts';
 import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';

@@ -13,7 +13,9 @@ export const isApi =
   (request: NodeRequest): request is Incoming<Name> =>
     request.api === api;
 
-/** The limits of a wait during which a fake peer serves requests. A listener without requests waits for 20 ms. */
+/**
+ * The limits of a wait during which a fake peer serves requests. A listener without requests waits for 20 ms.
+ */
 export const whileServing = (serve: () => Promise<unknown>, timeoutMs = 60_000): WaitLimits => ({
   pause: serve,
   intervalMs: 20,
@@ -21,8 +23,8 @@ export const whileServing = (serve: () => Promise<unknown>, timeoutMs = 60_000):
 });
 
 /**
- * The new requests that name only these topics, which are given by name and by id. A follower keeps sending to the port of a fake leader
- * whose case has ended, and a later case may get the same port.
+ * The new requests that name only these topics, which are given by name and by id. A follower keeps sending
+ * to the port of a fake leader whose case has ended, and a later case may get the same port.
  */
 export async function takeOwn(listener: Listener, topics: readonly unknown[]): Promise<NodeRequest[]> {
   const isOwn = ({ topicId, topic, name }: Tree): boolean =>

@@ -50,7 +50,10 @@ export async function quorumAtRest(context: CaseContext): Promise<Quorum> {
   );
 }
 
-/** The quorum in epoch 2 or later, so that there are epochs before it: an unfit candidate of a later epoch makes it elect again. */
+/**
+ * The quorum in epoch 2 or later, so that there are epochs before it: an unfit candidate of a later epoch
+ * makes it elect again.
+ */
 export async function leaderOfLaterEpoch(context: CaseContext): Promise<Quorum> {
   const quorum = await untilLed(context);
   if (quorum.epoch > 1) return quorum;

@@ -1,4 +1,7 @@
-/** A transactional producer that follows coordinators and leaders through a failover. Its `try…` methods return the first error that is not retriable. */
+/**
+ * A transactional producer that follows coordinators and leaders through a failover. Its `try…` methods
+ * return the first error that is not retriable.
+ */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import type { Api, Request, RequestOf, ResponseOf } from '../../wire/messages.ts';

@@ -105,7 +105,10 @@ export class IdempotentProducer implements ProducerId {
     return bytes;
   }
 
-  /** Stores the next batch in partition 0, and retries as clients do. The case fails if the batch is not acknowledged. */
+  /**
+   * Stores the next batch in partition 0, and retries as clients do. The case fails if the batch is not
+   * acknowledged.
+   */
   async write(count: number, prefix: string): Promise<ProduceResult> {
     const content = records(count, await wallClock(this.#client), prefix);
     const bytes = this.nextBatch(content);

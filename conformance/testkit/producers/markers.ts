@@ -165,7 +165,10 @@ export async function endsOf(
   };
 }
 
-/** The offsets that a consumer gets from `from` on. The broker decides how many batches a response has, so it fetches until one has none. */
+/**
+ * The offsets that a consumer gets from `from` on. The broker decides how many batches a response has, so it
+ * fetches until one has none.
+ */
 export async function offsetsRead(
   { client }: CaseContext,
   topic: string,
@@ -195,7 +198,10 @@ export async function readCommitted(
   return {
     ...result,
     aborted,
-    /** Whether a consumer skips the transaction: it is listed, or the broker has left out the records of its producer. */
+    /**
+     * Whether a consumer skips the transaction: it is listed, or the broker has left out the records of its
+     * producer.
+     */
     hides: (producerId: bigint, firstOffset: bigint): boolean =>
       aborted.includes(`${producerId}@${firstOffset}`) ||
       (result.batches.length > 0 &&

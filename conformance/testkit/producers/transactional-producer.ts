@@ -7,7 +7,8 @@
  *     await producer.write(topic, 'a');                       // Produce
  *     await producer.end(true);                               // EndTxn
  *
- * Shape   `…Request` builds a request, `try…` sends it and returns its error code, and the other methods retry until it succeeds.
+ * Shape   `…Request` builds a request, `try…` sends it and returns its error code, and the other methods
+ *         retry until it succeeds.
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Client, Connection, ProduceResult } from '../../driver/client/client.ts';
@@ -20,7 +21,10 @@ import { wallClock } from '../records/appends.ts';
 import { batchFor, records } from '../records/batches.ts';
 import type { ProducerId } from './idempotent-producer.ts';
 
-/** The last versions in which clients add partitions to a transaction themselves and keep their epoch (KIP-890). */
+/**
+ * The last versions in which clients add partitions to a transaction themselves and keep their epoch
+ * (KIP-890).
+ */
 export const classic = {
   InitProducerId: 5,
   AddPartitionsToTxn: 3,

@@ -13,7 +13,9 @@ import { TransactionalProducer } from './transactional-producer.ts';
 
 export const transactionApis = { FindCoordinator: 1, InitProducerId: 0, AddPartitionsToTxn: 0, EndTxn: 0 };
 
-/** A transaction timeout that outlasts a case, and is a third of Kafka's default `transaction.max.timeout.ms`. */
+/**
+ * A transaction timeout that outlasts a case, and is a third of Kafka's default `transaction.max.timeout.ms`.
+ */
 const longTransactionMs = 300_000;
 
 /** The state of transactions has one replica, so that their coordinator stays the same broker. */
@@ -41,7 +43,10 @@ export async function findCoordinator(client: Client, transactionalId: string): 
   return found.nodeId;
 }
 
-/** The error code of EndTxn once it is not retriable, for cases in which a transaction that never ends is the violation. */
+/**
+ * The error code of EndTxn once it is not retriable, for cases in which a transaction that never ends is the
+ * violation.
+ */
 export const endedWith = async (
   client: Client,
   producer: TransactionalProducer,
@@ -76,7 +81,10 @@ export async function openProducer(...asked: Parameters<typeof newProducer>): Pr
   return producer;
 }
 
-/** A producer whose transactions do not time out during a case, or `undefined` if the broker refuses such a timeout. */
+/**
+ * A producer whose transactions do not time out during a case, or `undefined` if the broker refuses such a
+ * timeout.
+ */
 export async function openPatientProducer(
   context: CaseContext,
   name = 'producer',

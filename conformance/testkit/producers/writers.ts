@@ -1,8 +1,10 @@
 /**
- * Producers that write partition 0 of one topic with the requests of ordinary clients: InitProducerId, AddPartitionsToTxn, Produce and EndTxn.
+ * Producers that write partition 0 of one topic with the requests of ordinary clients: InitProducerId,
+ * AddPartitionsToTxn, Produce and EndTxn.
  *
- * Shape   `TxnWriter.add` begins or continues a transaction; `end` returns its marker once the coordinator has written it. Cases take
- *         offsets from these results, because a broker may store control batches of its own between the records.
+ * Shape   `TxnWriter.add` begins or continues a transaction; `end` returns its marker once the coordinator
+ *         has written it. Cases take offsets from these results, because a broker may store control batches
+ *         of its own between the records.
  * Errors  the case is inconclusive if a batch that it needs is refused.
  */
 
@@ -92,7 +94,10 @@ export class TxnWriter {
     this.#isOpen = false;
   }
 
-  /** Ends the transaction, and returns the place of its marker. If Fetch returns none, that is reported, and the last offset counts. */
+  /**
+   * Ends the transaction, and returns the place of its marker. If Fetch returns none, that is reported, and
+   * the last offset counts.
+   */
   async end(
     committed: boolean,
   ): Promise<{ readonly baseOffset: bigint; readonly marker: ParsedBatch | undefined }> {
@@ -115,7 +120,10 @@ export async function storePlain({ client }: CaseContext, topic: string, count: 
   return (await client.store(topic, 0, batch(records(count, await wallClock(client))))).baseOffset;
 }
 
-/** The ends of the log once the last stable offset has reached `stable`: a marker can be read a moment before it counts. */
+/**
+ * The ends of the log once the last stable offset has reached `stable`: a marker can be read a moment before
+ * it counts.
+ */
 export async function endsOnceStable(
   context: CaseContext,
   topic: string,

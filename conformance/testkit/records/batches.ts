@@ -1,8 +1,10 @@
 /**
  * Builds record batches for cases, and converts stored records for comparisons.
  *
- * Shape   `batch(records(3, now), { producerId: 7n })`. The second argument sets header fields; length and checksum are computed by default.
- * Units   timestamps are milliseconds since 1970 on the subject's clock, so that retention does not delete the records.
+ * Shape   `batch(records(3, now), { producerId: 7n })`. The second argument sets header fields; length and
+ *         checksum are computed by default.
+ * Units   timestamps are milliseconds since 1970 on the subject's clock, so that retention does not delete
+ *         the records.
  */
 
 import { unknownOption } from '../../../spec/protocol/similar-name.ts';
@@ -19,7 +21,10 @@ export type { Codec } from '../../wire/compression.ts';
 
 export const codecs: readonly Codec[] = codecNames;
 
-/** `count` records with the key "k", the values "<prefix>0", "<prefix>1" …, and timestamps one millisecond apart up to `newest`. */
+/**
+ * `count` records with the key "k", the values "<prefix>0", "<prefix>1" …, and timestamps one millisecond
+ * apart up to `newest`.
+ */
 export function records(count: number, newest: bigint, prefix = 'v'): RecordSpec[] {
   return Array.from({ length: count }, (_, index) => ({
     key: 'k',
@@ -28,7 +33,10 @@ export function records(count: number, newest: bigint, prefix = 'v'): RecordSpec
   }));
 }
 
-/** One batch of format 2 with these records. Their strings are labels, which get bytes that are not text (wire/labels.ts). */
+/**
+ * One batch of format 2 with these records. Their strings are labels, which get bytes that are not text
+ * (wire/labels.ts).
+ */
 export const batch = (content: readonly RecordSpec[], spec: BatchSpec = {}): Uint8Array =>
   textBatch(content.map(labelledRecord), spec);
 
@@ -64,7 +72,8 @@ const specFields: readonly (keyof BatchSpec)[] = [
 ];
 
 /**
- * One batch of format 2 with these records. It throws for an unknown field in `spec`, since cases in JavaScript have no types.
+ * One batch of format 2 with these records. It throws for an unknown field in `spec`, since cases in
+ * JavaScript have no types.
  *
  * @example
  * ```ts

@@ -1,6 +1,6 @@
 /**
- * A compacted topic with one partition, and a list of all records that were sent. From the list follows which records
- * must remain after any number of cleanings, and which remain when nothing is left to clean.
+ * A compacted topic with one partition, and a list of all records that were sent. From the list follows which
+ * records must remain after any number of cleanings, and which remain when nothing is left to clean.
  *
  * Shape   `Table.create`, then `send`, `close` and so on; `cleaned` waits until everything is cleaned.
  * Units   offsets and timestamps are bigint; sizes are bytes.
@@ -58,7 +58,10 @@ export class Table {
     this.#segmentBytes = ofBytes;
   }
 
-  /** Creates a topic that is cleaned as soon as it has a dirty record in a closed segment. Its segments may be larger than asked for. */
+  /**
+   * Creates a topic that is cleaned as soon as it has a dirty record in a closed segment. Its segments may be
+   * larger than asked for.
+   */
   static async create(
     context: CaseContext,
     topic: string,
@@ -168,7 +171,10 @@ export class Table {
     }
   }
 
-  /** Reads the log until `isDone` accepts its records. Returns the last batches, for a check that must fail after a timeout. */
+  /**
+   * Reads the log until `isDone` accepts its records. Returns the last batches, for a check that must fail
+   * after a timeout.
+   */
   readUntil(isDone: (found: readonly Content[]) => boolean): Promise<ParsedBatch[]> {
     const { client, cluster } = this.#context;
     return client.eventually(
@@ -199,11 +205,15 @@ export class Table {
     const outcome = this.#context
       .expect(id, found, what, { compares: 'cleaned-log', key: 'remaining' })
       .equals(expected);
-    if (found.length > expected.length) outcome.orStop(); // The log is not cleaned; later checks would only wait again.
+    // The log is not cleaned; later checks would only wait again.
+    if (found.length > expected.length) outcome.orStop();
     return batches;
   }
 
-  /** Sends the rows, closes the segment and expects it to be cleaned. On a second topic this shows that the cleaner has run. */
+  /**
+   * Sends the rows, closes the segment and expects it to be cleaned. On a second topic this shows that the
+   * cleaner has run.
+   */
   async cleanRound(id: RequirementId, rows: readonly Row[], what: string): Promise<ParsedBatch[]> {
     await this.send(rows);
     await this.close();
@@ -248,7 +258,10 @@ export class Table {
 
 export const removedEarly = 'the offsets of tombstones that were removed before delete.retention.ms';
 
-/** If the log lacks only tombstones of the wanted records, their offsets. A key that has an older value again is a loss instead. */
+/**
+ * If the log lacks only tombstones of the wanted records, their offsets. A key that has an older value again
+ * is a loss instead.
+ */
 export function earlyTombstones(wanted: readonly Content[], found: readonly Content[]): bigint[] {
   const offsets = new Set(found.map(({ offset }) => offset));
   const firstOffsets = new Map(found.toReversed().map(({ key, offset }) => [key, offset]));

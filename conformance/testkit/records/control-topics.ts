@@ -1,9 +1,9 @@
 /**
- * Shows with control topics that the subject compacts logs, or applies retention, at all. The runner asks this after a case that waits for
- * such work has failed.
+ * Shows with control topics that the subject compacts logs, or applies retention, at all. The runner asks
+ * this after a case that waits for such work has failed.
  *
- * Errors  if only segments of 1 MiB lose records, the case starts again with these. If none do, it fails the most basic requirement of
- *         the work in place of its own.
+ * Errors  if only segments of 1 MiB lose records, the case starts again with these. If none do, it fails the
+ *         most basic requirement of the work in place of its own.
  */
 import type { CaseContext } from '../../case.ts';
 import { regularSegmentBytes } from '../../driver/topics/topic-settings.ts';
@@ -54,7 +54,10 @@ async function learnWork(context: CaseContext, work: Work): Promise<void> {
     client.preconditions.useLargeSegments();
 }
 
-/** Fills several segments with old records of one key. Returns a function that tells whether the first record is gone. */
+/**
+ * Fills several segments with old records of one key. Returns a function that tells whether the first record
+ * is gone.
+ */
 async function controlTopic(
   context: CaseContext,
   work: Work,
@@ -66,7 +69,8 @@ async function controlTopic(
   const options = { configs: {}, ...kinds[work] };
   await client.createTopic(topic, { ...options, configs: { ...options.configs, ...setting } });
   const now = await wallClock(client);
-  // Retention would also delete a single segment if all its records were old, so they expire after the last one is there.
+  // Retention would also delete a single segment if all its records were old, so they expire after the last
+  // one is there.
   for (const share of [0.01, 0.6, 0.6]) {
     const value = 'x'.repeat(share * segmentBytes);
     await client.store(topic, 0, batch([{ key: 'k', value, timestamp: now - dayMs + expiresInMs }]));

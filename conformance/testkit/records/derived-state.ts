@@ -1,4 +1,6 @@
-/** Compares what a broker says about partition 0 with what follows from the batches that its log must have. */
+/**
+ * Compares what a broker says about partition 0 with what follows from the batches that its log must have.
+ */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
@@ -18,7 +20,10 @@ export interface Replica {
   readonly logStartOffset?: bigint;
 }
 
-/** Batches, offsets, producers and transactions, which leaders and followers have alike. All records must be committed. */
+/**
+ * Batches, offsets, producers and transactions, which leaders and followers have alike. All records must be
+ * committed.
+ */
 export async function expectReplica(
   context: CaseContext,
   id: RequirementId,

@@ -1,8 +1,10 @@
 /**
- * A client's side of a fetch session: sends its id and epoch with each Fetch, and reads the response by partition.
+ * A client's side of a fetch session: sends its id and epoch with each Fetch, and reads the response by
+ * partition.
  *
  * Shape   `openSession` ends the case as untestable if the broker creates no sessions.
- * Units   waits are milliseconds of the subject's clock; a response is not waited for unless `maxWaitMs` says so.
+ * Units   waits are milliseconds of the subject's clock; a response is not waited for unless `maxWaitMs` says
+ *         so.
  */
 
 import { errorText } from '../../../spec/protocol/errors.ts';

@@ -41,8 +41,8 @@ export const offsetsIn = (row: Pick<FetchResponse.PartitionData, 'records'> | un
   offsetsOf({ batches: row?.records ? parseBatches(row.records, { tolerant: true }) : [] });
 
 /**
- * Where a consumer continues after a Fetch at `from` that begins with this batch, wherever the broker cuts its batches. It is `from` if
- * the batch contains that offset, and otherwise its base offset.
+ * Where a consumer continues after a Fetch at `from` that begins with this batch, wherever the broker cuts
+ * its batches. It is `from` if the batch contains that offset, and otherwise its base offset.
  */
 export const continuesAt = (first: ParsedBatch | undefined, from: bigint): bigint | undefined =>
   first && first.baseOffset <= from && from <= lastOffset(first) ? from : first?.baseOffset;
@@ -74,7 +74,10 @@ export function fetchMany(
   return { ...one, topics: [{ ...first!, partitions: all }] };
 }
 
-/** The log start offset of partition 0, which is at most `offset`. If Fetch does not name it, it is the lowest offset that is served. */
+/**
+ * The log start offset of partition 0, which is at most `offset`. If Fetch does not name it, it is the lowest
+ * offset that is served.
+ */
 export async function logStartOf(
   client: Client,
   topic: string,

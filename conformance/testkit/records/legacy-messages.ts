@@ -1,8 +1,8 @@
 /**
  * Builds messages of format 0 and 1, as clients before 0.11 sent them, valid or with chosen errors.
  *
- * Shape   `message` is one message, `wrapper` a compressed message that contains others; a message set is their
- *         bytes in order.
+ * Shape   `message` is one message, `wrapper` a compressed message that contains others; a message set is
+ *         their bytes in order.
  * Units   offsets and timestamps are bigint; a message of format 0 has no timestamp.
  * Source  KIP-31, KIP-32; KAFKA-3160 for the header checksum of LZ4 frames in format 0.
  */
@@ -68,7 +68,10 @@ export function wrapper(
 export const newestOf = (specs: readonly Message[]): bigint =>
   specs.reduce((max, { timestamp = -1n }) => (timestamp > max ? timestamp : max), -1n);
 
-/** The position of the header checksum in an LZ4 frame: after magic number, flags, block descriptor and the optional size. */
+/**
+ * The position of the header checksum in an LZ4 frame: after magic number, flags, block descriptor and the
+ * optional size.
+ */
 export const lz4ChecksumAt = (frame: Uint8Array): number => ((frame[4]! & 0x08) === 0 ? 6 : 14);
 
 /** The header checksum. In format 0 it wrongly includes the magic number. */
@@ -103,7 +106,9 @@ export const seenOf = (magic: Format, specs: readonly Message[], base = 0n): Con
 export const timeless = (all: readonly Content[]): Content[] =>
   all.map((one) => ({ ...one, timestamp: -1n, headers: [] }));
 
-/** All records and batches that an old consumer gets from an offset on, with as many Fetch requests as needed. */
+/**
+ * All records and batches that an old consumer gets from an offset on, with as many Fetch requests as needed.
+ */
 export async function fetchOld(
   { client }: CaseContext,
   topic: string,

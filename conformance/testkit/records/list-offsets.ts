@@ -114,14 +114,20 @@ export function firstAtOrAfter(
     : { offset: BigInt(place), timestamp: timestamps[place]! };
 }
 
-/** In ZooKeeper mode a broker can lead a partition before it has the metadata, without which it refuses Produce. */
+/**
+ * In ZooKeeper mode a broker can lead a partition before it has the metadata, without which it refuses
+ * Produce.
+ */
 async function isKnown(client: Client, topic: string): Promise<boolean> {
   const version = client.version('Metadata', 12);
   const metadata = await client.call('Metadata', version, byName(version, [topic]));
   return topicNamed(metadata, topic)?.errorCode === NONE;
 }
 
-/** Waits until the partition answers after a restart. A timeout fails the requirement that the case is about to check. */
+/**
+ * Waits until the partition answers after a restart. A timeout fails the requirement that the case is about
+ * to check.
+ */
 export async function untilServed(client: Client, topic: string, partition = 0): Promise<void> {
   let errorCode: number = NONE;
   const isServed = async (): Promise<boolean> => {

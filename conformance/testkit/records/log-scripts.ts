@@ -3,9 +3,11 @@
  *
  *     const log = scripted([], 'p1 a2 i3 a- a1', { now, leaderEpoch: 0 });
  *
- * Shape   a letter and a number of records: `p` has no producer, `i` is idempotent, and `a` to `d` are transactional. After one of these,
- *         `+` commits, `-` aborts, and `!` aborts with the next producer epoch.
- * Units   a marker has 78 bytes and every other batch twice as many, so that sums of them meet limits exactly.
+ * Shape   a letter and a number of records: `p` has no producer, `i` is idempotent, and `a` to `d` are
+ *         transactional. After one of these, `+` commits, `-` aborts, and `!` aborts with the next producer
+ *         epoch.
+ * Units   a marker has 78 bytes and every other batch twice as many, so that sums of them meet limits
+ *         exactly.
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
@@ -86,7 +88,10 @@ export function markerBatch(
   return batch([{ key, value, timestamp }], { ...spec, control: true });
 }
 
-/** Continues partition 0 by Produce and WriteTxnMarkers, and returns its whole log. The broker needs `verificationOff`. */
+/**
+ * Continues partition 0 by Produce and WriteTxnMarkers, and returns its whole log. The broker needs
+ * `verificationOff`.
+ */
 export async function writeScript(
   context: CaseContext,
   topic: string,

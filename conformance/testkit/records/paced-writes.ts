@@ -2,7 +2,9 @@
 import type { Client } from '../../driver/client/client.ts';
 
 const firstPortion = 4;
-/** A later portion takes about so long at the pace of the one before. No portion begins after twice this time. */
+/**
+ * A later portion takes about so long at the pace of the one before. No portion begins after twice this time.
+ */
 const portionMs = 5_000;
 
 /**

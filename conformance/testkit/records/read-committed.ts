@@ -37,7 +37,9 @@ export async function committedIn(
   }
 }
 
-/** The values of these records, once there are `least` of them: markers are written after EndTxn is answered. */
+/**
+ * The values of these records, once there are `least` of them: markers are written after EndTxn is answered.
+ */
 export const committedValues = async (
   client: Client,
   topic: string,
@@ -51,7 +53,9 @@ export const committedValues = async (
     { intervalMs: (_, pausedMs) => (pausedMs < 5_000 ? 100 : 1_000) },
   );
 
-/** Filters aborted records as clients do: from the first offset of the aborted transaction up to its marker. */
+/**
+ * Filters aborted records as clients do: from the first offset of the aborted transaction up to its marker.
+ */
 export function isCommitted(listed: readonly Tree[]): (one: ParsedBatch) => boolean {
   const ended = new Set<Tree>();
   return (one) => {

@@ -1,4 +1,7 @@
-/** Checks that a request was answered. A closed connection or a timeout fails the requirement and ends the case. */
+/**
+ * Checks that a request was answered. A closed connection or a timeout fails the requirement and ends the
+ * case.
+ */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { Expect } from '../../driver/checks/expect.ts';

@@ -1,8 +1,9 @@
 /**
  * Creates topics with one batch in each segment, and waits until the broker has applied retention to them.
  *
- * Shape   `afterRetention` creates another topic that must lose a segment, and waits until it has. It does so twice, because the first
- *         retention check may have passed the tested topic before its records were written.
+ * Shape   `afterRetention` creates another topic that must lose a segment, and waits until it has. It does so
+ *         twice, because the first retention check may have passed the tested topic before its records were
+ *         written.
  * Units   timestamps and waits are milliseconds of the subject's clock; sizes are bytes; offsets are bigint.
  */
 
@@ -19,7 +20,10 @@ import { segmentSetting } from './segments.ts';
 export const dayMs = 86_400_000n;
 const smallSegmentBytes = 600;
 
-/** Asked once for each run of a case, so that its batches fit its segments also if a new cluster refuses one request. */
+/**
+ * Asked once for each run of a case, so that its batches fit its segments also if a new cluster refuses one
+ * request.
+ */
 const settings = new WeakMap<Client, ReturnType<typeof segmentSetting>>();
 
 function smallSegments({ client, topicName }: CaseContext): ReturnType<typeof segmentSetting> {
@@ -28,7 +32,10 @@ function smallSegments({ client, topicName }: CaseContext): ReturnType<typeof se
   return setting;
 }
 
-/** The size of a batch from `produceAged`. Two of them do not fit into the smallest segment that the subject accepts. */
+/**
+ * The size of a batch from `produceAged`. Two of them do not fit into the smallest segment that the subject
+ * accepts.
+ */
 export const batchBytesOf = async (context: CaseContext): Promise<number> =>
   (await smallSegments(context)) === undefined ? 600_000 : 400;
 
@@ -63,7 +70,10 @@ export async function produceAged(
 export const earliest = async ({ client }: CaseContext, topic: string): Promise<bigint> =>
   (await client.listOffset(topic, 0, special.earliest)).offset;
 
-/** Waits until the broker has applied retention to all existing records. The other topic must lose its segment by size or by age, or RET-002 or RET-001 fails. */
+/**
+ * Waits until the broker has applied retention to all existing records. The other topic must lose its segment
+ * by size or by age, or RET-002 or RET-001 fails.
+ */
 export async function afterRetention(context: CaseContext, by: 'size' | 'age' = 'size'): Promise<void> {
   for (const round of [1, 2]) {
     const topic = context.topicName(`sentinel-${by}-${round}-${context.random(1_000_000_000)}`);

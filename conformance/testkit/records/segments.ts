@@ -2,8 +2,8 @@
  * Topics with small segments, so that a few records fill several of them.
  *
  * Units   bytes.
- * Source  KIP-1030: from 4.0 on `segment.bytes` must be at least 1 MiB. Smaller sizes need `internal.segment.bytes`, which earlier releases
- *         and other products do not know.
+ * Source  KIP-1030: from 4.0 on `segment.bytes` must be at least 1 MiB. Smaller sizes need
+ *         `internal.segment.bytes`, which earlier releases and other products do not know.
  */
 import { INVALID_REPLICATION_FACTOR, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CreateTopicsRequest } from '../../../spec/protocol/generated/message-types.ts';
@@ -13,7 +13,10 @@ import { regularSegmentBytes } from '../../driver/topics/topic-settings.ts';
 
 type Configs = Readonly<Record<string, string>>;
 
-/** The topic setting for segments of this size, or `undefined` if the subject rejects or raises it. It creates no topic. */
+/**
+ * The topic setting for segments of this size, or `undefined` if the subject rejects or raises it. It creates
+ * no topic.
+ */
 export async function segmentSetting(
   client: Client,
   name: string,
@@ -49,8 +52,8 @@ export async function errorOfValidation(
 }
 
 /**
- * Creates a topic with segments of the wanted size, or else of the regular one. Returns the size. Only a topic with a `cleanup.policy` depends
- * on it; others do without a size that the subject refuses.
+ * Creates a topic with segments of the wanted size, or else of the regular one. Returns the size. Only a
+ * topic with a `cleanup.policy` depends on it; others do without a size that the subject refuses.
  */
 export async function createInSeveralSegments(
   { client, topicName }: Pick<CaseContext, 'client' | 'topicName'>,

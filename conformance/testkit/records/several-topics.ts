@@ -1,4 +1,7 @@
-/** Two topics with two partitions each, for requests that name several of them. No two partitions have the same number of records. */
+/**
+ * Two topics with two partitions each, for requests that name several of them. No two partitions have the
+ * same number of records.
+ */
 
 import type { CaseContext } from '../../case.ts';
 import { isRetriable } from '../../driver/client/retriable-errors.ts';
@@ -20,7 +23,9 @@ export interface Place {
 
 type Context = Pick<CaseContext, 'client' | 'topicName'>;
 
-/** Creates the topics, and returns their partitions, in descending order and with one list for each leader. */
+/**
+ * Creates the topics, and returns their partitions, in descending order and with one list for each leader.
+ */
 async function emptyTopics({ client, topicName }: Context): Promise<Place[][]> {
   const now = await wallClock(client);
   const byLeader = new Map<number, Place[]>();

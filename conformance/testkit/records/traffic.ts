@@ -6,7 +6,8 @@
  *     const log = await traffic.finalLog();
  *     expect('GUA-014', log, 'acknowledged records').containsRecords(traffic.acknowledged);
  *
- * Shape   every record has a value of its own and is sent once, so a record that got an error or no answer may or may not be in the log.
+ * Shape   every record has a value of its own and is sent once, so a record that got an error or no answer
+ *         may or may not be in the log.
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -69,7 +70,9 @@ export class Traffic {
     );
   }
 
-  /** One Produce to the leader, if Metadata names one that runs. Of several leaders it prefers the last one. */
+  /**
+   * One Produce to the leader, if Metadata names one that runs. Of several leaders it prefers the last one.
+   */
   readonly tryWrite = async (): Promise<StoredRecord | undefined> => {
     const led = await untilNamed(
       async () => await this.#partition.led(),
@@ -146,7 +149,10 @@ export class Traffic {
     await this.collect();
   }
 
-  /** Writes one more record, and reads the log of the leader up to it: a record that is missing then is lost, not late. */
+  /**
+   * Writes one more record, and reads the log of the leader up to it: a record that is missing then is lost,
+   * not late.
+   */
   async finalLog(): Promise<Log> {
     const { offset: end } = await this.write();
     const log = new Map<bigint, string | null>();

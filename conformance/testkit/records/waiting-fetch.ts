@@ -13,7 +13,10 @@ import { batch } from './batches.ts';
 
 /** A max_wait_ms longer than any case waits, so that no response is caused by the timeout. */
 export const longWaitMs = 40_000;
-/** The time limit for a response after the Fetch can complete: long enough for a busy broker, and half of `longWaitMs`. */
+/**
+ * The time limit for a response after the Fetch can complete: long enough for a busy broker, and half of
+ * `longWaitMs`.
+ */
 export const patienceMs = 20_000;
 
 export interface Wait {

@@ -307,7 +307,8 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
   FindCoordinator: {
     api: 'FindCoordinator',
     versions: [4, 6],
-    // A group and a transactional id may have the same coordinator, so only an unknown type shows a difference.
+    // A group and a transactional id may have the same coordinator, so only an unknown type shows a
+    // difference.
     values: { keyType: 99 },
     prepare: async (context) => ({ body: { coordinatorKeys: twoNames(context, 'key') } }),
   },

@@ -1,4 +1,7 @@
-/** Derives from the message definitions the fields of a whole request, and its forms with one or several entries. */
+/**
+ * Derives from the message definitions the fields of a whole request, and its forms with one or several
+ * entries.
+ */
 import { rowsOf } from '../../driver/client/destinations.ts';
 import { defaultOf, type Field, messageOf } from '../../wire/schema.ts';
 import type { Tree, Value } from '../../wire/tree.ts';

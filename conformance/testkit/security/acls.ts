@@ -5,7 +5,8 @@
  *     await acls.set(allow(ann, 'Read', 'Topic', topic));          // replaces those of the call before
  *     const errorCode = await acls.soon(() => describeError(annsClient, topic), NONE);
  *
- * Errors  the case is inconclusive if an ACL that it needs is refused. A change that some broker never lists fails ACL-020 or ACL-023.
+ * Errors  the case is inconclusive if an ACL that it needs is refused. A change that some broker never lists
+ *         fails ACL-020 or ACL-023.
  */
 import {
   CLUSTER_AUTHORIZATION_FAILED,
@@ -177,7 +178,10 @@ export class Acls {
     return textsOf(aclsIn(await asked.call('DescribeAcls', version, { ...everyAcl, ...filter })));
   }
 
-  /** Asks again for a short time after a change, until the answer is as wanted. Returns the last one, for the caller to check. */
+  /**
+   * Asks again for a short time after a change, until the answer is as wanted. Returns the last one, for the
+   * caller to check.
+   */
   async soon<Answer>(
     ask: () => Promise<Answer>,
     wanted: Value | ((answer: Answer) => boolean),

@@ -1,4 +1,7 @@
-/** Delegation tokens of the accounts of a case. They live for at most ten minutes, so that none stays usable after a run. */
+/**
+ * Delegation tokens of the accounts of a case. They live for at most ten minutes, so that none stays usable
+ * after a run.
+ */
 
 import { errorText } from '../../../spec/protocol/errors.ts';
 import {
@@ -83,13 +86,19 @@ export const expire = (
 ): Promise<ExpireDelegationTokenResponse> =>
   requester.call('ExpireDelegationToken', 1, { hmac, expiryTimePeriodMs });
 
-/** The node that decides may learn of a new token a moment after its creation. The caller checks the error code. */
+/**
+ * The node that decides may learn of a new token a moment after its creation. The caller checks the error
+ * code.
+ */
 export const whenKnown = <Response extends { readonly errorCode: number }>(
   { client }: Context,
   ask: () => Promise<Response>,
 ): Promise<Response> => client.eventually(ask, ({ errorCode }) => errorCode !== DELEGATION_TOKEN_NOT_FOUND);
 
-/** The entries of DescribeDelegationToken for these tokens, in their order. `undefined` for one that is not listed. */
+/**
+ * The entries of DescribeDelegationToken for these tokens, in their order. `undefined` for one that is not
+ * listed.
+ */
 export async function entriesFor(
   requester: Requester,
   wanted: readonly Token[],

@@ -119,7 +119,9 @@ export class Traffic {
     );
   }
 
-  /** Produces a little until a response is not throttled, and returns the last one for the caller to check. */
+  /**
+   * Produces a little until a response is not throttled, and returns the last one for the caller to check.
+   */
   async untilFree(clientId: string, sizeBytes = smallBytes): Promise<ProduceResponse> {
     const produce = () => this.produce(clientId, sizeBytes);
     return await this.#client.eventually(produce, (response) => !isThrottled(response));
@@ -127,8 +129,8 @@ export class Traffic {
 }
 
 /**
- * Sets quotas and waits until the leader applies them, without using them up: a broker may describe a quota before it applies it, so
- * another client id, whose quota is set last, exceeds its own.
+ * Sets quotas and waits until the leader applies them, without using them up: a broker may describe a quota
+ * before it applies it, so another client id, whose quota is set last, exceeds its own.
  */
 export async function applyQuotas(
   context: CaseContext,

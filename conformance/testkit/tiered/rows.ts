@@ -1,7 +1,8 @@
 /**
  * Batches of a given size whose records can be recognised, and a short form of records for comparisons.
  *
- * Shape   a value is a label, a space, and bytes that no codec makes shorter: a broker that compresses its objects counts the same sizes.
+ * Shape   a value is a label, a space, and bytes that no codec makes shorter: a broker that compresses its
+ *         objects counts the same sizes.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
@@ -17,7 +18,10 @@ export interface Labelled {
   readonly timestamp: bigint;
 }
 
-/** A record as a consumer gets it. `content` has its timestamp, key, label, headers and the checksum of its value. */
+/**
+ * A record as a consumer gets it. `content` has its timestamp, key, label, headers and the checksum of its
+ * value.
+ */
 export interface Row {
   readonly offset: bigint;
   readonly content: string;

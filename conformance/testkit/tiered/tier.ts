@@ -1,5 +1,6 @@
 /**
- * What the subject has stated about its remote tier, with Kafka's settings and waiting times where it has stated nothing.
+ * What the subject has stated about its remote tier, with Kafka's settings and waiting times where it has
+ * stated nothing.
  *
  * Units   sizes are bytes; waits are milliseconds of the subject's clock.
  */
@@ -51,7 +52,10 @@ export async function segmentsFor(
   );
 }
 
-/** Whether consumers ask again after this error. Apache Kafka answers UNKNOWN_SERVER_ERROR until it has opened its metadata topic. */
+/**
+ * Whether consumers ask again after this error. Apache Kafka answers UNKNOWN_SERVER_ERROR until it has opened
+ * its metadata topic.
+ */
 export const isRetriableError = (code: number): boolean =>
   code === UNKNOWN_SERVER_ERROR || (errorRow(code)?.retriable ?? false);
 
@@ -65,7 +69,9 @@ export const tieringLimits = ({ cluster }: CaseContext): WaitLimits => ({
   timeoutMs: patienceFor(cluster.waits.tieringMs),
 });
 
-/** Returns the last value, for a check that must fail if `isDone` has not accepted it in the time for tiering. */
+/**
+ * Returns the last value, for a check that must fail if `isDone` has not accepted it in the time for tiering.
+ */
 export const untilTiered = <Value>(
   context: CaseContext,
   read: () => Promise<Value>,

@@ -43,13 +43,19 @@ export interface TieredOptions extends TopicOptions {
   readonly suffix?: string;
   /** Segments of 1 MiB, unless the subject states their size. */
   readonly isLarge?: boolean;
-  /** `keep-local`: copied segments stay on the disk, if the subject has Kafka's settings. `off`: an ordinary topic. Both end with `evict`. */
+  /**
+   * `keep-local`: copied segments stay on the disk, if the subject has Kafka's settings. `off`: an ordinary
+   * topic. Both end with `evict`.
+   */
   readonly tiering?: 'keep-local' | 'off';
 }
 
 export interface Writing {
   readonly recordsEach?: number;
-  /** By the number of the record in its partition. By default they are a second apart, from ten minutes ago on. */
+  /**
+   * By the number of the record in its partition. By default they are a second apart, from ten minutes ago
+   * on.
+   */
   readonly timestampOf?: (index: number) => bigint;
   readonly keyOf?: (index: number) => string;
   readonly spec?: BatchSpec;
@@ -187,7 +193,9 @@ export class TieredTopic {
     if (Object.keys(tieredConfigs(this.#context)).length > 0) await this.change(tieredConfigs(this.#context));
   }
 
-  /** ListOffsets, again after retriable errors; `undefined` if the subject has no version for this timestamp. */
+  /**
+   * ListOffsets, again after retriable errors; `undefined` if the subject has no version for this timestamp.
+   */
   async listOffset(timestamp: bigint): Promise<ListedOffset | undefined> {
     const { client } = this.#context;
     const version = client.version('ListOffsets');
@@ -206,7 +214,10 @@ export class TieredTopic {
     return answer.errorCode === NONE ? answer.offset : nameOf(answer.errorCode);
   }
 
-  /** Waits until the offset for a special timestamp is at least this one, and returns the last answer for the caller to check. */
+  /**
+   * Waits until the offset for a special timestamp is at least this one, and returns the last answer for the
+   * caller to check.
+   */
   async untilOffset(timestamp: bigint, least: bigint): Promise<bigint | string> {
     return await untilTiered(
       this.#context,
@@ -215,7 +226,10 @@ export class TieredTopic {
     );
   }
 
-  /** The same for the log start offset. A subject without segments may delete in units of any size, so it is not failed for keeping more. */
+  /**
+   * The same for the log start offset. A subject without segments may delete in units of any size, so it is
+   * not failed for keeping more.
+   */
   async untilLogStart(least: bigint): Promise<bigint | string> {
     const start = await this.untilOffset(special.earliest, least);
     if (!isAtLeast(start, least) && boundaryOf(this.#context) === 'none')
@@ -239,8 +253,9 @@ export class TieredTopic {
   }
 
   /**
-   * Waits until the records below this offset are only in the remote tier, and does `meanwhile` again and again. A subject that describes its
-   * own tier may close segments elsewhere, so it may keep one segment more.
+   * Waits until the records below this offset are only in the remote tier, and does `meanwhile` again and
+   * again. A subject that describes its own tier may close segments elsewhere, so it may keep one segment
+   * more.
    */
   async untilRemote(offset: bigint, meanwhile?: () => Promise<void>): Promise<void> {
     const context = this.#context;
@@ -288,7 +303,10 @@ export class TieredTopic {
     if (typeof found === 'string') untestable(`ListOffsets ${timestamp} was answered with ${found}`);
   }
 
-  /** One Fetch, again after a retriable error or an empty answer below the high watermark: the remote tier may be slow. */
+  /**
+   * One Fetch, again after a retriable error or an empty answer below the high watermark: the remote tier may
+   * be slow.
+   */
   async fetch(offset: bigint, options: FetchOptions = {}): Promise<FetchResult> {
     return await untilTiered(
       this.#context,
@@ -334,7 +352,10 @@ export async function mostlyRemote(context: CaseContext, options: TieredOptions 
   return topic;
 }
 
-/** Waits until the broker has had the time to copy and delete segments of the existing topics: it has done so twice for a new one. */
+/**
+ * Waits until the broker has had the time to copy and delete segments of the existing topics: it has done so
+ * twice for a new one.
+ */
 export async function afterTiering(context: CaseContext, options: TopicOptions = {}): Promise<void> {
   const sentinel = await TieredTopic.create(context, {
     ...options,

@@ -36,7 +36,10 @@ export interface FeatureResult {
   readonly isSelected: boolean;
   /** The subject does not claim it, does not offer it, or lacks what its first test needs. */
   readonly isAbsent: boolean;
-  /** Its first test was selected, and the subject claims the feature, but does not offer it or cannot be tested for it. */
+  /**
+   * Its first test was selected, and the subject claims the feature, but does not offer it or cannot be
+   * tested for it.
+   */
   readonly isUnmetClaim: boolean;
 }
 
@@ -199,7 +202,10 @@ function neededCases(feature: Feature, run: Run): string[] {
   return [...casesOfFeature(feature.id), ...deciding.filter((id) => !isAskedFor || run.outcomes.has(id))];
 }
 
-/** Returns the state of a feature that is not offered, is not claimed, or whose first test was skipped. It is `undefined` for any other feature, and for a subject without advertised APIs. */
+/**
+ * Returns the state of a feature that is not offered, is not claimed, or whose first test was skipped. It is
+ * `undefined` for any other feature, and for a subject without advertised APIs.
+ */
 function absenceOf(feature: Feature, run: Run): Standing | undefined {
   const advertised = advertisedBy(run);
   if (advertised === undefined || feature.firstTest === undefined) return undefined;

@@ -1,8 +1,9 @@
 /**
  * The next stage of a broker that is being built.
  *
- * Shape   pure functions. It is the first stage with a failed case, or for which the broker lacks an API or a version. A stage without APIs
- *         also counts if its first tests cannot run, unless the broker has gone on to a later stage.
+ * Shape   pure functions. It is the first stage with a failed case, or for which the broker lacks an API or a
+ *         version. A stage without APIs also counts if its first tests cannot run, unless the broker has gone
+ *         on to a later stage.
  */
 import { type Feature, features } from '../../../spec/features/index.ts';
 import { nextStageText, type Stage, stages } from '../../../spec/features/stages.ts';
@@ -60,7 +61,9 @@ function firstOpenStage(run: RunFacts): NextStage | undefined {
   return undefined;
 }
 
-/** Whether the first test of the feature has passed, cannot run on this subject, or has failed as expected. */
+/**
+ * Whether the first test of the feature has passed, cannot run on this subject, or has failed as expected.
+ */
 function isSettled(feature: Feature, { cases }: RunFacts): boolean {
   const results = firstResultsOf(feature, cases);
   return (

@@ -1,4 +1,7 @@
-/** The rule of `npm start`, whose header names the test that decides each requirement. Any other test can still violate it. */
+/**
+ * The rule of `npm start`, whose header names the test that decides each requirement. Any other test can
+ * still violate it.
+ */
 import { grouped } from '../../driver/grouped.ts';
 import { type CaseResult, caseName, type QuickRun } from '../../result.ts';
 import { caseOutcomes, checkedState } from '../case-outcomes.ts';
@@ -7,13 +10,19 @@ import type { RunFacts } from './run-facts.ts';
 
 export const quickRunText = 'one test decides each requirement';
 
-/** The listed requirements whose tests have passed, and those whose tests have neither passed nor been skipped. */
+/**
+ * The listed requirements whose tests have passed, and those whose tests have neither passed nor been
+ * skipped.
+ */
 export interface QuickOutcome {
   readonly met: ReadonlySet<string>;
   readonly open: ReadonlySet<string>;
 }
 
-/** Divides the requirements of `npm start` into met and open ones, by the tests that its header names for each. A requirement whose tests were all skipped is in neither set. */
+/**
+ * Divides the requirements of `npm start` into met and open ones, by the tests that its header names for
+ * each. A requirement whose tests were all skipped is in neither set.
+ */
 export function quickOutcome({ tests }: QuickRun, run: RunFacts): QuickOutcome {
   const byCase = grouped(run.cases, ({ caseId }) => caseId);
   const resultsOf = (test: string): CaseResult[] => {

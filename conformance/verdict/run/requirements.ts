@@ -1,4 +1,7 @@
-/** The state of each requirement in a run. Any case can violate a requirement, but only its deciding cases can meet it. */
+/**
+ * The state of each requirement in a run. Any case can violate a requirement, but only its deciding cases can
+ * meet it.
+ */
 
 import { featureOf } from '../../../spec/features/index.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';

@@ -1,7 +1,8 @@
 /**
  * Starts the worker that runs the reference, and talks to it.
  *
- * Shape   the worker's source comes in a script of its own, because a page that was opened from the disk may not load workers from files.
+ * Shape   the worker's source comes in a script of its own, because a page that was opened from the disk may
+ *         not load workers from files.
  * Errors  the promises reject if that script is missing.
  */
 import type { Answer, Command } from '../../simulator/commands.ts';

@@ -2,7 +2,9 @@
 import type { VNode } from 'preact';
 import { type Attributes, h } from '../../../conformance/reports/html/element.ts';
 
-/** A button that does not apply now stays in the order of the keyboard, so that it does not lose the focus. */
+/**
+ * A button that does not apply now stays in the order of the keyboard, so that it does not lose the focus.
+ */
 export const button = (label: string, press: () => void, more: Attributes = {}, isOff = false): VNode =>
   h(
     'button',

@@ -1,4 +1,7 @@
-/** The picture of what a scenario is about: an index lookup, the offset map, the two controller epochs, or the assignment of a group. */
+/**
+ * The picture of what a scenario is about: an index lookup, the offset map, the two controller epochs, or the
+ * assignment of a group.
+ */
 import type { ComponentChildren, VNode } from 'preact';
 import { h } from '../../../conformance/reports/html/element.ts';
 import type { Setup } from '../../simulator/model/setup.ts';

@@ -1,4 +1,7 @@
-/** The log of one replica: its records by segment, with the gaps of compaction, the index entries and the marks that the scenario is about. */
+/**
+ * The log of one replica: its records by segment, with the gaps of compaction, the index entries and the
+ * marks that the scenario is about.
+ */
 import type { VNode } from 'preact';
 import { h } from '../../../conformance/reports/html/element.ts';
 import type { Setup } from '../../simulator/model/setup.ts';

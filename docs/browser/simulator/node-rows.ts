@@ -1,4 +1,7 @@
-/** What the controller has stored, and a row for each node: its log with epochs and high watermark, and what the reader can do to it. */
+/**
+ * What the controller has stored, and a row for each node: its log with epochs and high watermark, and what
+ * the reader can do to it.
+ */
 import type { VNode } from 'preact';
 import { h } from '../../../conformance/reports/html/element.ts';
 import type { Action } from '../../simulator/model/actions.ts';

@@ -1,4 +1,7 @@
-/** The link that repeats a run: `simulator.html#scenario=follower-lags&rule=off&do=0.next_170.kill.2&until=2500`. */
+/**
+ * The link that repeats a run:
+ * `simulator.html#scenario=follower-lags&rule=off&do=0.next_170.kill.2&until=2500`.
+ */
 import { actionsText, parseActions, type TimedAction } from '../../simulator/model/actions.ts';
 import { scenarios } from '../../simulator/scenarios/index.ts';
 import { siteUrl } from '../addresses.ts';

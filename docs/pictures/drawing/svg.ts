@@ -1,7 +1,8 @@
 /**
  * What all pictures are made of: text, boxes, arrows, a legend, and the file around them.
  *
- * Shape   pure functions that return SVG. A picture has light and dark colours of its own, because a page shows it as an image.
+ * Shape   pure functions that return SVG. A picture has light and dark colours of its own, because a page
+ *         shows it as an image.
  * Units   those of the view box. It is narrow, so that a phone shows the text at about 10 px.
  * Errors  a word that is wider than its place throws.
  */
@@ -77,7 +78,9 @@ export function wrapped(words: string, width: number): string[] {
   });
 }
 
-/** Lines whose first one begins at the height of `top`. They are centred on it, unless the style has `start`. */
+/**
+ * Lines whose first one begins at the height of `top`. They are centred on it, unless the style has `start`.
+ */
 export function text(top: Point, lines: readonly string[], style = ''): string[] {
   const styled = style === '' ? '' : ` class="${style}"`;
   return lines.map(

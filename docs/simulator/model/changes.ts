@@ -1,5 +1,6 @@
 /**
- * Says in sentences what has changed between two looks at a cluster, each with the requirement that describes it.
+ * Says in sentences what has changed between two looks at a cluster, each with the requirement that describes
+ * it.
  *
  * Shape   pure functions.
  */

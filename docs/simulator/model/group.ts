@@ -1,5 +1,6 @@
 /**
- * The consumers of the page: members of one group with the classic protocol. The leader of the group assigns ranges of partitions.
+ * The consumers of the page: members of one group with the classic protocol. The leader of the group assigns
+ * ranges of partitions.
  *
  * Units   virtual milliseconds.
  */

@@ -1,8 +1,8 @@
 /**
  * A cluster of the reference in the simulator, which the reader disturbs and watches.
  *
- * Shape   time passes in ticks, and actions happen between two ticks. The same actions at the same times therefore give the same run,
- *         however the reader has played it.
+ * Shape   time passes in ticks, and actions happen between two ticks. The same actions at the same times
+ *         therefore give the same run, however the reader has played it.
  * Units   virtual milliseconds; those in a view count from the moment at which the cluster was ready.
  * Errors  an action that does not fit the state of its node does nothing.
  */
@@ -131,7 +131,10 @@ export class LiveCluster {
     else if (verb === 'crash') this.#group.crash(number);
   }
 
-  /** Starts the nodes and creates the topic. Broker 1 starts before the others, so that it is the controller in ZooKeeper mode. */
+  /**
+   * Starts the nodes and creates the topic. Broker 1 starts before the others, so that it is the controller
+   * in ZooKeeper mode.
+   */
   #begin(): void {
     const { brokers, absent = [], replicas } = this.#setup;
     const { ids } = this.#nodes;

@@ -82,7 +82,10 @@ export class Messages {
   }
 }
 
-/** Records and the data of znodes are text. Records of the metadata log are not, so only their number is shown. */
+/**
+ * Records and the data of znodes are text. Records of the metadata log are not, so only their number is
+ * shown.
+ */
 function readable(name: string, value: unknown): unknown {
   if (typeof value === 'bigint') return String(value);
   if (!(value instanceof Uint8Array)) return value;

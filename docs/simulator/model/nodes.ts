@@ -1,7 +1,9 @@
 /**
- * The nodes of a cluster in the page, and a look into each: its replica of the one partition, its role in the quorum, ZooKeeper's znodes.
+ * The nodes of a cluster in the page, and a look into each: its replica of the one partition, its role in the
+ * quorum, ZooKeeper's znodes.
  *
- * Shape   the brokers are `1…brokers`; ZooKeeper or the controllers follow. Looking changes nothing in a node.
+ * Shape   the brokers are `1…brokers`; ZooKeeper or the controllers follow. Looking changes nothing in a
+ *         node.
  */
 import { RaftNode } from '../../../reference/cluster/quorum/raft-node.ts';
 import { ZkController } from '../../../reference/cluster/zk-controller/zk-controller.ts';

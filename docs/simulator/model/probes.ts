@@ -1,7 +1,9 @@
 /**
- * Reports steps inside a broker that take no virtual time, and which therefore no look between two ticks can show.
+ * Reports steps inside a broker that take no virtual time, and which therefore no look between two ticks can
+ * show.
  *
- * Shape   a probe wraps a method of the reference while `observed` runs, and changes neither its arguments nor its result.
+ * Shape   a probe wraps a method of the reference while `observed` runs, and changes neither its arguments
+ *         nor its result.
  */
 import { decodeRequestHeader } from '../../../reference/core/protocol/headers.ts';
 import { Purgatory } from '../../../reference/core/purgatory/purgatory.ts';

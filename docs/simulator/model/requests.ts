@@ -1,7 +1,8 @@
 /**
  * Sends the requests of the page's clients, each on a connection of its own.
  *
- * Shape   a script is a generator that yields while it waits. Requests and responses take as long as those between nodes.
+ * Shape   a script is a generator that yields while it waits. Requests and responses take as long as those
+ *         between nodes.
  * Units   virtual milliseconds.
  */
 import { type Messages as Bodies, codec, type Draft } from '../../../reference/core/protocol/codec.ts';
@@ -65,7 +66,10 @@ export class Requests {
     return codec(`${api}Response`, version).decode(frame, end).value;
   }
 
-  /** Retries until there is one: the first request creates the internal topic. `keyType` is 0 for a group, 1 for a transactional id. */
+  /**
+   * Retries until there is one: the first request creates the internal topic. `keyType` is 0 for a group, 1
+   * for a transactional id.
+   */
   *findCoordinator(broker: number, key: string, keyType: 0 | 1): Script<number> {
     for (;;) {
       const found = yield* this.send(broker, 'FindCoordinator', { key, keyType });

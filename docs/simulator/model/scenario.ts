@@ -1,5 +1,6 @@
 /**
- * A guided scenario: what is done to a cluster, step by step, and the result that the reference then has to show.
+ * A guided scenario: what is done to a cluster, step by step, and the result that the reference then has to
+ * show.
  *
  * Shape   a step only acts and waits. All that follows from it comes from the running reference.
  */

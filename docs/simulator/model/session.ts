@@ -1,5 +1,6 @@
 /**
- * One run of a scenario: the cluster, how far the steps are, and the actions so far, from which a link repeats the run.
+ * One run of a scenario: the cluster, how far the steps are, and the actions so far, from which a link
+ * repeats the run.
  *
  * Units   virtual milliseconds.
  */

@@ -171,7 +171,10 @@ export function lostWrites({ nodes, metadata, client: { writes } }: ClusterView)
   );
 }
 
-/** The values of the last read that the leader does not have. Records with a key do not count: compaction may remove them. */
+/**
+ * The values of the last read that the leader does not have. Records with a key do not count: compaction may
+ * remove them.
+ */
 export function lostReads({ nodes, metadata, client }: ClusterView): string[] {
   const records = nodes[metadata.leader - 1]?.replica?.records;
   if (records === undefined) return [];

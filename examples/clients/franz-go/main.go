@@ -165,7 +165,8 @@ func setAssigned(isAssigned bool) func(context.Context, *kgo.Client, map[string]
 	}
 }
 
-// This replaces the callback of the library, so it has to commit too. A failure means that the group has gone on without this member.
+// This replaces the callback of the library, so it has to commit too. A failure means that the group has gone
+// on without this member.
 func revoked(session context.Context, client *kgo.Client, partitions map[string][]int32) {
 	setAssigned(false)(session, client, partitions)
 	_ = client.CommitUncommittedOffsets(context.Background())
@@ -203,7 +204,8 @@ func call(operation string, args arguments) error {
 
 var producer *kgo.Client
 
-// The option RecordDeliveryTimeout counts from the timestamp of a record, which can be old. So each record gets a context with this timeout.
+// The option RecordDeliveryTimeout counts from the timestamp of a record, which can be old. So each record
+// gets a context with this timeout.
 var deliveryTimeout time.Duration
 
 var codecs = map[string]kgo.CompressionCodec{
@@ -215,7 +217,8 @@ var partitioners = map[string]kgo.Partitioner{
 	"": uniformBytes, "uniform-bytes": uniformBytes, "sticky": kgo.StickyKeyPartitioner(nil), "round-robin": kgo.RoundRobinPartitioner(),
 }
 
-// A record goes to its own partition if it has one, and otherwise to that which a partitioner of the library chooses.
+// A record goes to its own partition if it has one, and otherwise to that which a partitioner of the library
+// chooses.
 type partitioner struct{ kgo.Partitioner }
 type topicPartitioner struct{ kgo.TopicPartitioner }
 

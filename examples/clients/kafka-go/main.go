@@ -1,4 +1,5 @@
-// Connects segmentio/kafka-go with ktck. Each line of standard input is one operation; no operation waits for a broker.
+// Connects segmentio/kafka-go with ktck. Each line of standard input is one operation; no operation waits for
+// a broker.
 package main
 
 import (

@@ -170,7 +170,8 @@ func subscribe(topics []string) {
 	}()
 }
 
-// A member of a group has no seek: ResetOffset changes only what it commits. Commit returns nothing, and a failure arrives at Errors.
+// A member of a group has no seek: ResetOffset changes only what it commits. Commit returns nothing, and a
+// failure arrives at Errors.
 func call(operation string, args arguments) error {
 	session := current.Load()
 	switch {
@@ -195,7 +196,8 @@ var codecs = map[string]sarama.CompressionCodec{
 	"gzip": sarama.CompressionGZIP, "snappy": sarama.CompressionSnappy, "lz4": sarama.CompressionLZ4, "zstd": sarama.CompressionZSTD,
 }
 
-// A record goes to its own partition if it has one, and otherwise to that which a partitioner of the library chooses.
+// A record goes to its own partition if it has one, and otherwise to that which a partitioner of the library
+// chooses.
 type partitioner struct{ sarama.Partitioner }
 
 func (p partitioner) MessageRequiresConsistency(record *sarama.ProducerMessage) bool {

@@ -1,13 +1,14 @@
 /**
- * The requests that tell the brokers of one change of the cluster: each broker gets at most one LeaderAndIsr, one UpdateMetadata and one
- * StopReplica, in this order, however many partitions changed.
+ * The requests that tell the brokers of one change of the cluster: each broker gets at most one LeaderAndIsr,
+ * one UpdateMetadata and one StopReplica, in this order, however many partitions changed.
  *
  *     const batch = new ControlBatch(control);
- *     batch.leaderAndIsr(replicas, partition);       // also adds the partition to UpdateMetadata for all brokers
+ *     batch.leaderAndIsr(replicas, partition);       // also adds the partition to UpdateMetadata for all
+ *                                                    brokers
  *     batch.send();
  *
- * Shape   collects partitions by broker. The requests show the cluster as it is at `send`, but StopReplica has the leader epoch of the moment at
- *         which the partition was added.
+ * Shape   collects partitions by broker. The requests show the cluster as it is at `send`, but StopReplica
+ *         has the leader epoch of the moment at which the partition was added.
  * Units   epochs.
  * Errors  none; brokers without a znode are left out.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/ControllerChannelManager.scala#AbstractControllerBrokerRequestBatch

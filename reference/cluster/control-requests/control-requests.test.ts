@@ -1,5 +1,6 @@
 /**
- * Goal:   every release of a broker gets the controller's requests in a version that it understands, with the same content.
+ * Goal:   every release of a broker gets the controller's requests in a version that it understands, with the
+ *         same content.
  * Method: one cluster; each request is written and read in each version.
  */
 import { beforeEach, expect, test } from 'vitest';

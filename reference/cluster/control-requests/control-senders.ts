@@ -1,6 +1,6 @@
 /**
- * A queue of requests for each live broker. A request is sent when the previous one has a response, and is retried after a
- * disconnect.
+ * A queue of requests for each live broker. A request is sent when the previous one has a response, and is
+ * retried after a disconnect.
  *
  * Shape   `add` when a broker appears, `remove` when it is lost: its requests are forgotten.
  * Units   monotonic milliseconds.

@@ -1,11 +1,11 @@
 /**
  * The bodies of LeaderAndIsr, UpdateMetadata and StopReplica in all versions.
  *
- * Shape   pure functions of the cluster. Versions differ in how they group partitions; fields that a version does not have are dropped by its
- *         codec.
+ * Shape   pure functions of the cluster. Versions differ in how they group partitions; fields that a version
+ *         does not have are dropped by its codec.
  * Units   epochs.
- * Source  kafka@3.9:clients/src/main/java/org/apache/kafka/common/requests/LeaderAndIsrRequest.java, UpdateMetadataRequest.java,
- *         StopReplicaRequest.java
+ * Source  kafka@3.9:clients/src/main/java/org/apache/kafka/common/requests/LeaderAndIsrRequest.java,
+ *         UpdateMetadataRequest.java, StopReplicaRequest.java
  */
 import { ZERO_UUID } from '../../core/base/ids.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';

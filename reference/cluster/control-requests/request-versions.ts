@@ -1,5 +1,6 @@
 /**
- * The versions of the controller's requests, by `inter.broker.protocol.version`: a broker of that release must understand them.
+ * The versions of the controller's requests, by `inter.broker.protocol.version`: a broker of that release
+ * must understand them.
  *
  * Shape   a table, the newest first.
  * Units   `3.4-IV0` is read as [3, 4, 0]; a release without `-IV` is its last version.

@@ -2,8 +2,8 @@
  * ACLs in KRaft mode: each is an AccessControlEntryRecord with an id of its own.
  *
  * Shape   two decisions, which look the stored ACLs up in an index.
- * Errors  POLICY_VIOLATION for too many new ACLs, RECORD_LIST_TOO_LARGE if their records exceed a batch, INVALID_REQUEST if a
- *         migration could not write them to ZooKeeper; those of `deletionsOf`.
+ * Errors  POLICY_VIOLATION for too many new ACLs, RECORD_LIST_TOO_LARGE if their records exceed a batch,
+ *         INVALID_REQUEST if a migration could not write them to ZooKeeper; those of `deletionsOf`.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/AclControlManager.java; KIP-801
  */
 
@@ -48,7 +48,8 @@ function decideCreateAcls(
   metadata: MetadataLoader,
   random: Random,
 ): Decision<AclResult[]> {
-  const fresh = new Map(acls.filter((acl) => !metadata.acls.has(acl)).map((acl) => [aclKey(acl), acl])); // ACL-020
+  // ACL-020
+  const fresh = new Map(acls.filter((acl) => !metadata.acls.has(acl)).map((acl) => [aclKey(acl), acl]));
   const records = [...fresh.values()].map((acl) => aclRecord(acl, random));
   const fault =
     records.length > MAX_ACLS_PER_REQUEST

@@ -37,7 +37,8 @@ export function activationRecords(
     ...(keepsEligibleLeaders ? { [ELIGIBLE_LEADER_REPLICAS]: 1 } : {}),
     ...FIRST_LEVELS[release],
   };
-  // OURS: Apache Kafka has more features. A level of one that no node here supports would keep every broker out.
+  // OURS: Apache Kafka has more features. A level of one that no node here supports would keep every broker
+  // out.
   const given = bootstrap.filter(({ type, value }) => type !== 'FeatureLevelRecord' || value.name in levels);
 
   return [

@@ -1,9 +1,9 @@
 /**
- * The state of the active controller in one quorum epoch: the metadata including uncommitted records, and the responses that wait
- * for their commit.
+ * The state of the active controller in one quorum epoch: the metadata including uncommitted records, and the
+ * responses that wait for their commit.
  *
- * Shape   created when the leadership begins, and dropped with all uncommitted changes when it ends. Neither step depends on the
- *         size of the cluster, because `loader` keeps its changes in a separate layer.
+ * Shape   created when the leadership begins, and dropped with all uncommitted changes when it ends. Neither
+ *         step depends on the size of the cluster, because `loader` keeps its changes in a separate layer.
  * Units   offsets count records, ends are exclusive.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/OffsetControlManager.java,
  *         metadata/src/main/java/org/apache/kafka/deferred/DeferredEventQueue.java
@@ -45,7 +45,10 @@ export class ActiveController {
     this.#endOffset = loader.image.nextOffset;
   }
 
-  /** Appends records to the metadata log without a flush, and applies them to the view at once. Records that exceed one batch are split, so they may be committed separately. */
+  /**
+   * Appends records to the metadata log without a flush, and applies them to the view at once. Records that
+   * exceed one batch are split, so they may be committed separately.
+   */
   append(records: readonly MetadataRecord[], now: Now): void {
     for (const part of inBatches(records)) {
       const batch = this.#quorum.append(part, now);
@@ -71,7 +74,10 @@ export class ActiveController {
     if (this.#uncommitted.length === 0) this.loader.caughtUp();
   }
 
-  /** Reverts the uncommitted changes in the indexes, and returns a view of the committed metadata. `view` must not be used afterwards. */
+  /**
+   * Reverts the uncommitted changes in the indexes, and returns a view of the committed metadata. `view` must
+   * not be used afterwards.
+   */
   takenBack(committed: MetadataImage): ClusterView {
     const view = this.view.over(committed);
     for (const { delta } of this.#uncommitted.toReversed()) view.takeBack(delta, this.view.image);

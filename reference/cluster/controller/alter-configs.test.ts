@@ -1,6 +1,8 @@
 /**
- * Goal    the records of changed configurations and of growing topics, and the order in which faults are told.
- * Method  decisions over an image with one broker and one topic; sentences as Apache Kafka 4.3.1 answers them.
+ * Goal    the records of changed configurations and of growing topics, and the order in which faults are
+ *         told.
+ * Method  decisions over an image with one broker and one topic; sentences as Apache Kafka 4.3.1 answers
+ *         them.
  */
 import { expect, test } from 'vitest';
 import { type ResourceChange, SET } from '../../core/config/change-config.ts';

@@ -1,11 +1,11 @@
 /**
  * Decides AlterConfigs and IncrementalAlterConfigs. The changes of one resource are applied atomically.
  *
- * Shape   a pure function of the command and the image. The broker that received the request has already validated its form and the
- *         broker settings.
- * Errors  each resource has its own: INVALID_CONFIG for values, INVALID_REQUEST and INVALID_TOPIC_EXCEPTION for names,
- *         UNKNOWN_TOPIC_OR_PARTITION for a topic that does not exist; RECORD_LIST_TOO_LARGE for more than a batch of the metadata
- *         log holds.
+ * Shape   a pure function of the command and the image. The broker that received the request has already
+ *         validated its form and the broker settings.
+ * Errors  each resource has its own: INVALID_CONFIG for values, INVALID_REQUEST and INVALID_TOPIC_EXCEPTION
+ *         for names, UNKNOWN_TOPIC_OR_PARTITION for a topic that does not exist; RECORD_LIST_TOO_LARGE for
+ *         more than a batch of the metadata log holds.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ConfigurationControlManager.java,
  *         core/src/main/scala/kafka/server/ControllerConfigurationValidator.scala; messages as Apache
  *         Kafka 4.3.1 answers
@@ -29,7 +29,10 @@ export interface AlterConfigsDecision {
   readonly records: readonly MetadataRecord[];
 }
 
-/** Returns a result for each resource, and the records of the valid changes unless the command only validates. All changes fail if their records do not fit into one batch. */
+/**
+ * Returns a result for each resource, and the records of the valid changes unless the command only validates.
+ * All changes fail if their records do not fit into one batch.
+ */
 export function decideAlterConfigs(
   { resources, validateOnly }: AlterConfigsCommand,
   image: MetadataImage,
@@ -54,7 +57,10 @@ export function decideAlterConfigs(
   return { results, records: validateOnly ? [] : records }; // CFG-010
 }
 
-/** Validates the changes of one resource, and returns their records or the first error. A change of min.insync.replicas also gets the record that clears the eligible leaders. */
+/**
+ * Validates the changes of one resource, and returns their records or the first error. A change of
+ * min.insync.replicas also gets the record that clears the eligible leaders.
+ */
 function decideResource(
   resource: ResourceChange,
   image: MetadataImage,

@@ -1,12 +1,13 @@
 /**
  * AlterPartition: the leader of a partition proposes a new ISR.
  *
- * Shape   a pure function of the request and the view. Each partition has its own verdict; the accepted changes are written
- *         together.
+ * Shape   a pure function of the request and the view. Each partition has its own verdict; the accepted
+ *         changes are written together.
  * Units   epochs; a broker epoch of −1 is not checked.
- * Errors  STALE_BROKER_EPOCH for the whole request. Per partition: UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION; NOT_CONTROLLER for
- *         a newer epoch than the controller has, FENCED_LEADER_EPOCH and INVALID_UPDATE_VERSION for an older one; INVALID_REQUEST
- *         for an invalid ISR, INELIGIBLE_REPLICA, and NEW_LEADER_ELECTED if the change has elected another leader.
+ * Errors  STALE_BROKER_EPOCH for the whole request. Per partition: UNKNOWN_TOPIC_ID,
+ *         UNKNOWN_TOPIC_OR_PARTITION; NOT_CONTROLLER for a newer epoch than the controller has,
+ *         FENCED_LEADER_EPOCH and INVALID_UPDATE_VERSION for an older one; INVALID_REQUEST for an invalid
+ *         ISR, INELIGIBLE_REPLICA, and NEW_LEADER_ELECTED if the change has elected another leader.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#alterPartition,
  *         #validateAlterPartitionData; KIP-497, KIP-841, KIP-903; codes as Apache Kafka 4.3.1 answers
  */
@@ -61,7 +62,11 @@ export function decideAlterPartition(
   return { result: { errorCode: errorCodes.NONE, topics }, records };
 }
 
-/** Validates the ISR that a leader proposes for one partition, and returns the record and the partition's new state, or an error. NEW_LEADER_ELECTED comes with a record: the change is accepted, and has moved the leadership. */
+/**
+ * Validates the ISR that a leader proposes for one partition, and returns the record and the partition's new
+ * state, or an error. NEW_LEADER_ELECTED comes with a record: the change is accepted, and has moved the
+ * leadership.
+ */
 function decidePartition(
   sender: number,
   topicId: string,

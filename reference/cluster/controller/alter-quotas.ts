@@ -2,7 +2,8 @@
  * Decides AlterClientQuotas: a result for each entity, and a record for each value that changes.
  *
  * Shape   a pure function of the request and the image.
- * Errors  INVALID_REQUEST for an invalid entry; RECORD_LIST_TOO_LARGE for all others if their records do not fit into one batch.
+ * Errors  INVALID_REQUEST for an invalid entry; RECORD_LIST_TOO_LARGE for all others if their records do not
+ *         fit into one batch.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ClientQuotaControlManager.java#alterClientQuotas
  */
 import type { Messages } from '../../core/protocol/codec.ts';
@@ -14,7 +15,8 @@ import type { Decision } from './decision.ts';
 import { batchFault } from './record-bounds.ts';
 
 /**
- * Returns a result for each entity, and a record for each quota value that changes. There are no records if the request only validates, or if they exceed one batch, which fails all entities.
+ * Returns a result for each entity, and a record for each quota value that changes. There are no records if
+ * the request only validates, or if they exceed one batch, which fails all entities.
  * @requirement QTA-024 QTA-031
  */
 export function decideAlterQuotas(

@@ -1,9 +1,9 @@
 /**
- * The input of the controller's decisions: the image, the partitions of each broker, colliding topic names, and the settings for
- * elections.
+ * The input of the controller's decisions: the image, the partitions of each broker, colliding topic names,
+ * and the settings for elections.
  *
- * Shape   indexes that follow the image, so that no decision scans the whole cluster. Stale entries in the index from brokers to
- *         partitions are removed when they are read.
+ * Shape   indexes that follow the image, so that no decision scans the whole cluster. Stale entries in the
+ *         index from brokers to partitions are removed when they are read.
  * Units   ids of topics are 32 hex digits.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/BrokersToIsrs.java
  */
@@ -110,7 +110,10 @@ export class ClusterView {
     }
   }
 
-  /** Yields every partition that has a replica on the broker, and removes the stale index entries that it meets. */
+  /**
+   * Yields every partition that has a replica on the broker, and removes the stale index entries that it
+   * meets.
+   */
   *partitionsOf(broker: number): Iterable<PartitionOfTopic> {
     const topics = this.#partitionsByBroker.get(broker) ?? new Map<string, Set<number>>();
     for (const [topicId, numbers] of topics) {
@@ -135,7 +138,8 @@ export class ClusterView {
 
   /** The error for a request with this broker id and epoch; NONE if they match the registration. */
   brokerEpochFault(id: number, epoch: Int64): number {
-    return errorCodes[fenced('brokerEpoch', Number(epoch), this.image.brokers.get(id)?.epoch ?? -2)]; // FEN-002
+    // FEN-002
+    return errorCodes[fenced('brokerEpoch', Number(epoch), this.image.brokers.get(id)?.epoch ?? -2)];
   }
 
   get keepsEligibleLeaders(): boolean {
@@ -159,6 +163,7 @@ export class ClusterView {
   }
 
   allowsUncleanElection(topic: string): boolean {
-    return this.#settings.valueOf(this.image.topicConfig(topic), 'unclean.leader.election.enable') === true; // ELE-002, ELE-024
+    // ELE-002, ELE-024
+    return this.#settings.valueOf(this.image.topicConfig(topic), 'unclean.leader.election.enable') === true;
   }
 }

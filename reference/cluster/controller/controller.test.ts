@@ -1,5 +1,6 @@
 /**
- * Goal    CreateTopics, DeleteTopics, producer ids and registrations are decided as Apache Kafka 4.3.1 decides them.
+ * Goal    CreateTopics, DeleteTopics, producer ids and registrations are decided as Apache Kafka 4.3.1
+ *         decides them.
  * Method  pure decisions over small images; every sentence and code was seen on the real release.
  */
 import { beforeEach, expect, test } from 'vitest';

@@ -1,13 +1,15 @@
 /**
- * The controller of a node: while it is active it decides what is written to the metadata log; on standby it follows the log.
+ * The controller of a node: while it is active it decides what is written to the metadata log; on standby it
+ * follows the log.
  *
- * Shape   an actor. The active controller decides the events in its mailbox in order, each on the metadata that the previous one
- *         left, appends the records and flushes once. It responds when the records are committed. Callers submit events only while
- *         the controller is active; `deposed` tells them when that ends.
+ * Shape   an actor. The active controller decides the events in its mailbox in order, each on the metadata
+ *         that the previous one left, appends the records and flushes once. It responds when the records are
+ *         committed. Callers submit events only while the controller is active; `deposed` tells them when
+ *         that ends.
  * Units   offsets count records; producer ids come in blocks.
  * Errors  per topic, as values. A disk that fails below the metadata log ends the node.
- * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/QuorumController.java. OURS: Kafka also writes a NoOpRecord
- *         every 500 ms when idle; here an idle log does not grow.
+ * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/QuorumController.java. OURS: Kafka
+ *         also writes a NoOpRecord every 500 ms when idle; here an idle log does not grow.
  */
 import type { Actor, Now } from '../../core/base/actor.ts';
 import { assert } from '../../core/base/assert.ts';
@@ -87,7 +89,10 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
   readonly name = 'controller';
   readonly #options: ControllerOptions;
   readonly #committed = new MetadataLoader();
-  /** The view of the committed metadata. A leadership borrows and returns it, so that a failover does not index the whole cluster. */
+  /**
+   * The view of the committed metadata. A leadership borrows and returns it, so that a failover does not
+   * index the whole cluster.
+   */
   #standbyView: ClusterView | undefined;
   #committedOffset = 0;
   #leadership: ActiveController | undefined;
@@ -113,7 +118,10 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     return this.#committed;
   }
 
-  /** For a decision: the metadata with the records of all earlier decisions, committed or not. Throws unless this controller is active. */
+  /**
+   * For a decision: the metadata with the records of all earlier decisions, committed or not. Throws unless
+   * this controller is active.
+   */
   get decided(): MetadataLoader {
     assert(this.#leadership !== undefined, 'only the active controller decides');
     return this.#leadership.loader;
@@ -123,7 +131,10 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     return this.#leadership !== undefined;
   }
 
-  /** Queues a decision for the next turn. `reply` is called when its records are committed, and never if the leadership ends before. Throws unless this controller is active. */
+  /**
+   * Queues a decision for the next turn. `reply` is called when its records are committed, and never if the
+   * leadership ends before. Throws unless this controller is active.
+   */
   submit<Result>(decide: Decide<Result>, reply: (result: Result) => void): void {
     assert(this.isActive, 'only the active controller decides');
     this.#events.push((leadership, now) => {
@@ -136,7 +147,8 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
   createTopics(command: CreateTopicsCommand, reply: (created: readonly CreatedTopic[]) => void): void {
     const { configs, defaults, random } = this.#options;
     this.submit((view) => {
-      const { results, records } = decideCreateTopics(command, { view, configs, defaults, random }); // GUA-061, TOP-059
+      // GUA-061, TOP-059
+      const { results, records } = decideCreateTopics(command, { view, configs, defaults, random });
       return { result: results, records };
     }, reply);
   }
@@ -192,7 +204,10 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     else this.submit(({ image }) => ({ result: listReassignments(request, image), records: [] }), reply);
   }
 
-  /** Submits an update of feature levels. Raising kraft.version also writes the voters to the log, and enabling eligible leaders also gives all brokers one min.insync.replicas. */
+  /**
+   * Submits an update of feature levels. Raising kraft.version also writes the voters to the log, and
+   * enabling eligible leaders also gives all brokers one min.insync.replicas.
+   */
   updateFeatures(
     request: UpdateFeaturesRequest,
     apiVersion: number,
@@ -254,7 +269,10 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     this.#events = [(leadership, now) => this.#activate(leadership, now)];
   }
 
-  /** Returns to standby, and drops the uncommitted changes, queued events and waiting responses. It then calls `deposed`. */
+  /**
+   * Returns to standby, and drops the uncommitted changes, queued events and waiting responses. It then calls
+   * `deposed`.
+   */
   resigned(_now: Now): void {
     this.#standbyView = this.#leadership?.takenBack(this.image);
     this.#leadership = undefined;
@@ -270,7 +288,10 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     this.#options.loaded(snapshot, now);
   }
 
-  /** Aborts a metadata transaction that the previous leader left open, appends the activation records, and calls `activated`. */
+  /**
+   * Aborts a metadata transaction that the previous leader left open, appends the activation records, and
+   * calls `activated`.
+   */
   #activate(leadership: ActiveController, now: Now): void {
     const { configs, keepsEligibleLeaders, bootstrap, migrates, activated } = this.#options;
     const { image } = leadership.view;
@@ -278,7 +299,8 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
       leadership.append([{ type: 'AbortTransactionRecord', version: 0, value: { reason: null } }], now);
     const { release } = configs;
     const records = activationRecords(image, release, keepsEligibleLeaders, bootstrap, migrates);
-    leadership.append(records.toSpliced(-1, 0, ...this.#sharedMinIsrRecords(records, image)), now); // Before the transaction ends.
+    // Before the transaction ends.
+    leadership.append(records.toSpliced(-1, 0, ...this.#sharedMinIsrRecords(records, image)), now);
     activated?.(now);
   }
 

@@ -3,10 +3,12 @@
  *
  * Shape   a pure function of the request and the image.
  * Units   `count` is the new total of partitions; new ones are numbered from the old count.
- * Errors  per topic: INVALID_REQUEST for a duplicate, UNKNOWN_TOPIC_OR_PARTITION, INVALID_PARTITIONS without an increase,
- *         INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR with too few brokers, POLICY_VIOLATION for too many partitions.
+ * Errors  per topic: INVALID_REQUEST for a duplicate, UNKNOWN_TOPIC_OR_PARTITION, INVALID_PARTITIONS without
+ *         an increase, INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR with too few brokers,
+ *         POLICY_VIOLATION for too many partitions.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#createPartitions,
- *         core/src/main/scala/kafka/server/ControllerApis.scala#createPartitions; messages as Apache Kafka 4.3.1 answers
+ *         core/src/main/scala/kafka/server/ControllerApis.scala#createPartitions; messages as Apache Kafka
+ *         4.3.1 answers
  */
 import type { Random } from '../../core/ports/random.ts';
 import type {
@@ -30,7 +32,8 @@ export interface CreatePartitionsDecision {
 }
 
 /**
- * Returns a result for each topic, and the records of the new partitions unless the command only validates. Valid topics count against the client's quota in either case.
+ * Returns a result for each topic, and the records of the new partitions unless the command only validates.
+ * Valid topics count against the client's quota in either case.
  * @requirement TOP-032 TOP-036
  */
 export function decideCreatePartitions(

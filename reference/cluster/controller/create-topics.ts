@@ -5,8 +5,8 @@
  *         they are committed.
  * Units   partitions count from 0; a new partition begins with leader epoch 0 and partition epoch 0.
  * Errors  per topic. Too many partitions fail the whole request.
- * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#createTopics; the order of
- *         checks and the messages as Apache Kafka 4.3.1 answers them.
+ * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#createTopics;
+ *         the order of checks and the messages as Apache Kafka 4.3.1 answers them.
  */
 
 import { ZERO_UUID } from '../../core/base/ids.ts';
@@ -40,7 +40,9 @@ export interface CreateTopicsDecision {
 }
 
 /**
- * Returns a result for each topic, and the records of the valid ones unless the command only validates. Valid topics count against the client's quota in either case. Too many partitions or records fail the whole request.
+ * Returns a result for each topic, and the records of the valid ones unless the command only validates. Valid
+ * topics count against the client's quota in either case. Too many partitions or records fail the whole
+ * request.
  * @requirement TOP-007 TOP-019 TOP-020 TOP-021 TOP-028 TOP-029
  */
 export function decideCreateTopics(
@@ -155,7 +157,8 @@ function nameFault(name: string, { image, collidingTopic }: ClusterView): TopicF
   if (fault !== undefined) return topicFault(17, `Topic name is invalid: ${fault}`); // TOP-001
   if (image.topics.has(name)) return topicFault(36, `Topic '${name}' already exists.`); // TOP-006, WIRE-024
   const other = collidingTopic(name);
-  if (other !== undefined) return topicFault(17, `Topic '${name}' collides with existing topic: ${other}`); // TOP-014
+  // TOP-014
+  if (other !== undefined) return topicFault(17, `Topic '${name}' collides with existing topic: ${other}`);
   return undefined;
 }
 

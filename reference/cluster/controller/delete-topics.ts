@@ -2,9 +2,10 @@
  * Decides DeleteTopics, by name or by id: one result and one record for each topic.
  *
  * Shape   a pure function of the request and the image.
- * Errors  INVALID_REQUEST for a request that contradicts itself, UNKNOWN_TOPIC_OR_PARTITION for an unknown name, UNKNOWN_TOPIC_ID
- *         for an unknown id.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#deleteTopics; messages as Apache Kafka 4.3.1 answers
+ * Errors  INVALID_REQUEST for a request that contradicts itself, UNKNOWN_TOPIC_OR_PARTITION for an unknown
+ *         name, UNKNOWN_TOPIC_ID for an unknown id.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#deleteTopics; messages as
+ *         Apache Kafka 4.3.1 answers
  */
 import { ZERO_UUID } from '../../core/base/ids.ts';
 import type { DeletedTopic, DeleteTopicsCommand, TopicToDelete } from '../metadata/admin.ts';
@@ -18,7 +19,8 @@ export interface DeleteTopicsDecision {
 }
 
 /**
- * Returns a result for each topic, and a RemoveTopicRecord for each one that is deleted. Their partitions count against the client's quota.
+ * Returns a result for each topic, and a RemoveTopicRecord for each one that is deleted. Their partitions
+ * count against the client's quota.
  * @requirement TOP-021 TOP-055
  */
 export function decideDeleteTopics(
@@ -67,7 +69,9 @@ function* resolveTopics(requested: readonly TopicToDelete[], image: MetadataImag
   }
 }
 
-/** Whether the request also names this topic by its name. The result for the name then covers both entries. */
+/**
+ * Whether the request also names this topic by its name. The result for the name then covers both entries.
+ */
 function isAlsoNamed(topicId: string, names: ReadonlyMap<string, number>, image: MetadataImage): boolean {
   const topic = image.topicsById.get(topicId);
   return topic !== undefined && names.get(topic.name) === 1;
@@ -100,7 +104,8 @@ function byName(
 function byId(topicId: string, times: number, image: MetadataImage): DeletedTopic {
   if (times > 1) return refused(null, topicId, 42, 'Duplicate topic id.'); // TOP-022
   const topic = image.topicsById.get(topicId);
-  if (topic === undefined) return refused(null, topicId, 100, 'This server does not host this topic ID.'); // TOP-010
+  // TOP-010
+  if (topic === undefined) return refused(null, topicId, 100, 'This server does not host this topic ID.');
   return { name: topic.name, topicId, errorCode: 0, errorMessage: null };
 }
 

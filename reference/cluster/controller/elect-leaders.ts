@@ -2,8 +2,8 @@
  * ElectLeaders: preferred and unclean leader elections that an administrator requests.
  *
  * Shape   a pure function of the request and the view, one verdict for each partition.
- * Errors  UNKNOWN_TOPIC_OR_PARTITION, ELECTION_NOT_NEEDED; PREFERRED_LEADER_NOT_AVAILABLE and ELIGIBLE_LEADERS_NOT_AVAILABLE
- *         without a candidate; INVALID_REQUEST for an unknown election type.
+ * Errors  UNKNOWN_TOPIC_OR_PARTITION, ELECTION_NOT_NEEDED; PREFERRED_LEADER_NOT_AVAILABLE and
+ *         ELIGIBLE_LEADERS_NOT_AVAILABLE without a candidate; INVALID_REQUEST for an unknown election type.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#electLeaders;
  *         KIP-183, KIP-460; messages as Apache Kafka 4.3.1 answers
  */
@@ -27,7 +27,8 @@ export function decideElectLeaders(
   view: ClusterView,
 ): Decision<ElectLeadersAnswer> {
   if (electionType !== PREFERRED && electionType !== UNCLEAN)
-    return { result: { errorCode: errorCodes.INVALID_REQUEST, replicaElectionResults: [] }, records: [] }; // ELE-028
+    // ELE-028
+    return { result: { errorCode: errorCodes.INVALID_REQUEST, replicaElectionResults: [] }, records: [] };
 
   const records: MetadataRecord[] = [];
   const replicaElectionResults = (topicPartitions ?? everyPartition(view)).map(({ topic, partitions }) => ({

@@ -1,6 +1,8 @@
 /**
- * Goal    an election of the active controller, its end, and each change cost the same in a small and in a large cluster.
- * Method  a controller over a quorum that commits when the test says so; the entries of maps that each event visits are counted.
+ * Goal    an election of the active controller, its end, and each change cost the same in a small and in a
+ *         large cluster.
+ * Method  a controller over a quorum that commits when the test says so; the entries of maps that each event
+ *         visits are counted.
  */
 import { expect, test } from 'vitest';
 import { monotonicMs, quorumEpoch, wallMs } from '../../core/base/ids.ts';
@@ -163,7 +165,8 @@ function costs(topics: number): Record<string, number> {
 test('elections and changes visit as many entries in a cluster of 1,000 topics as in one of 10', () => {
   const small = costs(10);
   expect(costs(1_000)).toEqual(small);
-  expect(small).toMatchObject({ election: 0, activation: 0, 'delete a topic': 2 }); // the index of each broker
+  // the index of each broker
+  expect(small).toMatchObject({ election: 0, activation: 0, 'delete a topic': 2 });
 });
 
 test('what was decided and not committed is gone after the leadership, from the metadata and from its indexes', () => {

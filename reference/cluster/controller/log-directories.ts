@@ -17,7 +17,10 @@ import type { ClusterView, PartitionOfTopic } from './cluster-view.ts';
 import type { Decision } from './decision.ts';
 import { partitionChange } from './partition-changes.ts';
 
-/** The records that take the replicas in newly failed directories offline, and remove these directories from the registration. There are none for an unknown broker or a wrong broker epoch. */
+/**
+ * The records that take the replicas in newly failed directories offline, and remove these directories from
+ * the registration. There are none for an unknown broker or a wrong broker epoch.
+ */
 export function offlineDirectoryRecords(
   { brokerId, brokerEpoch, offlineLogDirs }: Messages['BrokerHeartbeatRequest'],
   view: ClusterView,

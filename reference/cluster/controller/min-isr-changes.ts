@@ -1,11 +1,12 @@
 /**
- * The constraints that eligible leader replicas (KIP-966) put on `min.insync.replicas`. A replica is eligible because no record was
- * committed since it left the ISR. That holds only while the controller and all brokers use one value, and only until this value
- * changes.
+ * The constraints that eligible leader replicas (KIP-966) put on `min.insync.replicas`. A replica is eligible
+ * because no record was committed since it left the ISR. That holds only while the controller and all brokers
+ * use one value, and only until this value changes.
  *
  * Shape   pure functions of the image and of the records of a change.
  * Errors  INVALID_CONFIG for a value of one broker, and for the removal of the default of all brokers.
- * Source  kafka 4.3.1: metadata/src/main/java/org/apache/kafka/controller/ConfigurationControlManager.java#createClearElrRecordsAsNeeded,
+ * Source  kafka 4.3.1:
+ *         metadata/src/main/java/org/apache/kafka/controller/ConfigurationControlManager.java#createClearElrRecordsAsNeeded,
  *         #validateAlterConfig, #maybeGenerateElrSafetyRecords
  */
 import type { MetadataImage, PartitionImage } from '../metadata/image.ts';
@@ -146,8 +147,8 @@ const mayHaveEligibleLeaders = ({ features, topics }: MetadataImage): boolean =>
   );
 
 /**
- * The records that must precede these if they switch eligible leaders on: the value of this controller becomes the default of all brokers,
- * which overrides their files, and no broker keeps a value of its own.
+ * The records that must precede these if they switch eligible leaders on: the value of this controller
+ * becomes the default of all brokers, which overrides their files, and no broker keeps a value of its own.
  */
 export function oneMinIsrRecords(
   records: readonly MetadataRecord[],

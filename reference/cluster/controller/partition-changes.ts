@@ -1,5 +1,6 @@
 /**
- * Creates the records that change partitions: removes a broker from ISRs, and elects leaders for leaderless partitions.
+ * Creates the records that change partitions: removes a broker from ISRs, and elects leaders for leaderless
+ * partitions.
  *
  * Shape   pure functions of the view; each returns no record for a partition that stays as it is.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#generateLeaderAndIsrUpdates
@@ -39,7 +40,8 @@ export function partitionChange(
 
   const change = changePartition(partition, wanted, {
     kind,
-    isAcceptableLeader: (id) => isAcceptableLeader(id) && isInOnlineDirectory(view.image, partition, id), // DIR-028
+    // DIR-028
+    isAcceptableLeader: (id) => isAcceptableLeader(id) && isInOnlineDirectory(view.image, partition, id),
     minIsr,
     keepsEligibleLeaders,
     isBefore4,
@@ -65,7 +67,8 @@ function directoryAfter(
 }
 
 /**
- * Removes the broker from every ISR, and elects new leaders for its partitions. After a crash it is not an eligible leader either.
+ * Removes the broker from every ISR, and elects new leaders for its partitions. After a crash it is not an
+ * eligible leader either.
  * @requirement ELE-001 ELE-015 ELE-033
  */
 export function withoutBroker(
@@ -79,14 +82,16 @@ export function withoutBroker(
     const { isr, leader, eligibleLeaders = [] } = found.partition;
     const isLeft = hasCrashed && eligibleLeaders.includes(broker);
     if (leader !== broker && !isr.includes(broker) && !isLeft) continue;
-    const wanted = { isr: isr.filter((id) => id !== broker), unclean: hasCrashed ? [broker] : [] }; // GUA-062, ISR-008
+    // GUA-062, ISR-008
+    const wanted = { isr: isr.filter((id) => id !== broker), unclean: hasCrashed ? [broker] : [] };
     records.push(...partitionChange(view, found, wanted, { isAcceptableLeader }));
   }
   return records;
 }
 
 /**
- * Returns the records of an election for each leaderless partition with a replica on the returning broker, which counts as active. The broker gets no new replicas.
+ * Returns the records of an election for each leaderless partition with a replica on the returning broker,
+ * which counts as active. The broker gets no new replicas.
  * @requirement RAS-012
  */
 export function electForLeaderless(view: ClusterView, broker: number): MetadataRecord[] {

@@ -15,7 +15,8 @@ import { UNASSIGNED_DIRECTORY } from '../metadata/replica-directories.ts';
 import { isActive } from './assignment.ts';
 
 /**
- * The record of a new partition. Its ISR has the replicas on active brokers, and the first of them leads. Throws if no replica is on an active broker.
+ * The record of a new partition. Its ISR has the replicas on active brokers, and the first of them leads.
+ * Throws if no replica is on an active broker.
  * @requirement TOP-030
  */
 export function partitionRecord(

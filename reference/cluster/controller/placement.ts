@@ -1,7 +1,9 @@
 /**
- * Chooses the brokers of new partitions in KRaft mode: racks in turn, and in each rack brokers in turn, both from a random start.
+ * Chooses the brokers of new partitions in KRaft mode: racks in turn, and in each rack brokers in turn, both
+ * from a random start.
  *
- * Shape   one replica list per partition; the first is the preferred leader. Brokers without a rack count as one rack.
+ * Shape   one replica list per partition; the first is the preferred leader. Brokers without a rack count as
+ *         one rack.
  * Errors  `TopicFault`, with Kafka's error code and message.
  * Source  kafka 4.3.1: metadata/src/main/java/org/apache/kafka/metadata/placement/StripedReplicaPlacer.java
  */
@@ -121,7 +123,10 @@ class Stripes {
     this.#firstRack = draw(racks.length);
   }
 
-  /** The replicas of the next partition: a leader that is not fenced, then one broker of each rack until there are enough. */
+  /**
+   * The replicas of the next partition: a leader that is not fenced, then one broker of each rack until there
+   * are enough.
+   */
   next(replicationFactor: number): number[] {
     if (this.#round === this.#unfencedCount && this.#unfencedCount > 1) this.#shuffle();
     const round = this.#round;

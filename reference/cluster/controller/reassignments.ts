@@ -1,12 +1,14 @@
 /**
- * AlterPartitionReassignments and ListPartitionReassignments: the replicas of a partition move to other brokers.
+ * AlterPartitionReassignments and ListPartitionReassignments: the replicas of a partition move to other
+ * brokers.
  *
- * Shape   pure functions. A reassignment is stored in the partition itself: its replicas are the union of the old and the new ones
- *         until all new ones are in sync (`election/change-partition.ts`).
- * Errors  UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR if the factor must not change,
- *         NO_REASSIGNMENT_IN_PROGRESS.
+ * Shape   pure functions. A reassignment is stored in the partition itself: its replicas are the union of the
+ *         old and the new ones until all new ones are in sync (`election/change-partition.ts`).
+ * Errors  UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR if the factor
+ *         must not change, NO_REASSIGNMENT_IN_PROGRESS.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#alterPartitionReassignments,
- *         PartitionReassignmentReplicas.java, PartitionReassignmentRevert.java; KIP-455; messages as Apache Kafka 4.3.1 answers
+ *         PartitionReassignmentReplicas.java, PartitionReassignmentRevert.java; KIP-455; messages as Apache
+ *         Kafka 4.3.1 answers
  */
 import type {
   ListReassignmentsAnswer,
@@ -52,7 +54,10 @@ function find(name: string, number: number, image: MetadataImage): PartitionOfTo
     : { topic, partition };
 }
 
-/** Validates the target replicas, and returns the record that starts the reassignment. With `null` it cancels the running one. A reassignment that need not wait for any replica is completed by the same record. */
+/**
+ * Validates the target replicas, and returns the record that starts the reassignment. With `null` it cancels
+ * the running one. A reassignment that need not wait for any replica is completed by the same record.
+ */
 function reassignmentRecords(
   found: PartitionOfTopic,
   replicas: readonly number[] | null,
@@ -66,7 +71,8 @@ function reassignmentRecords(
 
   const factor = partition.replicas.length - (partition.addingReplicas?.length ?? 0); // RAS-019
   if (!mayChangeFactor && factor !== replicas.length)
-    return topicFault(38, `The replication factor is changed from ${factor} to ${replicas.length}`); // RAS-001, RAS-013
+    // RAS-001, RAS-013
+    return topicFault(38, `The replication factor is changed from ${factor} to ${replicas.length}`);
 
   const removingReplicas = sorted(partition.replicas.filter((id) => !replicas.includes(id)));
   const added = sorted(replicas.filter((id) => !partition.replicas.includes(id)));
@@ -119,7 +125,8 @@ export function listReassignments(
   const found = asked.flatMap(({ name, numbers }) => {
     const all = [...(image.topics.get(name)?.partitions.values() ?? [])];
     const partitions = all
-      .filter((partition) => isReassigned(partition) && numbers?.has(partition.partition) !== false) // RAS-014
+      // RAS-014
+      .filter((partition) => isReassigned(partition) && numbers?.has(partition.partition) !== false)
       .map(({ partition, replicas, addingReplicas = [], removingReplicas = [] }) => ({
         partitionIndex: partition,
         replicas,

@@ -1,12 +1,13 @@
 /**
- * Limits on what a request may write to the metadata log: strings that fit into a record, and records that fit into one batch.
+ * Limits on what a request may write to the metadata log: strings that fit into a record, and records that
+ * fit into one batch.
  *
  * Shape   pure functions over the records of one decision.
  * Units   bytes.
  * Errors  faults as values: INVALID_CONFIG for one setting, RECORD_LIST_TOO_LARGE for the whole request.
  * Source  kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/internals/BatchAccumulator.java#maybeAllocateBatch.
- *         OURS: a string that is too long gets INVALID_CONFIG; Kafka's controller returns UNKNOWN_SERVER_ERROR and gives up its
- *         leadership.
+ *         OURS: a string that is too long gets INVALID_CONFIG; Kafka's controller returns
+ *         UNKNOWN_SERVER_ERROR and gives up its leadership.
  */
 
 import { utf8Size } from '../../core/protocol/strings.ts';

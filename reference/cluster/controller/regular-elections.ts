@@ -1,12 +1,15 @@
 /**
- * Periodic elections: preferred replicas become leaders again, and leaderless partitions get a leader if unclean elections are
- * enabled.
+ * Periodic elections: preferred replicas become leaders again, and leaderless partitions get a leader if
+ * unclean elections are enabled.
  *
- * Shape   an actor beside the controller. One pass changes a limited number of partitions; the next follows at once if it was full.
+ * Shape   an actor beside the controller. One pass changes a limited number of partitions; the next follows
+ *         at once if it was full.
  * Units   monotonic milliseconds.
  * Errors  none: a partition without a candidate stays as it is.
- * Source  kafka 4.3.1: metadata/src/main/java/org/apache/kafka/controller/QuorumController.java#registerElectPreferred,
- *         #registerElectUnclean, ReplicationControlManager.java#maybeBalancePartitionLeaders, #maybeElectUncleanLeaders
+ * Source  kafka 4.3.1:
+ *         metadata/src/main/java/org/apache/kafka/controller/QuorumController.java#registerElectPreferred,
+ *         #registerElectUnclean, ReplicationControlManager.java#maybeBalancePartitionLeaders,
+ *         #maybeElectUncleanLeaders
  */
 import type { Actor, Now } from '../../core/base/actor.ts';
 import { later, type MonotonicMs } from '../../core/base/ids.ts';

@@ -1,6 +1,7 @@
 /**
  * Goal:   brokers register, stay, leave and change partitions as at the controller of Apache Kafka 4.3.1.
- * Method: pure decisions over an image of three brokers and one topic; what a decision writes is applied before the next.
+ * Method: pure decisions over an image of three brokers and one topic; what a decision writes is applied
+ *         before the next.
  */
 import { beforeEach, expect, test } from 'vitest';
 import { errorName } from '../../../spec/protocol/errors.ts';

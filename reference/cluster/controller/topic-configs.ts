@@ -1,5 +1,6 @@
 /**
- * The controller's interface to topic configurations: validates overrides, and describes the configuration of a new topic.
+ * The controller's interface to topic configurations: validates overrides, and describes the configuration of
+ * a new topic.
  *
  * Shape   an interface; the server fills it from `core/config`.
  * Errors  `fault` returns Kafka's error message; the controller adds the code INVALID_CONFIG.
@@ -16,7 +17,10 @@ export interface TopicConfigs {
   fault(overrides: ReadonlyMap<string, string>, before?: ReadonlyMap<string, string>): string | undefined;
   /** Why a group cannot have these settings, or `undefined`. */
   groupFault?(groupId: string, settings: ReadonlyMap<string, string>): ConfigError | undefined;
-  /** The parsed value in force for a topic with these overrides, of a setting that has one name for topics and brokers. */
+  /**
+   * The parsed value in force for a topic with these overrides, of a setting that has one name for topics and
+   * brokers.
+   */
   readonly valueOf: (overrides: ReadonlyMap<string, string>, name: string) => ConfigValue;
   /** The whole configuration of a topic with these overrides, sorted by name. */
   describe(overrides: ReadonlyMap<string, string>): TopicConfigValue[];

@@ -22,6 +22,9 @@ export function late(timeoutMs: number | undefined): TopicFault | undefined {
   return timeoutMs !== undefined && timeoutMs <= 0 ? topicFault(7, null) : undefined; // TOP-028
 }
 
-/** Counts the partitions of a topic against the quota of the client, or refuses the topic. @requirement QTA-017 */
+/**
+ * Counts the partitions of a topic against the quota of the client, or refuses the topic. @requirement
+ * QTA-017
+ */
 export const quotaFault = (quota: MutationQuota | undefined, partitions: number): TopicFault | undefined =>
   quota?.admit(partitions) === false ? topicFault(89, 'The throttling quota has been exceeded.') : undefined;

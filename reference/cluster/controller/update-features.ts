@@ -1,11 +1,13 @@
 /**
- * UpdateFeatures: an administrator changes the level of a feature for the whole cluster. All changes of a request are made, or none.
+ * UpdateFeatures: an administrator changes the level of a feature for the whole cluster. All changes of a
+ * request are made, or none.
  *
  * Shape   a pure function of the request, the metadata and what this controller knows of its quorum.
  * Units   levels are whole numbers; 0 switches a feature off.
- * Errors  INVALID_UPDATE_VERSION for the whole request: for an unknown feature, a level that a node does not support, a wrong
- *         direction, and a metadata.version that would lose metadata.
- * Source  KIP-584, KIP-778; kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/FeatureControlManager.java#updateFeatures
+ * Errors  INVALID_UPDATE_VERSION for the whole request: for an unknown feature, a level that a node does not
+ *         support, a wrong direction, and a metadata.version that would lose metadata.
+ * Source  KIP-584, KIP-778;
+ *         kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/FeatureControlManager.java#updateFeatures
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
@@ -101,10 +103,12 @@ function faultOf(
   const isOfQuorum = feature === KRAFT_VERSION;
   const current = isOfQuorum ? quorum.kraftVersion : (image.features.get(feature) ?? 0);
   if (level < current && upgradeType === UPGRADE)
-    return "Can't downgrade the version of this feature without setting the upgrade type to either safe or unsafe downgrade."; // FEA-002
+    // FEA-002
+    return "Can't downgrade the version of this feature without setting the upgrade type to either safe or unsafe downgrade.";
   if (level > current && upgradeType !== UPGRADE) return "Can't downgrade to a newer version."; // FEA-002
   if (feature === METADATA_VERSION && level < current && !mayDowngrade(current, level))
-    return 'Refusing to perform the requested downgrade because it might delete metadata information.'; // FEA-004
+    // FEA-004
+    return 'Refusing to perform the requested downgrade because it might delete metadata information.';
   if (isOfQuorum && level < current) return "Can't downgrade the version of this feature.";
   return isOfQuorum && level > current ? quorum.upgradeFault() : undefined;
 }

@@ -1,7 +1,8 @@
 /**
- * Goal:   a partition changes as in Apache Kafka 4.3.1, and never gets a leader that may lack acknowledged records
- *         unless that was allowed.
- * Method: the changes that a recorded cluster wrote into its metadata log, one row each; and random partitions.
+ * Goal:   a partition changes as in Apache Kafka 4.3.1, and never gets a leader that may lack acknowledged
+ *         records unless that was allowed.
+ * Method: the changes that a recorded cluster wrote into its metadata log, one row each; and random
+ *         partitions.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

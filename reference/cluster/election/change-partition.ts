@@ -1,9 +1,9 @@
 /**
- * Computes one change of a partition with all its consequences: a new ISR or new replicas may complete a reassignment, elect a
- * leader, and change the eligible leaders.
+ * Computes one change of a partition with all its consequences: a new ISR or new replicas may complete a
+ * reassignment, elect a leader, and change the eligible leaders.
  *
- * Shape   a pure function from the partition and its target state to the fields of one PartitionChangeRecord, or `undefined` if
- *         nothing changes.
+ * Shape   a pure function from the partition and its target state to the fields of one PartitionChangeRecord,
+ *         or `undefined` if nothing changes.
  * Units   broker ids; a field that does not change is absent.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/PartitionChangeBuilder.java#build,
  *         PartitionReassignmentReplicas.java; records as Apache Kafka 4.3.1 writes them
@@ -70,7 +70,8 @@ export function changePartition(
   const next = isElected ? afterElection(draft, leader, isUnclean) : draft;
 
   const loses = partition.replicas.some((id) => !next.replicas.includes(id));
-  // Without eligible leaders the last member stays in the ISR: it is the only replica that is known to have all records.
+  // Without eligible leaders the last member stays in the ISR: it is the only replica that is known to have
+  // all records.
   const isr = next.isr.length === 0 && !rules.keepsEligibleLeaders ? partition.isr : next.isr; // ELE-004
   return changedFields(
     partition,
@@ -119,7 +120,11 @@ function withCompletedReassignment(draft: Draft, { isBefore4 = false }: Election
   return { ...draft, replicas: target, isr: inSync, addingReplicas: [], removingReplicas: [] };
 }
 
-/** Updates the eligible and last known leaders for the new ISR. A replica that leaves an ISR below min.insync.replicas still has all committed records, so it stays eligible as leader, unless it is in `unclean` or the feature is disabled. */
+/**
+ * Updates the eligible and last known leaders for the new ISR. A replica that leaves an ISR below
+ * min.insync.replicas still has all committed records, so it stays eligible as leader, unless it is in
+ * `unclean` or the feature is disabled.
+ */
 function withEligibleLeaders(
   partition: PartitionImage,
   draft: Draft,

@@ -4,14 +4,17 @@
  * Shape   a pure function of the replicas and of the brokers that are acceptable as leaders.
  * Units   broker ids; −1 is "none".
  * Errors  none: a partition without a candidate has no leader.
- * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/PartitionChangeBuilder.java#electLeader; KIP-966. OURS:
- *         the last known leader is elected only if it is fit to lead (KAFKA-19522).
+ * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/PartitionChangeBuilder.java#electLeader;
+ *         KIP-966. OURS: the last known leader is elected only if it is fit to lead (KAFKA-19522).
  */
 
 /** Registered, not fenced, not in controlled shutdown, and with the replica in an online log directory. */
 export type IsAcceptableLeader = (broker: number) => boolean;
 
-/** `online`: keeps the leader if possible. `preferred`: the first replica if possible. `unclean`: any live replica if none is in sync. */
+/**
+ * `online`: keeps the leader if possible. `preferred`: the first replica if possible. `unclean`: any live
+ * replica if none is in sync.
+ */
 export type ElectionKind = 'online' | 'preferred' | 'unclean';
 
 export interface Candidates {
@@ -50,7 +53,8 @@ export function electLeader(
   if (clean !== undefined) return { leader: clean, isUnclean: false };
 
   const any =
-    kind === 'unclean' ? replicas.find(isAcceptableLeader) : lastLeader(partition, isAcceptableLeader); // ELE-002
+    // ELE-002
+    kind === 'unclean' ? replicas.find(isAcceptableLeader) : lastLeader(partition, isAcceptableLeader);
   return any === undefined ? { leader: NO_LEADER, isUnclean: false } : { leader: any, isUnclean: true };
 }
 

@@ -46,7 +46,8 @@ export function nextState(state: BrokerState, input: HeartbeatInput): BrokerStat
       // With old metadata the broker could act as the leader of partitions that have moved.
       return !wantFence && isCaughtUp ? 'UNFENCED' : 'FENCED'; // REG-004
     case 'UNFENCED':
-      if (wantShutDown) return wantFence || !leads ? 'SHUTDOWN_NOW' : 'CONTROLLED_SHUTDOWN'; // REG-006, REG-033
+      // REG-006, REG-033
+      if (wantShutDown) return wantFence || !leads ? 'SHUTDOWN_NOW' : 'CONTROLLED_SHUTDOWN';
       return wantFence ? 'FENCED' : 'UNFENCED'; // REG-032
     default:
       return leads || !othersKnow ? 'CONTROLLED_SHUTDOWN' : 'SHUTDOWN_NOW'; // REG-006, REG-034

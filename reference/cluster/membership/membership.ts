@@ -1,12 +1,14 @@
 /**
  * Tracks the sessions of brokers, and fences a broker when its session expires.
  *
- * Shape   an actor beside the controller. Sessions are not in the log: a controller that becomes active gives every broker a new one.
+ * Shape   an actor beside the controller. Sessions are not in the log: a controller that becomes active gives
+ *         every broker a new one.
  * Units   monotonic milliseconds.
  * Errors  those of registrations and heartbeats, as values.
- * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/BrokerHeartbeatManager.java; KIP-631. OURS: what a broker
- *         fetches of the metadata log also shows what it knows, so that a clean stop does not wait for the next heartbeats;
- *         and a clean stop ends the session, so that the next process can register at once.
+ * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/BrokerHeartbeatManager.java;
+ *         KIP-631. OURS: what a broker fetches of the metadata log also shows what it knows, so that a clean
+ *         stop does not wait for the next heartbeats; and a clean stop ends the session, so that the next
+ *         process can register at once.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
@@ -81,7 +83,10 @@ export class Membership implements Actor {
     }, reply);
   }
 
-  /** Submits a heartbeat to the controller. The decision renews the broker's session, or ends it if the broker may shut down now. Replicas in the log directories that it reports as failed are taken offline first. */
+  /**
+   * Submits a heartbeat to the controller. The decision renews the broker's session, or ends it if the broker
+   * may shut down now. Replicas in the log directories that it reports as failed are taken offline first.
+   */
   heartbeat(request: HeartbeatRequest, reply: (answer: HeartbeatAnswer) => void): void {
     const { brokerId, currentMetadataOffset } = request;
     // Decided first, so that a broker that this heartbeat unfences is not elected for its offline replicas.
@@ -105,7 +110,10 @@ export class Membership implements Actor {
     }, reply);
   }
 
-  /** Notes that a broker fetches the metadata log from `offset`, and therefore has all earlier records. A broker without a session is ignored, and no session is renewed. */
+  /**
+   * Notes that a broker fetches the metadata log from `offset`, and therefore has all earlier records. A
+   * broker without a session is ignored, and no session is renewed.
+   */
   fetches(broker: number, offset: number): void {
     const session = this.#sessions.get(broker);
     if (session !== undefined) session.metadataOffset = Math.max(session.metadataOffset, offset - 1);

@@ -1,12 +1,14 @@
 /**
- * BrokerRegistration: decides whether a process may register with this broker id, and assigns its broker epoch.
+ * BrokerRegistration: decides whether a process may register with this broker id, and assigns its broker
+ * epoch.
  *
- * Shape   a pure function of the request and the view. The caller says whether the previous process still has a session.
+ * Shape   a pure function of the request and the view. The caller says whether the previous process still has
+ *         a session.
  * Units   the broker epoch is the offset of the record, so every later registration has a larger one.
- * Errors  INCONSISTENT_CLUSTER_ID for another cluster, DUPLICATE_BROKER_REGISTRATION while the last process has a session,
- *         BROKER_ID_NOT_REGISTERED for a broker of the other mode, INVALID_REGISTRATION for log directories that are missing,
- *         repeated or another broker's and for a record larger than a batch, UNSUPPORTED_VERSION for a feature of the cluster that
- *         the broker does not support.
+ * Errors  INCONSISTENT_CLUSTER_ID for another cluster, DUPLICATE_BROKER_REGISTRATION while the last process
+ *         has a session, BROKER_ID_NOT_REGISTERED for a broker of the other mode, INVALID_REGISTRATION for
+ *         log directories that are missing, repeated or another broker's and for a record larger than a
+ *         batch, UNSUPPORTED_VERSION for a feature of the cluster that the broker does not support.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#registerBroker;
  *         KIP-631, KIP-966; the order of checks as Apache Kafka 4.3.1 answers
  */
@@ -34,7 +36,10 @@ export interface RegistrationContext {
   readonly hasSession: boolean;
   /** `zookeeper.metadata.migration.enable` */
   readonly migrates?: boolean | undefined;
-  /** OURS: a node that is the whole cluster accepts its own broker, also on a log of Apache Kafka with features that it does not serve. */
+  /**
+   * OURS: a node that is the whole cluster accepts its own broker, also on a log of Apache Kafka with
+   * features that it does not serve.
+   */
   readonly isOwn?: boolean;
 }
 

@@ -1,5 +1,6 @@
 /**
- * Goal    features change only to levels that every controller of the quorum supports, as far as they can register.
+ * Goal    features change only to levels that every controller of the quorum supports, as far as they can
+ *         register.
  * Method  pure decisions on small images.
  */
 import { expect, test } from 'vitest';

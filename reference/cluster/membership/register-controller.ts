@@ -1,10 +1,12 @@
 /**
  * ControllerRegistration: a controller tells the active one where it listens and which features it supports.
  *
- * Shape   a pure function of the request and the metadata. The last registration of a controller replaces the one before.
- * Errors  UNSUPPORTED_VERSION while the metadata.version of the cluster has no record for it; RECORD_LIST_TOO_LARGE for a record
- *         larger than a batch.
- * Source  KIP-919; kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#registerController
+ * Shape   a pure function of the request and the metadata. The last registration of a controller replaces the
+ *         one before.
+ * Errors  UNSUPPORTED_VERSION while the metadata.version of the cluster has no record for it;
+ *         RECORD_LIST_TOO_LARGE for a record larger than a batch.
+ * Source  KIP-919;
+ *         kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#registerController
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
@@ -15,7 +17,10 @@ import { hasControllerRegistrations } from '../metadata/metadata-version.ts';
 
 type Answer = Draft<Messages['ControllerRegistrationResponse']>;
 
-/** Returns the record that registers a controller, or an error if metadata.version is too old or the record exceeds a batch. */
+/**
+ * Returns the record that registers a controller, or an error if metadata.version is too old or the record
+ * exceeds a batch.
+ */
 export function decideControllerRegistration(
   { listeners: endPoints, ...registration }: Messages['ControllerRegistrationRequest'],
   image: MetadataImage,

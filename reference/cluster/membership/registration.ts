@@ -1,12 +1,14 @@
 /**
- * The lifecycle of a broker in the metadata log: it registers as fenced, is unfenced when it can serve, and loses its leaderships
- * when it is fenced again.
+ * The lifecycle of a broker in the metadata log: it registers as fenced, is unfenced when it can serve, and
+ * loses its leaderships when it is fenced again.
  *
- * Shape   pure functions of the view. Every leadership ends with a new leader or with none, and both bump the leader epoch. So two
- *         incarnations of a broker never write in the same leader epoch, whatever the first one lost in a crash.
+ * Shape   pure functions of the view. Every leadership ends with a new leader or with none, and both bump the
+ *         leader epoch. So two incarnations of a broker never write in the same leader epoch, whatever the
+ *         first one lost in a crash.
  * Units   the broker epoch is the offset of its RegisterBrokerRecord.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#registerBroker,
- *         ReplicationControlManager.java#handleBrokerFenced, handleBrokerUnfenced; records as Apache Kafka 4.3.1 writes them
+ *         ReplicationControlManager.java#handleBrokerFenced, handleBrokerUnfenced; records as Apache Kafka
+ *         4.3.1 writes them
  */
 
 import type { ClusterView } from '../controller/cluster-view.ts';
@@ -21,7 +23,10 @@ export function registerRecord(image: MetadataImage, registration: RegisterBroke
   return fitted({ type: 'RegisterBrokerRecord', version: registerBrokerVersion(image), value: registration });
 }
 
-/** Moves the broker's leaderships to other replicas, then fences it. Empty if it is already fenced or unknown. @requirement REG-005 */
+/**
+ * Moves the broker's leaderships to other replicas, then fences it. Empty if it is already fenced or
+ * unknown. @requirement REG-005
+ */
 export function fenceRecords(view: ClusterView, brokerId: number): MetadataRecord[] {
   const broker = view.image.brokers.get(brokerId);
   if (broker === undefined || broker.fenced) return [];
@@ -31,7 +36,10 @@ export function fenceRecords(view: ClusterView, brokerId: number): MetadataRecor
   ];
 }
 
-/** The records that unfence the broker, and elect leaders for its leaderless partitions. Empty if it is already unfenced or unknown. */
+/**
+ * The records that unfence the broker, and elect leaders for its leaderless partitions. Empty if it is
+ * already unfenced or unknown.
+ */
 export function unfenceRecords(view: ClusterView, brokerId: number): MetadataRecord[] {
   const broker = view.image.brokers.get(brokerId);
   if (broker === undefined || !broker.fenced) return [];
@@ -41,7 +49,10 @@ export function unfenceRecords(view: ClusterView, brokerId: number): MetadataRec
   ];
 }
 
-/** The records that mark a broker as shutting down, move its leaderships, and remove it from the ISRs. Empty if it is fenced, unknown or already shutting down. */
+/**
+ * The records that mark a broker as shutting down, move its leaderships, and remove it from the ISRs. Empty
+ * if it is fenced, unknown or already shutting down.
+ */
 export function controlledShutdownRecords(view: ClusterView, brokerId: number): MetadataRecord[] {
   const broker = view.image.brokers.get(brokerId);
   if (broker === undefined || broker.fenced || broker.inControlledShutdown) return [];

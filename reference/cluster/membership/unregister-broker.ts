@@ -3,7 +3,8 @@
  *
  * Shape   a pure function of the id and the view.
  * Errors  BROKER_ID_NOT_REGISTERED for an id that is not registered.
- * Source  kafka 4.3.1: metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#unregisterBroker,
+ * Source  kafka 4.3.1:
+ *         metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#unregisterBroker,
  *         #handleBrokerUnregistered; KIP-631
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -25,7 +26,8 @@ export function decideUnregistration(
   const broker = view.image.brokers.get(brokerId);
   if (broker === undefined) {
     const errorMessage = `Broker ${brokerId} is not registered.`;
-    return { result: { errorCode: errorCodes.BROKER_ID_NOT_REGISTERED, errorMessage }, records: [] }; // REG-041
+    // REG-041
+    return { result: { errorCode: errorCodes.BROKER_ID_NOT_REGISTERED, errorMessage }, records: [] };
   }
   const value = { brokerId, brokerEpoch: broker.epoch };
   const removal: MetadataRecord = { type: 'UnregisterBrokerRecord', version: 0, value };

@@ -142,7 +142,10 @@ function setPartition(image: MutableImage, value: PartitionRegistration, delta: 
   delta.partitionChanged(value.topicId, value.partitionId);
 }
 
-/** Each change moves the partition epoch; a change of leader, to the same one too, moves the leader epoch as well. */
+/**
+ * Each change moves the partition epoch; a change of leader, to the same one too, moves the leader epoch as
+ * well.
+ */
 function changePartition(image: MutableImage, change: PartitionChange, delta: MetadataDelta): void {
   const topic = known(image, change.topicId);
   const old = topic.partitions.get(change.partitionId);

@@ -1,4 +1,7 @@
-/** The SCRAM credentials and delegation tokens in the metadata, by the keys of `kept-records.ts`, and their records. */
+/**
+ * The SCRAM credentials and delegation tokens in the metadata, by the keys of `kept-records.ts`, and their
+ * records.
+ */
 
 import type { Credentials, DelegationToken } from '../../security/authentication/mechanisms/mechanism.ts';
 import type { ScramChange } from '../../security/authentication/stored/scram-changes.ts';

@@ -1,9 +1,11 @@
 /**
  * The records from which an equal image is made: the contents of a snapshot.
  *
- * Shape   a generator that reads the image as it goes; give it a frozen one (`MutableImage.freeze`) if the image changes in between.
+ * Shape   a generator that reads the image as it goes; give it a frozen one (`MutableImage.freeze`) if the
+ *         image changes in between.
  * Units   the versions of the records are those that the image's metadata.version writes.
- * Errors  none. A state that an older metadata.version cannot express is left out, as Kafka does after a downgrade that may lose data.
+ * Errors  none. A state that an older metadata.version cannot express is left out, as Kafka does after a
+ *         downgrade that may lose data.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/MetadataImage.java#write
  */
 import { changesOf } from '../../security/quotas/quota-table.ts';

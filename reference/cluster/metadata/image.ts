@@ -87,7 +87,9 @@ export interface MetadataImage {
   readonly kept: ReadonlyMap<string, KeptRecord>;
   /** Overrides of one topic, by config name. */
   topicConfig(name: string): ReadonlyMap<string, string>;
-  /** What is set for a resource, by the type's number and the name; of all brokers together the name is empty. */
+  /**
+   * What is set for a resource, by the type's number and the name; of all brokers together the name is empty.
+   */
   configOf(resourceType: number, name: string): ReadonlyMap<string, string>;
 }
 
@@ -127,7 +129,10 @@ export class MutableImage implements MetadataImage {
     if (below !== undefined) this.#beginAs(below);
   }
 
-  /** The image as it is now, for a reader that comes back to it while this one changes. Call `thaw` when it has finished. */
+  /**
+   * The image as it is now, for a reader that comes back to it while this one changes. Call `thaw` when it
+   * has finished.
+   */
   freeze(): MetadataImage {
     assert(this.#below === undefined, 'an image has one reader that comes back');
     const frozen = new MutableImage();

@@ -1,5 +1,6 @@
 /**
- * Property: an image that keeps its changes apart is equal to one to which the same records were applied, and the image below has only
+ * Property: an image that keeps its changes apart is equal to one to which the same records were applied, and
+ * the image below has only
  *           what was committed. A frozen image does not change.
  * Method    random records are decided, committed, taken back and read by a slow reader, in any order.
  */

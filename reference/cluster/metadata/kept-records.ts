@@ -1,10 +1,11 @@
 /**
- * Records that the image keeps whole: each replaces the one before it with the same key, and some others remove it.
+ * Records that the image keeps whole: each replaces the one before it with the same key, and some others
+ * remove it.
  *
  * Shape   `keepRecord` and `removeRecord` over one map; a key is the type and what identifies the record.
  * Errors  none: removing a record that is not there changes nothing.
- * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image: AclsDelta, ScramDelta, DelegationTokenDelta,
- *         ClusterDelta, FeaturesDelta
+ * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image: AclsDelta, ScramDelta,
+ *         DelegationTokenDelta, ClusterDelta, FeaturesDelta
  */
 import type { ChangeableMap } from './layered-map.ts';
 import type { KeptRecord, RemovingRecord } from './records.ts';

@@ -4,8 +4,8 @@
  *     const ahead = new LayeredMap(committed);       // reads `committed` where it has not changed
  *     ahead.set('a', 1); ahead.merged();             // writes the changes into `committed`, and returns it
  *
- * Shape   the order of a Map: a key keeps its place while its value changes. The map below may change too, if it repeats changes that
- *         this one has.
+ * Shape   the order of a Map: a key keeps its place while its value changes. The map below may change too, if
+ *         it repeats changes that this one has.
  */
 
 /** What the maps of an image can do. */

@@ -1,10 +1,14 @@
 /**
- * Reads a committed metadata log into an image: applies records, keeps a metadata transaction back until its end.
+ * Reads a committed metadata log into an image: applies records, keeps a metadata transaction back until its
+ * end.
  *
- * Shape   one class around one image; `apply` takes batches in the order of the log and answers what they changed.
+ * Shape   one class around one image; `apply` takes batches in the order of the log and answers what they
+ *         changed.
  * Units   offsets are dense; `baseOffset` is the offset of a batch's first record.
- * Errors  a transaction that begins twice, or ends without having begun, is a broken invariant: no controller writes one.
- * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/loader/MetadataBatchLoader.java; KIP-868
+ * Errors  a transaction that begins twice, or ends without having begun, is a broken invariant: no controller
+ *         writes one.
+ * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/loader/MetadataBatchLoader.java;
+ *         KIP-868
  */
 
 import { assert } from '../../core/base/assert.ts';

@@ -1,5 +1,6 @@
 /**
- * The feature metadata.version: which levels a release supports, and which versions of records a level writes.
+ * The feature metadata.version: which levels a release supports, and which versions of records a level
+ * writes.
  *
  * Shape   pure functions of a level.
  * Units   21 is 3.9-IV0, 30 is 4.3-IV0.
@@ -16,7 +17,10 @@ export const GROUP_VERSION = 'group.version';
 /** Level 2: each transaction has an epoch of its own (KIP-890). */
 export const TRANSACTION_VERSION = 'transaction.version';
 
-/** What a new cluster begins with beside its metadata version. Apache Kafka 3.9 has these features only for tests. */
+/**
+ * What a new cluster begins with beside its metadata version. Apache Kafka 3.9 has these features only for
+ * tests.
+ */
 export const FIRST_LEVELS: Readonly<Record<ReleaseName, Readonly<Record<string, number>>>> = {
   '3.9.2': {},
   '4.3.1': { [GROUP_VERSION]: 1, [TRANSACTION_VERSION]: 2 },

@@ -1,7 +1,8 @@
 /**
  * Where the cluster stands in its migration from ZooKeeper, as its metadata log says.
  *
- * Shape   the values of ZkMigrationStateRecord. A log without the record is that of a cluster that was created in KRaft mode.
+ * Shape   the values of ZkMigrationStateRecord. A log without the record is that of a cluster that was
+ *         created in KRaft mode.
  * Source  kafka@3.9:metadata/src/main/java/org/apache/kafka/metadata/migration/ZkMigrationState.java; KIP-866
  */
 import type { MetadataImage } from './image.ts';

@@ -1,5 +1,6 @@
 /**
- * Fresh uuids for topics, directories and incarnations: random, never a reserved one, and safe on a command line.
+ * Fresh uuids for topics, directories and incarnations: random, never a reserved one, and safe on a command
+ * line.
  *
  * Shape   one function over the `Random` port, addressed by owner.
  * Units   uuids are 32 lower-case hex digits.
@@ -17,7 +18,10 @@ export function isReservedUuid(uuid: string): boolean {
   return uuid.startsWith('0'.repeat(24)) && Number.parseInt(uuid.slice(24), 16) < RESERVED_BELOW;
 }
 
-/** A fresh uuid of version 4. One whose text would begin with '-' is drawn again: it would be read as an option. */
+/**
+ * A fresh uuid of version 4. One whose text would begin with '-' is drawn again: it would be read as an
+ * option.
+ */
 export function randomUuid(random: Random, owner: string): string {
   for (;;) {
     const bytes = Uint8Array.from(random.bytes(owner, 16));

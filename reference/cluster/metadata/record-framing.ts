@@ -15,7 +15,10 @@ import { planMessage } from '../../core/protocol/schema.ts';
 import { METADATA_RECORD_TYPES, type MetadataRecord, type MetadataRecordName } from './records.ts';
 
 const FRAME_VERSION = 1;
-/** The 64-bit fields the image keeps: epochs are offsets and ids are counted up from 0, so they are safe integers. */
+/**
+ * The 64-bit fields the image keeps: epochs are offsets and ids are counted up from 0, so they are safe
+ * integers.
+ */
 const WIDE_FIELDS = ['brokerEpoch', 'epoch', 'nextProducerId'] as const;
 
 /** The metadata log holds something this node cannot read. The host ends the node with the sentence. */

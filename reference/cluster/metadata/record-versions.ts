@@ -1,7 +1,8 @@
 /**
  * Records in the version that the metadata.version of the cluster writes.
  *
- * Shape   `fitted` leaves out the fields that the version does not have, so that the writer keeps the same state as its readers.
+ * Shape   `fitted` leaves out the fields that the version does not have, so that the writer keeps the same
+ *         state as its readers.
  * Source  kafka@1eb7644:metadata/src/main/resources/common/metadata
  */
 import { METADATA_RECORD_TYPES, type MetadataRecord } from './records.ts';

@@ -1,6 +1,7 @@
 /**
  * Property: the records of an image make an equal image, whatever records made the first one.
- * Method    random records of every type that 3.9 and 4.3 keep in an image, framed as the metadata.version writes them.
+ * Method    random records of every type that 3.9 and 4.3 keep in an image, framed as the metadata.version
+ *           writes them.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

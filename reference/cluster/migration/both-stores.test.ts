@@ -1,5 +1,6 @@
 /**
- * Goal:   one controller writes to ZooKeeper at a time, and what is copied from there and written back stays the same.
+ * Goal:   one controller writes to ZooKeeper at a time, and what is copied from there and written back stays
+ *         the same.
  * Method: ZooKeeper in memory, and the steps of the migration driver one by one.
  */
 import { beforeEach, expect, test } from 'vitest';

@@ -4,8 +4,8 @@
  *     requests.sendEverything(image);            // once, when the metadata are copied
  *     requests.sendChanges(delta, image);        // after each change
  *
- * Shape   follows the image with a `ClusterState`, from which the requests are made as in ZooKeeper mode. Only migrating brokers have a
- *         connection; the others read the metadata log.
+ * Shape   follows the image with a `ClusterState`, from which the requests are made as in ZooKeeper mode.
+ *         Only migrating brokers have a connection; the others read the metadata log.
  * Units   the broker epoch is that of the registration with the KRaft controller.
  * Errors  none: a broker that does not answer is asked again.
  * Source  kafka@3.9:core/src/main/scala/kafka/migration/MigrationPropagator.scala; KIP-866
@@ -95,7 +95,10 @@ export class BrokerRequests {
     return new ControlBatch({ ...this.#control, origin: { isKRaftController: true, type } });
   }
 
-  /** The brokers learn everything, and forget the topics that were deleted while they heard nothing (KAFKA-16180). */
+  /**
+   * The brokers learn everything, and forget the topics that were deleted while they heard nothing
+   * (KAFKA-16180).
+   */
   #welcome(ids: readonly number[]): void {
     const metadata = this.#batch(FULL);
     metadata.updateMetadata(this.#cluster.partitions(), ids);

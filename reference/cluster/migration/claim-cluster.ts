@@ -1,10 +1,13 @@
 /**
  * The KRaft controller takes the place of the controller in ZooKeeper.
  *
- * Shape   steps. `/controller` becomes persistent, so that no broker takes part in an election while the quorum has no leader.
- * Units   `epoch` continues the count of elections in `/controller_epoch`; `quorumEpoch` is that of the metadata quorum.
+ * Shape   steps. `/controller` becomes persistent, so that no broker takes part in an election while the
+ *         quorum has no leader.
+ * Units   `epoch` continues the count of elections in `/controller_epoch`; `quorumEpoch` is that of the
+ *         metadata quorum.
  * Errors  `undefined` if it did not succeed: another controller was faster, or ZooKeeper has no cluster.
- * Source  kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala#tryRegisterKRaftControllerAsActiveController; KIP-866
+ * Source  kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala#tryRegisterKRaftControllerAsActiveController;
+ *         KIP-866
  */
 import type { WallMs } from '../../core/base/ids.ts';
 import { isZkFailure, type ZkWrite } from '../../zookeeper/api/zookeeper.ts';
@@ -39,7 +42,8 @@ export function* claimCluster(
   if (isZkFailure(last) || lastEpoch === undefined) return undefined;
   const named = isZkFailure(controller) ? undefined : decodeController(controller.data);
   const isOwn = named?.brokerId === controllerId && named.kraftEpoch === quorumEpoch;
-  if (isOwn) return { epoch: lastEpoch, epochVersion: last.stat.version }; // The answer to the write was lost.
+  // The answer to the write was lost.
+  if (isOwn) return { epoch: lastEpoch, epochVersion: last.stat.version };
   if (named !== undefined && named.kraftEpoch >= quorumEpoch) return undefined; // MIG-006
   const epoch = lastEpoch + 1;
   const { version } = last.stat;

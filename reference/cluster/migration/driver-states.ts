@@ -3,7 +3,8 @@
  *
  * Shape   a table; an event that a state does not have cannot happen in it.
  * Errors  such an event is a broken invariant.
- * Source  kafka@3.9:metadata/src/main/java/org/apache/kafka/metadata/migration/KRaftMigrationDriver.java#isValidStateChange; KIP-866
+ * Source  kafka@3.9:metadata/src/main/java/org/apache/kafka/metadata/migration/KRaftMigrationDriver.java#isValidStateChange;
+ *         KIP-866
  */
 import { assert } from '../../core/base/assert.ts';
 

@@ -3,7 +3,8 @@
  *
  * Shape   steps. Each write is a multi with checks of `/controller_epoch` and `/migration`.
  * Units   versions of znodes.
- * Errors  a failed check ends the work: another controller writes now. So does a write that ZooKeeper refuses for another reason.
+ * Errors  a failed check ends the work: another controller writes now. So does a write that ZooKeeper refuses
+ *         for another reason.
  * Source  kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala#retryMigrationRequestsUntilConnected
  */
 import {
@@ -70,7 +71,8 @@ export function* readProgress(): Steps<StoredProgress> {
 }
 
 /**
- * The first write after the claim. It makes void what a former controller still sends, since that expects the version before.
+ * The first write after the claim. It makes void what a former controller still sends, since that expects the
+ * version before.
  * @requirement MIG-011
  */
 export function* takeOverProgress(claim: Claim, progress: MigrationProgress): Steps<Guard> {

@@ -1,8 +1,10 @@
 /**
- * ACLs during a migration: copied into the metadata log, and written back to ZooKeeper, where the brokers in ZooKeeper mode read them.
+ * ACLs during a migration: copied into the metadata log, and written back to ZooKeeper, where the brokers in
+ * ZooKeeper mode read them.
  *
  * Shape   steps.
- * Errors  those of `writeGuarded`. ACLs that no znode can hold are refused when they are created (`unmirroredFault`).
+ * Errors  those of `writeGuarded`. ACLs that no znode can hold are refused when they are created
+ *         (`unmirroredFault`).
  * Source  kafka@3.9:core/src/main/scala/kafka/zk/ZkMigrationClient.scala#migrateAcls,
  *         metadata/src/main/java/org/apache/kafka/metadata/migration/KRaftMigrationZkWriter.java#handleAclsDelta
  */

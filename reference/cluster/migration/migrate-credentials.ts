@@ -1,9 +1,11 @@
 /**
- * SCRAM credentials and delegation tokens during a migration: copied from ZooKeeper to the metadata log, and afterwards written back.
+ * SCRAM credentials and delegation tokens during a migration: copied from ZooKeeper to the metadata log, and
+ * afterwards written back.
  *
- * Shape   steps. Writing compares what ZooKeeper has with the image, and leaves the quotas of a user as they are.
- * Errors  those of `writeGuarded`. A malformed credential or token is not copied: nobody can log in with it. A user whose
- *         name no znode can have, such as `..`, is not written back.
+ * Shape   steps. Writing compares what ZooKeeper has with the image, and leaves the quotas of a user as they
+ *         are.
+ * Errors  those of `writeGuarded`. A malformed credential or token is not copied: nobody can log in with it.
+ *         A user whose name no znode can have, such as `..`, is not written back.
  * Source  kafka@3.9:core/src/main/scala/kafka/zk/migration/ZkConfigMigrationClient.scala#iterateClientQuotas,
  *         ZkDelegationTokenMigrationClient.scala
  */

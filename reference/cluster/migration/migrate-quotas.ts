@@ -1,9 +1,11 @@
 /**
- * Quotas during a migration: copied from ZooKeeper to the metadata log, and afterwards written back to ZooKeeper.
+ * Quotas during a migration: copied from ZooKeeper to the metadata log, and afterwards written back to
+ * ZooKeeper.
  *
  * Shape   steps. Writing compares what ZooKeeper has, and leaves the other settings of a user as they are.
  * Errors  those of `writeGuarded`. An entity whose name no znode can have, such as `..`, is not written back.
- * Source  kafka@3.9:core/src/main/scala/kafka/zk/migration/ZkConfigMigrationClient.scala#iterateClientQuotas, #writeClientQuotas
+ * Source  kafka@3.9:core/src/main/scala/kafka/zk/migration/ZkConfigMigrationClient.scala#iterateClientQuotas,
+ *         #writeClientQuotas
  */
 import { changesOf, entityKey, type QuotaEntity } from '../../security/quotas/quota-table.ts';
 import { ANY_VERSION, isZkFailure } from '../../zookeeper/api/zookeeper.ts';

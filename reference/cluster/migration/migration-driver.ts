@@ -1,13 +1,15 @@
 /**
- * The migration of a cluster from ZooKeeper: the active KRaft controller copies the metadata, directs the brokers that still run in
- * ZooKeeper mode, and keeps ZooKeeper up to date, so that the cluster can go back.
+ * The migration of a cluster from ZooKeeper: the active KRaft controller copies the metadata, directs the
+ * brokers that still run in ZooKeeper mode, and keeps ZooKeeper up to date, so that the cluster can go back.
  *
- * Shape   an actor beside the controller. `driver-states.ts` has its states; each has one method here that works until an event happens.
+ * Shape   an actor beside the controller. `driver-states.ts` has its states; each has one method here that
+ *         works until an event happens.
  * Units   offsets are those of metadata records.
- * Errors  work that fails is begun again after a while: the session has expired, or another controller owns the cluster. A cluster with
- *         ACLs and no authorizer is a `MetadataFault`.
- * Source  kafka@3.9:metadata/src/main/java/org/apache/kafka/metadata/migration/KRaftMigrationDriver.java; KIP-866. OURS: the copy is one
- *         decision of the controller, and a controller that ends between the copy and its mark in ZooKeeper is continued by the next one.
+ * Errors  work that fails is begun again after a while: the session has expired, or another controller owns
+ *         the cluster. A cluster with ACLs and no authorizer is a `MetadataFault`.
+ * Source  kafka@3.9:metadata/src/main/java/org/apache/kafka/metadata/migration/KRaftMigrationDriver.java;
+ *         KIP-866. OURS: the copy is one decision of the controller, and a controller that ends between the
+ *         copy and its mark in ZooKeeper is continued by the next one.
  */
 
 import type { Actor, Now } from '../../core/base/actor.ts';

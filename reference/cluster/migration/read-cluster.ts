@@ -1,10 +1,12 @@
 /**
  * The cluster as ZooKeeper has it, as records of the metadata log.
  *
- * Shape   steps that read: topics with their partitions and settings, settings of brokers, quotas, credentials, and the next producer id.
+ * Shape   steps that read: topics with their partitions and settings, settings of brokers, quotas,
+ *         credentials, and the next producer id.
  * Units   the partition epoch is the version of the state znode.
  * Errors  a malformed topic is left out, as by the controller of ZooKeeper mode.
- * Source  kafka@3.9:core/src/main/scala/kafka/zk/ZkMigrationClient.scala#readAllMetadata, migration/ZkTopicMigrationClient.scala
+ * Source  kafka@3.9:core/src/main/scala/kafka/zk/ZkMigrationClient.scala#readAllMetadata,
+ *         migration/ZkTopicMigrationClient.scala
  */
 import { isZkFailure, type Stat } from '../../zookeeper/api/zookeeper.ts';
 import { decodeConfig } from '../../zookeeper/znodes/config.ts';

@@ -2,7 +2,8 @@
  * What stops a migration: ACLs that the controller would not enforce, and
  * settings that no metadata record can hold.
  *
- * Source  OURS: Apache Kafka copies them. The paths are those of kafka@3.9:core/src/main/scala/kafka/zk/ZkData.scala
+ * Source  OURS: Apache Kafka copies them. The paths are those of
+ *         kafka@3.9:core/src/main/scala/kafka/zk/ZkData.scala
  */
 import { isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { decodeConfig } from '../../zookeeper/znodes/config.ts';

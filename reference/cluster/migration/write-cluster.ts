@@ -1,7 +1,8 @@
 /**
  * Brings ZooKeeper to the state of the metadata log, so that the cluster can go back to ZooKeeper mode.
  *
- * Shape   steps. Each compares what ZooKeeper has and writes the differences; after a failure it is simply done again.
+ * Shape   steps. Each compares what ZooKeeper has and writes the differences; after a failure it is simply
+ *         done again.
  * Errors  those of `writeGuarded`.
  * Source  kafka@3.9:metadata/src/main/java/org/apache/kafka/metadata/migration/KRaftMigrationZkWriter.java,
  *         core/src/main/scala/kafka/zk/migration/ZkTopicMigrationClient.scala, ZkConfigMigrationClient.scala
@@ -167,7 +168,8 @@ function stateWrites(
     stored.isRecovering === isRecovering &&
     isSameList(stored.isr, isr);
   if (isSame) return [];
-  // OURS: Kafka writes its quorum epoch, which a controller of ZooKeeper mode takes for a later one than its own.
+  // OURS: Kafka writes its quorum epoch, which a controller of ZooKeeper mode takes for a later one than its
+  // own.
   const data = encodePartitionState({ leader, leaderEpoch, isr, isRecovering, controllerEpoch });
   const path = partitionStatePath(topic, partition);
   return [stored === undefined ? create(path, data) : setData(path, data)];
@@ -209,7 +211,10 @@ function* writeSettings(
   }
 }
 
-/** Every client of ZooKeeper can read the settings. A password that it has already is one that Apache Kafka has encrypted. */
+/**
+ * Every client of ZooKeeper can read the settings. A password that it has already is one that Apache Kafka
+ * has encrypted.
+ */
 const withoutNewPasswords = (
   settings: ReadonlyMap<string, string>,
   stored: ReadonlyMap<string, string> | undefined,

@@ -3,9 +3,10 @@
  *
  * Shape   a snapshot of its own form: batches of metadata records between two control batches,
  *         `metadata.version` among them.
- * Errors  a file without a readable `metadata.version` is refused with an error message, whatever the metadata log holds;
- *         `DiskFault` propagates.
- * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/metadata/bootstrap/BootstrapDirectory.java, BootstrapMetadata.java.
+ * Errors  a file without a readable `metadata.version` is refused with an error message, whatever the
+ *         metadata log holds; `DiskFault` propagates.
+ * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/metadata/bootstrap/BootstrapDirectory.java,
+ *         BootstrapMetadata.java.
  */
 
 import { type Compression, DecompressionFailed } from '../../core/ports/codecs.ts';

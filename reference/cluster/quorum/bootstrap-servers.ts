@@ -1,8 +1,10 @@
 /**
- * `controller.quorum.bootstrap.servers`: where a node asks for the leader of a quorum whose voters it does not know yet.
+ * `controller.quorum.bootstrap.servers`: where a node asks for the leader of a quorum whose voters it does
+ * not know yet.
  *
  * Errors  a string that is not a list of addresses is refused with an error message.
- * Source  KIP-853; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/QuorumConfig.java#parseBootstrapServers
+ * Source  KIP-853;
+ *         kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/QuorumConfig.java#parseBootstrapServers
  */
 import type { NodeAddress } from '../../core/ports/network.ts';
 import type { Refusal } from './quorum-state.ts';

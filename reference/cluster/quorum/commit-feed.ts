@@ -48,7 +48,10 @@ export class CommitFeed {
     this.#appended = [];
   }
 
-  /** Delivers the batches below `until`, which are committed. If the listener causes another commit, that one is delivered afterwards. */
+  /**
+   * Delivers the batches below `until`, which are committed. If the listener causes another commit, that one
+   * is delivered afterwards.
+   */
   feed(until: () => Offset, now: Now): void {
     if (this.#isFeeding) return;
     this.#isFeeding = true;

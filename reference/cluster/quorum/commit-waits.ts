@@ -1,4 +1,7 @@
-/** Callbacks that wait for the commit of a record of this leader. Each is called once, even if the leader resigns first. */
+/**
+ * Callbacks that wait for the commit of a record of this leader. Each is called once, even if the leader
+ * resigns first.
+ */
 import type { Now } from '../../core/base/actor.ts';
 import type { MonotonicMs } from '../../core/base/ids.ts';
 

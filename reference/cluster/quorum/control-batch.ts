@@ -3,8 +3,10 @@
  *
  * Shape   a closed union with `type` as its tag; `readControlRecords` and `controlDraft` translate.
  * Units   epochs and node ids are whole numbers; directory ids are uuids of 32 hex digits.
- * Errors  a record that cannot be read is a `MetadataFault`. One of an unknown type is left out, as Kafka does.
- * Source  KIP-595, KIP-853; kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/ControlRecordUtils.java
+ * Errors  a record that cannot be read is a `MetadataFault`. One of an unknown type is left out, as Kafka
+ *         does.
+ * Source  KIP-595, KIP-853;
+ *         kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/ControlRecordUtils.java
  */
 import { codec, MalformedMessage, type Messages, messageCodec } from '../../core/protocol/codec.ts';
 import type { RecordDraft } from '../../core/records/build-batch.ts';
@@ -25,7 +27,10 @@ export type ControlRecord = {
 
 const isKnown = (type: ControlType | undefined): type is Known => type !== undefined && type in messages;
 
-/** Decodes the records of a control batch that change the quorum, and leaves out the others. Throws a `MetadataFault` for a malformed record or an unknown version. */
+/**
+ * Decodes the records of a control batch that change the quorum, and leaves out the others. Throws a
+ * `MetadataFault` for a malformed record or an unknown version.
+ */
 export function readControlRecords(
   records: readonly { readonly key: Uint8Array | null; readonly value: Uint8Array | null }[],
 ): ControlRecord[] {

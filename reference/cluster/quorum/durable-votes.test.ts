@@ -1,7 +1,8 @@
 /**
- * Goal    a voter never votes twice in an epoch, and never goes back to an earlier one, wherever the power fails.
- * Method  at every change of the simulated disk several outcomes of a power failure are kept. A new process starts on each, and must
- *         stand by every answer that was given before.
+ * Goal    a voter never votes twice in an epoch, and never goes back to an earlier one, wherever the power
+ *         fails.
+ * Method  at every change of the simulated disk several outcomes of a power failure are kept. A new process
+ *         starts on each, and must stand by every answer that was given before.
  */
 import { expect, test } from 'vitest';
 import { monotonicMs, quorumEpoch, wallMs } from '../../core/base/ids.ts';

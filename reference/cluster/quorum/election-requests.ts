@@ -1,12 +1,14 @@
 /**
- * Vote, BeginQuorumEpoch and EndQuorumEpoch: the requests with which the voters of the metadata quorum elect a leader.
+ * Vote, BeginQuorumEpoch and EndQuorumEpoch: the requests with which the voters of the metadata quorum elect
+ * a leader.
  *
  * Shape   one handler for each request, over the `Election` of the node.
  * Units   epochs; offsets count records.
- * Errors  INCONSISTENT_CLUSTER_ID for another cluster and INVALID_REQUEST for another topic, both for the whole response;
- *         INVALID_REQUEST, FENCED_LEADER_EPOCH and INVALID_VOTER_KEY for the partition. Every answer names the leader that this
- *         node knows, and its epoch.
- * Source  KIP-595, KIP-853, KIP-996; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleVoteRequest,
+ * Errors  INCONSISTENT_CLUSTER_ID for another cluster and INVALID_REQUEST for another topic, both for the
+ *         whole response; INVALID_REQUEST, FENCED_LEADER_EPOCH and INVALID_VOTER_KEY for the partition. Every
+ *         answer names the leader that this node knows, and its epoch.
+ * Source  KIP-595, KIP-853, KIP-996;
+ *         kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleVoteRequest,
  *         #handleBeginQuorumEpochRequest, #handleEndQuorumEpochRequest
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -74,7 +76,10 @@ function responseWithLeader<More extends object>(
   };
 }
 
-/** Whether the request is meant for another replica: the disk was replaced, or another node has this port now. @requirement QUO-053 */
+/**
+ * Whether the request is meant for another replica: the disk was replaced, or another node has this port
+ * now. @requirement QUO-053
+ */
 const isForOther = (self: ReplicaKey, voterId: number, directoryId: string): boolean =>
   voterId >= 0 && (voterId !== self.id || (directoryId !== ZERO_UUID && directoryId !== self.directoryId));
 

@@ -1,13 +1,13 @@
 /**
  * This node's part in the elections of the metadata quorum: its role, its epoch and its vote.
  *
- * Shape   each event selects the next role from the table in `roles`. `quorum-state` is written before a new role takes effect, so
- *         that the node never sends anything that it could forget in a crash.
+ * Shape   each event selects the next role from the table in `roles`. `quorum-state` is written before a new
+ *         role takes effect, so that the node never sends anything that it could forget in a crash.
  * Units   monotonic milliseconds; epochs are whole numbers.
  * Errors  a message that contradicts what is known of its epoch changes nothing. `DiskFault` ends the node.
- * Source  KIP-595, KIP-996; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/QuorumState.java, KafkaRaftClient.java#maybeTransition.
- *         OURS: the fetch timeout is randomized, up to a quarter longer. In Apache Kafka all followers wake at once, and most elections have
- *         no winner.
+ * Source  KIP-595, KIP-996; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/QuorumState.java,
+ *         KafkaRaftClient.java#maybeTransition. OURS: the fetch timeout is randomized, up to a quarter
+ *         longer. In Apache Kafka all followers wake at once, and most elections have no winner.
  */
 import type { Now } from '../../core/base/actor.ts';
 import { assert } from '../../core/base/assert.ts';
@@ -102,7 +102,10 @@ export class Election {
     return refused;
   }
 
-  /** Moves to the epoch of a message if it is higher, and follows the leader that it names if the address is known. It ignores an older epoch, the largest possible epoch, and a second leader of the current one. */
+  /**
+   * Moves to the epoch of a message if it is higher, and follows the leader that it names if the address is
+   * known. It ignores an older epoch, the largest possible epoch, and a second leader of the current one.
+   */
   learn(epoch: QuorumEpoch, leader: KnownLeader | undefined, now: Now): void {
     const { self } = this.#parts;
     if (epoch < this.epoch || epoch >= LAST_EPOCH) return;
@@ -116,7 +119,10 @@ export class Election {
     } else if (isNew) this.#become('higher epoch', { epoch, leader: leader && { id: leader.id } }, now);
   }
 
-  /** Returns whether a vote or pre-vote is granted. A higher epoch of the request is adopted in either case, which ends the current role. A granted vote is durable when this returns; a pre-vote is not stored. */
+  /**
+   * Returns whether a vote or pre-vote is granted. A higher epoch of the request is adopted in either case,
+   * which ends the current role. A granted vote is durable when this returns; a pre-vote is not stored.
+   */
   vote(request: VoteRequest, now: Now): boolean {
     if (request.epoch < this.epoch || request.epoch >= LAST_EPOCH) return false;
     this.learn(request.epoch, undefined, now); // QUO-067
@@ -124,7 +130,8 @@ export class Election {
     const { epoch, endOffset } = this.#parts.logEnd();
     const { candidate, isPreVote, lastEpoch } = request;
     // A candidate with a shorter log may lack committed records, and would remove them from the others.
-    const isUpToDate = lastEpoch > epoch || (lastEpoch === epoch && request.endOffset >= endOffset); // QUO-056, GUA-080
+    // QUO-056, GUA-080
+    const isUpToDate = lastEpoch > epoch || (lastEpoch === epoch && request.endOffset >= endOffset);
     const isGranted = roleRules[this.#role.name].grants(this.#role, { candidate, isPreVote, isUpToDate });
     if (isGranted && !isPreVote && this.#role.electionState.voted === undefined)
       this.#become('vote given', { epoch: this.epoch, voted: candidate }, now);
@@ -137,7 +144,11 @@ export class Election {
     this.#countVotes(now);
   }
 
-  /** Sets a follower's timeout after its leader has resigned. It is the shorter, the earlier this node's `position` is among the preferred successors. The follower grants pre-votes from then on. In other roles nothing happens. */
+  /**
+   * Sets a follower's timeout after its leader has resigned. It is the shorter, the earlier this node's
+   * `position` is among the preferred successors. The follower grants pre-votes from then on. In other roles
+   * nothing happens.
+   */
   leaderLeaves(position: number, successors: number, now: Now): void {
     if (this.#role.name !== 'Follower') return;
     const { backoffMs } = this.#parts.timeouts;
@@ -153,7 +164,11 @@ export class Election {
     if (this.#role.name !== 'Observer') this.#role.deadline = this.#fetchDeadline(now);
   }
 
-  /** Shortens a follower's timeout, and lets it grant pre-votes, because the leader's address refuses connections and so its process has ended. A majority that sees the same may elect a new leader early. Nothing happens unless this node is a follower that has heard from its leader. */
+  /**
+   * Shortens a follower's timeout, and lets it grant pre-votes, because the leader's address refuses
+   * connections and so its process has ended. A majority that sees the same may elect a new leader early.
+   * Nothing happens unless this node is a follower that has heard from its leader.
+   */
   leaderIsGone(now: Now): void {
     if (this.#role.name !== 'Follower' || !this.#role.hearsLeader) return;
     this.#role.hearsLeader = false;
@@ -204,7 +219,11 @@ export class Election {
     else this.#become(event, electionState, now);
   }
 
-  /** Counts the votes. With a majority a Prospective becomes Candidate in the next epoch, and a Candidate becomes Leader. A Prospective gives up once no majority is possible. If pre-votes are disabled, it becomes Candidate at once. */
+  /**
+   * Counts the votes. With a majority a Prospective becomes Candidate in the next epoch, and a Candidate
+   * becomes Leader. A Prospective gives up once no majority is possible. If pre-votes are disabled, it
+   * becomes Candidate at once.
+   */
   #countVotes(now: Now): void {
     const { name, electionState } = this.#role;
     const { voters, self } = this.#parts;
@@ -221,15 +240,21 @@ export class Election {
     } else if (name === 'Prospective' && !canReachMajority) this.#losePreVote('no majority', now);
   }
 
-  /** Enters the role that the table gives for the event. It first stores a changed election state, and then resets timeout and votes, and notifies the node. A Prospective or Candidate counts its own vote at once, which may change the role again. Throws if the table lacks the event. */
+  /**
+   * Enters the role that the table gives for the event. It first stores a changed election state, and then
+   * resets timeout and votes, and notifies the node. A Prospective or Candidate counts its own vote at once,
+   * which may change the role again. Throws if the table lacks the event.
+   */
   #become(event: QuorumEvent, electionState: ElectionState, now: Now): void {
     const before = this.#role;
     const name = roleRules[before.name].after[event];
     assert(name !== undefined, `a ${before.name} does not expect the event "${event}"`); // QUO-002
 
-    const isElected = name === 'Candidate' && this.#parts.voters().ids.length === 1; // Its leadership is written next.
+    // Its leadership is written next.
+    const isElected = name === 'Candidate' && this.#parts.voters().ids.length === 1;
     // A node that forgot its vote in a crash could vote again, and the epoch would have two leaders.
-    if (!isElected && !isSame(electionState, before.electionState)) this.#parts.persistState(electionState); // QUO-001
+    // QUO-001
+    if (!isElected && !isSame(electionState, before.electionState)) this.#parts.persistState(electionState);
 
     this.#role = {
       name,

@@ -1,4 +1,6 @@
-/** Goal: a leader tells silent voters that it leads, and wants no turn because of a voter that was removed. */
+/**
+ * Goal: a leader tells silent voters that it leads, and wants no turn because of a voter that was removed.
+ */
 import { expect, test } from 'vitest';
 import type { Now } from '../../core/base/actor.ts';
 import { monotonicMs, quorumEpoch, wallMs, ZERO_UUID } from '../../core/base/ids.ts';

@@ -1,10 +1,12 @@
 /**
  * Sends BeginQuorumEpoch to the voters that do not fetch from this leader.
  *
- * Shape   created for one leadership. A voter gets the request at the beginning, and again when it has not fetched for a while.
+ * Shape   created for one leadership. A voter gets the request at the beginning, and again when it has not
+ *         fetched for a while.
  * Units   monotonic milliseconds.
  * Errors  none: a request without a response is retried.
- * Source  KIP-595; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#maybeSendBeginQuorumEpochRequests
+ * Source  KIP-595;
+ *         kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#maybeSendBeginQuorumEpochRequests
  */
 import type { Now } from '../../core/base/actor.ts';
 import { earliest, later, type MonotonicMs } from '../../core/base/ids.ts';

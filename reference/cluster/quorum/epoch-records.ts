@@ -17,7 +17,8 @@ export function epochRecords(
   granted: ReadonlySet<number>,
   { voters, kraftVersion, offset }: VoterHistory,
 ): readonly ControlRecord[] {
-  const asVoter = (voterId: number) => ({ voterId, voterDirectoryId: ZERO_UUID }); // Version 0 has no directory ids.
+  // Version 0 has no directory ids.
+  const asVoter = (voterId: number) => ({ voterId, voterDirectoryId: ZERO_UUID });
   const value = {
     version: 0,
     leaderId,

@@ -4,8 +4,8 @@
  * Shape   a pure function of `quorum-state`, the log and the voters.
  * Units   epochs are whole numbers.
  * Errors  a directory of another quorum is refused with an error message.
- * Source  kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/QuorumState.java#initialize. OURS: a node that had voted for itself waits
- *         for its election timeout, and asks again in the next epoch.
+ * Source  kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/QuorumState.java#initialize. OURS: a node
+ *         that had voted for itself waits for its election timeout, and asks again in the next epoch.
  */
 import { quorumEpoch, ZERO_UUID } from '../../core/base/ids.ts';
 import type { QuorumState, Refusal } from './quorum-state.ts';
@@ -67,7 +67,10 @@ export function refusalOf(
   }; // REG-012
 }
 
-/** The reason not to start as the only voter: the directory belongs to another quorum, its log lacks the voters, or its voter has another directory id. */
+/**
+ * The reason not to start as the only voter: the directory belongs to another quorum, its log lacks the
+ * voters, or its voter has another directory id.
+ */
 export function refusalAlone(
   state: QuorumState | undefined,
   { voters, kraftVersion }: VoterHistory,

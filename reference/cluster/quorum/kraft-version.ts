@@ -1,7 +1,9 @@
 /**
- * `kraft.version` from 0 to 1: the leader puts the static voters into the log, where they can be changed from then on (KIP-853).
+ * `kraft.version` from 0 to 1: the leader puts the static voters into the log, where they can be changed from
+ * then on (KIP-853).
  *
- * Shape   pure functions. Followers tell their leader once per epoch where they listen and which versions they support.
+ * Shape   pure functions. Followers tell their leader once per epoch where they listen and which versions
+ *         they support.
  * Errors  an upgrade that is not possible returns an error message.
  * Source  kafka@2629aaf:raft/src/main/java/org/apache/kafka/raft/LeaderState.java#maybeAppendUpgradedKRaftVersion
  */
@@ -12,7 +14,10 @@ import type { Voter, VoterSet } from './voter-set.ts';
 /** The name of the feature. */
 export const KRAFT_VERSION = 'kraft.version';
 
-/** The static voters with the details that each has reported, or the reason why they cannot be written to the log. */
+/**
+ * The static voters with the details that each has reported, or the reason why they cannot be written to the
+ * log.
+ */
 export function completeVoters(voters: VoterSet, introduced: ReadonlyMap<number, Voter>): VoterSet | string {
   const whole = voters.ids.reduce((set, id) => {
     const known = introduced.get(id);

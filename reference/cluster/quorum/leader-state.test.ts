@@ -1,4 +1,6 @@
-/** Goal: a leader counts as committed what a majority has, and only together with a record of its own epoch. */
+/**
+ * Goal: a leader counts as committed what a majority has, and only together with a record of its own epoch.
+ */
 import { expect, test } from 'vitest';
 import type { Now } from '../../core/base/actor.ts';
 import { monotonicMs, offset, wallMs, ZERO_UUID } from '../../core/base/ids.ts';

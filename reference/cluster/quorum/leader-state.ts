@@ -1,10 +1,11 @@
 /**
- * The leader's view of the other replicas of the metadata log: their log end offsets, and the high watermark that follows from
- * them.
+ * The leader's view of the other replicas of the metadata log: their log end offsets, and the high watermark
+ * that follows from them.
  *
- * Shape   created when a node becomes leader, and dropped when it resigns. The high watermark is unknown until a majority of the
- *         voters has a record of this epoch.
- * Units   offsets count records, ends are exclusive; `fetchedAt` is monotonic, the times for DescribeQuorum are wall milliseconds.
+ * Shape   created when a node becomes leader, and dropped when it resigns. The high watermark is unknown
+ *         until a majority of the voters has a record of this epoch.
+ * Units   offsets count records, ends are exclusive; `fetchedAt` is monotonic, the times for DescribeQuorum
+ *         are wall milliseconds.
  * Source  KIP-595; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/LeaderState.java
  */
 import type { Now } from '../../core/base/actor.ts';
@@ -156,7 +157,8 @@ export class LeaderState {
   }
 
   /**
-   * Advances the high watermark to the offset that a majority has reached, once that includes a record of this epoch.
+   * Advances the high watermark to the offset that a majority has reached, once that includes a record of
+   * this epoch.
    * @requirement QUO-064
    */
   #advanceHighWatermark(): void {

@@ -1,11 +1,14 @@
 /**
  * Copies the metadata log from its leader, and finds the leader when it is not known.
  *
- * Shape   one Fetch at a time. The leader delays a Fetch until it has new records; it pushes nothing. While the leader does not
- *         respond, every second Fetch goes to another voter, whose error response names the leader.
+ * Shape   one Fetch at a time. The leader delays a Fetch until it has new records; it pushes nothing. While
+ *         the leader does not respond, every second Fetch goes to another voter, whose error response names
+ *         the leader.
  * Units   offsets count records, ends are exclusive; monotonic milliseconds.
  * Errors  a log that has committed records that differ from the leader's is a `MetadataFault`.
- * Source  KIP-595; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleFetchResponse, #pollFollower
+ * Source  KIP-595;
+ *         kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleFetchResponse,
+ *         #pollFollower
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
@@ -157,7 +160,11 @@ export class LogFetcher {
     this.#channel.send('Fetch', fetchVersion, body, (reply, now) => this.#handleReply(reply, role, now));
   }
 
-  /** Handles the outcome of a Fetch: learns the leader that it names, applies a successful response of that leader, and backs off after a failure. It also reports a response from another cluster, and a leader that has refused or closed the connection. */
+  /**
+   * Handles the outcome of a Fetch: learns the leader that it names, applies a successful response of that
+   * leader, and backs off after a failure. It also reports a response from another cluster, and a leader that
+   * has refused or closed the connection.
+   */
   #handleReply(reply: Reply | Disconnected, role: Role, now: Now): void {
     this.#isWaiting = false;
     if (!isDisconnected(reply) && reply.errorCode === errorCodes.INCONSISTENT_CLUSTER_ID)
@@ -190,7 +197,10 @@ export class LogFetcher {
     this.#askAt = later(now.monotonicMs, Math.max(1, this.#parts.timeouts.retryMs));
   }
 
-  /** Applies a successful response of the leader: truncates a diverging log, starts to load a snapshot, or appends the records and reports the high watermark. Each response restarts the fetch timeout. */
+  /**
+   * Applies a successful response of the leader: truncates a diverging log, starts to load a snapshot, or
+   * appends the records and reports the high watermark. Each response restarts the fetch timeout.
+   */
   #applyResponse(partition: PartitionReply, now: Now): void {
     const { election, log, changed, copied, needsSnapshot } = this.#parts;
     const { divergingEpoch, snapshotId, records } = partition;

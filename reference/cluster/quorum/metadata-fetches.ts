@@ -1,13 +1,14 @@
 /**
  * Serves the metadata log to the voters and brokers that fetch it.
  *
- * Shape   an actor with the requests that wait at the end of the log. Each is completed by new records, by a higher high watermark
- *         than its sender knows, by the end of the leadership, or by its timeout.
+ * Shape   an actor with the requests that wait at the end of the log. Each is completed by new records, by a
+ *         higher high watermark than its sender knows, by the end of the leadership, or by its timeout.
  * Units   offsets count records; waits are monotonic milliseconds.
- * Errors  INCONSISTENT_CLUSTER_ID for another cluster, INVALID_REQUEST for anything but the metadata log, FENCED_LEADER_EPOCH and
- *         UNKNOWN_LEADER_EPOCH for another epoch of the quorum, NOT_LEADER_OR_FOLLOWER if this node does not lead. Each names the
- *         leader.
- * Source  KIP-595, KIP-1166; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleFetchRequest,
+ * Errors  INCONSISTENT_CLUSTER_ID for another cluster, INVALID_REQUEST for anything but the metadata log,
+ *         FENCED_LEADER_EPOCH and UNKNOWN_LEADER_EPOCH for another epoch of the quorum,
+ *         NOT_LEADER_OR_FOLLOWER if this node does not lead. Each names the leader.
+ * Source  KIP-595, KIP-1166;
+ *         kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleFetchRequest,
  *         #tryCompleteFetchRequest; answers as Apache Kafka 4.3.1 gives them
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -148,7 +149,10 @@ export class MetadataFetches implements Actor {
     return fetchOffset < voter.log.logEndOffset || knownHighWatermark < (voter.highWatermark ?? -1);
   }
 
-  /** The high watermark that the replica knows: from the request since version 18, otherwise the one that was last sent. */
+  /**
+   * The high watermark that the replica knows: from the request since version 18, otherwise the one that was
+   * last sent.
+   */
   #knownTo(replicaId: number, { highWatermark }: PartitionRequest): number {
     return typeof highWatermark === 'number'
       ? highWatermark
@@ -222,5 +226,6 @@ function faultOf(maxWaitMs: number, partition: PartitionRequest, epoch: number):
     maxWaitMs >= 0 && fetchOffset >= 0 && lastFetchedEpoch >= 0 && lastFetchedEpoch <= currentLeaderEpoch;
   if (!isSound) return errorCodes.INVALID_REQUEST; // QUO-076
   if (currentLeaderEpoch === epoch) return errorCodes.NONE;
-  return currentLeaderEpoch < epoch ? errorCodes.FENCED_LEADER_EPOCH : errorCodes.UNKNOWN_LEADER_EPOCH; // REG-010
+  // REG-010
+  return currentLeaderEpoch < epoch ? errorCodes.FENCED_LEADER_EPOCH : errorCodes.UNKNOWN_LEADER_EPOCH;
 }

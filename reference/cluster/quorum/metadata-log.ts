@@ -1,11 +1,14 @@
 /**
- * `__cluster_metadata-0` as the quorum writes and reads it: metadata records in batches of format 2, and the control batches of leaders.
+ * `__cluster_metadata-0` as the quorum writes and reads it: metadata records in batches of format 2, and the
+ * control batches of leaders.
  *
- * Shape   one class around one `PartitionLog`. `append` writes, `flush` makes durable, and the quorum raises the high watermark.
+ * Shape   one class around one `PartitionLog`. `append` writes, `flush` makes durable, and the quorum raises
+ *         the high watermark.
  * Units   offsets count records and are dense; times are wall milliseconds.
- * Errors  an unreadable batch is a `MetadataFault`. A disk failure is rethrown as the original `DiskFault`, because a node cannot
- *         continue without its metadata log.
- * Source  KIP-595, KIP-631; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/internals/BatchBuilder.java,
+ * Errors  an unreadable batch is a `MetadataFault`. A disk failure is rethrown as the original `DiskFault`,
+ *         because a node cannot continue without its metadata log.
+ * Source  KIP-595, KIP-631;
+ *         kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/internals/BatchBuilder.java,
  *         core/src/main/scala/kafka/raft/KafkaMetadataLog.scala
  */
 import type { Now } from '../../core/base/actor.ts';
@@ -97,7 +100,10 @@ export class MetadataLog {
     return this.#log.sizeBytes();
   }
 
-  /** Visits the batches from `from` up to `until`. Throws if a batch is damaged, or if `from` is below the log start offset, as its default of 0 may be. */
+  /**
+   * Visits the batches from `from` up to `until`. Throws if a batch is damaged, or if `from` is below the log
+   * start offset, as its default of 0 may be.
+   */
   replay(visit: (batch: LoggedBatch) => void, from = offset(0), until = this.#log.logEndOffset): void {
     assert(from >= this.logStartOffset, 'what came before the log is in a snapshot');
     this.#scan(from, until, (bytes, position, size) => visit(this.#batchAt(bytes, position, size)));
@@ -185,7 +191,10 @@ export class MetadataLog {
     return { ...this.#append(drafts, true, epoch, now), records: [], control };
   }
 
-  /** The file region for a Fetch from `from`, which the caller must release; `undefined` at the end of the log. It includes uncommitted records, and the whole first batch even beyond `maxBytes`. */
+  /**
+   * The file region for a Fetch from `from`, which the caller must release; `undefined` at the end of the
+   * log. It includes uncommitted records, and the whole first batch even beyond `maxBytes`.
+   */
   regionFrom(from: Offset, maxBytes: number): FileRegion | undefined {
     const upperBoundOffset = this.#log.logEndOffset;
     const read = this.#log.read(from, { maxBytes, minOneBatch: true, upperBoundOffset });
@@ -193,13 +202,19 @@ export class MetadataLog {
     return read.region;
   }
 
-  /** The largest epoch of this log that is not above `epoch`, and its end. For an epoch below all known ones, it returns that epoch and the start of the first known one. */
+  /**
+   * The largest epoch of this log that is not above `epoch`, and its end. For an epoch below all known ones,
+   * it returns that epoch and the start of the first known one.
+   */
   endOfEpoch(epoch: number): EpochEnd {
     const { leaderEpoch: known, endOffset } = this.#log.endOffsetForEpoch(toLeaderEpoch(epoch));
     return known >= 0 ? { epoch: known, endOffset } : { epoch: this.lastEpoch, endOffset: this.logEndOffset };
   }
 
-  /** Where a log that ends at `end` in `epoch` diverges from this one; `undefined` if it is a prefix of this log. */
+  /**
+   * Where a log that ends at `end` in `epoch` diverges from this one; `undefined` if it is a prefix of this
+   * log.
+   */
   divergence(epoch: number, end: number): EpochEnd | undefined {
     if (end === 0 && this.logStartOffset === 0) return undefined;
     if (end === this.#start?.endOffset && epoch === this.#start.epoch) return undefined;
@@ -225,7 +240,9 @@ export class MetadataLog {
     this.#start = snapshot;
   }
 
-  /** Deletes all records, and continues the log at the end of a snapshot. The high watermark moves there too. */
+  /**
+   * Deletes all records, and continues the log at the end of a snapshot. The high watermark moves there too.
+   */
   restartAfter(snapshot: SnapshotId, now: Now): void {
     const refused = this.#log.restartAt(snapshot.endOffset, now);
     if (refused !== undefined) throw this.#diskFaultOf(refused);
@@ -242,7 +259,10 @@ export class MetadataLog {
     if (typeof deleted !== 'number') throw this.#diskFaultOf(deleted);
   }
 
-  /** Appends whole batches of the leader and flushes them. Returns false if there are bytes but no whole batch, or if a batch is invalid or out of order; the valid ones before it are kept. */
+  /**
+   * Appends whole batches of the leader and flushes them. Returns false if there are bytes but no whole
+   * batch, or if a batch is invalid or out of order; the valid ones before it are kept.
+   */
   appendFetched(bytes: Uint8Array, now: Now): boolean {
     let position = 0;
     let isValid = true;

@@ -2,8 +2,10 @@
  * Opens the snapshots of a metadata log, and aligns the start of the log with them.
  *
  * Shape   one function, called at the start before anything is read from the log.
- * Errors  a log whose beginning is in no snapshot is refused with an error message. `DiskFault` and `MetadataFault` propagate.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/raft/KafkaMetadataLog.scala#apply, #truncateToLatestSnapshot
+ * Errors  a log whose beginning is in no snapshot is refused with an error message. `DiskFault` and
+ *         `MetadataFault` propagate.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/raft/KafkaMetadataLog.scala#apply,
+ *         #truncateToLatestSnapshot
  */
 import type { Now } from '../../core/base/actor.ts';
 import type { MetadataLog } from './metadata-log.ts';
@@ -11,7 +13,11 @@ import type { Refusal } from './quorum-state.ts';
 import { Snapshots } from './snapshots.ts';
 import type { SnapshotPlace } from './write-snapshot.ts';
 
-/** Opens the snapshots of a metadata log. If the latest one is ahead of the log, the log is emptied and restarts at its end. It removes unusable snapshot files, and refuses a log whose beginning is in no snapshot. */
+/**
+ * Opens the snapshots of a metadata log. If the latest one is ahead of the log, the log is emptied and
+ * restarts at its end. It removes unusable snapshot files, and refuses a log whose beginning is in no
+ * snapshot.
+ */
 export function openSnapshots(log: MetadataLog, place: SnapshotPlace, now: Now): Snapshots | Refusal {
   const snapshots = Snapshots.open(place, log.logStartOffset);
   if ('refused' in snapshots) return snapshots;

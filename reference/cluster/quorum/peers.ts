@@ -1,7 +1,8 @@
 /**
  * Requests about elections to the other voters of the metadata quorum.
  *
- * Shape   one channel to each voter, opened when it is first asked. A request without a response is retried as long as it is needed.
+ * Shape   one channel to each voter, opened when it is first asked. A request without a response is retried
+ *         as long as it is needed.
  * Units   milliseconds.
  * Errors  none: a response carries its error code.
  * Source  kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/RequestManager.java

@@ -1,7 +1,9 @@
 /**
- * Reads access rules, topics and voters from a metadata log without opening it, because opening changes files.
+ * Reads access rules, topics and voters from a metadata log without opening it, because opening changes
+ * files.
  *
- * Shape   reads the newest snapshot and the segments after it, one batch at a time, and decodes only the records that it needs.
+ * Shape   reads the newest snapshot and the segments after it, one batch at a time, and decodes only the
+ *         records that it needs.
  * Units   positions are bytes.
  * Errors  none: the preview ends at the first damage, which the opening of the log repairs or reports.
  * Source  OURS
@@ -50,7 +52,11 @@ const DAMAGE = [DiskFault, MetadataFault, DecompressionFailed, InvariantBroken];
 /** The path of the metadata log in a log directory. */
 export const metadataLogIn = (directory: string): string => `${directory}/${CLUSTER_METADATA_TOPIC}-0`;
 
-/** Reads topics, access rules and voters from the metadata log in a log directory, without changing a file. The result is empty if there is no log. Damage is not reported: the result has the records that could be read. */
+/**
+ * Reads topics, access rules and voters from the metadata log in a log directory, without changing a file.
+ * The result is empty if there is no log. Damage is not reported: the result has the records that could be
+ * read.
+ */
 export function previewLog(ports: Ports, directory: string): LogPreview {
   const loader = new MetadataLoader();
   let voters: VoterSet | undefined;

@@ -2,10 +2,11 @@
  * The file `quorum-state`: the epoch, vote and leader of this voter. It is kept across restarts, so that
  * no voter votes twice in one epoch.
  *
- * Shape   one line of JSON: version 0 for static voters (kraft.version 0), version 1 if the voters are in the log.
+ * Shape   one line of JSON: version 0 for static voters (kraft.version 0), version 1 if the voters are in the
+ *         log.
  * Units   epochs are whole numbers; −1 is "none".
- * Errors  an invalid file is refused with an error message: a node that guessed its epoch could vote twice in it. `DiskFault`
- *         propagates.
+ * Errors  an invalid file is refused with an error message: a node that guessed its epoch could vote twice in
+ *         it. `DiskFault` propagates.
  * Source  KIP-595, KIP-853; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/FileQuorumStateStore.java
  */
 
@@ -28,12 +29,17 @@ export interface Refusal {
   readonly refused: string;
 }
 
-/** Epochs have 32 bits. No epoch could follow this one, so a single wrong message with it would end all elections. */
+/**
+ * Epochs have 32 bits. No epoch could follow this one, so a single wrong message with it would end all
+ * elections.
+ */
 export const LAST_EPOCH = 2 ** 31 - 1;
 
 export const FILE_NAME = 'quorum-state';
 
-/** Reads the file of a metadata log's directory; `undefined` when there is none. An invalid file is refused. */
+/**
+ * Reads the file of a metadata log's directory; `undefined` when there is none. An invalid file is refused.
+ */
 export function readQuorumState(disk: Disk, directory: string): QuorumState | undefined | Refusal {
   const path = `${directory}/${FILE_NAME}`;
   const text = readText(disk, path);
@@ -47,7 +53,8 @@ export function parseQuorumState(text: string): QuorumState | string {
   const fields = parseObject(text);
   if (fields === undefined) return 'is not JSON'; // CKP-011
   const version = fields.data_version;
-  if (version !== 0 && version !== 1) return 'has an unknown version: start the newer release that wrote it'; // CKP-011
+  // CKP-011
+  if (version !== 0 && version !== 1) return 'has an unknown version: start the newer release that wrote it';
 
   const { leaderId, leaderEpoch, votedId, votedDirectoryId, currentVoters } = fields;
   if (!isInt(leaderId) || !isInt(leaderEpoch) || !isInt(votedId)) return 'lacks a field';

@@ -1,6 +1,8 @@
 /**
- * Goal    the metadata log of one voter is Kafka's: epochs never come twice, what was committed is there after a crash, what was not may go.
- * Method  the real log room on a simulated disk that loses what was not synced; bytes compared with those of a real release.
+ * Goal    the metadata log of one voter is Kafka's: epochs never come twice, what was committed is there
+ *         after a crash, what was not may go.
+ * Method  the real log room on a simulated disk that loses what was not synced; bytes compared with those of
+ *         a real release.
  */
 import { readFileSync } from 'node:fs';
 import { beforeEach, expect, test } from 'vitest';

@@ -4,10 +4,11 @@
  *     quorum.start(listener, now);            // gives every committed batch to the listener from now on
  *     if (quorum.isLeaderAnnounced) { quorum.append(records, now); quorum.flush(now); }
  *
- * Shape   `raft-node.ts` implements `Quorum`, and the controller `QuorumListener`; `snapshots.ts` has the snapshots of a node. All calls
- *         are synchronous and come within turns.
+ * Shape   `raft-node.ts` implements `Quorum`, and the controller `QuorumListener`; `snapshots.ts` has the
+ *         snapshots of a node. All calls are synchronous and come within turns.
  * Units   offsets count records, ends are exclusive.
- * Errors  `append` without leadership is a broken invariant: ask `isLeaderAnnounced` first. `DiskFault` and `MetadataFault` end the node.
+ * Errors  `append` without leadership is a broken invariant: ask `isLeaderAnnounced` first. `DiskFault` and
+ *         `MetadataFault` end the node.
  * Source  KIP-595, KIP-630; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/RaftClient.java
  */
 import type { Now } from '../../core/base/actor.ts';
@@ -45,7 +46,10 @@ export interface Quorum {
 }
 
 export interface QuorumListener {
-  /** Each committed batch once, in the order of the log, on every voter and observer. Control batches have no records. */
+  /**
+   * Each committed batch once, in the order of the log, on every voter and observer. Control batches have no
+   * records.
+   */
   committed(batch: LoggedBatch, now: Now): void;
   /** This node leads in `epoch`, and everything that was in the log before has been given to `committed`. */
   elected(epoch: QuorumEpoch, now: Now): void;

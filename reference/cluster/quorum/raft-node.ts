@@ -4,8 +4,9 @@
  *     const node = RaftNode.open({ self, clusterId, log, disk, directory, voters, … });   // or a refusal
  *     node.start(listener, now); … turns …   node.leave(now); … turns, until node.hasLeft …
  *
- * Shape   an actor over four parts: `Election` (roles and votes), `LeaderState` (what the others have), `LogFetcher` (copying the log), and
- *         `RoleMessages` (requests to the others). This file decides what is committed and tells the listener.
+ * Shape   an actor over four parts: `Election` (roles and votes), `LeaderState` (what the others have),
+ *         `LogFetcher` (copying the log), and `RoleMessages` (requests to the others). This file decides what
+ *         is committed and tells the listener.
  * Units   offsets count records, ends are exclusive; monotonic milliseconds.
  * Errors  `DiskFault` and `MetadataFault` end the node.
  * Source  KIP-595; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java
@@ -215,7 +216,10 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     return this.#messages.isMajorityUnreachable;
   }
 
-  /** After `leave`: whether the node can be closed. A former leader waits for its successor, if one can be elected. */
+  /**
+   * After `leave`: whether the node can be closed. A former leader waits for its successor, if one can be
+   * elected.
+   */
   get hasLeft(): boolean {
     const { name } = this.election.role;
     const isAlone = this.voters.others(this.#options.self).length === 0;
@@ -230,7 +234,8 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
   start(listener: QuorumListener, now: Now): void {
     this.#listener = listener;
     const isAlone = this.voters.has(this.#options.self) && this.voters.ids.length === 1;
-    if (isAlone) this.#commit(this.log.logEndOffset, now); // A single voter is a majority, so its whole log is committed.
+    // A single voter is a majority, so its whole log is committed.
+    if (isAlone) this.#commit(this.log.logEndOffset, now);
     this.election.begin(now);
     const { role } = this.election;
     if (isAlone) this.election.expireTimeout(now);
@@ -261,7 +266,10 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     return this.#options.timeouts.requestMs;
   }
 
-  /** Appends and flushes another set of voters, which is in force at once. `done` tells whether it was committed, and may be called before this returns. Throws unless this node leads. */
+  /**
+   * Appends and flushes another set of voters, which is in force at once. `done` tells whether it was
+   * committed, and may be called before this returns. Throws unless this node leads.
+   */
   changeVoters(voters: VoterSet, done: (outcome: CommitOutcome) => void, now: Now): void {
     assert(this.isLeader, 'only the leader changes the voters');
     this.#appendControl([{ type: 'KRAFT_VOTERS', value: voters.toRecord() }], now);
@@ -388,7 +396,11 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     if (role.name === 'Leader') this.#lead(role, now);
   }
 
-  /** Discards the whole log, continues it after the snapshot that the leader has sent, and applies the snapshot's voters and records. Fetching starts again, also if the transfer has failed and there is no snapshot. */
+  /**
+   * Discards the whole log, continues it after the snapshot that the leader has sent, and applies the
+   * snapshot's voters and records. Fetching starts again, also if the transfer has failed and there is no
+   * snapshot.
+   */
   #installSnapshot(snapshot: StoredSnapshot | undefined, now: Now): void {
     this.#fetcher.restart(now);
     if (snapshot === undefined) return;
@@ -452,7 +464,11 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     if (wasElected) this.#listener?.resigned(now);
   }
 
-  /** Advances the committed offset to the high watermark, as far as this log reaches, and delivers the newly committed batches to the listener. A leader may then announce its leadership, or resign if its own removal is committed. */
+  /**
+   * Advances the committed offset to the high watermark, as far as this log reaches, and delivers the newly
+   * committed batches to the listener. A leader may then announce its leadership, or resign if its own
+   * removal is committed.
+   */
   #commit(highWatermark: Offset | undefined, now: Now): void {
     if (highWatermark === undefined) return;
     const until = offset(Math.min(highWatermark, this.log.logEndOffset));

@@ -4,7 +4,8 @@
  * Shape   `readSnapshot` checks all batches before it gives the snapshot out; `replay` decodes them.
  * Units   positions are bytes. Offsets begin at 0 in every file and are unrelated to those of the log.
  * Errors  an incomplete or damaged file returns an error message. An unreadable record is a `MetadataFault`.
- * Source  KIP-630; kafka@1eb7644:raft/src/main/java/org/apache/kafka/snapshot/RecordsSnapshotReader.java. OURS: Kafka does not require a footer.
+ * Source  KIP-630; kafka@1eb7644:raft/src/main/java/org/apache/kafka/snapshot/RecordsSnapshotReader.java.
+ *         OURS: Kafka does not require a footer.
  */
 import { readInt64 } from '../../core/protocol/int64.ts';
 import { batchSizeAt, isIntact } from '../../core/records/batch-cursor.ts';
@@ -36,7 +37,8 @@ export interface SnapshotBatch {
 }
 
 /**
- * Validates the bytes of a file, and returns the snapshot or an error message. A malformed control record in the first batch throws a `MetadataFault`.
+ * Validates the bytes of a file, and returns the snapshot or an error message. A malformed control record in
+ * the first batch throws a `MetadataFault`.
  * @requirement BAT-013
  */
 export function readSnapshot(

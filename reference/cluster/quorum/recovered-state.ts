@@ -2,7 +2,8 @@
  * The state that a node recovers at its start: its role, the known voters, and its latest snapshot.
  *
  * Shape   one function, called before the node takes part.
- * Errors  a directory of another quorum is refused with an error message. `DiskFault` and `MetadataFault` propagate.
+ * Errors  a directory of another quorum is refused with an error message. `DiskFault` and `MetadataFault`
+ *         propagate.
  * Source  kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#initialize
  */
 import { initialRole, refusalAlone, refusalOf } from './initial-role.ts';

@@ -64,7 +64,10 @@ export class RoleMessages {
     for (const voter of this.#otherVoters) endEpoch(this.#parts.requests, voter, role, successors);
   }
 
-  /** Tells the leader where this node listens, once each time that the node becomes a follower. In other roles it does nothing. */
+  /**
+   * Tells the leader where this node listens, once each time that the node becomes a follower. In other roles
+   * it does nothing.
+   */
   introduce(role: Role): void {
     const { leader } = role.electionState;
     if (role.name !== 'Follower' || leader === undefined || this.#introducedAs === role) return;

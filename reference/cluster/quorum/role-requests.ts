@@ -1,10 +1,12 @@
 /**
- * The requests that a node sends because of its role: for votes, as a new leader, and as a leader that leaves.
+ * The requests that a node sends because of its role: for votes, as a new leader, and as a leader that
+ * leaves.
  *
  * Shape   functions over the `Peers`. Each request is repeated until it is answered or its role is over.
  * Units   epochs; offsets count records.
  * Errors  an error response counts as a rejection. The leader that it names is applied first.
- * Source  kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleVoteResponse, #buildBeginQuorumEpochRequest
+ * Source  kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleVoteResponse,
+ *         #buildBeginQuorumEpochRequest
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
@@ -46,7 +48,10 @@ function learnFrom(parts: RoleRequestParts, { topics, nodeEndpoints }: LeaderAns
   parts.election().learn(quorumEpoch(leaderEpoch), id < 0 ? undefined : { id, address }, now);
 }
 
-/** Asks a voter for its vote or pre-vote, and records the response if this node still has the role. A leader or higher epoch in the response is applied first, and may end the role. */
+/**
+ * Asks a voter for its vote or pre-vote, and records the response if this node still has the role. A leader
+ * or higher epoch in the response is applied first, and may end the role.
+ */
 export function askForVote(
   parts: RoleRequestParts,
   voter: Voter,
@@ -81,7 +86,10 @@ export function askForVote(
   });
 }
 
-/** Tells a voter that this node leads. It calls `done` for any response, and then applies the leader and epoch that the response names. */
+/**
+ * Tells a voter that this node leads. It calls `done` for any response, and then applies the leader and epoch
+ * that the response names.
+ */
 export function beginEpoch(
   parts: RoleRequestParts,
   voter: Voter,

@@ -1,6 +1,7 @@
 /**
  * Goal    a node gets the snapshot of its leader in pieces, and each wrong question its documented error.
- * Method  the fetcher's requests go through their codecs to the handler of the leader; both disks are simulated.
+ * Method  the fetcher's requests go through their codecs to the handler of the leader; both disks are
+ *         simulated.
  */
 import { expect, test } from 'vitest';
 import { offset } from '../../core/base/ids.ts';

@@ -4,10 +4,12 @@
  *     fetcher.begin(id, leader);                  // the leader answered a Fetch with the id of a snapshot
  *     … `done` is called once, with the snapshot or without one
  *
- * Shape   the log is not fetched meanwhile. Any error ends the attempt, and the next Fetch response names the snapshot to load.
+ * Shape   the log is not fetched meanwhile. Any error ends the attempt, and the next Fetch response names the
+ *         snapshot to load.
  * Units   sizes are bytes.
  * Errors  none: an attempt that failed is `done(undefined)`. `DiskFault` propagates.
- * Source  KIP-630; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleFetchSnapshotResponse
+ * Source  KIP-630;
+ *         kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleFetchSnapshotResponse
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';

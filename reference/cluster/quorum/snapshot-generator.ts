@@ -1,11 +1,13 @@
 /**
- * Writes a snapshot of the metadata when the log has grown enough since the last one, or enough time has passed.
+ * Writes a snapshot of the metadata when the log has grown enough since the last one, or enough time has
+ * passed.
  *
- * Shape   an actor that is told of every committed batch. The image is frozen at the end of a batch and written in slices, so that
- *         requests are served in between.
+ * Shape   an actor that is told of every committed batch. The image is frozen at the end of a batch and
+ *         written in slices, so that requests are served in between.
  * Units   sizes are bytes of batches in the log; times are monotonic milliseconds.
  * Errors  `DiskFault` from the disk.
- * Source  KIP-630; kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/publisher/SnapshotGenerator.java
+ * Source  KIP-630;
+ *         kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/publisher/SnapshotGenerator.java
  */
 
 import type { Actor, Now } from '../../core/base/actor.ts';
@@ -109,7 +111,10 @@ export class SnapshotGenerator implements Actor {
     return this.#writing === undefined && this.#canBegin;
   }
 
-  /** The next slice is due at once. It is a deadline and not mail, because a host reads no requests while an actor has mail. */
+  /**
+   * The next slice is due at once. It is a deadline and not mail, because a host reads no requests while an
+   * actor has mail.
+   */
   nextDeadline(): MonotonicMs | undefined {
     return this.#writing === undefined ? undefined : monotonicMs(0);
   }

@@ -1,7 +1,8 @@
 /**
  * Names of snapshot files in the directory of the metadata log.
  *
- * Shape   `<end offset, 20 digits>-<epoch, 10 digits>.checkpoint`; `.part` follows while the file is written, `.deleted` before it is removed.
+ * Shape   `<end offset, 20 digits>-<epoch, 10 digits>.checkpoint`; `.part` follows while the file is written,
+ *         `.deleted` before it is removed.
  * Errors  a name that belongs to no snapshot is `undefined`.
  * Source  kafka@1eb7644:raft/src/main/java/org/apache/kafka/snapshot/Snapshots.java
  */

@@ -1,12 +1,15 @@
 /**
  * FetchSnapshot: serves the leader's snapshots to nodes whose log ends below the leader's log start offset.
  *
- * Shape   one handler. Each response holds a chunk of the file, cut at any byte; the host sends it from the file.
+ * Shape   one handler. Each response holds a chunk of the file, cut at any byte; the host sends it from the
+ *         file.
  * Units   positions and sizes are bytes.
- * Errors  INCONSISTENT_CLUSTER_ID for another cluster, INVALID_REQUEST without a partition, UNKNOWN_TOPIC_OR_PARTITION for
- *         anything but the metadata log; FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH and NOT_LEADER_OR_FOLLOWER as for Fetch;
- *         SNAPSHOT_NOT_FOUND for a snapshot that is not there, POSITION_OUT_OF_RANGE for a position outside of it.
- * Source  KIP-630; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleFetchSnapshotRequest
+ * Errors  INCONSISTENT_CLUSTER_ID for another cluster, INVALID_REQUEST without a partition,
+ *         UNKNOWN_TOPIC_OR_PARTITION for anything but the metadata log; FENCED_LEADER_EPOCH,
+ *         UNKNOWN_LEADER_EPOCH and NOT_LEADER_OR_FOLLOWER as for Fetch; SNAPSHOT_NOT_FOUND for a snapshot
+ *         that is not there, POSITION_OUT_OF_RANGE for a position outside of it.
+ * Source  KIP-630;
+ *         kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleFetchSnapshotRequest
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';

@@ -1,6 +1,8 @@
 /**
- * Goal    snapshots of Apache Kafka and of this node hold what the log before them says, and are complete or not there at all.
- * Method  directories of both releases on the simulated disk; a power cut at every disk operation; damaged bytes.
+ * Goal    snapshots of Apache Kafka and of this node hold what the log before them says, and are complete or
+ *         not there at all.
+ * Method  directories of both releases on the simulated disk; a power cut at every disk operation; damaged
+ *         bytes.
  */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';

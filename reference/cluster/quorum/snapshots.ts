@@ -1,11 +1,14 @@
 /**
- * The snapshots beside the metadata log: found at the start, written, received from the leader, served, and deleted.
+ * The snapshots beside the metadata log: found at the start, written, received from the leader, served, and
+ * deleted.
  *
- * Shape   `open` is called after the log was opened, because a log may begin only at a snapshot. Ids are in the order of the log.
+ * Shape   `open` is called after the log was opened, because a log may begin only at a snapshot. Ids are in
+ *         the order of the log.
  * Units   sizes are bytes, `endOffset` is exclusive.
- * Errors  a log whose beginning is in no snapshot is refused with an error message; a damaged snapshot is a `MetadataFault`;
- *         `DiskFault` propagates.
- * Source  KIP-630; kafka@1eb7644:core/src/main/scala/kafka/raft/KafkaMetadataLog.scala#recoverSnapshots, #readSnapshot, #maybeClean
+ * Errors  a log whose beginning is in no snapshot is refused with an error message; a damaged snapshot is a
+ *         `MetadataFault`; `DiskFault` propagates.
+ * Source  KIP-630; kafka@1eb7644:core/src/main/scala/kafka/raft/KafkaMetadataLog.scala#recoverSnapshots,
+ *         #readSnapshot, #maybeClean
  */
 import type { FileRegion } from '../../core/ports/network.ts';
 import { readWholeFile } from '../../core/ports/whole-file.ts';
@@ -93,7 +96,10 @@ export class Snapshots {
     return this.ids.at(-1);
   }
 
-  /** Reads the newest snapshot, which may be the file with the initial voters of a formatted directory. Throws a `MetadataFault` if it is damaged, without trying an older one. */
+  /**
+   * Reads the newest snapshot, which may be the file with the initial voters of a formatted directory. Throws
+   * a `MetadataFault` if it is damaged, without trying an older one.
+   */
   load(): StoredSnapshot | undefined {
     const id = this.#ids.at(-1);
     return id === undefined ? undefined : this.open(id);
@@ -115,13 +121,18 @@ export class Snapshots {
     this.#knownLogEnd = endOffset;
   }
 
-  /** Whether the node can start without this snapshot, from an earlier one or from the beginning of the log. */
+  /**
+   * Whether the node can start without this snapshot, from an earlier one or from the beginning of the log.
+   */
   #isRedundant({ endOffset }: SnapshotId): boolean {
     const hasBefore = this.#logStartOffset === 0 || this.ids.some((one) => one.endOffset < endOffset);
     return endOffset > 0 && endOffset <= this.#knownLogEnd && hasBefore;
   }
 
-  /** When the last record of a snapshot was appended to the log. The first call reads the whole file, and throws if it is damaged. */
+  /**
+   * When the last record of a snapshot was appended to the log. The first call reads the whole file, and
+   * throws if it is damaged.
+   */
   timestampOf(id: SnapshotId): number {
     const name = snapshotName(id);
     const known = this.#timestamps.get(name) ?? this.open(id).lastTimestampMs;
@@ -194,7 +205,10 @@ export class Snapshots {
     return snapshot;
   }
 
-  /** Renames the snapshots before `id`, so that no start uses them, and returns functions that remove their files. */
+  /**
+   * Renames the snapshots before `id`, so that no start uses them, and returns functions that remove their
+   * files.
+   */
   retireBefore(id: SnapshotId): (() => void)[] {
     const { disk } = this.#place;
     const old = this.#ids.filter((one) => bySnapshotId(one, id) < 0);

@@ -1,8 +1,8 @@
 /**
  * Asks the other voters for their votes or pre-votes.
  *
- * Shape   created for one Prospective or Candidate. A voter that rejects a pre-vote is asked again, because it may notice the loss
- *         of the leader a little later than this node.
+ * Shape   created for one Prospective or Candidate. A voter that rejects a pre-vote is asked again, because
+ *         it may notice the loss of the leader a little later than this node.
  * Units   monotonic milliseconds.
  * Errors  none: a request without a response is retried.
  * Source  KIP-996. OURS: Apache Kafka asks each voter once, and waits for the next election timeout.

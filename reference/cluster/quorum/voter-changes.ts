@@ -1,12 +1,15 @@
 /**
- * AddRaftVoter, RemoveRaftVoter and UpdateRaftVoter: the leader changes the set of voters, one voter at a time (KIP-853).
+ * AddRaftVoter, RemoveRaftVoter and UpdateRaftVoter: the leader changes the set of voters, one voter at a
+ * time (KIP-853).
  *
- * Shape   one handler for each request. A set is in force when it is appended; the response follows when its own majority has committed it.
+ * Shape   one handler for each request. A set is in force when it is appended; the response follows when its
+ *         own majority has committed it.
  * Units   milliseconds.
- * Errors  REQUEST_TIMED_OUT while another change or the first record of the epoch is not committed, UNSUPPORTED_VERSION for static
- *         voters, INVALID_REQUEST, INCONSISTENT_CLUSTER_ID, DUPLICATE_VOTER and VOTER_NOT_FOUND.
- * Source  KIP-853; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/internals/AddVoterHandler.java, RemoveVoterHandler.java,
- *         UpdateVoterHandler.java
+ * Errors  REQUEST_TIMED_OUT while another change or the first record of the epoch is not committed,
+ *         UNSUPPORTED_VERSION for static voters, INVALID_REQUEST, INCONSISTENT_CLUSTER_ID, DUPLICATE_VOTER
+ *         and VOTER_NOT_FOUND.
+ * Source  KIP-853; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/internals/AddVoterHandler.java,
+ *         RemoveVoterHandler.java, UpdateVoterHandler.java
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -60,7 +63,8 @@ function refusalOf({ node, clusterId }: VoterChangeParts, asked: string | null):
   if (node.kraftVersion === 0)
     return refusal(errorCodes.UNSUPPORTED_VERSION, 'The voters are static: kraft.version is 0'); // QUO-013
   if (node.votersOffset >= node.leaderState.highWatermark)
-    return refusal(errorCodes.REQUEST_TIMED_OUT, 'The last change of the voters is not committed yet'); // QUO-010
+    // QUO-010
+    return refusal(errorCodes.REQUEST_TIMED_OUT, 'The last change of the voters is not committed yet');
   if (node.leaderState.isAddingVoter)
     return refusal(errorCodes.REQUEST_TIMED_OUT, 'Another voter is being added'); // QUO-010
   return undefined;
@@ -172,7 +176,10 @@ export const removeVoterHandler =
     else change(node, node.voters.without(key), (outcome) => respond.answer(outcome), now);
   };
 
-/** Creates the handler of UpdateRaftVoter, which writes a voter's new address to the log. With static voters the leader only remembers it. The response does not wait for the commit. */
+/**
+ * Creates the handler of UpdateRaftVoter, which writes a voter's new address to the log. With static voters
+ * the leader only remembers it. The response does not wait for the commit.
+ */
 export const updateVoterHandler =
   (parts: VoterChangeParts): ApiHandler<'UpdateRaftVoter'> =>
   ({ body }, respond, now) => {

@@ -1,10 +1,11 @@
 /**
- * The sets of voters in the metadata log. A set takes effect when it is appended. If it is truncated, the previous one applies
- * again.
+ * The sets of voters in the metadata log. A set takes effect when it is appended. If it is truncated, the
+ * previous one applies again.
  *
  * Shape   one class. It begins with the static voters, or with the initial voters of a formatted directory.
  * Units   offsets of the metadata log; those below 0 are in no log.
- * Source  KIP-853; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/internals/KRaftControlRecordStateMachine.java
+ * Source  KIP-853;
+ *         kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/internals/KRaftControlRecordStateMachine.java
  */
 import type { ControlRecord } from './control-batch.ts';
 import type { MetadataLog } from './metadata-log.ts';
@@ -41,7 +42,10 @@ export class VoterHistory {
     return this.#versions.at(-1)!.value;
   }
 
-  /** Records the voters and kraft.version of a snapshot that ends at `endOffset`, and then those of the whole log. */
+  /**
+   * Records the voters and kraft.version of a snapshot that ends at `endOffset`, and then those of the whole
+   * log.
+   */
   read(log: MetadataLog, endOffset: number, control: readonly ControlRecord[]): void {
     this.appended(endOffset - control.length, control);
     log.replayControl((batch) => this.appended(batch.baseOffset, batch.control), log.logStartOffset);

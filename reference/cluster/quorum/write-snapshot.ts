@@ -4,10 +4,12 @@
  *     const file = SnapshotFileWriter.begin(place, id);
  *     file.header(lastTimestampMs, control, now); file.append(records, now); …; file.complete(now);
  *
- * Shape   each `append` is one batch. Without `complete` the file keeps its `.part` name, and the next start removes it.
+ * Shape   each `append` is one batch. Without `complete` the file keeps its `.part` name, and the next start
+ *         removes it.
  * Units   offsets in the file count from 0; timestamps are wall milliseconds.
  * Errors  `DiskFault` from the disk.
- * Source  KIP-630; kafka@1eb7644:raft/src/main/java/org/apache/kafka/snapshot/RecordsSnapshotWriter.java, FileRawSnapshotWriter.java
+ * Source  KIP-630; kafka@1eb7644:raft/src/main/java/org/apache/kafka/snapshot/RecordsSnapshotWriter.java,
+ *         FileRawSnapshotWriter.java
  */
 import type { Now } from '../../core/base/actor.ts';
 import type { Disk, DiskFile } from '../../core/ports/disk.ts';

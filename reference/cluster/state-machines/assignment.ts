@@ -1,7 +1,8 @@
 /**
  * The replicas of a partition before, during and after a reassignment.
  *
- * Shape   pure functions. During a reassignment `replicas` lists the target replicas first, then those that are being removed.
+ * Shape   pure functions. During a reassignment `replicas` lists the target replicas first, then those that
+ *         are being removed.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/ControllerContext.scala#ReplicaAssignment; KIP-455
  */
 import type { ReplicaAssignment } from '../../zookeeper/znodes/topic.ts';

@@ -1,9 +1,12 @@
 /**
- * What the controller of ZooKeeper mode knows of the cluster: live brokers, topics, partitions and the states of their replicas.
+ * What the controller of ZooKeeper mode knows of the cluster: live brokers, topics, partitions and the states
+ * of their replicas.
  *
- * Shape   readers see readonly objects. Only the methods of `ClusterState` change them, and they maintain the indexes from brokers
- *         and leaders to partitions. So a broker failure touches only the partitions of that broker.
- * Units   a broker epoch is the czxid of the broker's znode, a partition epoch the version of the state znode.
+ * Shape   readers see readonly objects. Only the methods of `ClusterState` change them, and they maintain the
+ *         indexes from brokers and leaders to partitions. So a broker failure touches only the partitions of
+ *         that broker.
+ * Units   a broker epoch is the czxid of the broker's znode, a partition epoch the version of the state
+ *         znode.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/ControllerContext.scala
  */
 import type { BrokerRegistration } from '../../zookeeper/znodes/broker.ts';

@@ -4,7 +4,8 @@
  * Shape   a pure function of the partition and of the live brokers.
  * Units   the elected state has the next leader epoch, and the partition epoch of the state before it.
  * Errors  `elected` is `undefined` where no replica can lead.
- * Source  kafka@3.9:core/src/main/scala/kafka/controller/Election.scala, PartitionStateMachine.scala#PartitionLeaderElectionAlgorithms
+ * Source  kafka@3.9:core/src/main/scala/kafka/controller/Election.scala,
+ *         PartitionStateMachine.scala#PartitionLeaderElectionAlgorithms
  */
 import { targetReplicas } from './assignment.ts';
 import type { ClusterState, LeaderAndIsr, Partition } from './cluster-state.ts';
@@ -41,7 +42,8 @@ const elections: Readonly<Record<ElectionKind, Elect>> = {
   unclean: (partition, before, cluster) => electOnline(partition, before, cluster, true),
   reassignment(partition, before, cluster) {
     const recipients = targetReplicas(partition.assignment);
-    const leader = recipients.find((id) => before.isr.includes(id) && cluster.isOnline(id, partition)); // STM-027
+    // STM-027
+    const leader = recipients.find((id) => before.isr.includes(id) && cluster.isOnline(id, partition));
     return { elected: ledBy(leader, before.isr, before), recipients };
   },
   preferred(partition, before, cluster) {

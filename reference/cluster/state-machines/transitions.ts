@@ -1,9 +1,11 @@
 /**
  * The states of partitions and replicas in the controller of ZooKeeper mode, and which may follow which.
  *
- * Shape   two tables: a state → the states before it. The chapter has the same tables, and a test compares them.
+ * Shape   two tables: a state → the states before it. The chapter has the same tables, and a test compares
+ *         them.
  * Errors  none: the callers ignore a change that the table does not have.
- * Source  kafka@3.9:core/src/main/scala/kafka/controller/PartitionStateMachine.scala#PartitionState, ReplicaStateMachine.scala#ReplicaState
+ * Source  kafka@3.9:core/src/main/scala/kafka/controller/PartitionStateMachine.scala#PartitionState,
+ *         ReplicaStateMachine.scala#ReplicaState
  */
 
 export type PartitionState = 'NonExistentPartition' | 'NewPartition' | 'OnlinePartition' | 'OfflinePartition';

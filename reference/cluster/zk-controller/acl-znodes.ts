@@ -1,10 +1,13 @@
 /**
  * Reads and changes the ACLs in ZooKeeper. Any broker may change them.
  *
- * Shape   steps. A write is conditional on the version that was read, and is retried after a conflict with another broker.
- * Errors  INVALID_REQUEST for a name that no znode can have and for too many ACLs on one pattern; NOT_CONTROLLER once a migration
- *         has taken over; UNKNOWN_SERVER_ERROR if ZooKeeper refuses the write.
- * Source  kafka@3.9:core/src/main/scala/kafka/security/authorizer/AclAuthorizer.scala#updateResourceAcls, #loadAllAcls
+ * Shape   steps. A write is conditional on the version that was read, and is retried after a conflict with
+ *         another broker.
+ * Errors  INVALID_REQUEST for a name that no znode can have and for too many ACLs on one pattern;
+ *         NOT_CONTROLLER once a migration has taken over; UNKNOWN_SERVER_ERROR if ZooKeeper refuses the
+ *         write.
+ * Source  kafka@3.9:core/src/main/scala/kafka/security/authorizer/AclAuthorizer.scala#updateResourceAcls,
+ *         #loadAllAcls
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -59,7 +62,9 @@ export function* readAllAcls(): Steps<Acl[]> {
   return (yield* readAclZnodes(yield* storedPatterns())).flatMap(({ acls }) => acls);
 }
 
-/** The write that gives the znode these ACLs; `undefined` if it has them. A pattern without ACLs has no znode. */
+/**
+ * The write that gives the znode these ACLs; `undefined` if it has them. A pattern without ACLs has no znode.
+ */
 export function aclWrite(
   { pattern, acls: stored, version }: AclZnode,
   acls: readonly Acl[],
@@ -82,8 +87,8 @@ const CONFLICTS: ReadonlySet<ZkErrorName> = new Set(['bad-version', 'node-exists
 const MOST_ATTEMPTS = 10;
 
 /**
- * The check that fences ACL writes: a migration raises the controller epoch, and its copy would lack an ACL that is written later.
- * `undefined` if a migration has already taken over.
+ * The check that fences ACL writes: a migration raises the controller epoch, and its copy would lack an ACL
+ * that is written later. `undefined` if a migration has already taken over.
  */
 function* migrationFence(): Steps<readonly ZkCheck[] | undefined> {
   const epoch = yield* ask({ op: 'getData', path: CONTROLLER_EPOCH_PATH });
@@ -94,7 +99,11 @@ function* migrationFence(): Steps<readonly ZkCheck[] | undefined> {
     : [{ op: 'check', path: CONTROLLER_EPOCH_PATH, version: epoch.stat.version }];
 }
 
-/** Adds and removes ACLs of one pattern, and notifies all brokers. It retries after a conflict with another writer. It writes nothing if the ACLs stay the same, and returns NOT_CONTROLLER once a migration has taken over. */
+/**
+ * Adds and removes ACLs of one pattern, and notifies all brokers. It retries after a conflict with another
+ * writer. It writes nothing if the ACLs stay the same, and returns NOT_CONTROLLER once a migration has taken
+ * over.
+ */
 export function* changeAcls(
   pattern: ResourcePattern,
   { added = [], removed = [] }: { readonly added?: readonly Acl[]; readonly removed?: readonly Acl[] },
@@ -117,7 +126,8 @@ export function* changeAcls(
         `The ACLs of a resource must not exceed ${MAX_ZNODE_BYTES} bytes.`,
       );
 
-    // The notification is written with the change, so that no broker misses a change whose writer has crashed.
+    // The notification is written with the change, so that no broker misses a change whose writer has
+    // crashed.
     const answer =
       write && (yield* ask({ op: 'multi', operations: [...fence, write, aclNotification(pattern)] }));
     if (answer === undefined || !isZkFailure(answer)) return SUCCESS;

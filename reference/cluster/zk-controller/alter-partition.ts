@@ -3,11 +3,14 @@
  *
  * Shape   steps; each partition has its own result.
  * Units   the partition epoch is the version of the state znode.
- * Errors  STALE_BROKER_EPOCH for the whole request. Per partition: UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION; NOT_CONTROLLER for
- *         a newer epoch than the controller has, FENCED_LEADER_EPOCH and INVALID_UPDATE_VERSION for an older one; INVALID_REQUEST
- *         for an invalid state; INELIGIBLE_REPLICA (OPERATION_NOT_ATTEMPTED before version 2) for a replica that is not live.
- * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#tryProcessAlterPartition; KIP-497, KIP-704, KIP-841. OURS: a
- *         broker that does not lead the partition gets INVALID_REQUEST; Apache Kafka makes it the leader.
+ * Errors  STALE_BROKER_EPOCH for the whole request. Per partition: UNKNOWN_TOPIC_ID,
+ *         UNKNOWN_TOPIC_OR_PARTITION; NOT_CONTROLLER for a newer epoch than the controller has,
+ *         FENCED_LEADER_EPOCH and INVALID_UPDATE_VERSION for an older one; INVALID_REQUEST for an invalid
+ *         state; INELIGIBLE_REPLICA (OPERATION_NOT_ATTEMPTED before version 2) for a replica that is not
+ *         live.
+ * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#tryProcessAlterPartition;
+ *         KIP-497, KIP-704, KIP-841. OURS: a broker that does not lead the partition gets INVALID_REQUEST;
+ *         Apache Kafka makes it the leader.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { fenced } from '../../core/fencing/epoch-rules.ts';

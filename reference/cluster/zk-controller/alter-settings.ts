@@ -1,10 +1,12 @@
 /**
  * AlterConfigs and IncrementalAlterConfigs in ZooKeeper mode, for one topic or broker.
  *
- * Shape   steps. Any broker carries them out for topics; settings of a broker go to this broker, which has checked them.
- * Errors  INVALID_REQUEST, INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_OR_PARTITION for the topic, INVALID_CONFIG for its settings, and
- *         for a password.
- * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkAdminManager.scala#alterConfigs, #incrementalAlterConfigs
+ * Shape   steps. Any broker carries them out for topics; settings of a broker go to this broker, which has
+ *         checked them.
+ * Errors  INVALID_REQUEST, INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_OR_PARTITION for the topic, INVALID_CONFIG
+ *         for its settings, and for a password.
+ * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkAdminManager.scala#alterConfigs,
+ *         #incrementalAlterConfigs
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { changedSettings, DELETE, type ResourceChange } from '../../core/config/change-config.ts';

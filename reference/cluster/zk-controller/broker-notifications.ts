@@ -1,10 +1,12 @@
 /**
- * What brokers tell the controller: new ISRs and failed log directories in znodes, and the results of its requests.
+ * What brokers tell the controller: new ISRs and failed log directories in znodes, and the results of its
+ * requests.
  *
  * Shape   steps. The znodes are deleted after they were processed.
  * Errors  malformed notifications are deleted without an effect.
- * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#processIsrChangeNotification, #processLogDirEventNotification,
- *         #processLeaderAndIsrResponseReceived, #processTopicDeletionStopReplicaResponseReceived; KIP-112
+ * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#processIsrChangeNotification,
+ *         #processLogDirEventNotification, #processLeaderAndIsrResponseReceived,
+ *         #processTopicDeletionStopReplicaResponseReceived; KIP-112
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Messages } from '../../core/protocol/codec.ts';

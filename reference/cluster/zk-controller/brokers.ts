@@ -3,7 +3,8 @@
  *
  * Shape   steps (see `steps.ts`).
  * Errors  a malformed registration counts as absent.
- * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#processBrokerChange, #onBrokerStartup, #onBrokerFailure
+ * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#processBrokerChange,
+ *         #onBrokerStartup, #onBrokerFailure
  */
 import { isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { type BrokerRegistration, decodeBroker } from '../../zookeeper/znodes/broker.ts';

@@ -2,7 +2,8 @@
  * Moves partitions to another state: new ones get their first leader, others a new one.
  *
  * Shape   steps. The brokers are notified of all partitions of a call in one batch.
- * Errors  changes that the table of states does not have are ignored, and partitions without a possible leader stay as they are.
+ * Errors  changes that the table of states does not have are ignored, and partitions without a possible
+ *         leader stay as they are.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/PartitionStateMachine.scala#ZkPartitionStateMachine
  */
 import { storedValue } from '../../core/config/topic-config.ts';
@@ -128,7 +129,10 @@ function withSupportedRecoveryState({ config }: Control, state: LeaderAndIsr): L
   return isAtLeast(version, '3.2-IV0') ? state : { ...state, isRecovering: false };
 }
 
-/** Reads from ZooKeeper which topics allow an unclean election, among those that have a partition without a live in-sync replica. */
+/**
+ * Reads from ZooKeeper which topics allow an unclean election, among those that have a partition without a
+ * live in-sync replica.
+ */
 function* uncleanTopics(
   { cluster, config }: Control,
   states: ReadonlyMap<Partition, LeaderAndIsr>,

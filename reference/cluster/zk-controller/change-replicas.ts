@@ -20,13 +20,18 @@ import type { Control } from './control.ts';
 import { readStates, writeStates } from './state-znodes.ts';
 import type { Steps } from './steps.ts';
 
-/** Moves the replicas to `state` where the state machine allows it, and sends the resulting requests to the brokers. OfflineReplica also removes them from the ISRs in ZooKeeper, and NonExistentReplica from the assignment in memory. */
+/**
+ * Moves the replicas to `state` where the state machine allows it, and sends the resulting requests to the
+ * brokers. OfflineReplica also removes them from the ISRs in ZooKeeper, and NonExistentReplica from the
+ * assignment in memory.
+ */
 export function* changeReplicas(
   control: Control,
   replicas: readonly Replica[],
   state: ReplicaState,
 ): Steps<void> {
-  const valid = replicas.filter((replica) => replicaStatesBefore[state].includes(replicaStateOf(replica))); // STM-002
+  // STM-002
+  const valid = replicas.filter((replica) => replicaStatesBefore[state].includes(replicaStateOf(replica)));
   if (valid.length === 0) return;
   const batch = new ControlBatch(control);
   if (state === 'OfflineReplica') yield* takeOffline(control, valid, batch);
@@ -34,7 +39,10 @@ export function* changeReplicas(
   batch.send();
 }
 
-/** Moves a replica to any state but OfflineReplica, and adds the request for its broker to the batch. A replica that ceases to exist leaves the assignment. The current leader is not moved to NewReplica. */
+/**
+ * Moves a replica to any state but OfflineReplica, and adds the request for its broker to the batch. A
+ * replica that ceases to exist leaves the assignment. The current leader is not moved to NewReplica.
+ */
 function changeReplica(
   { cluster }: Control,
   replica: Replica,
@@ -82,7 +90,9 @@ function* takeOffline(control: Control, replicas: readonly Replica[], batch: Con
 }
 
 /**
- * Removes a broker from the ISRs in ZooKeeper, and retries after a conflict. Returns the partitions whose ISR does not have the broker any more, or has no other member. Each write raises the leader epoch, and leaves a partition that the broker led without a leader.
+ * Removes a broker from the ISRs in ZooKeeper, and retries after a conflict. Returns the partitions whose ISR
+ * does not have the broker any more, or has no other member. Each write raises the leader epoch, and leaves a
+ * partition that the broker led without a leader.
  * @requirement FAI-002
  */
 function* leaveIsr(

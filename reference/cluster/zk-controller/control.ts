@@ -2,8 +2,10 @@
  * One term of a controller, from its election to its resignation, and its fenced writes to ZooKeeper.
  *
  * Shape   `Control` is what all work of the controller shares.
- * Errors  a write that finds another controller epoch aborts its job. The controller then checks whether it was replaced.
- * Source  kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala#retryRequestsUntilConnected, #unwrapResponseWithControllerEpochCheck
+ * Errors  a write that finds another controller epoch aborts its job. The controller then checks whether it
+ *         was replaced.
+ * Source  kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala#retryRequestsUntilConnected,
+ *         #unwrapResponseWithControllerEpochCheck
  */
 import type { Random } from '../../core/ports/random.ts';
 import {

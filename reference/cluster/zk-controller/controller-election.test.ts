@@ -106,7 +106,8 @@ test('a lost broker costs reads of its own partitions, and requests by brokers a
     cluster.brokers.received = received;
     return { reads, requests };
   };
-  // `orders` and `small`: one read to elect, one for each ISR. Two batches go to two brokers, but only 1 holds `small`.
+  // `orders` and `small`: one read to elect, one for each ISR. Two batches go to two brokers, but only 1
+  // holds `small`.
   expect(lose(3)).toEqual({ reads: 3, requests: 7 });
   expect(lose(2)).toEqual({ reads: 201, requests: 2 });
 });

@@ -1,8 +1,10 @@
 /**
- * Goal:   under lost connections, ended sessions and lost brokers no two controllers change partitions under one epoch, every change of a partition
- *         is guarded by the epoch, and all brokers agree with ZooKeeper once the faults stop.
+ * Goal:   under lost connections, ended sessions and lost brokers no two controllers change partitions under
+ *         one epoch, every change of a partition is guarded by the epoch, and all brokers agree with
+ *         ZooKeeper once the faults stop.
  * Method: four brokers. Faults, topics and turns are chosen by chance from the seed in the title.
- *         Repeat one with: vitest run reference/cluster/zk-controller/controllers.property.test.ts -t 'seed 7$'
+ *         Repeat one with: vitest run reference/cluster/zk-controller/controllers.property.test.ts -t 'seed
+ *         7$'
  */
 import { expect, test } from 'vitest';
 import { ZERO_UUID } from '../../core/base/ids.ts';

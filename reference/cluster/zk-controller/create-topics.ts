@@ -1,10 +1,12 @@
 /**
- * CreateTopics and CreatePartitions in ZooKeeper mode: checks, placement, and the znodes from which the controller then creates the partitions.
+ * CreateTopics and CreatePartitions in ZooKeeper mode: checks, placement, and the znodes from which the
+ * controller then creates the partitions.
  *
  * Shape   steps for one topic.
  * Units   partitions count from 0.
  * Errors  per topic; the first fault is returned.
- * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkAdminManager.scala#createTopics, #createPartitions, zk/AdminZkClient.scala
+ * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkAdminManager.scala#createTopics, #createPartitions,
+ *         zk/AdminZkClient.scala
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -183,7 +185,10 @@ function writeTopic(
   return changeSettings('topics', name, () => settings, { create, exists: alreadyExistsFault(name) });
 }
 
-/** Adds partitions to the znode of a topic unless `validateOnly` is set, and returns the number of new partitions or an error. `brokers` must be in the order of their ids. */
+/**
+ * Adds partitions to the znode of a topic unless `validateOnly` is set, and returns the number of new
+ * partitions or an error. `brokers` must be in the order of their ids.
+ */
 export function* createPartitions(
   { name, count, assignments }: CreatePartitionsTopic,
   brokers: readonly PlaceableBroker[],

@@ -1,9 +1,11 @@
 /**
- * Reads and writes SCRAM credentials and delegation tokens in ZooKeeper, and notifies all brokers of a change.
+ * Reads and writes SCRAM credentials and delegation tokens in ZooKeeper, and notifies all brokers of a
+ * change.
  *
  * Shape   steps. The other settings of a user, its quotas, stay as they are.
  * Errors  those of `changeSettings`; that of ZooKeeper for a token.
- * Source  kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala#setOrCreateDelegationToken, #createTokenChangeNotification
+ * Source  kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala#setOrCreateDelegationToken,
+ *         #createTokenChangeNotification
  */
 import type { DelegationToken } from '../../security/authentication/mechanisms/mechanism.ts';
 import { SCRAM_KINDS } from '../../security/authentication/mechanisms/scram-keys.ts';
@@ -79,7 +81,10 @@ export const tokenNotification = (tokenId: string) =>
     mode: 'persistent-sequential',
   }) as const;
 
-/** Stores the token, or removes it, if its znode still has the version; without a version it must be new. Returns any failure. The same transaction notifies all brokers. */
+/**
+ * Stores the token, or removes it, if its znode still has the version; without a version it must be new.
+ * Returns any failure. The same transaction notifies all brokers.
+ */
 export function* writeToken(
   tokenId: string,
   token: DelegationToken | undefined,

@@ -1,11 +1,12 @@
 /**
- * Requested elections: by ElectLeaders, by `/admin/preferred_replica_election`, and by the periodic check of the leader balance.
+ * Requested elections: by ElectLeaders, by `/admin/preferred_replica_election`, and by the periodic check of
+ * the leader balance.
  *
  * Shape   steps (see `steps.ts`).
  * Units   the balance is a percentage of the partitions that a broker should lead.
  * Errors  per partition, as ElectLeaders shows them.
- * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#processReplicaLeaderElection, #onReplicaElection,
- *         #checkAndTriggerAutoLeaderRebalance; KIP-183, KIP-460
+ * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#processReplicaLeaderElection,
+ *         #onReplicaElection, #checkAndTriggerAutoLeaderRebalance; KIP-183, KIP-460
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { isZkFailure } from '../../zookeeper/api/zookeeper.ts';
@@ -89,7 +90,8 @@ function noCandidateFault(kind: RequestedElection, { topic, number }: Partition)
 }
 
 /**
- * Watches `/admin/preferred_replica_election`. If the znode exists, it runs these elections and deletes the znode, whether they succeed or not.
+ * Watches `/admin/preferred_replica_election`. If the znode exists, it runs these elections and deletes the
+ * znode, whether they succeed or not.
  * @requirement STM-015
  */
 export function* electFromZnode(control: Control): Steps<void> {

@@ -3,7 +3,8 @@
  *
  * Shape   steps. The winner creates `/controller` and raises `/controller_epoch` in one write.
  * Units   epochs count elections, from 1.
- * Errors  a malformed `/controller` counts as another broker's. With a malformed `/controller_epoch` no controller is elected.
+ * Errors  a malformed `/controller` counts as another broker's. With a malformed `/controller_epoch` no
+ *         controller is elected.
  * Source  kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala#registerControllerAndIncrementControllerEpoch
  */
 import type { WallMs } from '../../core/base/ids.ts';

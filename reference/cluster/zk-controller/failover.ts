@@ -1,8 +1,10 @@
 /**
- * The first work of a new controller: it reads the state of the cluster, tells all brokers, and continues what the former one had begun.
+ * The first work of a new controller: it reads the state of the cluster, tells all brokers, and continues
+ * what the former one had begun.
  *
  * Shape   steps. Watches are set before the data is read, so that no change is missed.
- * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#onControllerFailover, #initializeControllerContext
+ * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#onControllerFailover,
+ *         #initializeControllerContext
  */
 import { isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { decodeFeatures, encodeFeatures, type FinalizedFeatures } from '../../zookeeper/znodes/controller.ts';
@@ -61,7 +63,10 @@ function* deleteChildren(control: Control, path: string): Steps<void> {
     );
 }
 
-/** Reads brokers, topics, partition states and pending deletions from ZooKeeper, and sets their watches. It halts the deletions that have to wait, and removes all deletion marks if delete.topic.enable is off. */
+/**
+ * Reads brokers, topics, partition states and pending deletions from ZooKeeper, and sets their watches. It
+ * halts the deletions that have to wait, and removes all deletion marks if delete.topic.enable is off.
+ */
 function* loadCluster(control: Control): Steps<void> {
   const { cluster, senders, config } = control;
   for (const [id, broker] of yield* readBrokers(control)) {
@@ -136,7 +141,8 @@ function* resumeUnfinishedWork(control: Control): Steps<void> {
 }
 
 /**
- * Writes `/feature` without any levels if it is missing, malformed, or not enabled or disabled as the protocol version requires. Returns the finalized features, of which there are none before 2.7.
+ * Writes `/feature` without any levels if it is missing, malformed, or not enabled or disabled as the
+ * protocol version requires. Returns the finalized features, of which there are none before 2.7.
  * @requirement FOV-007
  */
 export function* setUpFeatures(protocolVersion: string): Steps<ReadonlyMap<string, number>> {

@@ -1,5 +1,6 @@
 /**
- * Replicas whose broker is lost, or whose log directory has failed: their partitions get other leaders, and ISRs without them.
+ * Replicas whose broker is lost, or whose log directory has failed: their partitions get other leaders, and
+ * ISRs without them.
  *
  * Shape   steps (see `steps.ts`).
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#onReplicasBecomeOffline
@@ -49,7 +50,10 @@ function needsLeader({ cluster }: Control, partition: Partition): boolean {
   return isWaiting || !cluster.deletedTopics.has(name);
 }
 
-/** Retries the election for the leaderless partitions that need a leader, of one topic or of all. Returns how many that had a leader before have one again. */
+/**
+ * Retries the election for the leaderless partitions that need a leader, of one topic or of all. Returns how
+ * many that had a leader before have one again.
+ */
 export function* electMissingLeaders(control: Control, topic?: string): Steps<number> {
   const partitions = [...control.cluster.leaderlessPartitions].filter(
     (partition) => needsLeader(control, partition) && (topic === undefined || topic === partition.topic.name),

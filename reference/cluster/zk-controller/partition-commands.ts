@@ -4,7 +4,8 @@
  * Shape   steps, and translation between requests and partitions.
  * Units   milliseconds.
  * Errors  per partition. NOT_CONTROLLER at other brokers.
- * Source  kafka@3.9:core/src/main/scala/kafka/server/KafkaApis.scala#handleElectLeaders and its neighbours, DelayedElectLeader.scala
+ * Source  kafka@3.9:core/src/main/scala/kafka/server/KafkaApis.scala#handleElectLeaders and its neighbours,
+ *         DelayedElectLeader.scala
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { TopicPartition } from '../../zookeeper/znodes/notifications.ts';

@@ -1,4 +1,7 @@
-/** Goal: new partitions are placed as Apache Kafka 3.9.2 places them. Method: its own results for given random numbers. */
+/**
+ * Goal: new partitions are placed as Apache Kafka 3.9.2 places them. Method: its own results for given random
+ * numbers.
+ */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { placeReplicas } from './placement.ts';

@@ -1,11 +1,14 @@
 /**
- * The replicas of new partitions, as brokers in ZooKeeper mode place them: leaders in turn, followers with a shift that grows with each lap, and
- * every rack before one is used twice.
+ * The replicas of new partitions, as brokers in ZooKeeper mode place them: leaders in turn, followers with a
+ * shift that grows with each lap, and every rack before one is used twice.
  *
- * Shape   a pure function. Brokers without racks are one list; otherwise the list alternates between the racks.
+ * Shape   a pure function. Brokers without racks are one list; otherwise the list alternates between the
+ *         racks.
  * Units   `startIndex` and `shift` are random numbers below the number of brokers.
- * Errors  INVALID_PARTITIONS and INVALID_REPLICATION_FACTOR; UNKNOWN_SERVER_ERROR if only some brokers have a rack.
- * Source  kafka@3.9:server-common/src/main/java/org/apache/kafka/admin/AdminUtils.java#assignReplicasToBrokers; KIP-36
+ * Errors  INVALID_PARTITIONS and INVALID_REPLICATION_FACTOR; UNKNOWN_SERVER_ERROR if only some brokers have a
+ *         rack.
+ * Source  kafka@3.9:server-common/src/main/java/org/apache/kafka/admin/AdminUtils.java#assignReplicasToBrokers;
+ *         KIP-36
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { type TopicFault, topicFault } from '../controller/topic-fault.ts';

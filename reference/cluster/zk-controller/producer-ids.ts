@@ -2,9 +2,10 @@
  * AllocateProducerIds: the next 1000 producer ids for a broker.
  *
  * Shape   steps. A conditional write makes sure that no id is allocated twice.
- * Errors  BROKER_ID_NOT_REGISTERED for an unknown broker, STALE_BROKER_EPOCH for an earlier registration, UNKNOWN_SERVER_ERROR if
- *         the znode is malformed.
- * Source  kafka@3.9:core/src/main/scala/kafka/coordinator/transaction/ProducerIdManager.scala#ZkProducerIdManager; KIP-730
+ * Errors  BROKER_ID_NOT_REGISTERED for an unknown broker, STALE_BROKER_EPOCH for an earlier registration,
+ *         UNKNOWN_SERVER_ERROR if the znode is malformed.
+ * Source  kafka@3.9:core/src/main/scala/kafka/coordinator/transaction/ProducerIdManager.scala#ZkProducerIdManager;
+ *         KIP-730
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { fenced } from '../../core/fencing/epoch-rules.ts';

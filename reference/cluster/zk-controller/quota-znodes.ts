@@ -3,8 +3,8 @@
  *
  * Shape   steps. Any broker writes them, and notifies all brokers.
  * Errors  for each entity: INVALID_REQUEST if it is invalid, or the fault of `changeSettings`.
- * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkAdminManager.scala#describeClientQuotas, #alterClientQuotas,
- *         core/src/main/scala/kafka/zk/AdminZkClient.scala#changeConfigs
+ * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkAdminManager.scala#describeClientQuotas,
+ *         #alterClientQuotas, core/src/main/scala/kafka/zk/AdminZkClient.scala#changeConfigs
  */
 import type { Messages } from '../../core/protocol/codec.ts';
 import { type Alteration, type AlteredEntity, alterationsOf } from '../../security/quotas/alterations.ts';

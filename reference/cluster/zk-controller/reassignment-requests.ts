@@ -1,9 +1,10 @@
 /**
- * Reassignments that administrators ask for: with AlterPartitionReassignments, or in `/admin/reassign_partitions`.
+ * Reassignments that administrators ask for: with AlterPartitionReassignments, or in
+ * `/admin/reassign_partitions`.
  *
  * Shape   steps; one result for each partition.
- * Errors  INVALID_REPLICA_ASSIGNMENT for invalid replicas or ones that omit the whole ISR; UNKNOWN_TOPIC_OR_PARTITION;
- *         NO_REASSIGNMENT_IN_PROGRESS.
+ * Errors  INVALID_REPLICA_ASSIGNMENT for invalid replicas or ones that omit the whole ISR;
+ *         UNKNOWN_TOPIC_OR_PARTITION; NO_REASSIGNMENT_IN_PROGRESS.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#processApiPartitionReassignment,
  *         #processZkPartitionReassignment; KIP-455
  */
@@ -77,8 +78,9 @@ function* beginReassignment(
 }
 
 /**
- * Whether only replicas that the running reassignment added are in sync, and `next` has none of them. They would be
- * deleted at once, and the committed records with them. OURS: KRaft mode refuses such a cancellation too.
+ * Whether only replicas that the running reassignment added are in sync, and `next` has none of them. They
+ * would be deleted at once, and the committed records with them. OURS: KRaft mode refuses such a cancellation
+ * too.
  */
 function* dropsWholeIsr(control: Control, partition: Partition, next: ReplicaAssignment): Steps<boolean> {
   if (!isReassigned(partition.assignment)) return false;

@@ -1,10 +1,11 @@
 /**
- * Moves partitions to other replicas. The target is stored in the znode of the topic until the move is complete, so that another controller can
- * continue it.
+ * Moves partitions to other replicas. The target is stored in the znode of the topic until the move is
+ * complete, so that another controller can continue it.
  *
  * Shape   steps, in the order in which they must become durable.
  * Errors  `false` where the partition cannot be moved.
- * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#onPartitionReassignment; KIP-455
+ * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#onPartitionReassignment;
+ *         KIP-455
  */
 import { ANY_VERSION, isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { decodeReassignments, encodeReassignments } from '../../zookeeper/znodes/notifications.ts';
@@ -28,7 +29,9 @@ import { ask, type Steps } from './steps.ts';
 import { haltDeletions, resumeDeletionsOf } from './topic-deletion.ts';
 
 /**
- * Begins a reassignment, replaces the one that runs, or continues it. It completes the reassignment at once if the target replicas are in sync, and halts a pending deletion of the topic until then. Returns false if the assignment cannot be stored.
+ * Begins a reassignment, replaces the one that runs, or continues it. It completes the reassignment at once
+ * if the target replicas are in sync, and halts a pending deletion of the topic until then. Returns false if
+ * the assignment cannot be stored.
  * @requirement STM-013
  */
 export function* reassign(
@@ -84,7 +87,11 @@ function* isInSync(control: Control, partition: Partition): Steps<boolean> {
   return state !== undefined && targetReplicas(assignment).every((id) => state.isr.includes(id));
 }
 
-/** Ends a reassignment: moves the leadership to a target replica if needed, deletes the removed replicas, stores the final assignment, and tells all brokers. It also removes the entry in `/admin/reassign_partitions`, and resumes a deletion of the topic that has waited. */
+/**
+ * Ends a reassignment: moves the leadership to a target replica if needed, deletes the removed replicas,
+ * stores the final assignment, and tells all brokers. It also removes the entry in
+ * `/admin/reassign_partitions`, and resumes a deletion of the topic that has waited.
+ */
 function* completeReassignment(control: Control, partition: Partition): Steps<void> {
   const { cluster } = control;
   const { assignment, topic, number } = partition;
@@ -122,7 +129,10 @@ function* deleteReplicas(control: Control, partition: Partition, brokerIds: read
   yield* changeReplicas(control, replicas, 'NonExistentReplica');
 }
 
-/** Raises the leader epoch in ZooKeeper, and sends LeaderAndIsr to all replicas. The leader learns of changed replicas only with a new epoch. It does nothing if the state znode cannot be read or written. */
+/**
+ * Raises the leader epoch in ZooKeeper, and sends LeaderAndIsr to all replicas. The leader learns of changed
+ * replicas only with a new epoch. It does nothing if the state znode cannot be read or written.
+ */
 function* raiseLeaderEpoch(control: Control, partition: Partition): Steps<void> {
   for (;;) {
     const state = (yield* readStates(control, [partition])).get(partition);
@@ -140,7 +150,10 @@ function* raiseLeaderEpoch(control: Control, partition: Partition): Steps<void> 
   }
 }
 
-/** Writes the assignment of one partition to the znode of its topic, retries after a conflict, and returns whether it succeeded. The other known partitions are written as the controller has them in memory. */
+/**
+ * Writes the assignment of one partition to the znode of its topic, retries after a conflict, and returns
+ * whether it succeeded. The other known partitions are written as the controller has them in memory.
+ */
 function* writeAssignment(
   control: Control,
   { topic, number }: Partition,

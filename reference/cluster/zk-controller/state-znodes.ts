@@ -3,9 +3,10 @@
  *
  * Shape   steps; all partitions of a call are read or written at once.
  * Units   a partition epoch is the version of the znode.
- * Errors  a partition whose znode is missing, malformed or written by a later controller is left out of the result.
- * Source  kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala#getTopicPartitionStatesRaw, #updateLeaderAndIsr,
- *         #createTopicPartitionStatesRaw
+ * Errors  a partition whose znode is missing, malformed or written by a later controller is left out of the
+ *         result.
+ * Source  kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala#getTopicPartitionStatesRaw,
+ *         #updateLeaderAndIsr, #createTopicPartitionStatesRaw
  */
 import { isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { partitionPath, partitionStatePath, partitionsPath } from '../../zookeeper/znodes/paths.ts';
@@ -36,7 +37,10 @@ export function* readStates(
   return states;
 }
 
-/** Reloads the states of these partitions from ZooKeeper. A partition whose znode `readStates` leaves out keeps its state in memory. */
+/**
+ * Reloads the states of these partitions from ZooKeeper. A partition whose znode `readStates` leaves out
+ * keeps its state in memory.
+ */
 export function* refreshStates(control: Control, partitions: readonly Partition[]): Steps<void> {
   for (const [partition, state] of yield* readStates(control, partitions))
     control.cluster.setLeaderAndIsr(partition, state);
@@ -48,7 +52,10 @@ export interface WrittenStates {
   readonly stale: readonly Partition[];
 }
 
-/** Writes each state if its znode still has the partition epoch of the state. Written states also replace those in memory. A partition whose write fails for another reason is neither `written` nor `stale`. */
+/**
+ * Writes each state if its znode still has the partition epoch of the state. Written states also replace
+ * those in memory. A partition whose write fails for another reason is neither `written` nor `stale`.
+ */
 export function* writeStates(
   control: Control,
   states: ReadonlyMap<Partition, LeaderAndIsr>,
@@ -62,8 +69,9 @@ export function* writeStates(
     control,
     changes.map(({ partition, state }) => {
       const data = encodePartitionState(state);
-      // Without the version this write could bring back a replica that the leader has just removed from the ISR.
-      return { op: 'setData', path: statePath(partition), data, version: state.partitionEpoch } as const; // STM-005
+      // Without the version this write could bring back a replica that the leader has just removed from the
+      // ISR. STM-005
+      return { op: 'setData', path: statePath(partition), data, version: state.partitionEpoch } as const;
     }),
   );
 
@@ -79,7 +87,10 @@ export function* writeStates(
   return { written, stale };
 }
 
-/** Creates the state znodes of new partitions with their parents, and returns the partitions that now have a state. It also sets the states in memory, and adopts that of a znode that exists already. */
+/**
+ * Creates the state znodes of new partitions with their parents, and returns the partitions that now have a
+ * state. It also sets the states in memory, and adopts that of a znode that exists already.
+ */
 export function* createStates(
   control: Control,
   states: ReadonlyMap<Partition, LeaderAndIsr>,
@@ -103,7 +114,8 @@ export function* createStates(
   for (const [at, answer] of answers.entries()) {
     const partition = partitions[at]!;
     if (!isZkFailure(answer)) control.cluster.setLeaderAndIsr(partition, states.get(partition)!);
-    else if (answer.failed === 'node-exists') existing.push(partition); // Created before the connection was lost.
+    // Created before the connection was lost.
+    else if (answer.failed === 'node-exists') existing.push(partition);
   }
   yield* refreshStates(control, existing);
   return new Set(partitions.filter(({ leaderAndIsr }) => leaderAndIsr !== undefined));

@@ -6,11 +6,11 @@
  *       return isZkFailure(answer) ? undefined : decodeClusterId(answer.data);
  *     }
  *
- * Shape   generators that pause for requests to ZooKeeper, for answers of other actors, and until something is true. `StepRunner` continues them
- *         in a turn of its owner.
+ * Shape   generators that pause for requests to ZooKeeper, for answers of other actors, and until something
+ *         is true. `StepRunner` continues them in a turn of its owner.
  * Units   milliseconds.
- * Errors  a request is retried after `connection-loss`, as in Kafka, so a writer must expect that its first attempt was applied.
- *         Work whose session has expired is not continued.
+ * Errors  a request is retried after `connection-loss`, as in Kafka, so a writer must expect that its first
+ *         attempt was applied. Work whose session has expired is not continued.
  * Source  kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala#retryRequestsUntilConnected
  */
 import type { Now } from '../../core/base/actor.ts';

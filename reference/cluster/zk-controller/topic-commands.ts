@@ -1,10 +1,13 @@
 /**
  * CreateTopics, CreatePartitions and DeleteTopics in ZooKeeper mode, as a whole.
  *
- * Shape   steps. They end when this broker has learned of the result from the controller, so that the client finds it here.
+ * Shape   steps. They end when this broker has learned of the result from the controller, so that the client
+ *         finds it here.
  * Units   milliseconds.
- * Errors  per topic. NOT_CONTROLLER at other brokers; REQUEST_TIMED_OUT for topics of which this broker has not learned in time.
- * Source  kafka@3.9:core/src/main/scala/kafka/server/KafkaApis.scala, ZkAdminManager.scala, DelayedCreatePartitions.scala
+ * Errors  per topic. NOT_CONTROLLER at other brokers; REQUEST_TIMED_OUT for topics of which this broker has
+ *         not learned in time.
+ * Source  kafka@3.9:core/src/main/scala/kafka/server/KafkaApis.scala, ZkAdminManager.scala,
+ *         DelayedCreatePartitions.scala
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -1,6 +1,6 @@
 /**
- * Deletes the topics of `/admin/delete_topics`: first from the metadata of the brokers, then from their disks, and finally from
- * ZooKeeper.
+ * Deletes the topics of `/admin/delete_topics`: first from the metadata of the brokers, then from their
+ * disks, and finally from ZooKeeper.
  *
  * Shape   steps. The states of the replicas track the progress of a topic's deletion.
  * Errors  a topic with a replica on a lost broker, or with a reassignment, waits until that is over.
@@ -52,9 +52,11 @@ export function* resumeDeletions(control: Control): Steps<void> {
 }
 
 /**
- * Lifts the halt on the deletion of these topics, unless they still have a reassignment, and continues it. It is called when one of their replicas is online again, or one of their reassignments is over.
+ * Lifts the halt on the deletion of these topics, unless they still have a reassignment, and continues it. It
+ * is called when one of their replicas is online again, or one of their reassignments is over.
  *
- * OURS: a topic waits for all its reassignments. Apache Kafka begins the deletion here; a controller that is elected before its end would then find a reassignment of a partition whose state is already deleted.
+ * OURS: a topic waits for all its reassignments. Apache Kafka begins the deletion here; a controller that is
+ * elected before its end would then find a reassignment of a partition whose state is already deleted.
  */
 export function* resumeDeletionsOf(control: Control, names: Iterable<string>): Steps<void> {
   const { deletedTopics, haltedDeletions, reassignedPartitions } = control.cluster;
@@ -69,7 +71,11 @@ export function haltDeletions({ cluster }: Control, names: Iterable<string>): vo
   for (const name of names) if (cluster.deletedTopics.has(name)) cluster.haltedDeletions.add(name);
 }
 
-/** Marks replicas of deleted topics as ineligible for deletion, halts the deletion of these topics, and advances the other deletions. It is called for replicas whose brokers are offline or have returned an error. */
+/**
+ * Marks replicas of deleted topics as ineligible for deletion, halts the deletion of these topics, and
+ * advances the other deletions. It is called for replicas whose brokers are offline or have returned an
+ * error.
+ */
 export function* failDeletions(control: Control, replicas: readonly Replica[]): Steps<void> {
   const deleted = replicas.filter(({ partition }) => control.cluster.deletedTopics.has(partition.topic.name));
   if (deleted.length === 0) return;

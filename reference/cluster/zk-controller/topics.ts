@@ -3,8 +3,8 @@
  *
  * Shape   steps (see `steps.ts`).
  * Errors  a malformed topic has no partitions until its znode is corrected.
- * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#processTopicChange, #processPartitionModifications,
- *         #processTopicDeletion, #onNewPartitionCreation
+ * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#processTopicChange,
+ *         #processPartitionModifications, #processTopicDeletion, #onNewPartitionCreation
  */
 import { ANY_VERSION, isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { DELETE_TOPICS_PATH, deleteTopicPath, TOPICS_PATH, topicPath } from '../../zookeeper/znodes/paths.ts';
@@ -25,7 +25,10 @@ export function* listTopics(): Steps<readonly string[]> {
   return isZkFailure(answer) ? [] : answer.children;
 }
 
-/** Reads and watches the znodes of topics, adds them to the controller's state, and returns their partitions. Topics without an id get one, which is written to their znodes. */
+/**
+ * Reads and watches the znodes of topics, adds them to the controller's state, and returns their partitions.
+ * Topics without an id get one, which is written to their znodes.
+ */
 export function* loadTopics(control: Control, names: readonly string[]): Steps<readonly Partition[]> {
   const { cluster, random } = control;
   const answers = yield* askAll(
@@ -50,7 +53,9 @@ export function* loadTopics(control: Control, names: readonly string[]): Steps<r
   return partitions;
 }
 
-/** Overwrites the znodes of the topics with the ids and assignments that the controller knows, at any version. */
+/**
+ * Overwrites the znodes of the topics with the ids and assignments that the controller knows, at any version.
+ */
 function* storeTopics(control: Control, names: readonly string[]): Steps<void> {
   const writes = names.map((name) => {
     const topic = control.cluster.topics.get(name)!;
@@ -73,7 +78,10 @@ export function* changeTopics(control: Control): Steps<void> {
   yield* createPartitions(control, yield* loadTopics(control, added));
 }
 
-/** Reads the changed znode of a topic, and creates the partitions that were added. If the topic is being deleted, it reverts the addition. A topic that is unknown or has no partitions is loaded anew. */
+/**
+ * Reads the changed znode of a topic, and creates the partitions that were added. If the topic is being
+ * deleted, it reverts the addition. A topic that is unknown or has no partitions is loaded anew.
+ */
 export function* changeTopic(control: Control, name: string): Steps<void> {
   const { cluster } = control;
   const topic = cluster.topics.get(name);
@@ -113,7 +121,10 @@ export function* listDeletions(): Steps<readonly string[]> {
   return isZkFailure(answer) ? [] : answer.children;
 }
 
-/** Starts to delete the topics in `/admin/delete_topics`. If a topic is unknown or delete.topic.enable is off, it removes the mark and deletes nothing. A topic with a reassignment waits for its end. */
+/**
+ * Starts to delete the topics in `/admin/delete_topics`. If a topic is unknown or delete.topic.enable is off,
+ * it removes the mark and deletes nothing. A topic with a reassignment waits for its end.
+ */
 export function* deleteTopics(control: Control): Steps<void> {
   const { cluster, config } = control;
   const names = yield* listDeletions();

@@ -2,7 +2,8 @@
  * What the controller does when a watched znode changes.
  *
  * Shape   a table of paths. `undefined` for znodes that are not the controller's.
- * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#BrokerChangeHandler and its neighbours
+ * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#BrokerChangeHandler and its
+ *         neighbours
  */
 import type { ZkEvent } from '../../zookeeper/api/zookeeper.ts';
 import {

@@ -1,10 +1,13 @@
 /**
- * Changes the settings of topics, brokers, users, client ids and addresses in ZooKeeper, and notifies all brokers of them.
+ * Changes the settings of topics, brokers, users, client ids and addresses in ZooKeeper, and notifies all
+ * brokers of them.
  *
- * Shape   steps. Any broker may write settings; the write checks that the controller is still the one that was read. OURS: it also checks
- *         that the settings are still those that were read, and is decided again otherwise. Kafka overwrites a concurrent change.
+ * Shape   steps. Any broker may write settings; the write checks that the controller is still the one that
+ *         was read. OURS: it also checks that the settings are still those that were read, and is decided
+ *         again otherwise. Kafka overwrites a concurrent change.
  * Errors  STALE_CONTROLLER_EPOCH while there is no controller, or if it changes meanwhile.
- * Source  kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala#setOrCreateEntityConfigs, #createConfigChangeNotification
+ * Source  kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala#setOrCreateEntityConfigs,
+ *         #createConfigChangeNotification
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { isZkFailure, type ZkWrite } from '../../zookeeper/api/zookeeper.ts';
@@ -24,8 +27,8 @@ type Settings = ReadonlyMap<string, string>;
 type Creation = Extract<ZkWrite, { op: 'create' }>;
 
 /**
- * Returns the new settings, an error, or `undefined` if there is nothing to write. It may be called again after its write was
- * applied.
+ * Returns the new settings, an error, or `undefined` if there is nothing to write. It may be called again
+ * after its write was applied.
  */
 export type SettingsChange = (before: Settings) => Settings | TopicFault | undefined;
 

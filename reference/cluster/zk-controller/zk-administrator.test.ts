@@ -1,5 +1,6 @@
 /**
- * Goal:   administrative requests become the znodes that Apache Kafka 3.9.2 has, and are answered when the broker knows the result.
+ * Goal:   administrative requests become the znodes that Apache Kafka 3.9.2 has, and are answered when the
+ *         broker knows the result.
  * Method: three brokers with ZooKeeper in memory, of which the first is the controller.
  */
 import { expect, test } from 'vitest';

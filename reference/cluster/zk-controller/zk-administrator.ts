@@ -1,12 +1,14 @@
 /**
- * The administrative requests of clients in ZooKeeper mode: most become znodes, from which the controller and the brokers then act.
+ * The administrative requests of clients in ZooKeeper mode: most become znodes, from which the controller and
+ * the brokers then act.
  *
  *     const administrator = new ZkAdministrator({ controller, zookeeper, image, config, configs, random });
  *     const apis = administrativeApis({ controller: administrator, config });
  *
- * Shape   an actor beside the controller of the same broker. Any broker writes settings; topics, elections and reassignments are for the
- *         controller.
- * Errors  NOT_CONTROLLER at other brokers, UNKNOWN_SERVER_ERROR if the session with ZooKeeper expires meanwhile.
+ * Shape   an actor beside the controller of the same broker. Any broker writes settings; topics, elections
+ *         and reassignments are for the controller.
+ * Errors  NOT_CONTROLLER at other brokers, UNKNOWN_SERVER_ERROR if the session with ZooKeeper expires
+ *         meanwhile.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkAdminManager.scala
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

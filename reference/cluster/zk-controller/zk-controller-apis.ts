@@ -1,5 +1,6 @@
 /**
- * The APIs by which brokers ask the controller in ZooKeeper mode. Every broker serves them, but only the controller carries them out.
+ * The APIs by which brokers ask the controller in ZooKeeper mode. Every broker serves them, but only the
+ * controller carries them out.
  *
  * Shape   one handler for each API.
  * Errors  NOT_CONTROLLER at other brokers, for ControlledShutdown STALE_CONTROLLER_EPOCH.

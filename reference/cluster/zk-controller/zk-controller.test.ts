@@ -1,6 +1,7 @@
 /**
  * Goal:   the controller writes and sends the same as Apache Kafka 3.9.2, in the same order.
- * Method: whole scenarios with ZooKeeper in memory. The expected events are those that Apache Kafka 3.9.2 was seen to do, without reads.
+ * Method: whole scenarios with ZooKeeper in memory. The expected events are those that Apache Kafka 3.9.2 was
+ *         seen to do, without reads.
  */
 import { expect, test } from 'vitest';
 import { ZkCluster } from '../../testing/zk-cluster.ts';

@@ -5,14 +5,16 @@
  *     // The node passes on the events of its session, and after each registration of its broker:
  *     controller.registered();
  *
- * Shape   an actor. It takes one job at a time from its queue and carries it out in steps, between which it waits for answers of
- *         ZooKeeper. The assembly
+ * Shape   an actor. It takes one job at a time from its queue and carries it out in steps, between which it
+ *         waits for answers of ZooKeeper. The assembly
  *         - gives `connected`, `disconnected`, `expired` and `watched` every event of the session;
  *         - calls `registered` when `/brokers/ids/N` exists: at the start and in each new session;
  *         - serves `zkControllerApis(controller)`, and `administrativeApis` with a `ZkAdministrator`;
- *         - calls `uncleanElectionEnabled` when a configuration change switches `unclean.leader.election.enable` on;
+ *         - calls `uncleanElectionEnabled` when a configuration change switches
+ *           `unclean.leader.election.enable` on;
  *         - calls `close` before it closes the session.
- * Errors  those of the APIs. A broker that does not lead answers NOT_CONTROLLER, ControlledShutdown STALE_CONTROLLER_EPOCH.
+ * Errors  those of the APIs. A broker that does not lead answers NOT_CONTROLLER, ControlledShutdown
+ *         STALE_CONTROLLER_EPOCH.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala, ControllerEventManager.scala
  */
 import type { Actor, Now } from '../../core/base/actor.ts';
@@ -91,7 +93,10 @@ export class ZkController implements Actor, ZkSessionListener {
     this.#enqueue((control) => electMissingLeaders(control, topic));
   }
 
-  /** Queues a request as a job. `reply` is called once: with the first answer of the steps, or with `refusal` if this broker does not lead the cluster, or not any more. */
+  /**
+   * Queues a request as a job. `reply` is called once: with the first answer of the steps, or with `refusal`
+   * if this broker does not lead the cluster, or not any more.
+   */
   submit<Answer>(
     steps: (control: Control, answer: (answer: Answer) => void) => Steps<void>,
     refusal: Answer,
@@ -108,7 +113,10 @@ export class ZkController implements Actor, ZkSessionListener {
     );
   }
 
-  /** Resigns for good, and refuses the running and queued jobs. The session must be closed after it, so that another broker is elected. */
+  /**
+   * Resigns for good, and refuses the running and queued jobs. The session must be closed after it, so that
+   * another broker is elected.
+   */
   close(): void {
     this.#isClosed = true;
     this.#resignAndDropJobs();
@@ -258,7 +266,9 @@ export class ZkController implements Actor, ZkSessionListener {
     this.#balanceAt = later(this.#now!.monotonicMs, intervalMs);
   }
 
-  /** Ends the term in memory, and stops the senders to the brokers. `/controller` and the queued jobs stay. */
+  /**
+   * Ends the term in memory, and stops the senders to the brokers. `/controller` and the queued jobs stay.
+   */
   #resign(): void {
     this.#control?.senders.removeAll(); // CEL-010
     this.#control = undefined;

@@ -1,6 +1,6 @@
 /**
- * The most that a request may ask ZooKeeper to store. ZooKeeper closes the connection at a larger write, and the broker would repeat this
- * write for ever.
+ * The most that a request may ask ZooKeeper to store. ZooKeeper closes the connection at a larger write, and
+ * the broker would repeat this write for ever.
  *
  * Units   bytes; partitions.
  * Errors  POLICY_VIOLATION for partitions, INVALID_CONFIG for settings.

@@ -1,11 +1,13 @@
 /**
- * AddPartitionsToTxn: partitions become a part of a transaction. Up to version 3 a producer asks for it; from version 4 on other brokers do, for
- * several transactions at a time, and may only ask whether the partitions are in it.
+ * AddPartitionsToTxn: partitions become a part of a transaction. Up to version 3 a producer asks for it; from
+ * version 4 on other brokers do, for several transactions at a time, and may only ask whether the partitions
+ * are in it.
  *
  * Shape   each partition has a verdict; all of a transaction are added or none.
- * Errors  UNKNOWN_TOPIC_OR_PARTITION; TOPIC_AUTHORIZATION_FAILED for forbidden or internal topics; OPERATION_NOT_ATTEMPTED for the other
- *         partitions of such a request; those of the coordinator.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleAddPartitionsToTxnRequest; KIP-890
+ * Errors  UNKNOWN_TOPIC_OR_PARTITION; TOPIC_AUTHORIZATION_FAILED for forbidden or internal topics;
+ *         OPERATION_NOT_ATTEMPTED for the other partitions of such a request; those of the coordinator.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleAddPartitionsToTxnRequest;
+ *         KIP-890
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -87,7 +89,8 @@ function add(
   );
   if (asked.transactionalId === '') done(errorCodes.INVALID_REQUEST);
   else if ([...faults.values()].some((fault) => fault !== undefined))
-    done(new Map([...faults].map(([name, fault]) => [name, fault ?? errorCodes.OPERATION_NOT_ATTEMPTED]))); // TXN-007
+    // TXN-007
+    done(new Map([...faults].map(([name, fault]) => [name, fault ?? errorCodes.OPERATION_NOT_ATTEMPTED])));
   else if (asked.verifyOnly) done(verified(transactions.missing(asked, partitions), partitions));
   else transactions.add(asked, partitions, now, done);
 }

@@ -1,9 +1,11 @@
 /**
  * ConsumerGroupDescribe: the state, the members and the partitions of consumer groups.
  *
- * Errors  per group: UNSUPPORTED_VERSION while the cluster has no `group.version`, INVALID_GROUP_ID for an empty id, GROUP_ID_NOT_FOUND for an
- *         unknown or classic group, COORDINATOR_LOAD_IN_PROGRESS and NOT_COORDINATOR.
- * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup#asDescribedGroup; KIP-848
+ * Errors  per group: UNSUPPORTED_VERSION while the cluster has no `group.version`, INVALID_GROUP_ID for an
+ *         empty id, GROUP_ID_NOT_FOUND for an unknown or classic group, COORDINATOR_LOAD_IN_PROGRESS and
+ *         NOT_COORDINATOR.
+ * Source  Apache Kafka 4.3.1,
+ *         org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup#asDescribedGroup; KIP-848
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -1,8 +1,10 @@
 /**
  * ConsumerGroupHeartbeat: a member joins a consumer group, is still there, or leaves.
  *
- * Errors  UNSUPPORTED_VERSION while the cluster has no `group.version`; those of `check-heartbeat.ts` and of the group.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleConsumerGroupHeartbeat; KIP-848
+ * Errors  UNSUPPORTED_VERSION while the cluster has no `group.version`; those of `check-heartbeat.ts` and of
+ *         the group.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleConsumerGroupHeartbeat;
+ *         KIP-848
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';

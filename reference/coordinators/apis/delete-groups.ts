@@ -2,7 +2,8 @@
  * DeleteGroups: deletes groups without members, and their offsets.
  *
  * Errors  per group: GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP, COORDINATOR_LOAD_IN_PROGRESS and NOT_COORDINATOR.
- * Source  KIP-229; kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupCoordinatorShard.java#deleteGroups
+ * Source  KIP-229;
+ *         kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupCoordinatorShard.java#deleteGroups
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -1,8 +1,10 @@
 /**
  * DescribeTransactions: the state of transactional ids.
  *
- * Errors  per id: TRANSACTIONAL_ID_NOT_FOUND, INVALID_REQUEST for an empty id, COORDINATOR_LOAD_IN_PROGRESS and NOT_COORDINATOR.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala#handleDescribeTransactions; KIP-664
+ * Errors  per id: TRANSACTIONAL_ID_NOT_FOUND, INVALID_REQUEST for an empty id, COORDINATOR_LOAD_IN_PROGRESS
+ *         and NOT_COORDINATOR.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala#handleDescribeTransactions;
+ *         KIP-664
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -1,9 +1,11 @@
 /**
  * FindCoordinator: the coordinator of a group, a transactional id or a share partition.
  *
- * Shape   one verdict a key. The first request for a group or a transactional id creates the topic that they are stored in.
- * Errors  COORDINATOR_NOT_AVAILABLE while there is no coordinator; clients retry. OURS: always for share partitions. INVALID_REQUEST for a key
- *         type that the version does not support, or a malformed share key.
+ * Shape   one verdict a key. The first request for a group or a transactional id creates the topic that they
+ *         are stored in.
+ * Errors  COORDINATOR_NOT_AVAILABLE while there is no coordinator; clients retry. OURS: always for share
+ *         partitions. INVALID_REQUEST for a key type that the version does not support, or a malformed share
+ *         key.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#getCoordinator; KIP-699, KIP-932
  */
 
@@ -68,7 +70,8 @@ export function findCoordinatorHandler(context: CoordinatorContext): ApiHandler<
     }
     const coordinators = body.coordinatorKeys.map((key) => {
       const verdict = verdictOn(key, body.keyType, request);
-      // Apache Kafka leaves the sentence out where each key has a verdict of its own, except for an unknown kind.
+      // Apache Kafka leaves the sentence out where each key has a verdict of its own, except for an unknown
+      // kind.
       const errorMessage = isKind(body.keyType) ? '' : verdict.errorMessage;
       return { key, ...verdict, errorMessage };
     });
@@ -85,7 +88,10 @@ function refusalOf(key: string, keyType: number, access: Access): number | undef
   return access.allows('Describe', type, key) ? undefined : refusalCodes[type];
 }
 
-/** The leader of a key's partition; the topic is created when a first key is looked for. @requirement GRP-001 TXN-001 */
+/**
+ * The leader of a key's partition; the topic is created when a first key is looked for. @requirement GRP-001
+ * TXN-001
+ */
 function coordinatorsIn(
   topic: string,
   keys: { partitionOf(key: string): number | undefined },

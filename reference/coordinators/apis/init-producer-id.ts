@@ -1,11 +1,15 @@
 /**
- * InitProducerId: an id for a producer that wants its repetitions recognised, and an epoch for one with transactions.
+ * InitProducerId: an id for a producer that wants its repetitions recognised, and an epoch for one with
+ * transactions.
  *
- * Shape   without a transactional id the answer is from the broker's block of ids; with one the coordinator of transactions decides.
+ * Shape   without a transactional id the answer is from the broker's block of ids; with one the coordinator
+ *         of transactions decides.
  * Units   timeouts are milliseconds.
- * Errors  INVALID_REQUEST for an inconsistent request, INVALID_TRANSACTION_TIMEOUT, and those of the coordinator.
+ * Errors  INVALID_REQUEST for an inconsistent request, INVALID_TRANSACTION_TIMEOUT, and those of the
+ *         coordinator.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala#handleInitProducerId,
- *         server/KafkaApis.scala#handleInitProducerIdRequest; the order of checks as Apache Kafka 4.3.1 answers
+ *         server/KafkaApis.scala#handleInitProducerIdRequest; the order of checks as Apache Kafka 4.3.1
+ *         answers
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Messages } from '../../core/protocol/codec.ts';

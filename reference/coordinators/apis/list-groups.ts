@@ -2,7 +2,8 @@
  * ListGroups: the groups that this node coordinates.
  *
  * Errors  COORDINATOR_LOAD_IN_PROGRESS while any partition is loading.
- * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#listGroups; KIP-518
+ * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#listGroups;
+ *         KIP-518
  */
 
 import type { ApiHandler } from '../../network/requests/define-api.ts';

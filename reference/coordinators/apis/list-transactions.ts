@@ -1,11 +1,13 @@
 /**
  * ListTransactions: the transactional ids that this broker coordinates.
  *
- * Shape   filters by state, producer id, the time that a transaction is open, and a regular expression for the id.
+ * Shape   filters by state, producer id, the time that a transaction is open, and a regular expression for
+ *         the id.
  * Units   milliseconds.
- * Errors  COORDINATOR_LOAD_IN_PROGRESS while any partition is loading; INVALID_REGULAR_EXPRESSION for an expression that is invalid or too
- *         costly. The response lists unknown states.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionStateManager.scala#listTransactionStates; KIP-664, KIP-994, KIP-1152
+ * Errors  COORDINATOR_LOAD_IN_PROGRESS while any partition is loading; INVALID_REGULAR_EXPRESSION for an
+ *         expression that is invalid or too costly. The response lists unknown states.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionStateManager.scala#listTransactionStates;
+ *         KIP-664, KIP-994, KIP-1152
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -31,7 +33,8 @@ export const listTransactionsHandler =
       respond.answer({ errorCode: found });
       return;
     }
-    const visible = found.filter(([id]) => accessOf(request).allows('Describe', 'TransactionalId', id)); // ACL-012
+    // ACL-012
+    const visible = found.filter(([id]) => accessOf(request).allows('Describe', 'TransactionalId', id));
     respond.answer({
       unknownStateFilters: [...new Set(body.stateFilters)].filter((name) => !knownStates.has(name)),
       transactionStates: visible.map(([transactionalId, { producerId, state }]) => ({

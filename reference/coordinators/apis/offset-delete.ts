@@ -1,8 +1,8 @@
 /**
  * OffsetDelete: an administrator deletes offsets of a group that reads the topic no longer.
  *
- * Errors  INVALID_GROUP_ID for an empty id, GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP if the members are not consumers, GROUP_SUBSCRIBED_TO_TOPIC,
- *         UNKNOWN_TOPIC_OR_PARTITION.
+ * Errors  INVALID_GROUP_ID for an empty id, GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP if the members are not
+ *         consumers, GROUP_SUBSCRIBED_TO_TOPIC, UNKNOWN_TOPIC_OR_PARTITION.
  * Source  KIP-496; kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleOffsetDeleteRequest
  */
 
@@ -35,7 +35,8 @@ export const offsetDeleteHandler =
           return { partitionIndex, errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED };
         const exists = image().topics.get(name)?.partitions.has(partitionIndex) === true;
         if (!exists) return { partitionIndex, errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION };
-        if (isSubscribed(name)) return { partitionIndex, errorCode: errorCodes.GROUP_SUBSCRIBED_TO_TOPIC }; // GOF-012
+        // GOF-012
+        if (isSubscribed(name)) return { partitionIndex, errorCode: errorCodes.GROUP_SUBSCRIBED_TO_TOPIC };
         named.set(name, partitionIndex, true);
         return { partitionIndex, errorCode: errorCodes.NONE };
       }),

@@ -1,10 +1,13 @@
 /**
  * The partitions of a request that commits offsets, and their records.
  *
- * Shape   each partition has a verdict, which is part of the answer; those that exist are entries that can still be stored.
+ * Shape   each partition has a verdict, which is part of the answer; those that exist are entries that can
+ *         still be stored.
  * Units   offsets count records; times are wall milliseconds.
- * Errors  TOPIC_AUTHORIZATION_FAILED without Read on the topic, UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, OFFSET_METADATA_TOO_LARGE.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleOffsetCommitRequest, #handleTxnOffsetCommitRequest
+ * Errors  TOPIC_AUTHORIZATION_FAILED without Read on the topic, UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID,
+ *         OFFSET_METADATA_TOO_LARGE.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleOffsetCommitRequest,
+ *         #handleTxnOffsetCommitRequest
  */
 
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
@@ -50,7 +53,8 @@ export function entriesOf(asked: readonly TopicAsked[], image: MetadataImage, ac
     const topic = byId ? image.topicsById.get(topicId) : image.topics.get(name);
     const isUnknownId = byId && topic === undefined;
     const isForbidden = !isUnknownId && !access.allows('Read', 'Topic', topic?.name ?? name);
-    const unknown = isUnknownId ? errorCodes.UNKNOWN_TOPIC_ID : errorCodes.UNKNOWN_TOPIC_OR_PARTITION; // GOF-007
+    // GOF-007
+    const unknown = isUnknownId ? errorCodes.UNKNOWN_TOPIC_ID : errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
     const errorCode = isForbidden ? errorCodes.TOPIC_AUTHORIZATION_FAILED : unknown;
     const verdicts = partitions.map((partition) => {
       const { partitionIndex } = partition;

@@ -3,9 +3,10 @@
  *
  * Shape   one group in old versions, many since version 8. Partitions without an offset are answered as well.
  * Units   offsets count records; −1 is "none".
- * Errors  COORDINATOR_LOAD_IN_PROGRESS and NOT_COORDINATOR for the group; UNSTABLE_OFFSET_COMMIT for a partition with an open transaction, if
- *         the client requires stable offsets; UNKNOWN_TOPIC_ID.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleOffsetFetchRequest; KIP-447, KIP-709, KIP-848
+ * Errors  COORDINATOR_LOAD_IN_PROGRESS and NOT_COORDINATOR for the group; UNSTABLE_OFFSET_COMMIT for a
+ *         partition with an open transaction, if the client requires stable offsets; UNKNOWN_TOPIC_ID.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleOffsetFetchRequest; KIP-447,
+ *         KIP-709, KIP-848
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -81,7 +82,10 @@ const forbidden = (groupId: string): GroupAnswer => ({
   errorCode: errorCodes.GROUP_AUTHORIZATION_FAILED,
 });
 
-/** Stable offsets are the latest ones, so their answer waits for the replicas. Clients of all versions try again after 16. */
+/**
+ * Stable offsets are the latest ones, so their answer waits for the replicas. Clients of all versions try
+ * again after 16.
+ */
 function whenReplicated(
   { groups }: CoordinatorContext,
   answers: readonly GroupAnswer[],
@@ -154,7 +158,8 @@ function topicAnswer(
   const { topicId = '', partitionIndexes } = topic;
   const name = asked.apiVersion >= TOPIC_IDS_SINCE ? asked.image.topicsById.get(topicId)?.name : topic.name;
   if (name === undefined) {
-    const partitions = partitionIndexes.map((index) => noOffset(index, errorCodes.UNKNOWN_TOPIC_ID)); // GOF-016
+    // GOF-016
+    const partitions = partitionIndexes.map((index) => noOffset(index, errorCodes.UNKNOWN_TOPIC_ID));
     return { topicId, partitions };
   }
   const partitions = partitionIndexes.map((partitionIndex): PartitionAnswer => {

@@ -1,7 +1,9 @@
 /**
- * Goal    after any requests, the groups, offsets and transactions in memory are those that a replay of the log gives.
- * Method  random requests to a simulated broker, whose internal topics are compacted in half of the runs. At each restart the state before
- *         is compared with the state after it. `REPLAY_RUNS=3000 KTCK_SEED=7` runs for longer.
+ * Goal    after any requests, the groups, offsets and transactions in memory are those that a replay of the
+ *         log gives.
+ * Method  random requests to a simulated broker, whose internal topics are compacted in half of the runs. At
+ *         each restart the state before is compared with the state after it. `REPLAY_RUNS=3000 KTCK_SEED=7`
+ *         runs for longer.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -45,7 +47,10 @@ function producerOf(client, n) {
 const offsetsOf = (n) => [{ name: 't', partitions: [{ partitionIndex: n % 2, committedOffset: n }] }];
 const instanceOf = (n) => pick([null, null, null, 'i', 'j'], n);
 
-/** Each takes the client, a group id and a random number. Requests that wait for other members are not waited for. */
+/**
+ * Each takes the client, a group id and a random number. Requests that wait for other members are not waited
+ * for.
+ */
 const STEPS = {
   commit(client, groupId, n) {
     const { memberId, generationId } = memberOf(client, groupId, n);
@@ -104,7 +109,10 @@ const STEPS = {
   },
 };
 
-/** A classic group is stored at the end of a rebalance, and a group without a record exists only while it has offsets. */
+/**
+ * A classic group is stored at the end of a rebalance, and a group without a record exists only while it has
+ * offsets.
+ */
 function stateOf(client, rebalancing) {
   const groups = client.broker.groups.all().flatMap((group) => {
     const { id, offsets } = group;

@@ -3,8 +3,10 @@
  *
  * Shape   the offsets are one transactional batch, and wait for its marker.
  * Units   offsets count records.
- * Errors  those of `offset-entries.ts` for partitions; a refusal by the group or the coordinator of the transaction is the answer for all.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleTxnOffsetCommitRequest; KIP-447, KIP-890
+ * Errors  those of `offset-entries.ts` for partitions; a refusal by the group or the coordinator of the
+ *         transaction is the answer for all.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleTxnOffsetCommitRequest;
+ *         KIP-447, KIP-890
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';

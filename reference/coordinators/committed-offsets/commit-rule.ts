@@ -1,8 +1,10 @@
 /**
  * Who may commit offsets for a group.
  *
- * Shape   a pure function of the request and of what the group says; the group itself belongs to a later folder.
- * Errors  NONE if the commit is allowed; otherwise ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS or FENCED_INSTANCE_ID.
+ * Shape   a pure function of the request and of what the group says; the group itself belongs to a later
+ *         folder.
+ * Errors  NONE if the commit is allowed; otherwise ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID,
+ *         REBALANCE_IN_PROGRESS or FENCED_INSTANCE_ID.
  * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/classic/ClassicGroup.java#validateOffsetCommit
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -26,10 +28,14 @@ export function mayCommit(group: CommittingGroup, committer: Committer): number 
   const refused = refusal(group, committer);
   if (refused !== errorCodes.NONE) return refused;
   // The member has joined and does not yet know whether the partition is still its own.
-  return group.state === 'CompletingRebalance' ? errorCodes.REBALANCE_IN_PROGRESS : errorCodes.NONE; // GOF-005, GOF-022
+  // GOF-005, GOF-022
+  return group.state === 'CompletingRebalance' ? errorCodes.REBALANCE_IN_PROGRESS : errorCodes.NONE;
 }
 
-/** The same inside a transaction: old clients name no member, and an open transaction is not held up by a rebalance. */
+/**
+ * The same inside a transaction: old clients name no member, and an open transaction is not held up by a
+ * rebalance.
+ */
 export function mayCommitInTransaction(group: CommittingGroup, committer: Committer): number {
   const { memberId, instanceId, generation } = committer;
   const namesNobody = generation < 0 && memberId === '' && instanceId === null;

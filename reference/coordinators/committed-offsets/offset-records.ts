@@ -1,11 +1,12 @@
 /**
  * Committed offsets as records of `__consumer_offsets`.
  *
- * Shape   the key names group, topic and partition; the value is written in the version that the release writes.
+ * Shape   the key names group, topic and partition; the value is written in the version that the release
+ *         writes.
  * Units   wall milliseconds; −1 is "none".
  * Errors  `MalformedMessage` for bytes that are no such record.
- * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupCoordinatorRecordHelpers.java; the versions as
- *         4.3.1 and 3.9.2 write them
+ * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupCoordinatorRecordHelpers.java;
+ *         the versions as 4.3.1 and 3.9.2 write them
  */
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
 import { codec } from '../../core/protocol/codec.ts';

@@ -1,5 +1,6 @@
 /**
- * Goal    offsets that a directory of Apache Kafka holds inside a transaction count when the transaction is committed, and only then.
+ * Goal    offsets that a directory of Apache Kafka holds inside a transaction count when the transaction is
+ *         committed, and only then.
  * Method  transactional records in the log, as a coordinator finds them; markers are appended while it runs.
  */
 import { expect, test } from 'vitest';

@@ -1,5 +1,6 @@
 /**
- * Changes of offsets that are in the log and not yet on all in-sync replicas, so that OffsetFetch can answer without them.
+ * Changes of offsets that are in the log and not yet on all in-sync replicas, so that OffsetFetch can answer
+ * without them.
  *
  * Shape   a queue in the order of the log; each change remembers the offset that it replaced.
  * Units   offsets count records.

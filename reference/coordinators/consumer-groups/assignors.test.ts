@@ -1,7 +1,9 @@
 /**
- * Goal    assignors give each partition to one member that reads its topic. `uniform` gives all members equally many as far as possible, and
- *         moves no partition without need; `range` gives each member a run of neighbours.
- * Method  random members, topics and former assignments; and what the assignors of Apache Kafka 4.3.1 answered (`spec/vectors/hashes`).
+ * Goal    assignors give each partition to one member that reads its topic. `uniform` gives all members
+ *         equally many as far as possible, and moves no partition without need; `range` gives each member a
+ *         run of neighbours.
+ * Method  random members, topics and former assignments; and what the assignors of Apache Kafka 4.3.1
+ *         answered (`spec/vectors/hashes`).
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

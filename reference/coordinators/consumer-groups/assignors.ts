@@ -1,9 +1,10 @@
 /**
  * How the partitions of a group are divided among its members.
  *
- * Shape   pure functions. Each partition goes to one member that reads its topic; a topic that nobody reads to none.
- * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.assignor.UniformAssignor and RangeAssignor. OURS: where several members could
- *         get a partition, another one may get it than in Apache Kafka.
+ * Shape   pure functions. Each partition goes to one member that reads its topic; a topic that nobody reads
+ *         to none.
+ * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.assignor.UniformAssignor and RangeAssignor.
+ *         OURS: where several members could get a partition, another one may get it than in Apache Kafka.
  */
 import type { Assignment } from './assignment.ts';
 
@@ -52,7 +53,10 @@ const byName = (one: Reader, other: Reader): number => {
   return a < b ? -1 : Number(a > b);
 };
 
-/** Of each topic every member gets a run of partitions. Members with the same topics get the same numbers. @requirement CGP-015 */
+/**
+ * Of each topic every member gets a run of partitions. Members with the same topics get the same
+ * numbers. @requirement CGP-015
+ */
 const range: Assignor = (readers, topics) => {
   const division = new Division(readers);
   const sorted = [...readers].sort(byName);
@@ -71,7 +75,10 @@ const range: Assignor = (readers, topics) => {
 /** A few rounds over all topics; one is enough if all members read the same topics. */
 const MOST_ROUNDS = 16;
 
-/** All members get equally many partitions, as far as their topics allow it, and keep what they have. @requirement CGP-003 ASG-005 */
+/**
+ * All members get equally many partitions, as far as their topics allow it, and keep what they
+ * have. @requirement CGP-003 ASG-005
+ */
 const uniform: Assignor = (readers, topics) => {
   const division = new Division(readers);
   const sorted = [...readers].sort(byName);
@@ -113,7 +120,10 @@ function giveFree(division: Division, topicId: string, partitions: number, ids: 
   }
 }
 
-/** Divides one topic so that its readers have equally many partitions of all topics together. Returns whether any partition moved. */
+/**
+ * Divides one topic so that its readers have equally many partitions of all topics together. Returns whether
+ * any partition moved.
+ */
 function divideTopic(
   division: Division,
   topicId: string,
@@ -144,7 +154,10 @@ interface Part {
   share: number;
 }
 
-/** Raises the lowest to a common level; who has more gets what is left over, because it has to give up nothing then. */
+/**
+ * Raises the lowest to a common level; who has more gets what is left over, because it has to give up nothing
+ * then.
+ */
 function shareOut(parts: readonly Part[], partitions: number): void {
   const rising = [...parts].sort((one, other) => one.others - other.others);
   let left = partitions;

@@ -1,7 +1,8 @@
 /**
  * What one request changes in a group.
  *
- * Shape   each record has its effect at once, so that the next decision sees it; `undo` takes all of them back if they cannot be written.
+ * Shape   each record has its effect at once, so that the next decision sees it; `undo` takes all of them
+ *         back if they cannot be written.
  */
 import type { ConsumerGroup } from './consumer-group.ts';
 import type { GroupRecord } from './records.ts';
@@ -11,7 +12,10 @@ export class Changes {
   readonly records: GroupRecord[] = [];
   /** The epochs before the request. */
   readonly before: { readonly epoch: number; readonly targetEpoch: number };
-  /** Members have left or were removed, or a static member has come back with the classic protocol. The group may then become a classic one. */
+  /**
+   * Members have left or were removed, or a static member has come back with the classic protocol. The group
+   * may then become a classic one.
+   */
   departure: 'removed' | 'replaced' | undefined;
   readonly #former: GroupRecord[] = [];
 

@@ -2,7 +2,8 @@
  * What is wrong with a ConsumerGroupHeartbeat by itself, whatever the group.
  *
  * Errors  INVALID_REQUEST, UNSUPPORTED_ASSIGNOR and INVALID_REGULAR_EXPRESSION, each with an error message.
- * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.GroupCoordinatorService#throwIfConsumerGroupHeartbeatRequestIsInvalid
+ * Source  Apache Kafka 4.3.1,
+ *         org.apache.kafka.coordinator.group.GroupCoordinatorService#throwIfConsumerGroupHeartbeatRequestIsInvalid
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Expressions } from '../../core/ports/expressions.ts';

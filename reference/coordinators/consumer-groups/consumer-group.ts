@@ -1,8 +1,8 @@
 /**
  * A consumer group: its members, what each of them is to read, and what it reads now.
  *
- * Shape   `apply` takes records, those of a request and those that were stored. `stored` tells the record that is there now, so that a change
- *         can be taken back.
+ * Shape   `apply` takes records, those of a request and those that were stored. `stored` tells the record
+ *         that is there now, so that a change can be taken back.
  * Units   `targetAtMs` is wall time; an epoch counts the changes of the group.
  * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup
  */
@@ -75,7 +75,10 @@ export class ConsumerGroup {
     return 'Stable';
   }
 
-  /** OURS: after the greatest epoch the group begins with 1 again, so epochs of a group are compared only for equality. */
+  /**
+   * OURS: after the greatest epoch the group begins with 1 again, so epochs of a group are compared only for
+   * equality.
+   */
   get nextEpoch(): number {
     return this.epoch < FIRST_EPOCH || this.epoch === GREATEST_EPOCH ? FIRST_EPOCH : this.epoch + 1;
   }

@@ -1,6 +1,8 @@
 /**
- * Goal    no partition ever has two members, and in the end each one has exactly one, whatever the members do.
- * Method  the coordinator over a simulated disk; random members that join, leave, restart, fall silent or are slow to give up partitions.
+ * Goal    no partition ever has two members, and in the end each one has exactly one, whatever the members
+ *         do.
+ * Method  the coordinator over a simulated disk; random members that join, leave, restart, fall silent or are
+ *         slow to give up partitions.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

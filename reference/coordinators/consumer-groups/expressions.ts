@@ -1,11 +1,14 @@
 /**
  * Looks up the topics that the regular expressions of a group stand for.
  *
- * Shape   the result is stored with the group. It is looked up again when topics have changed, but not more often than every 10 seconds.
+ * Shape   the result is stored with the group. It is looked up again when topics have changed, but not more
+ *         often than every 10 seconds.
  * Units   milliseconds.
- * Errors  none: an expression is checked before a member subscribes to it. One that becomes too costly later keeps its topics.
- * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.GroupMetadataManager#maybeUpdateRegularExpressions. OURS: the first heartbeat
- *         already has the topics; Apache Kafka looks them up in the background.
+ * Errors  none: an expression is checked before a member subscribes to it. One that becomes too costly later
+ *         keeps its topics.
+ * Source  Apache Kafka 4.3.1,
+ *         org.apache.kafka.coordinator.group.GroupMetadataManager#maybeUpdateRegularExpressions. OURS: the
+ *         first heartbeat already has the topics; Apache Kafka looks them up in the background.
  */
 
 import type { Now } from '../../core/base/actor.ts';
@@ -15,8 +18,8 @@ import { isSameList } from './member.ts';
 import type { ConsumerGroupTools } from './tools.ts';
 
 /**
- * Returns whether the group reads other topics than before. A heartbeat looks up only the expression of its member, so that its time does not
- * grow with the group.
+ * Returns whether the group reads other topics than before. A heartbeat looks up only the expression of its
+ * member, so that its time does not grow with the group.
  * @requirement CGP-011
  */
 export function lookUpTopics(
@@ -32,7 +35,8 @@ export function lookUpTopics(
   if (regularExpression === '' || (known !== undefined && !lookups.isDue(regularExpression, now)))
     return hadUnused;
   lookups.done(regularExpression, now);
-  const visible = [...image().topics.keys()].filter((name) => access.allows('Describe', 'Topic', name)); // ACL-029
+  // ACL-029
+  const visible = [...image().topics.keys()].filter((name) => access.allows('Describe', 'Topic', name));
   const topics = expressions.matching(regularExpression, visible)?.sort() ?? known?.topics ?? [];
   if (known !== undefined && isSameList(known.topics, topics)) return hadUnused;
   const value = { topics, version: image().nextOffset, timestamp: now.wallMs };

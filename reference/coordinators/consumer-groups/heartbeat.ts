@@ -1,10 +1,13 @@
 /**
  * ConsumerGroupHeartbeat: a member joins, is still there, or leaves.
  *
- * Shape   `heartbeat` gives the answer and puts what it changes into `changes`; the coordinator writes that and answers then.
+ * Shape   `heartbeat` gives the answer and puts what it changes into `changes`; the coordinator writes that
+ *         and answers then.
  * Units   milliseconds; member epochs −1 and −2 leave for good and for a moment.
- * Errors  UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, FENCED_MEMBER_EPOCH, UNRELEASED_INSTANCE_ID and GROUP_MAX_SIZE_REACHED.
- * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.GroupMetadataManager#consumerGroupHeartbeat; KIP-848
+ * Errors  UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, FENCED_MEMBER_EPOCH, UNRELEASED_INSTANCE_ID and
+ *         GROUP_MAX_SIZE_REACHED.
+ * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.GroupMetadataManager#consumerGroupHeartbeat;
+ *         KIP-848
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -90,7 +93,9 @@ const subscriptionOf = (former: ConsumerMember, command: HeartbeatCommand): Subs
   classic: null,
 });
 
-/** A new member, or one that begins anew. A static member takes the place of its former self if that has left. */
+/**
+ * A new member, or one that begins anew. A static member takes the place of its former self if that has left.
+ */
 function joining(changes: Changes, { memberId, instanceId }: HeartbeatCommand): ConsumerMember | number {
   const { group } = changes;
   const former = group.memberOfInstance(instanceId);
@@ -135,7 +140,8 @@ const isCurrent = (
   owned: readonly TopicPartitions[] | undefined,
 ): boolean =>
   memberEpoch === epoch ||
-  (memberEpoch < epoch && memberEpoch === previousEpoch && owned !== undefined && isWithin(owned, assigned)); // CGP-025
+  // CGP-025
+  (memberEpoch < epoch && memberEpoch === previousEpoch && owned !== undefined && isWithin(owned, assigned));
 
 /** @requirement CGP-005 CGP-035 */
 function leave(

@@ -3,9 +3,12 @@
  *
  * Shape   pure functions of the request and the group.
  * Units   epochs of the group; −1 is that of clients outside of it.
- * Errors  UNKNOWN_MEMBER_ID, UNSUPPORTED_VERSION, FENCED_INSTANCE_ID and STALE_MEMBER_EPOCH. ILLEGAL_GENERATION replaces the last one for
- *         members with the classic protocol, and inside a transaction.
- * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup#validateOffsetCommit, #validateOffsetFetch
+ * Errors  UNKNOWN_MEMBER_ID, UNSUPPORTED_VERSION, FENCED_INSTANCE_ID and STALE_MEMBER_EPOCH.
+ *         ILLEGAL_GENERATION replaces the last one for members with the classic protocol, and inside a
+ *         transaction.
+ * Source  Apache Kafka 4.3.1,
+ *         org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup#validateOffsetCommit,
+ *         #validateOffsetFetch
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Committer } from '../committed-offsets/commit-rule.ts';

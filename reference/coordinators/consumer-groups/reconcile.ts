@@ -1,9 +1,11 @@
 /**
- * The next step of a member towards its target: it gives up partitions first, and gets new ones once nobody else has them.
+ * The next step of a member towards its target: it gives up partitions first, and gets new ones once nobody
+ * else has them.
  *
  * Shape   a pure function. `owned` is what the client says that it still has; `undefined` if it does not say.
  * Units   epochs of the group.
- * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.modern.consumer.CurrentAssignmentBuilder; KIP-848
+ * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.modern.consumer.CurrentAssignmentBuilder;
+ *         KIP-848
  */
 import { type Assignment, includes, NOTHING, type Owned, type TopicPartitions } from './assignment.ts';
 import type { CurrentAssignment } from './member.ts';
@@ -58,7 +60,9 @@ function next(current: CurrentAssignment, situation: Situation): CurrentAssignme
   };
 }
 
-/** The target is still that of the former subscription: only what the member reads no longer is taken at once. */
+/**
+ * The target is still that of the former subscription: only what the member reads no longer is taken at once.
+ */
 function withoutOtherTopics(current: CurrentAssignment, { topicIds, owned }: Situation): CurrentAssignment {
   const [assigned, others] = split(current.assigned, (topicId) => topicIds.has(topicId));
   if (others.size === 0) return current;

@@ -1,8 +1,8 @@
 /**
  * Consumer groups as records of `__consumer_offsets`.
  *
- * Shape   a record says one thing about a group, such as the target of one member; `null` deletes it. All that a coordinator knows of a group
- *         comes from its records.
+ * Shape   a record says one thing about a group, such as the target of one member; `null` deletes it. All
+ *         that a coordinator knows of a group comes from its records.
  * Errors  `MalformedMessage` for bytes that are no such record.
  * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.GroupCoordinatorRecordHelpers
  */

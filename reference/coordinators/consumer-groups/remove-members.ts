@@ -1,7 +1,9 @@
 /**
- * Takes members out of a group. Their partitions are free at once; the others get them with their next heartbeats.
+ * Takes members out of a group. Their partitions are free at once; the others get them with their next
+ * heartbeats.
  *
- * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.GroupMetadataManager#consumerGroupFenceMembers
+ * Source  Apache Kafka 4.3.1,
+ *         org.apache.kafka.coordinator.group.GroupMetadataManager#consumerGroupFenceMembers
  */
 import type { Changes } from './changes.ts';
 import { tombstonesOf } from './consumer-group.ts';

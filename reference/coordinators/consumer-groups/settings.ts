@@ -38,7 +38,9 @@ export function warnOfUnknownAssignors(config: BrokerConfig): void {
   );
 }
 
-/** Whether a group with members may change from one protocol to the other while it works. @requirement CGP-049 */
+/**
+ * Whether a group with members may change from one protocol to the other while it works. @requirement CGP-049
+ */
 export function allowsMigration(config: BrokerConfig, to: 'consumer' | 'classic'): boolean {
   const policy = config.text('group.consumer.migration.policy')?.toLowerCase();
   return policy === 'bidirectional' || policy === (to === 'consumer' ? 'upgrade' : 'downgrade');
@@ -46,7 +48,10 @@ export function allowsMigration(config: BrokerConfig, to: 'consumer' | 'classic'
 
 type GroupSetting = `consumer.${'session.timeout' | 'heartbeat.interval' | 'assignment.interval'}.ms`;
 
-/** The setting of the group, or else that of the broker. Apache Kafka 3.9 has no assignment interval. @requirement CGP-020 */
+/**
+ * The setting of the group, or else that of the broker. Apache Kafka 3.9 has no assignment
+ * interval. @requirement CGP-020
+ */
 export const settingOf = (
   groupId: string,
   name: GroupSetting,

@@ -14,8 +14,14 @@ export interface ConsumerGroupTools {
   readonly hashes: TopicHashes;
   readonly expressions: Expressions;
   readonly image: () => MetadataImage;
-  /** Whether this is still the group of its name: not if another node coordinates it now, or it has the classic protocol. */
+  /**
+   * Whether this is still the group of its name: not if another node coordinates it now, or it has the
+   * classic protocol.
+   */
   holds(group: ConsumerGroup): boolean;
-  /** Writes what was changed, or takes it back; `written` is called when all replicas have it, or with an error. */
+  /**
+   * Writes what was changed, or takes it back; `written` is called when all replicas have it, or with an
+   * error.
+   */
   write(changes: Changes, now: Now, written: (errorCode: number, now: Now) => void): void;
 }

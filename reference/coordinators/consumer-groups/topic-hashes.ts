@@ -1,5 +1,6 @@
 /**
- * The number by which a coordinator notices that the topics of a group have other partitions, stored with the group epoch.
+ * The number by which a coordinator notices that the topics of a group have other partitions, stored with the
+ * group epoch.
  *
  * Shape   `TopicHashes` keeps the hash of each topic until that changes.
  * Errors  none. A topic that does not exist does not count.

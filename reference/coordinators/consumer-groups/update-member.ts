@@ -1,7 +1,9 @@
 /**
- * What happens in a group when a member is heard of: its subscription, the targets of all members, and its next step towards its own.
+ * What happens in a group when a member is heard of: its subscription, the targets of all members, and its
+ * next step towards its own.
  *
- * Shape   `updateMember` puts records into `changes`. Members with the consumer protocol and with the classic one take the same way.
+ * Shape   `updateMember` puts records into `changes`. Members with the consumer protocol and with the classic
+ *         one take the same way.
  * Units   milliseconds.
  * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.GroupMetadataManager#consumerGroupHeartbeat
  */
@@ -51,13 +53,17 @@ export function updateMember(
   const readsOther = !isSameList(topics, subscription.topics) || expression !== subscription.expression;
   const foundOther = lookUpTopics(changes, subscription.expression, access, tools, now);
   // A member without topics is a change, too: the group has one more.
-  // A classic group that has not completed its first rebalance brings epoch 0, which means "joins" to a member.
+  // A classic group that has not completed its first rebalance brings epoch 0, which means "joins" to a
+  // member.
   refreshEpoch(changes, former === undefined || readsOther || foundOther || group.epoch <= 0, tools);
   assign(changes, tools, now);
   takeStep(changes, memberId, readsOther || foundOther, owned, tools);
 }
 
-/** Begins the next epoch if the members read other topics, or if these have other partitions now. @requirement CGP-012 CGP-037 CGP-054 */
+/**
+ * Begins the next epoch if the members read other topics, or if these have other partitions now. @requirement
+ * CGP-012 CGP-037 CGP-054
+ */
 export function refreshEpoch(
   changes: Changes,
   isChanged: boolean,

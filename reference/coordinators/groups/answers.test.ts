@@ -1,5 +1,6 @@
 /**
- * Goal    members with the classic protocol get the answers of Apache Kafka 4.3.1, also beside members with the consumer protocol.
+ * Goal    members with the classic protocol get the answers of Apache Kafka 4.3.1, also beside members with
+ *         the consumer protocol.
  * Method  requests to a simulated broker.
  */
 import { expect, test } from 'vitest';

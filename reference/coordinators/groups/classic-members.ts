@@ -1,10 +1,12 @@
 /**
- * Members of a consumer group that still use JoinGroup and SyncGroup. They get their partitions from the broker, like all others.
+ * Members of a consumer group that still use JoinGroup and SyncGroup. They get their partitions from the
+ * broker, like all others.
  *
  * Shape   one function for each request.
  * Units   milliseconds.
  * Errors  those of the classic protocol, as values.
- * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.GroupMetadataManager#classicGroupJoinToConsumerGroup; KIP-848
+ * Source  Apache Kafka 4.3.1,
+ *         org.apache.kafka.coordinator.group.GroupMetadataManager#classicGroupJoinToConsumerGroup; KIP-848
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';

@@ -1,5 +1,6 @@
 /**
- * The consumer groups of one partition of `__consumer_offsets`: their heartbeats, their records, and the way to the classic protocol and back.
+ * The consumer groups of one partition of `__consumer_offsets`: their heartbeats, their records, and the way
+ * to the classic protocol and back.
  *
  * Shape   stands beside the classic groups of the partition, in the same map.
  * Units   milliseconds.
@@ -136,12 +137,16 @@ export class ConsumerGroupShard implements ConsumerGroupTools {
     }
   }
 
-  /** The last member with the consumer protocol has gone. The others keep their generation, so that they can commit before they join. */
+  /**
+   * The last member with the consumer protocol has gone. The others keep their generation, so that they can
+   * commit before they join.
+   */
   #becomeClassic({ group: former, departure, before }: Changes, now: Now): void {
     const fits = former.members.size <= this.config().number('group.max.size');
     if (!fits || !allowsMigration(this.config(), 'classic')) return;
     const { writer, groups, end } = this.#partition;
-    const group = toClassicGroup(former, departure === 'removed' ? before.epoch : former.epoch, this, now); // CGP-023
+    // CGP-023
+    const group = toClassicGroup(former, departure === 'removed' ? before.epoch : former.epoch, this, now);
     const assignments = new Map([...group.members].map(([id, { assignment }]) => [id, assignment]));
     const make = () => [
       ...[...former.tombstones()].map((record) => encodeRecord(former.id, record)),

@@ -1,11 +1,11 @@
 /**
  * The coordinator of the groups whose partition of `__consumer_offsets` this node leads.
  *
- * Shape   an actor for timers, loading and expiry; the handlers in `coordinators/apis` call it in their own turns. An answer comes through
- *         `reply`, at once or in a later turn.
+ * Shape   an actor for timers, loading and expiry; the handlers in `coordinators/apis` call it in their own
+ *         turns. An answer comes through `reply`, at once or in a later turn.
  * Units   milliseconds.
- * Errors  COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR if the group is not available here; INVALID_GROUP_ID for an
- *         empty id; those of the group.
+ * Errors  COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR if the group is not
+ *         available here; INVALID_GROUP_ID for an empty id; those of the group.
  * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupCoordinatorService.java
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

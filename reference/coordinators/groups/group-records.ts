@@ -1,7 +1,8 @@
 /**
  * Groups as records of `__consumer_offsets`.
  *
- * Shape   the key is the group's id, the value the members of a generation with their assignments. A group without members is written too.
+ * Shape   the key is the group's id, the value the members of a generation with their assignments. A group
+ *         without members is written too.
  * Units   wall milliseconds.
  * Errors  `MalformedMessage` for bytes that are no such record.
  * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupCoordinatorRecordHelpers.java

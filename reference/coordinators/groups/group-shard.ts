@@ -106,7 +106,10 @@ export class GroupShard implements CoordinatorState, GroupPartition {
     }
   }
 
-  /** The first member makes the group. Offsets stay when a group without members is used with another protocol. */
+  /**
+   * The first member makes the group. Offsets stay when a group without members is used with another
+   * protocol.
+   */
   createByJoin(
     command: JoinCommand,
     now: Now,

@@ -1,7 +1,8 @@
 /**
  * One group: its members, its state, and the offsets it has committed.
  *
- * Shape   data and questions about it. What happens to a group, and when, is in `join.ts`, `rebalance.ts`, `sync.ts` and `leave.ts`.
+ * Shape   data and questions about it. What happens to a group, and when, is in `join.ts`, `rebalance.ts`,
+ *         `sync.ts` and `leave.ts`.
  * Units   `stateSinceMs` is wall time; a generation counts the rebalances.
  * Errors  codes of Kafka as values; a transition that is not in the table is a broken invariant.
  * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/classic/ClassicGroup.java
@@ -141,7 +142,8 @@ export class Group {
   }
 
   /**
-   * The protocol that most members prefer among those that all support. OURS: of equals the first in the alphabet; Apache Kafka has no rule.
+   * The protocol that most members prefer among those that all support. OURS: of equals the first in the
+   * alphabet; Apache Kafka has no rule.
    */
   chosenProtocol(): string {
     const votes = new Map<string, number>();

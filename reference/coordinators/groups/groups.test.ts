@@ -1,7 +1,8 @@
 /**
- * Goal    a group takes only the transitions of its table and takes all of them, every request is answered once, and nothing is left of
- *         members that have gone.
- * Method  the coordinator over a simulated disk; random members that join, sync, leave, restart or fall silent, in any order.
+ * Goal    a group takes only the transitions of its table and takes all of them, every request is answered
+ *         once, and nothing is left of members that have gone.
+ * Method  the coordinator over a simulated disk; random members that join, sync, leave, restart or fall
+ *         silent, in any order.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

@@ -1,12 +1,14 @@
 /**
  * JoinGroup: who takes part in the next generation.
  *
- * Shape   `joinGroup` decides by what the request says about the member: a new one, one that has just got its id, or one that is known.
+ * Shape   `joinGroup` decides by what the request says about the member: a new one, one that has just got its
+ *         id, or one that is known.
  * Units   milliseconds.
- * Errors  the first that applies of GROUP_MAX_SIZE_REACHED, INCONSISTENT_GROUP_PROTOCOL, UNKNOWN_SERVER_ERROR, UNKNOWN_MEMBER_ID and
- *         FENCED_INSTANCE_ID; MEMBER_ID_REQUIRED, with an id, for a new dynamic member.
- * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#classicGroupJoin; KIP-345,
- *         KIP-394, KIP-814
+ * Errors  the first that applies of GROUP_MAX_SIZE_REACHED, INCONSISTENT_GROUP_PROTOCOL,
+ *         UNKNOWN_SERVER_ERROR, UNKNOWN_MEMBER_ID and FENCED_INSTANCE_ID; MEMBER_ID_REQUIRED, with an id, for
+ *         a new dynamic member.
+ * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#classicGroupJoin;
+ *         KIP-345, KIP-394, KIP-814
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { randomUuid } from '../../cluster/metadata/random-uuid.ts';
@@ -90,8 +92,8 @@ function hasRoom(group: Group, memberId: string, { config }: GroupTools): boolea
 }
 
 /**
- * The others no longer wait for a client that has found the group full. OURS: Apache Kafka 4.3.1 removes it, but ends the rebalance only at
- * the next request or timeout.
+ * The others no longer wait for a client that has found the group full. OURS: Apache Kafka 4.3.1 removes it,
+ * but ends the rebalance only at the next request or timeout.
  */
 function turnAway(group: Group, memberId: string, tools: GroupTools, now: Now): void {
   tools.timers.cancel(group.pendingJoin.get(memberId));

@@ -37,7 +37,8 @@ export function leaveGroup(
   now: Now,
 ): number[] {
   const results = names.map((name) => leave(group, name, tools));
-  if (results.includes(errorCodes.NONE) && group.state !== 'Empty') membersChanged(group, tools, now); // GRP-016
+  // GRP-016
+  if (results.includes(errorCodes.NONE) && group.state !== 'Empty') membersChanged(group, tools, now);
   return results;
 }
 

@@ -1,11 +1,13 @@
 /**
  * Turns a group with members from one protocol to the other while its members go on.
  *
- * Shape   `toConsumerGroup` makes the records of the new group, `toClassicGroup` the new group; the coordinator writes both and puts them in
- *         the place of the old one.
+ * Shape   `toConsumerGroup` makes the records of the new group, `toClassicGroup` the new group; the
+ *         coordinator writes both and puts them in the place of the old one.
  * Units   wall milliseconds.
- * Errors  `undefined` for a group of clients that are no consumers of Apache Kafka, or have an assignor of their own.
- * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup#fromClassicGroup and
+ * Errors  `undefined` for a group of clients that are no consumers of Apache Kafka, or have an assignor of
+ *         their own.
+ * Source  Apache Kafka 4.3.1,
+ *         org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup#fromClassicGroup and
  *         org.apache.kafka.coordinator.group.classic.ClassicGroup#fromConsumerGroup
  */
 import type { Now } from '../../core/base/actor.ts';

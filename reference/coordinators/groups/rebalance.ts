@@ -1,9 +1,11 @@
 /**
  * The course of a rebalance: everybody joins, the leader assigns, everybody fetches the assignment.
  *
- * Shape   functions on a group, with the tools of its partition. Requests that must wait stand in the members; a timer ends each phase.
+ * Shape   functions on a group, with the tools of its partition. Requests that must wait stand in the
+ *         members; a timer ends each phase.
  * Units   milliseconds.
- * Errors  a member that times out is removed, and its pending request gets UNKNOWN_MEMBER_ID. A pending SyncGroup gets REBALANCE_IN_PROGRESS.
+ * Errors  a member that times out is removed, and its pending request gets UNKNOWN_MEMBER_ID. A pending
+ *         SyncGroup gets REBALANCE_IN_PROGRESS.
  * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#prepareRebalance;
  *         the timers as Apache Kafka 4.3.1 keeps them
  */
@@ -135,7 +137,9 @@ export function answerJoin(
   });
 }
 
-/** Members that joined and never asked for their assignment hold up the others no longer. @requirement GRP-011 */
+/**
+ * Members that joined and never asked for their assignment hold up the others no longer. @requirement GRP-011
+ */
 function removeUnsynced(group: Group, tools: GroupTools, now: Now): void {
   if (group.pendingSync.size === 0) return; // GRP-029
   for (const id of [...group.pendingSync]) {

@@ -1,7 +1,8 @@
 /**
  * The topics that the members of a consumer group read.
  *
- * Shape   one function. The subscriptions are of the clients' making; their first fields are the same in every version.
+ * Shape   one function. The subscriptions are of the clients' making; their first fields are the same in
+ *         every version.
  * Errors  `undefined` when the group is none of consumers, or a subscription cannot be read.
  * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/classic/ClassicGroup.java#computeSubscribedTopics
  */

@@ -2,7 +2,8 @@
  * SyncGroup: the leader gives the assignment, everybody fetches theirs.
  *
  * Shape   one function; who comes before the leader waits.
- * Errors  UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, ILLEGAL_GENERATION, INCONSISTENT_GROUP_PROTOCOL; REBALANCE_IN_PROGRESS while members join.
+ * Errors  UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, ILLEGAL_GENERATION, INCONSISTENT_GROUP_PROTOCOL;
+ *         REBALANCE_IN_PROGRESS while members join.
  * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#classicGroupSync
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -44,7 +45,8 @@ export function syncGroup(
     );
     return;
   }
-  member.sync?.(syncError(errorCodes.REBALANCE_IN_PROGRESS)); // The client has asked again, on another connection.
+  // The client has asked again, on another connection.
+  member.sync?.(syncError(errorCodes.REBALANCE_IN_PROGRESS));
   member.sync = reply;
   if (group.leaderId === member.id) assign(group, command, tools, now);
 }

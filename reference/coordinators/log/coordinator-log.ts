@@ -1,15 +1,20 @@
 /**
- * The internal topic in which coordinators keep their state. The leader of a partition is the coordinator of every key in it.
+ * The internal topic in which coordinators keep their state. The leader of a partition is the coordinator of
+ * every key in it.
  *
- *     const log = new CoordinatorLog({ topic: '__consumer_offsets', replicas, ports, config, open: (writer) => new GroupShard(writer) });
- *     log.publish(delta, image, now);        // follows leadership: loads what this node leads now, drops what it no longer leads
+ *     const log = new CoordinatorLog({ topic: '__consumer_offsets', replicas, ports, config, open: (writer)
+ *     => new GroupShard(writer) });
+ *     log.publish(delta, image, now);        // follows leadership: loads what this node leads now, drops
+ *                                            what it no longer leads
  *     const shard = log.find('my-group');    // the state of the partition, or an error code
  *
- * Shape   one state object for each partition that this node leads. It is loaded piece by piece, in turns of the node's own; until then its
- *         keys get COORDINATOR_LOAD_IN_PROGRESS. `PartitionWriter` appends records and calls back when they are on all in-sync replicas. The state follows each
- *         record and marker in the order of the log, so that it is always what a replay would give.
+ * Shape   one state object for each partition that this node leads. It is loaded piece by piece, in turns of
+ *         the node's own; until then its keys get COORDINATOR_LOAD_IN_PROGRESS. `PartitionWriter` appends
+ *         records and calls back when they are on all in-sync replicas. The state follows each record and
+ *         marker in the order of the log, so that it is always what a replay would give.
  * Units   offsets count records; timeouts are milliseconds.
- * Errors  NOT_COORDINATOR if this node does not lead the partition or cannot read it. `WRITE_ERRORS` has the errors of a failed write.
+ * Errors  NOT_COORDINATOR if this node does not lead the partition or cannot read it. `WRITE_ERRORS` has the
+ *         errors of a failed write.
  * Source  kafka@1eb7644:coordinator-common/src/main/java/org/apache/kafka/coordinator/common/runtime/CoordinatorRuntime.java
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -53,7 +58,10 @@ interface Led<State> {
 export class CoordinatorLog<State extends CoordinatorState> {
   readonly #options: CoordinatorLogOptions<State>;
   readonly #led = new Map<number, Led<State>>();
-  /** The number that the topic had when this node first saw it: keys stay where they are if partitions are added. */
+  /**
+   * The number that the topic had when this node first saw it: keys stay where they are if partitions are
+   * added.
+   */
   #partitions = 0;
   #loading: Led<State>[] = [];
 

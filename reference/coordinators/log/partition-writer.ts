@@ -1,11 +1,13 @@
 /**
  * Appends the records of a coordinator to one partition and waits for its replicas.
  *
- *     writer.write(() => [{ key, value }], now, (errorCode, later) => …);   // called once, at once where no replica is waited for
+ *     writer.write(() => [{ key, value }], now, (errorCode, later) => …); // called once, at once where no
+ *     replica is waited for
  *
  * Shape   the records of one call are one batch, so that all of them are there after a crash or none.
  * Units   timeouts are milliseconds; offsets count records.
- * Errors  those of `WRITE_ERRORS`; UNKNOWN_SERVER_ERROR for records that exceed the batch size limit of the topic.
+ * Errors  those of `WRITE_ERRORS`; UNKNOWN_SERVER_ERROR for records that exceed the batch size limit of the
+ *         topic.
  * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupCoordinatorService.java#handleOperationException
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -27,10 +29,16 @@ export interface CoordinatorRecord {
   readonly value: Uint8Array | null;
 }
 
-/** Called with 0 and the offset of the first record when all in-sync replicas have them, or with the code for the client. */
+/**
+ * Called with 0 and the offset of the first record when all in-sync replicas have them, or with the code for
+ * the client.
+ */
 export type Written = (errorCode: number, now: Now, firstOffset: number) => void;
 
-/** In place of the first offset: the log is as before. After other errors the records are in the log, and may still be committed. */
+/**
+ * In place of the first offset: the log is as before. After other errors the records are in the log, and may
+ * still be committed.
+ */
 export const NOT_APPENDED = -1;
 
 export interface WriteOptions {
@@ -93,7 +101,10 @@ export class PartitionWriter {
     return watchForMarker(this.#options.partition.log, producerId, epoch);
   }
 
-  /** Writes the records as one batch. They are made here, because a text of a client may be too long for a record. */
+  /**
+   * Writes the records as one batch. They are made here, because a text of a client may be too long for a
+   * record.
+   */
   write(
     make: () => Iterable<CoordinatorRecord>,
     now: Now,
@@ -127,7 +138,10 @@ export class PartitionWriter {
     replicas.wake(partition.key, now);
   }
 
-  /** Calls back when all that was replayed or written here is committed: a new leader may have replayed records that are still lost. */
+  /**
+   * Calls back when all that was replayed or written here is committed: a new leader may have replayed
+   * records that are still lost.
+   */
   whenCommitted(now: Now, committed: (errorCode: number, now: Now) => void): void {
     if (this.#options.partition.highWatermark >= this.end) committed(errorCodes.NONE, now);
     else this.#awaitReplicas(this.end, now, committed);
@@ -146,7 +160,10 @@ export class PartitionWriter {
     replicas.produces.tryCompleteElseWatch(operation, [partition.key], now);
   }
 
-  /** Deletes what the keys name, in as many batches as that takes. `state` follows each batch that is appended. */
+  /**
+   * Deletes what the keys name, in as many batches as that takes. `state` follows each batch that is
+   * appended.
+   */
   delete(keys: readonly Uint8Array[], state: Replay, now: Now, written: Written): void {
     const chunks = this.#chunks(keys);
     let left = chunks.length;
@@ -176,7 +193,10 @@ export class PartitionWriter {
     return batch.length > partition.log.config.maxMessageBytes ? undefined : batch;
   }
 
-  /** `undefined` if a text of a client is too long for its record, or all are too long for a batch. The rest is then not made. */
+  /**
+   * `undefined` if a text of a client is too long for its record, or all are too long for a batch. The rest
+   * is then not made.
+   */
   #records(make: () => Iterable<CoordinatorRecord>): CoordinatorRecord[] | undefined {
     const records: CoordinatorRecord[] = [];
     let roomBytes = this.#options.partition.log.config.maxMessageBytes;

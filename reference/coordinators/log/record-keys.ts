@@ -26,7 +26,10 @@ export const versionOf = (bytes: Uint8Array): number | undefined =>
 export const timeOf = (ms: Int64): number =>
   Math.max(Number.MIN_SAFE_INTEGER, Math.min(Number(ms), Number.MAX_SAFE_INTEGER));
 
-/** A text of a key. Bytes that are no UTF-8 grow when they are decoded, and a key that cannot be written again could never be deleted. */
+/**
+ * A text of a key. Bytes that are no UTF-8 grow when they are decoded, and a key that cannot be written again
+ * could never be deleted.
+ */
 export function storable(text: string): string {
   if (text.length > LONGEST_TEXT_BYTES / 3 && utf8Size(text) > LONGEST_TEXT_BYTES)
     throw new MalformedMessage('a text of the key is too long to be written again', BODY_AT);

@@ -1,9 +1,11 @@
 /**
  * Reads the records of a coordinator back from its partition, a piece at a time.
  *
- * Shape   `replayFrom(log, from, ports, replay)` hands each record and each transaction marker on and returns where the next piece begins.
+ * Shape   `replayFrom(log, from, ports, replay)` hands each record and each transaction marker on and returns
+ *         where the next piece begins.
  * Units   offsets count records; a piece is at most `PIECE_BYTES`, or one larger batch.
- * Errors  a batch or record that cannot be read is left out. OURS: Apache Kafka does not load such a partition.
+ * Errors  a batch or record that cannot be read is left out. OURS: Apache Kafka does not load such a
+ *         partition.
  * Source  kafka@1eb7644:coordinator-common/src/main/java/org/apache/kafka/coordinator/common/runtime/CoordinatorLoaderImpl.java
  */
 import { type Offset, offset } from '../../core/base/ids.ts';

@@ -1,8 +1,8 @@
 /**
  * The timers of a coordinator: for example sessions of members, and the phases of a rebalance.
  *
- * Shape   `start` and `cancel`; the coordinator's turn fires what is due. A timer that was cancelled never runs, even if it was due in the
- *         same turn.
+ * Shape   `start` and `cancel`; the coordinator's turn fires what is due. A timer that was cancelled never
+ *         runs, even if it was due in the same turn.
  * Units   monotonic milliseconds.
  */
 import type { Now } from '../../core/base/actor.ts';

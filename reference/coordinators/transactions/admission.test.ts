@@ -1,5 +1,6 @@
 /**
- * Goal    a broker asks again for a while if the transaction before is still being completed, and refuses a batch that its marker has overtaken.
+ * Goal    a broker asks again for a while if the transaction before is still being completed, and refuses a
+ *         batch that its marker has overtaken.
  * Method  the test plays the coordinator, and lets the time pass.
  */
 import { expect, test } from 'vitest';

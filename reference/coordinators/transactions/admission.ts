@@ -1,9 +1,12 @@
 /**
- * Asks the coordinator of a transaction, which may be another broker, whether partitions belong to it, or has them added.
+ * Asks the coordinator of a transaction, which may be another broker, whether partitions belong to it, or has
+ * them added.
  *
  * Shape   `TransactionGate` for the partitions of this node.
- * Errors  NOT_ENOUGH_REPLICAS while the coordinator is unreachable, because all clients retry it; INVALID_PRODUCER_EPOCH for a fenced producer.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/AddPartitionsToTxnManager.scala; ReplicaManager.scala#handleProduceAppend; KIP-890
+ * Errors  NOT_ENOUGH_REPLICAS while the coordinator is unreachable, because all clients retry it;
+ *         INVALID_PRODUCER_EPOCH for a fenced producer.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/AddPartitionsToTxnManager.scala;
+ *         ReplicaManager.scala#handleProduceAppend; KIP-890
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
@@ -54,7 +57,10 @@ export class AdmissionGate implements TransactionGate {
     );
   }
 
-  /** A producer begins its next transaction while the markers of the last one are written, so the coordinator is asked again for a while. */
+  /**
+   * A producer begins its next transaction while the markers of the last one are written, so the coordinator
+   * is asked again for a while.
+   */
   #ask(asked: Admission, began: Now, now: Now, answered: Answered): void {
     const { link, timers, config, coordinatorOf } = this.#options;
     const coordinator = coordinatorOf(asked.transactionalId);
@@ -75,8 +81,8 @@ export class AdmissionGate implements TransactionGate {
 }
 
 /**
- * A marker can overtake the answer of the coordinator. A batch after it would begin a transaction that nobody ends. Where the broker adds the
- * partitions, the marker has a higher epoch, and the log refuses the batch.
+ * A marker can overtake the answer of the coordinator. A batch after it would begin a transaction that nobody
+ * ends. Where the broker adds the partitions, the marker has a higher epoch, and the log refuses the batch.
  */
 function withEnded({ partitions, adds }: Admission, refusals: Refusals): Refusals {
   const ended = adds ? [] : partitions.filter(({ hasEnded }) => hasEnded?.()); // TXN-009, TXN-052

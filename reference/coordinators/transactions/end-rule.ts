@@ -2,10 +2,12 @@
  * Whether a producer may end its transaction.
  *
  * Shape   a pure function: yes, that it is done already, or an error code.
- * Errors  INVALID_TXN_STATE for a transaction that is not open or has the other result, INVALID_PRODUCER_ID_MAPPING for another
- *         producer id, PRODUCER_FENCED for another epoch, CONCURRENT_TRANSACTIONS while its state changes. OURS: while markers are
- *         written, the next epoch gets CONCURRENT_TRANSACTIONS or INVALID_TXN_STATE; Apache Kafka 4.3.1 takes it for a fenced one.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala#endTransaction; KIP-890, KAFKA-18401
+ * Errors  INVALID_TXN_STATE for a transaction that is not open or has the other result,
+ *         INVALID_PRODUCER_ID_MAPPING for another producer id, PRODUCER_FENCED for another epoch,
+ *         CONCURRENT_TRANSACTIONS while its state changes. OURS: while markers are written, the next epoch
+ *         gets CONCURRENT_TRANSACTIONS or INVALID_TXN_STATE; Apache Kafka 4.3.1 takes it for a fenced one.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala#endTransaction;
+ *         KIP-890, KAFKA-18401
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
@@ -32,8 +34,10 @@ export function endRule(
   if (raisesEpoch && (isChanging || isNextId(before, command.producerId)))
     return errorCodes.CONCURRENT_TRANSACTIONS;
   const repeats = raisesEpoch && namesEndedEpoch(before, command); // TXN-055
-  if (before.producerId !== command.producerId && !repeats) return errorCodes.INVALID_PRODUCER_ID_MAPPING; // TXN-008
-  if (before.producerEpoch !== command.producerEpoch && !repeats) return errorCodes.PRODUCER_FENCED; // TXN-003, TXN-028
+  // TXN-008
+  if (before.producerId !== command.producerId && !repeats) return errorCodes.INVALID_PRODUCER_ID_MAPPING;
+  // TXN-003, TXN-028
+  if (before.producerEpoch !== command.producerEpoch && !repeats) return errorCodes.PRODUCER_FENCED;
   if (isChanging) return errorCodes.CONCURRENT_TRANSACTIONS; // TXN-034
   if (before.state === 'Ongoing') return 'end';
   const isSame = before.state === (committed ? 'CompleteCommit' : 'CompleteAbort');
@@ -45,7 +49,10 @@ export function endRule(
   return raisesEpoch && !committed && isEmpty ? 'end' : errorCodes.INVALID_TXN_STATE;
 }
 
-/** Whether this is a retry of an EndTxn that already raised the epoch, or follows an abort of the coordinator that raised it. */
+/**
+ * Whether this is a retry of an EndTxn that already raised the epoch, or follows an abort of the coordinator
+ * that raised it.
+ */
 function namesEndedEpoch(before: Transaction, { producerId, producerEpoch }: EndCommand): boolean {
   if (before.state === 'Empty' || before.state === 'Ongoing') return false;
   if (before.producerId === producerId) return before.producerEpoch === producerEpoch + 1; // TXN-021

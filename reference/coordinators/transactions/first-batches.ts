@@ -1,10 +1,12 @@
 /**
- * The lowest sequence that a producer has offered to a partition that has no batch of it yet. Such a partition accepts any sequence. If the
- * first batch is refused for a moment and the second is stored, the first can never be stored.
+ * The lowest sequence that a producer has offered to a partition that has no batch of it yet. Such a
+ * partition accepts any sequence. If the first batch is refused for a moment and the second is stored, the
+ * first can never be stored.
  *
  * Shape   `offered` before the coordinator is asked, `inOrder` after its answer.
- * Errors  OUT_OF_ORDER_SEQUENCE_NUMBER for a batch whose predecessor is not stored yet. OURS: only the latest `MOST_ENTRIES` producers and
- *         partitions are kept; Apache Kafka expires them after `producer.id.expiration.ms`.
+ * Errors  OUT_OF_ORDER_SEQUENCE_NUMBER for a batch whose predecessor is not stored yet. OURS: only the latest
+ *         `MOST_ENTRIES` producers and partitions are kept; Apache Kafka expires them after
+ *         `producer.id.expiration.ms`.
  * Source  Apache Kafka 4.3.1, org.apache.kafka.storage.internals.log.VerificationStateEntry
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -2,8 +2,10 @@
  * What InitProducerId does to a transactional id.
  *
  * Shape   a pure function: the next state, an error code, or what has to happen before.
- * Errors  CONCURRENT_TRANSACTIONS while markers are written, PRODUCER_FENCED for a producer that another one has replaced.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala#prepareInitProducerIdTransit; KIP-360
+ * Errors  CONCURRENT_TRANSACTIONS while markers are written, PRODUCER_FENCED for a producer that another one
+ *         has replaced.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala#prepareInitProducerIdTransit;
+ *         KIP-360
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';

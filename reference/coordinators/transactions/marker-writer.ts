@@ -1,10 +1,11 @@
 /**
  * Writes the markers of an ended transaction into all of its partitions.
  *
- * Shape   one request for each broker that leads some of them, and again after a pause, until every partition has its marker or is gone.
+ * Shape   one request for each broker that leads some of them, and again after a pause, until every partition
+ *         has its marker or is gone.
  * Units   milliseconds.
- * Errors  none: a partition without a leader is waited for. A marker that is refused because of its epochs ends the work, because a newer
- *         coordinator has taken over.
+ * Errors  none: a partition without a leader is waited for. A marker that is refused because of its epochs
+ *         ends the work, because a newer coordinator has taken over.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionMarkerChannelManager.scala,
  *         TransactionMarkerRequestCompletionHandler.scala
  */
@@ -77,7 +78,10 @@ export function writeMarkers(tools: MarkerTools, task: MarkerTask, now: Now): vo
   attempt(now);
 }
 
-/** The partitions by their leader. Those that do not exist any more need no marker; one without a leader has to wait. @requirement TXN-020 */
+/**
+ * The partitions by their leader. Those that do not exist any more need no marker; one without a leader has
+ * to wait. @requirement TXN-020
+ */
 function dividedByLeader(
   left: Map<string, PartitionName>,
   image: MetadataImage,

@@ -3,8 +3,8 @@
  *
  * Shape   one class: the current block, and the requests that wait for the next.
  * Units   ids are counted up one by one.
- * Errors  COORDINATOR_LOAD_IN_PROGRESS while the controller allocates no block; the client retries. OURS: a request waits for the controller's
- *         response; Kafka returns the error at once.
+ * Errors  COORDINATOR_LOAD_IN_PROGRESS while the controller allocates no block; the client retries. OURS: a
+ *         request waits for the controller's response; Kafka returns the error at once.
  * Source  KIP-730; kafka@1eb7644:transaction-coordinator/…/transaction/RPCProducerIdManager.java
  */
 import type { BrokerToController } from '../../cluster/metadata/admin.ts';

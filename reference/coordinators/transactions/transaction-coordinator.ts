@@ -1,12 +1,14 @@
 /**
  * The coordinator of the transactional ids whose partition of `__transaction_state` this node leads.
  *
- * Shape   an actor for timers, loading, timeouts and expiry; the handlers in `coordinators/apis` call it in their own turns. An answer comes
- *         through `reply`, at once or in a later turn. Who may end a transaction is in `end-rule.ts`.
+ * Shape   an actor for timers, loading, timeouts and expiry; the handlers in `coordinators/apis` call it in
+ *         their own turns. An answer comes through `reply`, at once or in a later turn. Who may end a
+ *         transaction is in `end-rule.ts`.
  * Units   milliseconds.
- * Errors  COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR if the id is not available here;
- *         INVALID_PRODUCER_ID_MAPPING for another producer id; CONCURRENT_TRANSACTIONS while the previous transaction is being completed;
- *         PRODUCER_FENCED for an older epoch, which the handlers translate for old versions.
+ * Errors  COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR if the id is not
+ *         available here; INVALID_PRODUCER_ID_MAPPING for another producer id; CONCURRENT_TRANSACTIONS while
+ *         the previous transaction is being completed; PRODUCER_FENCED for an older epoch, which the handlers
+ *         translate for old versions.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -211,12 +213,9 @@ export class TransactionCoordinator implements Actor {
 
   /** Stores the next state, and tells the producer with which id and epoch it goes on. */
   #introduce(entry: TransactionEntry, next: Transaction, now: Now, reply: (answer: Identity) => void): void {
-    entry.shard.change(
-      entry,
-      next,
-      now,
-      (errorCode) =>
-        reply(errorCode === errorCodes.NONE ? { errorCode, ...nextIdentity(next) } : refusedWith(errorCode)), // TXN-050
+    entry.shard.change(entry, next, now, (errorCode) =>
+      // TXN-050
+      reply(errorCode === errorCodes.NONE ? { errorCode, ...nextIdentity(next) } : refusedWith(errorCode)),
     );
   }
 
@@ -226,7 +225,8 @@ export class TransactionCoordinator implements Actor {
     if (typeof shard === 'number') return shard;
     const entry = shard.entries.get(transactionalId);
     const transaction = entry?.transaction;
-    if (entry === undefined || transaction === undefined) return errorCodes.INVALID_PRODUCER_ID_MAPPING; // TXN-008
+    // TXN-008
+    if (entry === undefined || transaction === undefined) return errorCodes.INVALID_PRODUCER_ID_MAPPING;
     if (isNextId(transaction, producerId)) return errorCodes.CONCURRENT_TRANSACTIONS;
     if (transaction.producerId !== producerId) return errorCodes.INVALID_PRODUCER_ID_MAPPING; // TXN-008
     return transaction.producerEpoch === producerEpoch ? entry : errorCodes.PRODUCER_FENCED;
@@ -248,7 +248,10 @@ export class TransactionCoordinator implements Actor {
     else entry.shard.change(entry, added(before, partitions, now.wallMs), now, reply);
   }
 
-  /** Whether the partitions are in the transaction: a code for all of them, or those that are missing. @requirement TXN-009 */
+  /**
+   * Whether the partitions are in the transaction: a code for all of them, or those that are
+   * missing. @requirement TXN-009
+   */
   missing(producer: ProducerName, partitions: Partitions): number | ReadonlySet<string> {
     const entry = this.#ownEntry(producer);
     if (typeof entry === 'number') return entry;

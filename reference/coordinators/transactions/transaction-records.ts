@@ -1,7 +1,8 @@
 /**
  * Transactional ids as records of `__transaction_state`.
  *
- * Shape   the key is the id; the value is written in version 1 once the cluster has transaction version 1, else in version 0.
+ * Shape   the key is the id; the value is written in version 1 once the cluster has transaction version 1,
+ *         else in version 0.
  * Errors  `MalformedMessage` for bytes that are no such record.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionLog.scala
  */

@@ -1,8 +1,9 @@
 /**
- * The transactional ids of one partition of `__transaction_state`: what a coordinator loads, keeps and hands over.
+ * The transactional ids of one partition of `__transaction_state`: what a coordinator loads, keeps and hands
+ * over.
  *
- * Shape   a map that is filled from the log. `change` writes the next state; until it is on all in-sync replicas the entry is `changing`, and
- *         other requests for the id have to wait.
+ * Shape   a map that is filled from the log. `change` writes the next state; until it is on all in-sync
+ *         replicas the entry is `changing`, and other requests for the id have to wait.
  * Errors  as `PartitionWriter` has them.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionStateManager.scala#loadTransactionMetadata
  */
@@ -56,7 +57,10 @@ export class TransactionShard implements CoordinatorState {
     return entry;
   }
 
-  /** Writes the next state of an id, and calls back with 0 once it holds. Then the markers of a transaction that it ends are written. */
+  /**
+   * Writes the next state of an id, and calls back with 0 once it holds. Then the markers of a transaction
+   * that it ends are written.
+   */
   change(
     entry: TransactionEntry,
     next: Transaction,
@@ -80,7 +84,9 @@ export class TransactionShard implements CoordinatorState {
     });
   }
 
-  /** A record that is in the log holds once the replicas have it, also if its client has got an error before. */
+  /**
+   * A record that is in the log holds once the replicas have it, also if its client has got an error before.
+   */
   #follow(entry: TransactionEntry, next: Transaction, errorCode: number, now: Now): void {
     if (this.isOver) return;
     if (errorCode === errorCodes.COORDINATOR_NOT_AVAILABLE)
@@ -101,14 +107,18 @@ export class TransactionShard implements CoordinatorState {
     if (transactionalId === undefined) return;
     const transaction = value === null ? undefined : readTransactionValue(value);
     if (value === null) this.entries.delete(transactionalId);
-    else if (transaction !== undefined) this.entryOrNew(transactionalId).transaction = transaction; // GUA-035, GUA-036, TXN-027
+    // GUA-035, GUA-036, TXN-027
+    else if (transaction !== undefined) this.entryOrNew(transactionalId).transaction = transaction;
   }
 
   transactionEnded(): void {
     // The records of this topic are in no transaction.
   }
 
-  /** The coordinator before has decided about these transactions, and may not have written all markers. @requirement TXN-011 */
+  /**
+   * The coordinator before has decided about these transactions, and may not have written all
+   * markers. @requirement TXN-011
+   */
   loaded(now: Now): void {
     for (const entry of this.entries.values())
       if (entry.transaction && isEnding(entry.transaction)) this.#options.ending(entry, now); // GUA-034

@@ -1,11 +1,14 @@
 /**
  * The state of one transactional id, and how it goes on.
  *
- *     Empty ──add──▶ Ongoing ──EndTxn──▶ PrepareCommit or PrepareAbort ──all markers──▶ CompleteCommit or CompleteAbort ──add──▶ Ongoing
+ *     Empty ──add──▶ Ongoing ──EndTxn──▶ PrepareCommit or PrepareAbort ──all markers──▶ CompleteCommit or
+ *     CompleteAbort ──add──▶ Ongoing
  *
- * Shape   values; each step is a pure function from one to the next. Who may take it is decided in `transaction-coordinator.ts`.
+ * Shape   values; each step is a pure function from one to the next. Who may take it is decided in
+ *         `transaction-coordinator.ts`.
  * Units   wall milliseconds; −1 is "none".
- * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionMetadata.scala; KIP-98, KIP-360, KIP-890
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionMetadata.scala; KIP-98,
+ *         KIP-360, KIP-890
  */
 import type { Int64 } from '../../core/protocol/int64.ts';
 import type { PartitionName } from '../../partitions/produce/transactional.ts';
@@ -113,7 +116,10 @@ export const moved = (
   previousProducerId: before.producerId,
 });
 
-/** A producer names the epoch before: the response was lost, or the coordinator has aborted its transaction. It gets the current one. */
+/**
+ * A producer names the epoch before: the response was lost, or the coordinator has aborted its transaction.
+ * It gets the current one.
+ */
 export const repeated = (before: Transaction, timeoutMs: number, nowMs: number): Transaction => ({
   ...firstOf(before.producerId, timeoutMs, nowMs),
   producerEpoch: before.producerEpoch,
@@ -141,10 +147,16 @@ export const ending = (before: Transaction, committed: boolean, nowMs: number): 
   isRaised: false, // TXN-049
 });
 
-/** No producer is given the greatest epoch, but a client can read it from DescribeTransactions and begin a transaction with it. */
+/**
+ * No producer is given the greatest epoch, but a client can read it from DescribeTransactions and begin a
+ * transaction with it.
+ */
 const epochAfter = ({ producerEpoch }: Transaction): number => Math.min(producerEpoch + 1, GREATEST_EPOCH);
 
-/** The same, and the epoch of the transaction is over. Its producer can go on with the next. @requirement TXN-015 */
+/**
+ * The same, and the epoch of the transaction is over. Its producer can go on with the next. @requirement
+ * TXN-015
+ */
 export const endingWithEpoch = (
   before: Transaction,
   committed: boolean,
@@ -158,7 +170,10 @@ export const endingWithEpoch = (
   isRaised: true,
 });
 
-/** Before transaction version 2: the producer has been silent for too long, or another one takes its place, and it cannot go on. */
+/**
+ * Before transaction version 2: the producer has been silent for too long, or another one takes its place,
+ * and it cannot go on.
+ */
 export const fenced = (before: Transaction, nowMs: number): Transaction => ({
   ...ending(before, false, nowMs),
   producerEpoch: epochAfter(before),

@@ -1,9 +1,12 @@
 /**
- * An actor has a mailbox and a synchronous turn. No other actor runs during a turn, so the core needs none of Kafka's locks.
- * The host chooses the next actor: by seed in the simulator, in a fixed order on a real machine.
+ * An actor has a mailbox and a synchronous turn. No other actor runs during a turn, so the core needs none of
+ * Kafka's locks. The host chooses the next actor: by seed in the simulator, in a fixed order on a real
+ * machine.
  *
- * Shape   the host passes `Now` and calls again at `nextDeadline`; there are no timers and no callbacks from outside.
- * Units   `monotonicMs` decides waits and timeouts; `wallMs` is looked at only by LogAppendTime, retention and record checks.
+ * Shape   the host passes `Now` and calls again at `nextDeadline`; there are no timers and no callbacks from
+ *         outside.
+ * Units   `monotonicMs` decides waits and timeouts; `wallMs` is looked at only by LogAppendTime, retention
+ *         and record checks.
  * Errors  a turn throws only for a broken invariant.
  */
 import type { MonotonicMs, WallMs } from './ids.ts';
@@ -19,7 +22,10 @@ export interface Actor {
   readonly name: string;
   /** True when a turn would find something in the mailbox. */
   hasMail(): boolean;
-  /** Empties the mailbox and fires what is due. Views given to a turn are valid only until it returns: copy bytes that are needed longer. */
+  /**
+   * Empties the mailbox and fires what is due. Views given to a turn are valid only until it returns: copy
+   * bytes that are needed longer.
+   */
   turn(now: Now): void;
   /** The earliest monotonic time at which a turn is wanted without mail, or `undefined`. */
   nextDeadline(): MonotonicMs | undefined;

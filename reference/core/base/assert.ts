@@ -1,5 +1,6 @@
 /**
- * Broken invariants throw. A protocol error is a value and a failing disk is a `DiskFault`; what lands here is a bug of ours.
+ * Broken invariants throw. A protocol error is a value and a failing disk is a `DiskFault`; what lands here
+ * is a bug of ours.
  *
  * Shape   one function, always on.
  * Errors  `InvariantBroken`, never caught by the core: the host ends the node with the message.

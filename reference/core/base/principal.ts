@@ -20,8 +20,8 @@ export const userPrincipal = (name: string): Principal => ({ type: USER, name, t
 export const ANONYMOUS = userPrincipal('ANONYMOUS');
 
 /**
- * OURS: of a request that a node gives to its own handlers without a connection. Compare it by identity: an Envelope can carry any
- * type and name.
+ * OURS: of a request that a node gives to its own handlers without a connection. Compare it by identity: an
+ * Envelope can carry any type and name.
  */
 export const THIS_NODE: Principal = { type: 'Node', name: 'this', tokenAuthenticated: false };
 

@@ -1,8 +1,9 @@
 /**
- * Settings of the authorizer. Kafka hands them to the plug-in without defining them: DescribeConfigs hides their values, and code
- * reads them from `config.texts`.
+ * Settings of the authorizer. Kafka hands them to the plug-in without defining them: DescribeConfigs hides
+ * their values, and code reads them from `config.texts`.
  *
- * Source  kafka 4.3.1: metadata/src/main/java/org/apache/kafka/metadata/authorizer/StandardAuthorizer.java#configure
+ * Source  kafka 4.3.1:
+ *         metadata/src/main/java/org/apache/kafka/metadata/authorizer/StandardAuthorizer.java#configure
  */
 import type { BrokerConfig } from './broker-values.ts';
 
@@ -37,7 +38,10 @@ export function authorizerSettings(config: BrokerConfig): AuthorizerSettings | u
   return { superUsers: new Set(superUsersOf(config)), allowsWithoutAcls };
 }
 
-/** Why a node cannot start with these settings, or `undefined`. OURS: either class works in either mode, since both decide alike. */
+/**
+ * Why a node cannot start with these settings, or `undefined`. OURS: either class works in either mode, since
+ * both decide alike.
+ */
 export function authorizerFault(config: BrokerConfig): string | undefined {
   const name = classOf(config);
   if (name === '') return undefined;

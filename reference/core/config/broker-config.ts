@@ -5,8 +5,9 @@
  *         all others by `number(name)` and its like. Settings that were changed at run time are two layers
  *         over the file (`dynamic-config.ts`).
  * Units   as the names say; a limit beyond 2^53 is `Infinity`.
- * Errors  `ConfigError` for an invalid value, for values that do not fit together, and for a protection that this broker lacks.
- *         A name that Kafka does not define is kept, as Kafka keeps it for plug-ins, and warned of.
+ * Errors  `ConfigError` for an invalid value, for values that do not fit together, and for a protection that
+ *         this broker lacks. A name that Kafka does not define is kept, as Kafka keeps it for plug-ins, and
+ *         warned of.
  * Source  kafka@1eb7644:server/src/main/java/org/apache/kafka/server/config/,
  *         core/src/main/scala/kafka/server/KafkaConfig.scala
  */

@@ -21,7 +21,10 @@ export interface BrokerLayers {
 }
 
 export interface BrokerConfig {
-  /** What is set in any layer, as it was written; the nearest layer wins. Only for showing it: decisions use parsed values. */
+  /**
+   * What is set in any layer, as it was written; the nearest layer wins. Only for showing it: decisions use
+   * parsed values.
+   */
   readonly texts: ReadonlyMap<string, string>;
   readonly layers: BrokerLayers;
   /** The definition in this broker's release, or `undefined`. */
@@ -32,7 +35,10 @@ export interface BrokerConfig {
   /** A `long` with all its digits, for a value that clients see. */
   int64(name: string): Int64;
   boolean(name: string): boolean;
-  /** The parsed value of a string or a list, without blanks around it; `null` if it is not set and has no default. */
+  /**
+   * The parsed value of a string or a list, without blanks around it; `null` if it is not set and has no
+   * default.
+   */
   text(name: string): string | null;
 
   readonly socketRequestMaxBytes: number;

@@ -1,4 +1,7 @@
-/** Goal: copies keep to their limit in bytes per second, and always go on. Method: examples with a clock of their own. */
+/**
+ * Goal: copies keep to their limit in bytes per second, and always go on. Method: examples with a clock of
+ * their own.
+ */
 import { expect, test } from 'vitest';
 import type { Now } from '../base/actor.ts';
 import { monotonicMs, wallMs } from '../base/ids.ts';

@@ -1,12 +1,14 @@
 /**
- * A limit in bytes per second for copies between brokers, log directories or tiers: each copy is followed by a pause.
+ * A limit in bytes per second for copies between brokers, log directories or tiers: each copy is followed by
+ * a pause.
  *
  *     if (!quota.isExceeded(now)) quota.record(copy(), now);
  *
  * Shape   the configuration is read each time, so that a change holds at once.
  * Units   monotonic milliseconds.
- * Source  kafka 4.3.1: core/src/main/java/kafka/server/ReplicationQuotaManager.java; KIP-73. OURS: Kafka compares the average of the last
- *         `replication.quota.window.num` windows with the limit, so it pauses later and longer. No pause is longer than these windows.
+ * Source  kafka 4.3.1: core/src/main/java/kafka/server/ReplicationQuotaManager.java; KIP-73. OURS: Kafka
+ *         compares the average of the last `replication.quota.window.num` windows with the limit, so it
+ *         pauses later and longer. No pause is longer than these windows.
  */
 import type { Now } from '../base/actor.ts';
 import { later, type MonotonicMs, monotonicMs } from '../base/ids.ts';

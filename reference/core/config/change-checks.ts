@@ -1,12 +1,13 @@
 /**
- * What a running broker asks of a change beyond what its file must obey: threads change in steps, and some limits
- * cannot be switched off.
+ * What a running broker asks of a change beyond what its file must obey: threads change in steps, and some
+ * limits cannot be switched off.
  *
  * Shape   `changeFault(current, next)`: both configurations as a whole; the first fault, or `undefined`.
  * Units   threads, bytes, milliseconds.
  * Errors  a fault is a sentence of Kafka's.
- * Source  kafka 4.3.1, 3.9.2: DynamicBrokerConfig.scala#DynamicThreadPool, DynamicLogConfig, DynamicRemoteLogConfig;
- *         LogCleaner#validateReconfiguration; SocketServer.scala#DataPlaneAcceptor, ConnectionQuotas
+ * Source  kafka 4.3.1, 3.9.2: DynamicBrokerConfig.scala#DynamicThreadPool, DynamicLogConfig,
+ *         DynamicRemoteLogConfig; LogCleaner#validateReconfiguration; SocketServer.scala#DataPlaneAcceptor,
+ *         ConnectionQuotas
  */
 import type { BrokerConfig } from './broker-values.ts';
 import { localRetentionFault } from './tiered-topic.ts';
@@ -54,7 +55,8 @@ function threadCheck(name: string): Check {
     const [current, wanted] = [before.number(name), next.number(name)];
     const what = `Dynamic thread count update validation failed for ${name}=${wanted}, value should`;
     if (wanted < 1) return `${what} be at least 1`;
-    if (wanted > 2 * current) return `${what} not be greater than double the current value ${current}`; // CFG-025
+    // CFG-025
+    if (wanted > 2 * current) return `${what} not be greater than double the current value ${current}`;
     if (wanted < Math.trunc(current / 2)) return `${what} be at least half the current value ${current}`;
     return undefined;
   };

@@ -55,7 +55,8 @@ export function changedSettings(
       if (isConfigError(list)) return list;
       settings.set(name, list.join(','));
     } else {
-      return { error: errorCodes.INVALID_REQUEST, message: `Unknown operations type ${operation}` }; // CFG-027
+      // CFG-027
+      return { error: errorCodes.INVALID_REQUEST, message: `Unknown operations type ${operation}` };
     }
   }
   return settings;

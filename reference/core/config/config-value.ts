@@ -47,7 +47,10 @@ export function parseConfigValue(definition: ConfigDefinition, text: string | nu
   return broken === undefined ? { value } : refused(definition.name, broken.shown, broken.reason);
 }
 
-/** The text DescribeConfigs shows for a value: without blanks around it, in a list without repeated parts, a number or boolean as Java prints it. */
+/**
+ * The text DescribeConfigs shows for a value: without blanks around it, in a list without repeated parts, a
+ * number or boolean as Java prints it.
+ */
 export function configText(definition: ConfigDefinition, text: string): string {
   if (definition.type === 'list') return [...new Set(listOf(text))].join(',');
   // The default of a class is written as Java prints one.
@@ -152,7 +155,10 @@ function namesVersion(text: string, versions: readonly string[]): boolean {
   return versions.some((version) => version === release || version.startsWith(`${release}-`));
 }
 
-/** Java prints a double with at least one decimal, and outside the range from 0.001 to ten million with an exponent. */
+/**
+ * Java prints a double with at least one decimal, and outside the range from 0.001 to ten million with an
+ * exponent.
+ */
 function numberText(type: ConfigType, value: number | bigint): string {
   if (type !== 'double' || !Number.isFinite(value)) return String(value);
   const size = Math.abs(Number(value));

@@ -1,14 +1,16 @@
 /**
  * Settings of a broker that must fit together.
  *
- *     brokenRule(config)?.sentence;   // 'log.cleaner.dedupe.buffer.size must be at least 1MB per cleaner thread.'
+ *     brokenRule(config)?.sentence;   // 'log.cleaner.dedupe.buffer.size must be at least 1MB per cleaner
+ *                                     thread.'
  *
- * Shape   a table of rules over the values in force. A rule names the settings that it looks at, first the one
- *         that is to be given up where stored settings break it.
+ * Shape   a table of rules over the values in force. A rule names the settings that it looks at, first the
+ *         one that is to be given up where stored settings break it.
  * Units   as the names of the configurations say.
  * Errors  a broken rule is a value; its sentence is Kafka's.
- * Source  kafka 4.3.1, 3.9.2: core/src/main/scala/kafka/server/KafkaConfig.scala#validateValues. What it says of
- *         listeners, roles, voters and authentication belongs to mechanisms that this broker does not have.
+ * Source  kafka 4.3.1, 3.9.2: core/src/main/scala/kafka/server/KafkaConfig.scala#validateValues. What it says
+ *         of listeners, roles, voters and authentication belongs to mechanisms that this broker does not
+ *         have.
  */
 import type { BrokerConfig } from './broker-values.ts';
 import type { ConfigValue } from './config-value.ts';
@@ -136,7 +138,8 @@ const HEARTBEAT_RULES: readonly CrossRule[] = ['consumer', 'share'].map((group) 
 
 /** The first rule that these values break, or `undefined`. */
 export function brokenRule(config: BrokerConfig): CrossRule | undefined {
-  return [...RULES, ...GROUP_RULES, ...HEARTBEAT_RULES].find((rule) => !rule.isKept(config)); // CFG-029, CFG-043
+  // CFG-029, CFG-043
+  return [...RULES, ...GROUP_RULES, ...HEARTBEAT_RULES].find((rule) => !rule.isKept(config));
 }
 
 /** In the finest unit that is set; only its being 0 matters here. */

@@ -40,7 +40,9 @@ export function brokerDefinition(
   return ofAllListeners && { ...ofAllListeners, name };
 }
 
-/** Whether the setting has the type password, after the prefix of a listener and its mechanism if it has one. */
+/**
+ * Whether the setting has the type password, after the prefix of a listener and its mechanism if it has one.
+ */
 export function isPassword(name: string, release?: ReleaseName): boolean {
   const setting = /^listener\.name\.[^.]*\.(?:[^.]*\.)??((?:ssl|sasl)\..*)$/.exec(name)?.[1] ?? name;
   return brokerDefinition(setting, release)?.type === 'password';

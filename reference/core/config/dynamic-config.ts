@@ -1,11 +1,13 @@
 /**
- * The broker's configuration while it runs: what was changed for this broker and for all brokers, over the file.
+ * The broker's configuration while it runs: what was changed for this broker and for all brokers, over the
+ * file.
  *
  * Shape   `dynamicFault` says whether settings may be made in one of the two layers; `layered` is the
  *         configuration with both of them, as they are stored.
  * Units   as the names say.
  * Errors  a fault is a message; Kafka returns it with INVALID_REQUEST, not INVALID_CONFIG (KAFKA-13609).
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/DynamicBrokerConfig.scala#validateConfigs, updateCurrentConfig; KIP-226
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/DynamicBrokerConfig.scala#validateConfigs,
+ *         updateCurrentConfig; KIP-226
  */
 import { assert } from '../base/assert.ts';
 import { parseBrokerLayers } from './broker-config.ts';
@@ -45,7 +47,8 @@ export function dynamicFault(
   const [invalid] = valueFaults(settings, broker); // CFG-024
   if (invalid !== undefined) return invalid.reason;
   const perBroker = names.filter((name) => broker.definition(name)?.dynamic === 'per-broker');
-  const needBrokerId = [...perBroker, ...names.filter((name) => OF_ONE_BROKERS_LISTENER.test(name))]; // CFG-045
+  // CFG-045
+  const needBrokerId = [...perBroker, ...names.filter((name) => OF_ONE_BROKERS_LISTENER.test(name))];
   if (layer === 'cluster' && needBrokerId.length > 0) {
     return `Cannot update these configs at default cluster level, broker id must be specified: [${needBrokerId.join(', ')}]`;
   }

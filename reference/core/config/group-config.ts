@@ -1,12 +1,15 @@
 /**
- * The settings of a group (resource type 32): which are valid, which are in force, and how DescribeConfigs shows them.
+ * The settings of a group (resource type 32): which are valid, which are in force, and how DescribeConfigs
+ * shows them.
  *
- * Shape   pure functions of the stored settings and the configuration of the broker. The setting `consumer.session.timeout.ms` has its
- *         default in `group.consumer.session.timeout.ms` and its bounds in `group.consumer.min.…` and `group.consumer.max.…`; so do most others.
+ * Shape   pure functions of the stored settings and the configuration of the broker. The setting
+ *         `consumer.session.timeout.ms` has its default in `group.consumer.session.timeout.ms` and its bounds
+ *         in `group.consumer.min.…` and `group.consumer.max.…`; so do most others.
  * Units   as the names say.
- * Errors  `ConfigError`: INVALID_REQUEST for an empty group id, INVALID_CONFIG for a setting. OURS: settings of share groups and streams groups
- *         are validated and stored, but this broker has no such groups.
- * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.GroupConfig and kafka.server.ConfigHelper; KIP-848
+ * Errors  `ConfigError`: INVALID_REQUEST for an empty group id, INVALID_CONFIG for a setting. OURS: settings
+ *         of share groups and streams groups are validated and stored, but this broker has no such groups.
+ * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.GroupConfig and kafka.server.ConfigHelper;
+ *         KIP-848
  */
 import { type ConfigDefinition, configDefinitions } from '../../../spec/protocol/configs.ts';
 import { errorCodes } from '../../../spec/protocol/errors.ts';

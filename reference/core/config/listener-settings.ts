@@ -1,6 +1,7 @@
 /**
  * The security protocol of each listener, and the settings for one listener or one of its SASL mechanisms:
- * `listener.name.<listener>.<mechanism>.<setting>` counts before `listener.name.<listener>.<setting>`, and that before `<setting>`.
+ * `listener.name.<listener>.<mechanism>.<setting>` counts before `listener.name.<listener>.<setting>`, and
+ * that before `<setting>`.
  *
  * Shape   pure functions. OURS: only the file counts; these settings cannot be changed while the node runs.
  * Errors  `listenerValueFault` finds invalid values before anything reads them.

@@ -1,11 +1,13 @@
 /**
- * The settings of a broker for its two plug-ins of tiered storage. Kafka hands them on without defining them: `rsm.config.*` to the
- * remote tier, `rlmm.config.*` to the manager of its metadata.
+ * The settings of a broker for its two plug-ins of tiered storage. Kafka hands them on without defining them:
+ * `rsm.config.*` to the remote tier, `rlmm.config.*` to the manager of its metadata.
  *
- * Shape   pure functions of the settings of the file. The host checks `rsm.config.*` when it opens the remote tier.
+ * Shape   pure functions of the settings of the file. The host checks `rsm.config.*` when it opens the remote
+ *         tier.
  * Units   as the names say.
  * Errors  a refusal to start is a sentence.
- * Source  kafka 4.3.1: storage/src/main/java/org/apache/kafka/server/log/remote/metadata/storage/TopicBasedRemoteLogMetadataManagerConfig.java
+ * Source  kafka 4.3.1:
+ *         storage/src/main/java/org/apache/kafka/server/log/remote/metadata/storage/TopicBasedRemoteLogMetadataManagerConfig.java
  */
 import type { ConfigDefinition } from '../../../spec/protocol/configs.ts';
 import { assert } from '../base/assert.ts';
@@ -72,7 +74,10 @@ export const isPlugInSetting = (name: string, config: BrokerConfig): boolean =>
   name.startsWith(metadataPrefix(config)) ||
   name.startsWith(config.text('remote.log.storage.manager.impl.prefix') ?? '');
 
-/** Whether a setting of a plug-in has no effect. They are read from the file, and only by a broker with a remote tier. */
+/**
+ * Whether a setting of a plug-in has no effect. They are read from the file, and only by a broker with a
+ * remote tier.
+ */
 export function isUnusedPlugInSetting(name: string, config: BrokerConfig): boolean {
   if (!isPlugInSetting(name, config)) return false;
   if (!hasRemoteTier(config) || config.layers.own.has(name) || config.layers.cluster.has(name)) return true;

@@ -3,12 +3,16 @@
  * metadata log.
  *
  * Shape   constants; the same numbers stand in requests, answers and `ConfigRecord`.
- * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/config/ConfigResource.java, DescribeConfigsResponse.java; KIP-226
+ * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/config/ConfigResource.java,
+ *         DescribeConfigsResponse.java; KIP-226
  */
 import type { ConfigType } from '../../../spec/protocol/configs.ts';
 import type { ConfigSource } from './topic-config.ts';
 
-/** Kinds of resources. Groups (32) are in `group-config.ts`; client metrics (16) belong to a mechanism that this broker does not have. */
+/**
+ * Kinds of resources. Groups (32) are in `group-config.ts`; client metrics (16) belong to a mechanism that
+ * this broker does not have.
+ */
 export const TOPIC = 2;
 export const BROKER = 4;
 export const BROKER_LOGGER = 8;

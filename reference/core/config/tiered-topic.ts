@@ -4,7 +4,8 @@
  * Shape   pure functions of the values in force.
  * Units   milliseconds and bytes. A retention of −1 has no limit; a local retention of −2 is the total one.
  * Errors  a fault is a message; the controller returns it with INVALID_CONFIG.
- * Source  kafka 4.3.1, 3.9.2: storage/src/main/java/org/apache/kafka/storage/internals/log/LogConfig.java#validateTopicLogConfigValues;
+ * Source  kafka 4.3.1, 3.9.2:
+ *         storage/src/main/java/org/apache/kafka/storage/internals/log/LogConfig.java#validateTopicLogConfigValues;
  *         KIP-405, KIP-950
  */
 import type { BrokerConfig } from './broker-values.ts';
@@ -23,7 +24,8 @@ export function tieredTopicFault(values: Values, broker: BrokerConfig): string |
   if (!hasRemoteTier(broker))
     return 'Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage.';
   const policies = values.get('cleanup.policy') as readonly string[];
-  if (policies.includes('compact')) return 'Remote log storage is unsupported for the compacted topics'; // TIR-001
+  // TIR-001
+  if (policies.includes('compact')) return 'Remote log storage is unsupported for the compacted topics';
   const isCopyDisabled = values.get('remote.log.copy.disable') === true;
   for (const name of RETENTIONS) {
     const [local, total] = [Number(values.get(`local.${name}`)), Number(values.get(name))];

@@ -1,12 +1,12 @@
 /**
  * The configuration of one topic: its own settings over the broker's defaults.
  *
- * Shape   `parseTopicConfig(overrides, broker)` checks settings that are new; `storedTopicConfig` takes what the
- *         metadata log holds. Both give the `LogConfig` that the log obeys. `topicConfigEntries` lists every value
- *         with its source.
+ * Shape   `parseTopicConfig(overrides, broker)` checks settings that are new; `storedTopicConfig` takes what
+ *         the metadata log holds. Both give the `LogConfig` that the log obeys. `topicConfigEntries` lists
+ *         every value with its source.
  * Units   as the names say; a limit beyond 2^53 is `Infinity`.
- * Errors  `ConfigError`: an unknown name, an invalid value, or two values that contradict each other. Of stored
- *         settings an invalid one is left out.
+ * Errors  `ConfigError`: an unknown name, an invalid value, or two values that contradict each other. Of
+ *         stored settings an invalid one is left out.
  * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogConfig.java#validate;
  *         kafka@1eb7644:server-common/src/main/java/org/apache/kafka/server/config/ServerTopicConfigSynonyms.java
  */
@@ -99,8 +99,8 @@ export function parseTopicConfig(overrides: TopicOverrides, broker: BrokerConfig
 }
 
 /**
- * What a log obeys whose topic has these stored settings, each of them valid. Together they need not fit: the file
- * or the defaults of all brokers may have changed since they were made.
+ * What a log obeys whose topic has these stored settings, each of them valid. Together they need not fit: the
+ * file or the defaults of all brokers may have changed since they were made.
  */
 export function storedTopicConfig(overrides: ReadonlyMap<string, string>, broker: BrokerConfig): LogConfig {
   const values = merge(Object.fromEntries(overrides), broker);
@@ -178,7 +178,10 @@ export function topicDefaultFault(
   return undefined;
 }
 
-/** The values of a topic without settings. Every log needs them, so they are parsed once for each configuration of the broker. */
+/**
+ * The values of a topic without settings. Every log needs them, so they are parsed once for each
+ * configuration of the broker.
+ */
 const defaultsByBroker = new WeakMap<BrokerConfig, ReadonlyMap<string, ParsedConfig>>();
 
 function topicDefaults(broker: BrokerConfig): ReadonlyMap<string, ParsedConfig> {

@@ -1,6 +1,6 @@
 /**
- * Settings of Kafka for mechanisms that this broker does not have. One that would protect the cluster stops the start; the others have no
- * effect, and get a warning.
+ * Settings of Kafka for mechanisms that this broker does not have. One that would protect the cluster stops
+ * the start; the others have no effect, and get a warning.
  *
  * Shape   pure functions of the settings.
  * Errors  a refusal is a sentence.
@@ -37,7 +37,8 @@ const WITHOUT_EFFECT: readonly RegExp[] = [
   /^sasl\.oauthbearer\.(assertion|client|scope$|token|header|jwt\.retriever|jwks\.endpoint\.retry)\b/,
   /^(security\.providers|config\.providers|client\.quota\.callback\.class)$/,
   /^alter\.config\.policy\.kraft\./,
-  // Tiered storage: no class is loaded, metadata take the way of replication, and a failed task runs again at its interval.
+  // Tiered storage: no class is loaded, metadata take the way of replication, and a failed task runs again at
+  // its interval.
   /^remote\.log\.(storage|metadata)\.manager\.(class\.path|listener\.name)$/,
   /^remote\.log\.manager\.(task\.retry|follower)\./,
   // Share groups, streams groups and metrics.

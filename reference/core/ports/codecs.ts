@@ -1,7 +1,8 @@
 /**
  * What Node or a library does better than we would: compression and digests. Synchronous, pure, injected.
  *
- * Errors  `decompress` throws `DecompressionFailed` for damaged input, or when the output would pass `limitBytes`; it never allocates past it.
+ * Errors  `decompress` throws `DecompressionFailed` for damaged input, or when the output would pass
+ *         `limitBytes`; it never allocates past it.
  */
 export type CompressionCodec = 'gzip' | 'snappy' | 'lz4' | 'zstd';
 

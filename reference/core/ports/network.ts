@@ -1,5 +1,6 @@
 /**
- * The network as the core sees it: bytes on ordered connections. The host cuts nothing: framing is a rule of Kafka.
+ * The network as the core sees it: bytes on ordered connections. The host cuts nothing: framing is a rule of
+ * Kafka.
  *
  * Shape   the host delivers `NetworkEvent`s into the node's mailbox and the core answers through `Network`.
  * Units   bytes.
@@ -9,7 +10,10 @@ import type { DiskFile } from './disk.ts';
 
 export type ConnectionId = number;
 
-/** Bytes of a file that the host sends without the core ever holding them (Kafka's FileRecords). `release` is called once, when sent or dropped. */
+/**
+ * Bytes of a file that the host sends without the core ever holding them (Kafka's FileRecords). `release` is
+ * called once, when sent or dropped.
+ */
 export interface FileRegion {
   readonly file: DiskFile;
   readonly position: number;
@@ -32,7 +36,10 @@ export interface Network {
    * name is looked up. Without this method hosts are compared as they are written.
    */
   addressOf?(host: string): string | undefined;
-  /** The verified certificate of the client in DER, once bytes have come over TLS; `undefined` if it has shown none. */
+  /**
+   * The verified certificate of the client in DER, once bytes have come over TLS; `undefined` if it has shown
+   * none.
+   */
   certificateOf?(connection: ConnectionId): Uint8Array | undefined;
 }
 
@@ -46,7 +53,8 @@ export interface NodeAddress {
 export interface PeerNetwork extends Network {
   /**
    * Begins to open a connection and returns its id at once. `listener` gets its events: first `opened`, or
-   * `closed` when there is nobody at the address. `tlsOf` names the listener whose TLS settings the connection has.
+   * `closed` when there is nobody at the address. `tlsOf` names the listener whose TLS settings the
+   * connection has.
    */
   connect(address: NodeAddress, listener: PeerListener, tlsOf?: string): ConnectionId;
 }
@@ -59,7 +67,9 @@ export interface PeerListener extends NetworkListener {
   expire(): void;
 }
 
-/** Events of connections, from the host to the core. `bytes` is valid only during the call that delivers it. */
+/**
+ * Events of connections, from the host to the core. `bytes` is valid only during the call that delivers it.
+ */
 export interface NetworkListener {
   /** `listenerName` is that of the listener which has accepted the connection. */
   opened(connection: ConnectionId, remoteAddress: string, listenerName?: string): void;

@@ -68,7 +68,10 @@ export class MessageCodec<T> {
     return { value, end: reader.at };
   }
 
-  /** Reads a message without its unknown tagged fields. In another message, such as a stored record, their tags may be known. */
+  /**
+   * Reads a message without its unknown tagged fields. In another message, such as a stored record, their
+   * tags may be known.
+   */
   decodeKnown(bytes: Uint8Array, offset: number): T {
     const reader = new Reader(bytes, offset);
     reader.skipsUnknownTags = true;

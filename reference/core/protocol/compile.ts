@@ -126,7 +126,8 @@ function arrayCodec(
         reader.malformed(`${count} elements cannot follow`); // WIRE-016
       }
       reader.makes(count);
-      const values = new Array<unknown>(count); // One that grows takes room for 17 elements, and most have three.
+      // One that grows takes room for 17 elements, and most have three.
+      const values = new Array<unknown>(count);
       for (let i = 0; i < count; i++) values[i] = readElement(reader);
       return values;
     },

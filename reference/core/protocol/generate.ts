@@ -1,6 +1,6 @@
 /**
- * Writes `generated/`: a TypeScript type for every message of `spec/protocol`, and the map from name to type. Types only, so that they cost nothing at run time; the codecs are compiled from the same
- * schemas.
+ * Writes `generated/`: a TypeScript type for every message of `spec/protocol`, and the map from name to type.
+ * Types only, so that they cost nothing at run time; the codecs are compiled from the same schemas.
  *
  *     node reference/core/protocol/generate.ts           writes
  *     node reference/core/protocol/generate.ts --check   exits 1 and says which file is stale

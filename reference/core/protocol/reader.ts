@@ -131,8 +131,8 @@ export class Reader {
   }
 
   /**
-   * A string of Kafka's protocol, which the writer can write again. OURS: each byte that is no UTF-8 becomes a character of three
-   * bytes, so a string can outgrow its field.
+   * A string of Kafka's protocol, which the writer can write again. OURS: each byte that is no UTF-8 becomes
+   * a character of three bytes, so a string can outgrow its field.
    */
   writableString(length: number): string {
     if (length > LONGEST_TEXT_BYTES) this.malformed('a string is longer than 32,767 bytes');

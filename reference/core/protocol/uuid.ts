@@ -36,7 +36,8 @@ export function readUuid(bytes: Uint8Array, at: number): string {
     digitCodes[2 * i] = HEX_CODES[bytes[at + i]! >> 4]!;
     digitCodes[2 * i + 1] = HEX_CODES[bytes[at + i]! & 15]!;
   }
-  const text = String.fromCharCode(...digitCodes); // A concatenation would be copied again at its first use as a key.
+  // A concatenation would be copied again at its first use as a key.
+  const text = String.fromCharCode(...digitCodes);
   words[base] = a;
   words[base + 1] = b;
   words[base + 2] = c;

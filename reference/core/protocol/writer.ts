@@ -35,7 +35,10 @@ export function allocate(sizeBytes: number): Uint8Array {
 
 class KeptBytes extends Uint8Array {}
 
-/** Records that never change again. Like a region of a file they are a part of their own, and are not copied into the message. */
+/**
+ * Records that never change again. Like a region of a file they are a part of their own, and are not copied
+ * into the message.
+ */
 export const kept = ({ buffer, byteOffset, length }: Uint8Array): Uint8Array =>
   new KeptBytes(buffer as ArrayBuffer, byteOffset, length);
 

@@ -1,5 +1,6 @@
 /**
- * The non-empty buckets of a timing wheel, by expiration time: Kafka's DelayQueue of buckets, without threads.
+ * The non-empty buckets of a timing wheel, by expiration time: Kafka's DelayQueue of buckets, without
+ * threads.
  *
  * Shape   a binary heap; a bucket is in it at most once, from its first entry until it is popped, even when
  *         all entries left.

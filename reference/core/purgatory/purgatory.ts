@@ -15,7 +15,10 @@ import { type TimerEntry, TimingWheel } from './timing-wheel.ts';
 /** A request that cannot be completed yet. */
 export interface DelayedOperation {
   readonly deadline: MonotonicMs;
-  /** Whether the operation's condition holds. It may be called any number of times, so it must change nothing outside the operation. */
+  /**
+   * Whether the operation's condition holds. It may be called any number of times, so it must change nothing
+   * outside the operation.
+   */
   canComplete(now: Now): boolean;
   /** Called exactly once. */
   complete(now: Now, reason: 'event' | 'expired'): void;
@@ -30,8 +33,9 @@ interface Watched {
 }
 
 /**
- * The watcher lists are swept when they have this many entries of completed operations, and as many as there are lists: an operation with
- * several keys is found through one of them only. OURS: Kafka counts operations, of which one can be in thousands of lists.
+ * The watcher lists are swept when they have this many entries of completed operations, and as many as there
+ * are lists: an operation with several keys is found through one of them only. OURS: Kafka counts operations,
+ * of which one can be in thousands of lists.
  */
 const PURGE_INTERVAL = 1000;
 

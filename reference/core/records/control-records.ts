@@ -1,6 +1,6 @@
 /**
- * Control records: transaction markers, and the control records of a Raft log. A control batch has one record, or
- * several in the metadata log.
+ * Control records: transaction markers, and the control records of a Raft log. A control batch has one
+ * record, or several in the metadata log.
  *
  * Shape   the key holds the type; `controlBatch` builds a batch of any type, and the bodies are messages of
  *         `protocol`.

@@ -1,6 +1,7 @@
 /**
  * The formats before 2: single messages, and wrappers whose value is a compressed set of messages. Data
- * directories and decoders meet them everywhere; clients send them to release 3.9 only. `legacy/` writes them.
+ * directories and decoders meet them everywhere; clients send them to release 3.9 only. `legacy/` writes
+ * them.
  *
  * Shape   `readLegacy` turns one entry of a stream (found by `batchSizeAt`) into its records;
  *         `isIntactLegacy` checks its CRC.
@@ -64,8 +65,8 @@ const WRONG_INNER_SIZE = 'an inner message has an invalid size';
 export const INNER_DAMAGE: ReadonlySet<string> = new Set([WRONG_INNER_CHECKSUM, WRONG_INNER_SIZE]);
 
 /**
- * The records of one entry. `inner` says whether to verify the checksums of wrapped messages: Produce does, reads of
- * stored messages verify that of the wrapper only.
+ * The records of one entry. `inner` says whether to verify the checksums of wrapped messages: Produce does,
+ * reads of stored messages verify that of the wrapper only.
  * @requirement BAT-010 OLD-004
  */
 export function readLegacy(

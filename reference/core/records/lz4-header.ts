@@ -1,7 +1,7 @@
 /**
  * A mistake of Kafka 0.8 that became a format: in messages of format 0 the checksum of an LZ4 frame's header
- * is computed over the magic number too. Kafka does not look at that checksum in this format, and libraries do,
- * so the frame is given its right checksum first.
+ * is computed over the magic number too. Kafka does not look at that checksum in this format, and libraries
+ * do, so the frame is given its right checksum first.
  *
  * Shape   `withRightHeaderChecksum` and `withHistoricalChecksum` copy the frame and change one byte.
  * Units   positions are bytes.

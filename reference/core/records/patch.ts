@@ -32,7 +32,8 @@ export function setPartitionLeaderEpoch(bytes: Uint8Array, batch: number, leader
 }
 
 /**
- * Sets timestamp type and maximum timestamp of a batch. Returns whether they changed; then the CRC is new too.
+ * Sets timestamp type and maximum timestamp of a batch. Returns whether they changed; then the CRC is new
+ * too.
  * @requirement VAL-008 VAL-009 VAL-024
  */
 export function setTimestamps(

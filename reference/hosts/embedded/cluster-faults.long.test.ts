@@ -1,6 +1,7 @@
 /**
  * Goal    a test can make each request fail, lose its response or its connection, and let time pass.
- * Method  one cluster on real sockets; a client of our own where every field matters, kafkajs where its reaction does.
+ * Method  one cluster on real sockets; a client of our own where every field matters, kafkajs where its
+ *         reaction does.
  */
 import { Kafka, logLevel } from 'kafkajs';
 import { afterAll, beforeAll, expect, test } from 'vitest';

@@ -37,12 +37,17 @@ export class ClusterFaults {
     return this.#requests.intercept(api, topicNameOf);
   }
 
-  /** Answers the next request of this API, or the nth, with an error code. The request has no other effect. */
+  /**
+   * Answers the next request of this API, or the nth, with an error code. The request has no other effect.
+   */
   failRequest(api: FailingApi, error: ErrorName, which?: WhichRequests): PlannedFault {
     return this.#requests.fail(api, error, which);
   }
 
-  /** Closes the connection instead of answering the next request of this API, or the nth. The request has no effect. */
+  /**
+   * Closes the connection instead of answering the next request of this API, or the nth. The request has no
+   * effect.
+   */
   cutConnection(api: ApiName, which?: WhichRequests): PlannedFault {
     return this.#requests.cut(api, which);
   }
@@ -58,16 +63,17 @@ export class ClusterFaults {
   }
 
   /**
-   * Lets the members of a group look for their coordinator again: the next request on each connection that is open now gets
-   * NOT_COORDINATOR. Members and offsets stay, as after the election of another broker.
+   * Lets the members of a group look for their coordinator again: the next request on each connection that is
+   * open now gets NOT_COORDINATOR. Members and offsets stay, as after the election of another broker.
    */
   moveCoordinator(groupId: string): PlannedFault {
     return this.#requests.moveCoordinator(groupId);
   }
 
   /**
-   * Puts the clocks of the brokers forward; their sessions at the controller go on, so leaders stay. What is due by then happens at once, for example timeouts, retention, and the end of
-   * connections that were idle for `connections.max.idle.ms`.
+   * Puts the clocks of the brokers forward; their sessions at the controller go on, so leaders stay. What is
+   * due by then happens at once, for example timeouts, retention, and the end of connections that were idle
+   * for `connections.max.idle.ms`.
    */
   advanceTime(ms: number): void {
     this.#host.advance(ms);

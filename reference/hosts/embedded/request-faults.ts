@@ -1,8 +1,10 @@
 /**
  * Requests that fail because a test asked for it: with an error code, or with a cut connection.
  *
- * Shape   `intercept` replaces the handler of each API; a request without a planned fault reaches the original.
- * Errors  an API that this broker does not serve, or a count below 1, throws in the call that plans the fault.
+ * Shape   `intercept` replaces the handler of each API; a request without a planned fault reaches the
+ *         original.
+ * Errors  an API that this broker does not serve, or a count below 1, throws in the call that plans the
+ *         fault.
  */
 
 import { type ApiName, apiKeys } from '../../../spec/protocol/api-keys.ts';

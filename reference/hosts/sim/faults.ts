@@ -1,9 +1,9 @@
 /**
- * What goes wrong in a simulation, as data: the same list and the same seed give the same run, and a list from which
- * one fault was removed leaves the others as they were.
+ * What goes wrong in a simulation, as data: the same list and the same seed give the same run, and a list
+ * from which one fault was removed leaves the others as they were.
  *
- * Shape   a fault of a link has a beginning and an end; a fault of a node too, after which the node runs on or is
- *         started again.
+ * Shape   a fault of a link has a beginning and an end; a fault of a node too, after which the node runs on
+ *         or is started again.
  * Units   milliseconds of the virtual clock, from its zero.
  */
 

@@ -1,4 +1,6 @@
-/** The bytes of a response: memory and regions of files, which are released. For the simulator and for tests. */
+/**
+ * The bytes of a response: memory and regions of files, which are released. For the simulator and for tests.
+ */
 import { assert } from '../../core/base/assert.ts';
 import type { FileRegion, OutgoingPart } from '../../core/ports/network.ts';
 

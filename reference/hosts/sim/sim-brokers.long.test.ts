@@ -1,6 +1,8 @@
 /**
- * Goal:   three brokers and a controller find each other, elect leaders when one of them is lost, and agree again.
- * Method: the whole cluster in the simulator, seen by a client; first one scenario at a time, then random faults as data.
+ * Goal:   three brokers and a controller find each other, elect leaders when one of them is lost, and agree
+ *         again.
+ * Method: the whole cluster in the simulator, seen by a client; first one scenario at a time, then random
+ *         faults as data.
  */
 import { expect, test } from 'vitest';
 import { ask, createTopic, produce, shown } from '../../testing/sim-client.ts';

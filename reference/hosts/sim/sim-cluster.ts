@@ -4,7 +4,8 @@
  *
  *     const cluster = new SimCluster({ seed, make, ports });
  *     cluster.startNode(1, {}); const line = cluster.open(1);
- *     cluster.send(line, bytes); cluster.receive(line, 30_000); cluster.advance(500); cluster.stopNode(1, 'kill');
+ *     cluster.send(line, bytes); cluster.receive(line, 30_000); cluster.advance(500); cluster.stopNode(1,
+ *     'kill');
  *
  * Shape   at each step one of the things that can happen is drawn; when nothing can, the clock jumps to the
  *         next deadline. Nothing runs between two calls.
@@ -142,7 +143,10 @@ export class SimCluster {
     this.#hangUp(id);
   }
 
-  /** Sets one direction between two nodes from now on. What a cut held back arrives when the link is open again. */
+  /**
+   * Sets one direction between two nodes from now on. What a cut held back arrives when the link is open
+   * again.
+   */
   setLink(from: number, to: number, state: LinkState): void {
     this.#links.set(from, to, state);
     if (!state.isCut) this.#wires.release(from, to);
@@ -199,7 +203,10 @@ export class SimCluster {
     return this.#wires.listen();
   }
 
-  /** Lets the cluster work until a node has connected to the port; `undefined` if none does within `timeoutMs` of virtual time. */
+  /**
+   * Lets the cluster work until a node has connected to the port; `undefined` if none does within `timeoutMs`
+   * of virtual time.
+   */
   accept(port: number, timeoutMs: number): number | undefined {
     const waiting = this.#wires.waitingAt(port);
     this.#lookAgain();
@@ -221,7 +228,10 @@ export class SimCluster {
     while (this.#jump(until));
   }
 
-  /** Lets the cluster work until the node serves or has ended. False if it has done neither within `START_LIMIT_MS`. */
+  /**
+   * Lets the cluster work until the node serves or has ended. False if it has done neither within
+   * `START_LIMIT_MS`.
+   */
   awaitRunning(id: number): boolean {
     const node = this.node(id);
     const until = this.#nowMs + START_LIMIT_MS;

@@ -1,6 +1,8 @@
 /**
- * Goal:   nodes that are broker and controller go on when one of them is lost, and a whole cluster of them stops without waiting.
- * Method: three such nodes in the simulator, seen by a client. Any broker forwards DescribeQuorum to the active controller.
+ * Goal:   nodes that are broker and controller go on when one of them is lost, and a whole cluster of them
+ *         stops without waiting.
+ * Method: three such nodes in the simulator, seen by a client. Any broker forwards DescribeQuorum to the
+ *         active controller.
  */
 import { expect, test } from 'vitest';
 import { ask, createTopic, shown } from '../../testing/sim-client.ts';

@@ -1,6 +1,8 @@
 /**
- * Goal:   a cluster keeps what was acknowledged, and its brokers keep their places, when another controller becomes active.
- * Method: three brokers and three controllers in the simulator, seen by a client; the active controller is asked by DescribeQuorum.
+ * Goal:   a cluster keeps what was acknowledged, and its brokers keep their places, when another controller
+ *         becomes active.
+ * Method: three brokers and three controllers in the simulator, seen by a client; the active controller is
+ *         asked by DescribeQuorum.
  */
 import { expect, test } from 'vitest';
 import { ask, createTopic, shown } from '../../testing/sim-client.ts';
@@ -36,7 +38,8 @@ test.each([1, 2, 3])(
       const active = activeController(cluster);
       cluster.stopNode(active, round % 2 === 0 ? 'kill' : 'crash');
       const name = `t${round}`;
-      expect([0, 36]).toContain(createTopic(cluster, 1 + (round % 3), name, BROKERS)); // A repeated request finds the topic.
+      // A repeated request finds the topic.
+      expect([0, 36]).toContain(createTopic(cluster, 1 + (round % 3), name, BROKERS));
       created.push(name);
       cluster.startNode(active, {});
     }

@@ -1,5 +1,6 @@
 /**
- * Goal:   an internal topic gets all its replicas, also if a client needs it in the first moment of a cluster.
+ * Goal:   an internal topic gets all its replicas, also if a client needs it in the first moment of a
+ *         cluster.
  * Method: three brokers in the simulator. The first one is asked as soon as it serves.
  */
 import { expect, test } from 'vitest';

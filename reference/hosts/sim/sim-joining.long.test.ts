@@ -1,5 +1,6 @@
 /**
- * Goal:   voters join and leave a quorum that keeps them in its log, also one whose voters were static before.
+ * Goal:   voters join and leave a quorum that keeps them in its log, also one whose voters were static
+ *         before.
  * Method: controllers and a broker in the simulator. The broker forwards what an administrator asks for.
  */
 import { expect, test } from 'vitest';
@@ -98,7 +99,8 @@ test('static voters become changeable while the cluster works, and stay so', () 
   expect([setVersion(0), setVersion(0, 2), setVersion(1)]).toEqual([95, 95, 0]);
   expect(ask(cluster, 1, 'RemoveRaftVoter', 0, keyOf(removed!))).toMatchObject({ errorCode: 0 });
   for (const id of voters) cluster.stopNode(id, 'kill');
-  for (const id of voters) expect(cluster.startNode(id, {})).toBeUndefined(); // Their settings still name three voters.
+  // Their settings still name three voters.
+  for (const id of voters) expect(cluster.startNode(id, {})).toBeUndefined();
   expect(createTopic(cluster, 1, 't', [1])).toBe(0);
   expect(quorumAt(cluster, 1).voters).toEqual([leaderId, kept].sort());
 });

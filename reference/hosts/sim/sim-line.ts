@@ -1,6 +1,6 @@
 /**
- * One simulated connection, as the node sees it: bytes on their way to the node, and its other end, which is a test
- * client or another node.
+ * One simulated connection, as the node sees it: bytes on their way to the node, and its other end, which is
+ * a test client or another node.
  *
  * Shape   what comes has the time of its arrival; a test client reads whole frames.
  * Units   bytes; milliseconds of the virtual clock.
@@ -16,7 +16,9 @@ interface Arriving {
   readonly atMs: number;
 }
 
-/** `opening`: the node has not heard of it. `half`: the other end has closed and the node has not heard of it. */
+/**
+ * `opening`: the node has not heard of it. `half`: the other end has closed and the node has not heard of it.
+ */
 type LineState = 'opening' | 'open' | 'half' | 'closed';
 
 export class SimLine {
@@ -123,7 +125,10 @@ export class SimLine {
     this.nextStateMs = Math.max(atMs, this.#toNode.at(-1)?.atMs ?? 0);
   }
 
-  /** The link to the node is open again: what it held back arrives now, and what is on its way at its own time. */
+  /**
+   * The link to the node is open again: what it held back arrives now, and what is on its way at its own
+   * time.
+   */
   release(nowMs: number): void {
     const arrival = (atMs: number): number => (atMs === Number.POSITIVE_INFINITY ? nowMs : atMs);
     this.#toNode = this.#toNode.map(({ bytes, atMs }) => ({ bytes, atMs: arrival(atMs) }));

@@ -1,4 +1,7 @@
-/** Tests that links can be changed while a simulation runs: cut for the heartbeats of a broker, and late for its metadata. */
+/**
+ * Tests that links can be changed while a simulation runs: cut for the heartbeats of a broker, and late for
+ * its metadata.
+ */
 import { expect, test } from 'vitest';
 import { apiKeys } from '../../../spec/protocol/api-keys.ts';
 import { ask, createTopic } from '../../testing/sim-client.ts';

@@ -1,8 +1,8 @@
 /**
  * The ways between the simulated nodes: how long bytes take, and when they arrive after a cut.
  *
- * Shape   a latency drawn for each link, and the list of faults. Bytes of one link never overtake each other on one
- *         connection; the connection sees to that.
+ * Shape   a latency drawn for each link, and the list of faults. Bytes of one link never overtake each other
+ *         on one connection; the connection sees to that.
  * Units   milliseconds of the virtual clock.
  */
 import type { Random } from '../../core/ports/random.ts';

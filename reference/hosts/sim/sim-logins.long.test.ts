@@ -1,6 +1,6 @@
 /**
- * Goal    nodes log in at each other with each mechanism, for longer than a session lasts; and no bytes before a login end a node, stay
- *         in it, or get a request served. @requirement AUN-039
+ * Goal    nodes log in at each other with each mechanism, for longer than a session lasts; and no bytes
+ *         before a login end a node, stay in it, or get a request served. @requirement AUN-039
  * Method  the simulator. The test uses a PLAINTEXT listener beside the secured one.
  */
 import fc from 'fast-check';

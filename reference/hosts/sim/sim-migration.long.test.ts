@@ -1,5 +1,6 @@
 /**
- * Goal:   a cluster goes from ZooKeeper to KRaft while clients use it, and keeps its topics, settings and records.
+ * Goal:   a cluster goes from ZooKeeper to KRaft while clients use it, and keeps its topics, settings and
+ *         records.
  * Method: the whole cluster in the simulator; an operator restarts its nodes one after another.
  */
 import { expect, test } from 'vitest';

@@ -4,8 +4,8 @@
  *
  * Shape   `SimNode` gives the core its turns and its bytes; `SimCluster` decides whose move it is.
  * Units   milliseconds of the virtual clock.
- * Errors  whatever a turn throws ends the node, as it would end a process; `exit` says why. So does work without an end, which would
- *         stop the virtual clock.
+ * Errors  whatever a turn throws ends the node, as it would end a process; `exit` says why. So does work
+ *         without an end, which would stop the virtual clock.
  */
 import { MetadataFault } from '../../cluster/metadata/record-framing.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
@@ -119,7 +119,10 @@ export class SimNode {
     return this.#core?.actors ?? [];
   }
 
-  /** The actors that have mail or a deadline that has come. They are only asked again when that can have changed. */
+  /**
+   * The actors that have mail or a deadline that has come. They are only asked again when that can have
+   * changed.
+   */
   ready(nowMs: number): readonly Actor[] {
     if (this.#ready === undefined || nowMs >= this.#nextMs) this.#look(nowMs);
     return this.#ready!;

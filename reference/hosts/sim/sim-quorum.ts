@@ -1,10 +1,12 @@
 /**
- * Voters of a metadata quorum in the simulator, without controllers: whoever leads appends records that nobody else writes.
+ * Voters of a metadata quorum in the simulator, without controllers: whoever leads appends records that
+ * nobody else writes.
  *
  *     const cluster = simQuorum({ voters: 3, seed: 1, faults, watch });
  *     cluster.advance(10_000);
  *
- * Shape   each node is the quorum with its listener, and an actor that appends. `QuorumWatch` is told what happens.
+ * Shape   each node is the quorum with its listener, and an actor that appends. `QuorumWatch` is told what
+ *         happens.
  * Units   milliseconds of the virtual clock.
  * Errors  a node that does not start is a broken invariant here.
  */

@@ -1,5 +1,6 @@
 /**
- * Goal:   a log with an unusual past is copied to the remote tier and read from there: gaps of a compaction, a damaged index, an outage.
+ * Goal:   a log with an unusual past is copied to the remote tier and read from there: gaps of a compaction,
+ *         a damaged index, an outage.
  * Method: clusters in the simulator.
  */
 import { expect, test } from 'vitest';

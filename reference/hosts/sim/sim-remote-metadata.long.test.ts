@@ -1,5 +1,6 @@
 /**
- * Goal:   all brokers know the same remote segments, whoever leads `__remote_log_metadata`, and none answers from a part of them.
+ * Goal:   all brokers know the same remote segments, whoever leads `__remote_log_metadata`, and none answers
+ *         from a part of them.
  * Method: clusters in the simulator. The test writes events in place of the actor that copies.
  */
 import { expect, test } from 'vitest';

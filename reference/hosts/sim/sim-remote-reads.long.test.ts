@@ -1,5 +1,6 @@
 /**
- * Goal:   a remote tier that is slow or down delays and fails only the reads that need it, and a new follower begins from it.
+ * Goal:   a remote tier that is slow or down delays and fails only the reads that need it, and a new follower
+ *         begins from it.
  * Method: clusters in the simulator, whose remote tier has the faults that the test sets.
  */
 import { expect, test } from 'vitest';

@@ -1,5 +1,6 @@
 /**
- * Goal:   the simulated remote tier has the faults that it is set to, and a node that has ended hears nothing of it.
+ * Goal:   the simulated remote tier has the faults that it is set to, and a node that has ended hears nothing
+ *         of it.
  * Method: nodes without actors, whose ports the test calls.
  */
 import { expect, test } from 'vitest';

@@ -4,8 +4,8 @@
  *     cluster.remote.set({ delayMs: 200, failPercent: 30, latePercent: 50 });
  *     cluster.remote.harm(cluster.remote.keys()[0], 'shorten');
  *
- * Shape   a call takes effect at one drawn time, and its node hears the result at a later one. `SimCluster` decides
- *         when a result that is due is delivered.
+ * Shape   a call takes effect at one drawn time, and its node hears the result at a later one. `SimCluster`
+ *         decides when a result that is due is delivered.
  * Units   milliseconds of the virtual clock.
  */
 import { assert } from '../../core/base/assert.ts';
@@ -100,7 +100,9 @@ export class SimRemoteStore {
     else this.#objects.set(key, bytes);
   }
 
-  /** `shorten` cuts the object at a drawn position, `damage` flips a drawn bit. Returns the object as it was. */
+  /**
+   * `shorten` cuts the object at a drawn position, `damage` flips a drawn bit. Returns the object as it was.
+   */
   harm(key: string, how: 'lose' | 'shorten' | 'damage'): Uint8Array {
     const whole = this.object(key);
     assert(whole !== undefined, `the remote object ${key} exists`);

@@ -1,4 +1,7 @@
-/** Goal: a controller that has lost its disk gets the metadata back as a snapshot. Method: a cluster in the simulator. */
+/**
+ * Goal: a controller that has lost its disk gets the metadata back as a snapshot. Method: a cluster in the
+ * simulator.
+ */
 import { expect, test } from 'vitest';
 import { ControllerServer } from '../../node/kraft/controller-server.ts';
 import { createTopic } from '../../testing/sim-client.ts';

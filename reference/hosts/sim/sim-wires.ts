@@ -122,7 +122,10 @@ export class SimWires {
     if (line !== undefined) line.paused = paused;
   }
 
-  /** Opens a connection between two nodes. All listeners of a broker have one port, so the address may name one. */
+  /**
+   * Opens a connection between two nodes. All listeners of a broker have one port, so the address may name
+   * one.
+   */
   #connect(
     from: number,
     address: NodeAddress & { readonly listenerName?: string },

@@ -1,5 +1,6 @@
 /**
- * The ZooKeeper server as a node of the simulator: the same `ZooKeeperServer` that runs on real sockets and files.
+ * The ZooKeeper server as a node of the simulator: the same `ZooKeeperServer` that runs on real sockets and
+ * files.
  *
  * Shape   a `NodeMaker`. Clients find the server at `SIM_HOST` and the port of its node.
  */

@@ -1,11 +1,12 @@
 /**
  * Starts the nodes of a layout in the simulator. They are the same that run on real sockets and files.
  *
- *     const cluster = startSimulated({ brokers: 3, controllers: 3 }, { seed: 1 });   // brokers 1 to 3 serve, nodes 4 to 6 are controllers
- *     cluster.stopNode(1, 'kill');
- *     cluster.startNode(1, { 'num.partitions': '3' });                               // undefined, or why it is refused
+ *     const cluster = startSimulated({ brokers: 3, controllers: 3 }, { seed: 1 }); // brokers 1 to 3 serve,
+ *     nodes 4 to 6 are controllers cluster.stopNode(1, 'kill'); cluster.startNode(1, { 'num.partitions': '3'
+ *     }); // undefined, or why it is refused
  *
- * Shape   beside ZooKeeper the settings of a broker choose its mode, as in Kafka: see `MIGRATES` and `IN_KRAFT_MODE`.
+ * Shape   beside ZooKeeper the settings of a broker choose its mode, as in Kafka: see `MIGRATES` and
+ *         `IN_KRAFT_MODE`.
  * Errors  settings that do not parse are a refusal to start, in Kafka's words.
  */
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
@@ -36,7 +37,9 @@ import { zooKeeperMakerWith } from './sim-zookeeper.ts';
 
 /** Where each node keeps its logs, on a disk of its own, unless its log.dirs says more. */
 export const SIM_LOG_DIRECTORY = 'data';
-/** The setting of controllers, and of brokers in ZooKeeper mode, from the beginning of a migration to its end. */
+/**
+ * The setting of controllers, and of brokers in ZooKeeper mode, from the beginning of a migration to its end.
+ */
 export const MIGRATES = { 'zookeeper.metadata.migration.enable': 'true' } as const;
 /** Kafka reads the mode of a broker from this setting. */
 export const IN_KRAFT_MODE = { 'process.roles': 'broker' } as const;
@@ -94,7 +97,10 @@ export function nodeMaker(size: ClusterSize, { release, tickMs }: SimNodeOptions
   };
 }
 
-/** All have the one address of the node, and no TLS: a connection names its listener. That between brokers is the first. */
+/**
+ * All have the one address of the node, and no TLS: a connection names its listener. That between brokers is
+ * the first.
+ */
 function listenersOf(config: BrokerConfig, nodeId: number): NodeOptions['listeners'] {
   const listed = parseListeners('listeners', config.layers.file.get('listeners') ?? '');
   const all = 'refused' in listed ? [] : listed.map(({ name }) => name);

@@ -1,7 +1,8 @@
 /**
  * The SASL login of a channel: SaslHandshake, then SaslAuthenticate for each token of the mechanism.
  *
- * Shape   a generator that yields requests and gets their responses. It returns the session lifetime, or 0 if the session does not expire.
+ * Shape   a generator that yields requests and gets their responses. It returns the session lifetime, or 0 if
+ *         the session does not expire.
  * Errors  a failure is a value.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/authenticator/SaslClientAuthenticator.java
  */

@@ -1,6 +1,8 @@
 /**
- * Goal:   a request to another node ends in its answer or in a reason, once, in every case; and the channel recovers.
- * Method: two nodes in the simulator, node 1 asks node 2. The faults are data. The last test does the same on sockets.
+ * Goal:   a request to another node ends in its answer or in a reason, once, in every case; and the channel
+ *         recovers.
+ * Method: two nodes in the simulator, node 1 asks node 2. The faults are data. The last test does the same on
+ *         sockets.
  */
 import { afterEach, expect, test } from 'vitest';
 import { nodeCompression } from '../../hosts/node/ports/compression.ts';

@@ -6,12 +6,13 @@
  *       if (isDisconnected(reply)) …       // a value, never an exception
  *     });
  *
- * Shape   the state table below. The connection is opened by the first request, and again by the next one after
- *         it was lost. It begins with a login if the listener has SASL; after each failure in a row the channel waits longer before it connects.
+ * Shape   the state table below. The connection is opened by the first request, and again by the next one
+ *         after it was lost. It begins with a login if the listener has SASL; after each failure in a row the
+ *         channel waits longer before it connects.
  * Units   monotonic milliseconds.
  * Errors  `Disconnected` for a request without an answer. The requests behind it stay in the queue.
- * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/clients/NetworkClient.java, ClusterConnectionStates.java;
- *         core/src/main/scala/kafka/server/BrokerBlockingSender.scala
+ * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/clients/NetworkClient.java,
+ *         ClusterConnectionStates.java; core/src/main/scala/kafka/server/BrokerBlockingSender.scala
  */
 
 import { type ApiName, apiKeys } from '../../../spec/protocol/api-keys.ts';
@@ -32,7 +33,10 @@ import { Disconnected, type DisconnectReason } from './disconnected.ts';
 
 export type PeerApi = ApiName & RequestNames;
 
-/** The response, or the reason why there is none. Byte fields are views that are valid only until the callback returns. */
+/**
+ * The response, or the reason why there is none. Byte fields are views that are valid only until the callback
+ * returns.
+ */
 export type Replied<Name extends PeerApi> = (
   reply: Messages[`${Name}Response`] | Disconnected,
   now: Now,
@@ -54,8 +58,8 @@ export interface ChannelOptions {
 }
 
 /**
- * `idle`: no connection. `opening`: the host connects. `open`: the next request can be sent. `asking`: a request waits
- * for its response.
+ * `idle`: no connection. `opening`: the host connects. `open`: the next request can be sent. `asking`: a
+ * request waits for its response.
  */
 export type ChannelState = 'idle' | 'opening' | 'open' | 'asking';
 
@@ -125,7 +129,9 @@ export class Channel implements PeerListener {
     return this.#queue.length;
   }
 
-  /** Sends the request after those before it. `replied` is called once, in a later turn; never after `close`. */
+  /**
+   * Sends the request after those before it. `replied` is called once, in a later turn; never after `close`.
+   */
   send<Name extends PeerApi>(
     name: Name,
     version: number,
@@ -143,7 +149,10 @@ export class Channel implements PeerListener {
     this.#deadline = undefined;
   }
 
-  /** Closes the connection. Pending requests, including one in flight, are sent on a new one, after the initial backoff. */
+  /**
+   * Closes the connection. Pending requests, including one in flight, are sent on a new one, after the
+   * initial backoff.
+   */
   reconnect(now: Now): void {
     this.#disconnect();
     this.#deadline = later(now.monotonicMs, this.#options.backoffMs.first);
@@ -229,7 +238,10 @@ export class Channel implements PeerListener {
     this.#connection = network.connect(address, this, tlsOf);
   }
 
-  /** Takes the next step of a login. A failure is reported and marks the connection as refused; a success sets the time of the next login, if the session expires. */
+  /**
+   * Takes the next step of a login. A failure is reported and marks the connection as refused; a success sets
+   * the time of the next login, if the session expires.
+   */
   #logIn(steps: LoginSteps, of: PeerLogin, reply: unknown, now: Now): void {
     const { done, value } = steps.next(reply);
     this.#login = done ? undefined : { steps, request: value, of };
@@ -250,7 +262,10 @@ export class Channel implements PeerListener {
     this.#parts.network.send(this.#connection!, [encodeRequest(name, version, header, body as never)]);
   }
 
-  /** Decodes the received frame, and passes it to the login or to the sender of the request. A malformed frame marks the connection as lost instead. */
+  /**
+   * Decodes the received frame, and passes it to the login or to the sender of the request. A malformed frame
+   * marks the connection as lost instead.
+   */
   #deliverResponse(now: Now): void {
     const frame = this.#frame!;
     const login = this.#login;
@@ -283,7 +298,10 @@ export class Channel implements PeerListener {
     }
   }
 
-  /** Closes the connection. If requests are queued, it fails the first with the reason, and starts the reconnect backoff. */
+  /**
+   * Closes the connection. If requests are queued, it fails the first with the reason, and starts the
+   * reconnect backoff.
+   */
   #fail(reason: DisconnectReason, now: Now): void {
     this.#disconnect();
     if (this.#queue.length === 0) return; // The other node closes connections that are idle.

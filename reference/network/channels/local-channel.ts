@@ -1,7 +1,9 @@
 /**
- * Requests to handlers of this node, without a connection: to its own coordinators, or to the controller of a node that is the whole cluster.
+ * Requests to handlers of this node, without a connection: to its own coordinators, or to the controller of a
+ * node that is the whole cluster.
  *
- * Shape   an actor. Requests and responses are encoded and decoded, so that both sides see what they would see on a connection.
+ * Shape   an actor. Requests and responses are encoded and decoded, so that both sides see what they would
+ *         see on a connection.
  * Units   monotonic milliseconds.
  * Errors  every request is answered, unless the records of its response cannot be read.
  * Source  OURS: Apache Kafka connects to its own listeners.
@@ -37,7 +39,10 @@ export class LocalChannel implements Actor, Sender {
     this.#apis = apis;
   }
 
-  /** Queues a request for a handler of this node. `replied` gets the response in a later turn. The node must serve the API, and its handler must call `answer`; both are asserted. */
+  /**
+   * Queues a request for a handler of this node. `replied` gets the response in a later turn. The node must
+   * serve the API, and its handler must call `answer`; both are asserted.
+   */
   send<Name extends PeerApi>(
     name: Name,
     apiVersion: number,

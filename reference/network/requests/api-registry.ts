@@ -21,14 +21,14 @@ export interface Api {
   /** The versions in the ApiVersions response. */
   readonly advertised: VersionRange;
   /**
-   * The versions that are served; any other closes the connection. Apache Kafka 4.3.1 advertises Produce 0–13 and
-   * serves 3–13.
+   * The versions that are served; any other closes the connection. Apache Kafka 4.3.1 advertises Produce 0–13
+   * and serves 3–13.
    */
   readonly served: VersionRange;
   readonly handler: Handler;
   /**
-   * Handles versions outside `served` instead of closing the connection. Its request has an undecoded body (`undefined`),
-   * and its response is encoded as version 0. Only ApiVersions has one.
+   * Handles versions outside `served` instead of closing the connection. Its request has an undecoded body
+   * (`undefined`), and its response is encoded as version 0. Only ApiVersions has one.
    */
   readonly unsupported?: Handler;
 }

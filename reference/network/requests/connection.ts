@@ -70,7 +70,9 @@ export class Connection implements Origin {
   restBorrowed = false;
   /** True while the host was asked to deliver nothing. */
   paused = false;
-  /** True while the connection is in the server's list of connections that were active since its last turn. */
+  /**
+   * True while the connection is in the server's list of connections that were active since its last turn.
+   */
   touched = false;
   lastActiveAt: MonotonicMs = monotonicMs(0);
 

@@ -1,10 +1,11 @@
 /**
- * Framing: a signed 32-bit big-endian size, followed by that many bytes. A frame that arrives in one read is not copied.
+ * Framing: a signed 32-bit big-endian size, followed by that many bytes. A frame that arrives in one read is
+ * not copied.
  *
  * Shape   `FrameReader` holds what one connection has begun; `FramePool` lends the buffers of large frames.
  * Units   bytes; a frame does not include its four size bytes.
- * Errors  an invalid size is the value `'refused'`: nothing is allocated for it, and nothing after it is read. OURS: a valid size
- *         does not allocate memory either; the buffer grows as bytes arrive.
+ * Errors  an invalid size is the value `'refused'`: nothing is allocated for it, and nothing after it is
+ *         read. OURS: a valid size does not allocate memory either; the buffer grows as bytes arrive.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/NetworkReceive.java#readFrom
  */
 import { assert } from '../../core/base/assert.ts';
@@ -77,7 +78,9 @@ export class FrameReader {
   }
 
   /**
-   * The next frame of `chunk` from `from`. After `'incomplete'` the whole chunk has been taken over; after a frame the rest begins at `position`. The bytes of a frame are a view into `chunk` when the frame lies whole in it. Returns `'refused'` for a size that is negative or above the limit.
+   * The next frame of `chunk` from `from`. After `'incomplete'` the whole chunk has been taken over; after a
+   * frame the rest begins at `position`. The bytes of a frame are a view into `chunk` when the frame lies
+   * whole in it. Returns `'refused'` for a size that is negative or above the limit.
    * @requirement WIRE-001
    */
   take(chunk: Uint8Array, from: number): Taken {
@@ -159,7 +162,11 @@ export class FrameReader {
     return pooled ? this.#pool.acquire(Math.min(this.#size, POOL_STEP_BYTES)) : new Uint8Array(this.#size);
   }
 
-  /** Returns the buffer if it holds `sizeBytes`. Otherwise it returns a larger copy, usually of twice the size, and releases the old buffer. Memory follows the bytes received and not the announced size: otherwise a thousand connections that announce 100 MB each would exhaust it. */
+  /**
+   * Returns the buffer if it holds `sizeBytes`. Otherwise it returns a larger copy, usually of twice the
+   * size, and releases the old buffer. Memory follows the bytes received and not the announced size:
+   * otherwise a thousand connections that announce 100 MB each would exhaust it.
+   */
   #roomFor(buffer: Uint8Array, sizeBytes: number): Uint8Array {
     if (sizeBytes <= buffer.length) return buffer;
     const grown = this.#pool.acquire(Math.min(this.#size, Math.max(sizeBytes, 2 * buffer.length)));

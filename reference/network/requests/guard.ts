@@ -1,8 +1,10 @@
 /**
  * Wraps the handler of each API in its authorization check.
  *
- * Shape   a refused request never reaches its handler, so it changes nothing. A node without an authorizer keeps its handlers as they are.
- * Errors  the rule's error code, in every error field of the response; UNKNOWN_SERVER_ERROR while the ACLs are not loaded.
+ * Shape   a refused request never reaches its handler, so it changes nothing. A node without an authorizer
+ *         keeps its handlers as they are.
+ * Errors  the rule's error code, in every error field of the response; UNKNOWN_SERVER_ERROR while the ACLs
+ *         are not loaded.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/AuthHelper.scala
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

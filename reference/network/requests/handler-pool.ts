@@ -4,7 +4,8 @@
  *
  * Shape   one request per turn. A handler never waits: a request that must wait enters a purgatory and is
  *         answered in a later turn.
- * Errors  a malformed request, or an API or version that is not served, closes the connection without a response.
+ * Errors  a malformed request, or an API or version that is not served, closes the connection without a
+ *         response.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaRequestHandler.scala#run
  */
 import type { Actor, Now } from '../../core/base/actor.ts';

@@ -3,7 +3,8 @@
  * decides, the answer goes back through `respond`, at once or in a later turn.
  *
  * Shape   handlers are injected by `server`, so `requests` knows no API by name.
- * Errors  protocol errors are part of the response body; `respond.close()` closes the connection without a response.
+ * Errors  protocol errors are part of the response body; `respond.close()` closes the connection without a
+ *         response.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/network/RequestChannel.scala, KafkaApis.scala#handle
  */
 import type { Now } from '../../core/base/actor.ts';

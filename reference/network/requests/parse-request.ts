@@ -2,8 +2,8 @@
  * Finds the API of a request and decodes its body.
  *
  * Shape   a pure function of the bytes and of the APIs that are served.
- * Errors  a malformed request, or an API or version that is not served, is the value `Unreadable`. A request above the limits gets
- *         a handler that returns UNKNOWN_SERVER_ERROR.
+ * Errors  a malformed request, or an API or version that is not served, is the value `Unreadable`. A request
+ *         above the limits gets a handler that returns UNKNOWN_SERVER_ERROR.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests/RequestContext.java#parseRequest
  */
 
@@ -40,7 +40,8 @@ export function parseRequest(frame: Uint8Array, apis: ApiRegistry): Parsed | Unr
   try {
     header = decodeRequestHeader(frame);
     const api = apis.find(header.apiKey);
-    if (api === undefined) return { unreadable: `api key ${header.apiKey} is not served here`, header }; // WIRE-006, WIRE-017
+    // WIRE-006, WIRE-017
+    if (api === undefined) return { unreadable: `api key ${header.apiKey} is not served here`, header };
     return parseBody(frame, header, api);
   } catch (error) {
     if (!(error instanceof MalformedMessage)) throw error;
@@ -48,7 +49,10 @@ export function parseRequest(frame: Uint8Array, apis: ApiRegistry): Parsed | Unr
   }
 }
 
-/** Decodes the body and chooses the handler: that of the API, one that refuses a request above the limits, or the one for unsupported versions. It throws `MalformedMessage` for a body that cannot be decoded. */
+/**
+ * Decodes the body and chooses the handler: that of the API, one that refuses a request above the limits, or
+ * the one for unsupported versions. It throws `MalformedMessage` for a body that cannot be decoded.
+ */
 function parseBody(frame: Uint8Array, header: RequestHeader, api: RegisteredApi): Parsed | Unreadable {
   const { apiKey, apiVersion, correlationId } = header;
   const name = api.responseName;

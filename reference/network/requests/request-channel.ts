@@ -34,7 +34,8 @@ export class RequestChannel {
   }
 
   /**
-   * Queues the request. If the queue is full, returns `false` and queues it later; its connection stops reading.
+   * Queues the request. If the queue is full, returns `false` and queues it later; its connection stops
+   * reading.
    */
   offer(request: QueuedRequest): boolean {
     if (this.size >= this.#capacity) {

@@ -1,8 +1,9 @@
 /**
- * Finds requests that would cost far more than their size: a few bytes can name a large group again, or one more partition of a topic
- * with a long name.
+ * Finds requests that would cost far more than their size: a few bytes can name a large group again, or one
+ * more partition of a topic with a long name.
  *
- * Shape   a pure check of the decoded body, in time proportional to its number of elements. Chapter 02 states the limits.
+ * Shape   a pure check of the decoded body, in time proportional to its number of elements. Chapter 02 states
+ *         the limits.
  * Units   characters of texts; counts of entries.
  * Source  OURS: Apache Kafka answers such requests as far as its memory goes.
  */
@@ -13,7 +14,9 @@ import type { Messages } from '../../core/protocol/codec.ts';
 const MOST_REPEATS = 16;
 /** Any name is a valid group with settings, so distinct names also make a large response. */
 const MOST_CONFIG_RESOURCES = 100_000;
-/** The size of a request if each entry had its own copy of the enclosing names, as keys and stored records do. */
+/**
+ * The size of a request if each entry had its own copy of the enclosing names, as keys and stored records do.
+ */
 const MOST_EXPANDED_CHARACTERS = 128 * 1024 * 1024;
 /** V8 hashes longer texts by their length alone, so a set of them takes quadratic time. */
 const LONG_TEXT_CHARACTERS = 16_000;

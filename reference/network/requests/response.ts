@@ -2,8 +2,8 @@
  * Sends the response to one request: encodes header and body, and hands them to the connection.
  *
  * Shape   one object per request; exactly one of its four methods is called, in this turn or in a later one.
- * Errors  a second response is a broken invariant. A response to a closed connection is dropped. One that cannot be encoded becomes
- *         an error, or closes its connection.
+ * Errors  a second response is a broken invariant. A response to a closed connection is dropped. One that
+ *         cannot be encoded becomes an error, or closes its connection.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/network/RequestChannel.scala#sendResponse,
  *         #sendNoOpResponse, #closeConnection
  */
@@ -33,7 +33,11 @@ export interface Answers {
   readonly request: unknown;
 }
 
-/** Encodes a response with its length and header, and truncates error messages that are too long. If that fails, it releases the body's file regions and encodes UNKNOWN_SERVER_ERROR instead. Returns `undefined` if that fails too, because it repeats a string of the request. */
+/**
+ * Encodes a response with its length and header, and truncates error messages that are too long. If that
+ * fails, it releases the body's file regions and encodes UNKNOWN_SERVER_ERROR instead. Returns `undefined` if
+ * that fails too, because it repeats a string of the request.
+ */
 export function encodedAnswer(answers: Answers, body: unknown): OutgoingPart[] | undefined {
   const whole = tryEncode(answers, body);
   const parts = whole instanceof TextTooLong ? tryEncode(answers, withShortMessages(body)) : whole;
@@ -70,7 +74,10 @@ export class Response implements Respond {
     this.#answers = answers;
   }
 
-  /** Encodes and sends the response, or closes the connection if not even an error can be encoded. Afterwards the connection is muted for the `throttleTimeMs` of the body. */
+  /**
+   * Encodes and sends the response, or closes the connection if not even an error can be encoded. Afterwards
+   * the connection is muted for the `throttleTimeMs` of the body.
+   */
   answer(body: unknown): void {
     this.#markAnswered();
     const parts = encodedAnswer(this.#answers, body);

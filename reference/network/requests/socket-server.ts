@@ -1,11 +1,11 @@
 /**
- * The network side of the pipeline: splits received bytes into frames, passes one request of each connection at a time to the
- * handlers, and sends the responses.
+ * The network side of the pipeline: splits received bytes into frames, passes one request of each connection
+ * at a time to the handlers, and sends the responses.
  *
  * Shape   a `NetworkListener` with three more methods for the host: `readInto` names the buffer for the next
- *         bytes, `expire` says that the delivered bytes are about to be overwritten, and `wrote` that a part of
- *         a long response was sent. A host delivers, lets the actors run, then calls `expire`; a request that was
- *         handled by then was never copied.
+ *         bytes, `expire` says that the delivered bytes are about to be overwritten, and `wrote` that a part
+ *         of a long response was sent. A host delivers, lets the actors run, then calls `expire`; a request
+ *         that was handled by then was never copied.
  * Units   times are monotonic milliseconds, sizes bytes.
  * Errors  an invalid frame closes its connection without a response, and does not affect other connections.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/network/SocketServer.scala#Processor.run, #Acceptor;
@@ -39,7 +39,9 @@ export interface SocketServerOptions {
   readonly explain?: ((connection: ConnectionId, reason: string) => void) | undefined;
 }
 
-/** Idle connections are checked together, so one may be closed late by up to the limit divided by this number. */
+/**
+ * Idle connections are checked together, so one may be closed late by up to the limit divided by this number.
+ */
 const IDLE_GRAIN = 20;
 
 export class SocketServer implements NetworkListener, Actor {
@@ -109,7 +111,10 @@ export class SocketServer implements NetworkListener, Actor {
     this.#options.channel.offer(request);
   }
 
-  /** Sends the response, or releases its parts if the connection is closed. The connection is unmuted `throttleMs` after the last byte was handed to the transport. */
+  /**
+   * Sends the response, or releases its parts if the connection is closed. The connection is unmuted
+   * `throttleMs` after the last byte was handed to the transport.
+   */
   reply(connection: Connection, parts: readonly OutgoingPart[], throttleMs = 0): void {
     if (connection.state === 'closed') {
       for (const part of parts) if (!(part instanceof Uint8Array)) part.release(); // PIPE-006: dropped.

@@ -1,9 +1,11 @@
 /**
- * The connections that are muted for a time: after a throttled response, or because they exceeded a connection rate.
+ * The connections that are muted for a time: after a throttled response, or because they exceeded a
+ * connection rate.
  *
  * Shape   a part of the socket server's actor. A wait begins in the next turn, when the time is known.
  * Units   monotonic milliseconds.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ThrottledChannel.scala, network/SocketServer.scala#DelayedCloseSocket; KIP-219
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ThrottledChannel.scala,
+ *         network/SocketServer.scala#DelayedCloseSocket; KIP-219
  */
 import type { Now } from '../../core/base/actor.ts';
 import { later, type MonotonicMs } from '../../core/base/ids.ts';

@@ -1,10 +1,13 @@
 /**
- * Counts the requests of clients against their quotas for produced bytes and request time, and writes the throttle time into the response.
+ * Counts the requests of clients against their quotas for produced bytes and request time, and writes the
+ * throttle time into the response.
  *
- * Shape   wraps the handlers of a broker's listeners. The response leaves at once, and its connection is muted for the time that it
- *         names (`response.ts`). Fetch does its own accounting, since a throttled Fetch gets a different response.
+ * Shape   wraps the handlers of a broker's listeners. The response leaves at once, and its connection is
+ *         muted for the time that it names (`response.ts`). Fetch does its own accounting, since a throttled
+ *         Fetch gets a different response.
  * Units   milliseconds. OURS: a request counts when it arrives; Kafka counts it when it is answered.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/RequestHandlerHelper.scala, KafkaApis.scala#handleProduceRequest
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/RequestHandlerHelper.scala,
+ *         KafkaApis.scala#handleProduceRequest
  */
 import type { Now } from '../../core/base/actor.ts';
 import type { ClientQuotas } from '../../security/quotas/client-quotas.ts';
@@ -23,7 +26,10 @@ const NOT_COUNTED_HERE: ReadonlySet<string> = new Set([
   'WriteTxnMarkers',
 ]);
 
-/** Returns a function that wraps the handler of an API, so that its requests count against the client's quotas and its responses carry the throttle time. Fetch and the APIs that only nodes use keep their handlers. */
+/**
+ * Returns a function that wraps the handler of an API, so that its requests count against the client's quotas
+ * and its responses carry the throttle time. Fetch and the APIs that only nodes use keep their handlers.
+ */
 export const throttling =
   (quotas: ClientQuotas) =>
   ({ name, handler }: Api): Handler => {
@@ -52,7 +58,10 @@ interface Answer {
   readonly throttleTimeMs?: number;
 }
 
-/** Wraps `respond` so that it applies the throttle time, except in `answerParts`. The controller may have named a throttle time already: the longer one applies. */
+/**
+ * Wraps `respond` so that it applies the throttle time, except in `answerParts`. The controller may have
+ * named a throttle time already: the longer one applies.
+ */
 const throttled = (respond: Respond<Answer>, throttleMs: number): Respond<Answer> => ({
   answer: (body) =>
     respond.answer({ ...body, throttleTimeMs: Math.max(body.throttleTimeMs ?? 0, throttleMs) }),

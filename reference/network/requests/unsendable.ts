@@ -1,9 +1,10 @@
 /**
- * Handles responses that cannot be encoded because they repeat a client's string that has grown too long. An invalid UTF-8 byte is
- * decoded as U+FFFD, which takes three bytes, and an error message that quotes a value of 32,767 bytes exceeds that limit.
+ * Handles responses that cannot be encoded because they repeat a client's string that has grown too long. An
+ * invalid UTF-8 byte is decoded as U+FFFD, which takes three bytes, and an error message that quotes a value
+ * of 32,767 bytes exceeds that limit.
  *
- * Shape   `withShortMessages` returns the same response with truncated error messages; `releaseRegions` releases the files of one
- *         that is not sent.
+ * Shape   `withShortMessages` returns the same response with truncated error messages; `releaseRegions`
+ *         releases the files of one that is not sent.
  * Units   characters.
  * Source  OURS: Kafka's writer throws there ("… field is too long to be serialized"), its handler tries to
  *         answer the error, and where that repeats the text too, the client gets no response.

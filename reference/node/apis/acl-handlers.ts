@@ -2,8 +2,9 @@
  * DescribeAcls, CreateAcls and DeleteAcls.
  *
  * Shape   a node describes the ACLs that it enforces; changes go to the store of its mode.
- * Errors  SECURITY_DISABLED without an authorizer; INVALID_REQUEST for an invalid ACL or filter; UNKNOWN_SERVER_ERROR for all ACLs of a request
- *         if one has a value that only filters may have. The value UNKNOWN (0) closes the connection.
+ * Errors  SECURITY_DISABLED without an authorizer; INVALID_REQUEST for an invalid ACL or filter;
+ *         UNKNOWN_SERVER_ERROR for all ACLs of a request if one has a value that only filters may have. The
+ *         value UNKNOWN (0) closes the connection.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/AclApis.scala; KIP-140, KIP-290
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

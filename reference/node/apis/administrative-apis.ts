@@ -1,4 +1,7 @@
-/** The administrative APIs that the controller decides alone. It serves them itself; brokers on other nodes forward them. */
+/**
+ * The administrative APIs that the controller decides alone. It serves them itself; brokers on other nodes
+ * forward them.
+ */
 
 import { type ApiDefinition, defineApi } from '../../network/requests/define-api.ts';
 import { onCluster, onEach } from '../../security/authorization/access-rule.ts';

@@ -1,6 +1,6 @@
 /**
- * AlterConfigs: replaces all settings of a resource. Deprecated by IncrementalAlterConfigs (KIP-339), but still
- * in use.
+ * AlterConfigs: replaces all settings of a resource. Deprecated by IncrementalAlterConfigs (KIP-339), but
+ * still in use.
  *
  * Shape   translation both ways.
  * Errors  per resource.

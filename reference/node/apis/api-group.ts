@@ -1,4 +1,7 @@
-/** The form in which authentication, authorization and quotas each offer their APIs to both modes. `security-apis.ts` lists the groups. */
+/**
+ * The form in which authentication, authorization and quotas each offer their APIs to both modes.
+ * `security-apis.ts` lists the groups.
+ */
 
 import type { Controller } from '../../cluster/controller/controller.ts';
 import type { ZkAdministrator } from '../../cluster/zk-controller/zk-administrator.ts';
@@ -18,7 +21,9 @@ export interface ApiGroup {
   readonly onController: (
     context: NodeParts & { readonly controller: Controller; readonly authorizer?: Authorizer | undefined },
   ) => readonly ApiDefinition[];
-  /** KRaft mode: those of `onController` that brokers forward, and that only the active controller decides. */
+  /**
+   * KRaft mode: those of `onController` that brokers forward, and that only the active controller decides.
+   */
   readonly forwarded: readonly SecurityChange[];
   /** ZooKeeper mode: any broker writes the change to ZooKeeper. */
   readonly withZooKeeper: (

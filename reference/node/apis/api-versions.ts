@@ -2,9 +2,11 @@
  * ApiVersions: the APIs, versions and features of this broker. It is answered in any version.
  *
  * Shape   a pure answer from the table of APIs and the finalized features.
- * Units   versions are inclusive on both ends; the epoch of the features is the offset of the last metadata record applied.
+ * Units   versions are inclusive on both ends; the epoch of the features is the offset of the last metadata
+ *         record applied.
  * Errors  UNSUPPORTED_VERSION, in the format of version 0; INVALID_REQUEST for an invalid client name.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleApiVersionsRequest; KIP-511, KIP-584, KAFKA-17011
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleApiVersionsRequest; KIP-511,
+ *         KIP-584, KAFKA-17011
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 

@@ -2,7 +2,8 @@
  * Automatic creation of topics that a Metadata request names.
  *
  * Shape   one class; it requests each topic once until the controller has answered.
- * Errors  none: the client gets UNKNOWN_TOPIC_OR_PARTITION and retries. The next Metadata request retries a failed creation.
+ * Errors  none: the client gets UNKNOWN_TOPIC_OR_PARTITION and retries. The next Metadata request retries a
+ *         failed creation.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/AutoTopicCreationManager.scala
  */
 import type { BrokerToController, ClientOfRequest, NewTopic } from '../../cluster/metadata/admin.ts';

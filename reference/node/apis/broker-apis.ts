@@ -1,4 +1,7 @@
-/** The APIs about the cluster, its topics and its configurations. A new API is a file in `apis/` and a line here. */
+/**
+ * The APIs about the cluster, its topics and its configurations. A new API is a file in `apis/` and a line
+ * here.
+ */
 
 import { type ApiDefinition, defineApi } from '../../network/requests/define-api.ts';
 import { NO_PERMISSION, onCluster, onEach } from '../../security/authorization/access-rule.ts';

@@ -64,7 +64,10 @@ const FEATURES_SINCE_4: readonly SupportedFeature[] = [
   { name: ELIGIBLE_LEADER_REPLICAS, minVersion: 0, maxVersion: 1 },
 ];
 
-/** The features that this broker supports. OURS: Apache Kafka 4.3.1 has two more, for share groups and Kafka Streams. */
+/**
+ * The features that this broker supports. OURS: Apache Kafka 4.3.1 has two more, for share groups and Kafka
+ * Streams.
+ */
 export function supportedFeatures(release: ReleaseName = '4.3.1'): readonly SupportedFeature[] {
   const { min, max } = METADATA_LEVELS[release];
   return [

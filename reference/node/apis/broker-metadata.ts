@@ -1,9 +1,11 @@
 /**
  * The broker's copy of the cluster metadata, updated with each committed batch.
  *
- * Shape   an actor. The image changes as soon as a batch is committed; the next turn publishes the changes. Then it gives out what the
- *         controller answered: a response that says "created" leaves only after this broker knows the topic (OURS: Kafka answers at
- *         commit, and its brokers learn it a moment later). Of a large change one slice is published in each turn, and later changes wait only for deletions.
+ * Shape   an actor. The image changes as soon as a batch is committed; the next turn publishes the changes.
+ *         Then it gives out what the controller answered: a response that says "created" leaves only after
+ *         this broker knows the topic (OURS: Kafka answers at commit, and its brokers learn it a moment
+ *         later). Of a large change one slice is published in each turn, and later changes wait only for
+ *         deletions.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/metadata/BrokerMetadataPublisher.scala
  */
 
@@ -45,13 +47,19 @@ export class BrokerMetadata implements Actor {
   /** Partitions of earlier deltas that are not published yet, and when the next of them are. */
   readonly #backlog: Partitions = new Map();
   #nextSliceAt: MonotonicMs | undefined;
-  /** Replicas of the topics that `#delta` deletes. While there are more than a slice, it waits: a new topic may have the same name. */
+  /**
+   * Replicas of the topics that `#delta` deletes. While there are more than a slice, it waits: a new topic
+   * may have the same name.
+   */
   readonly #obsolete: (readonly [topic: string, partition: number])[] = [];
   #afterwards: ((now: Now) => void)[] = [];
   /** Ids of topics that were deleted before the first publication: their logs may still be there. */
   readonly deleted = new Set<string>();
 
-  /** Only the answers of a node that is alone wait for all slices: other brokers need those to their heartbeats in time. */
+  /**
+   * Only the answers of a node that is alone wait for all slices: other brokers need those to their
+   * heartbeats in time.
+   */
   constructor(nodeId: number, isAlone: boolean) {
     this.#nodeId = nodeId;
     this.#isAlone = isAlone;
@@ -129,7 +137,10 @@ export class BrokerMetadata implements Actor {
     return this.#isAlone && (this.#hasSlices || !this.#delta.isEmpty);
   }
 
-  /** `known`: how many of its deleted topics the delta had before. Before `start` only deletions have to be remembered. */
+  /**
+   * `known`: how many of its deleted topics the delta had before. Before `start` only deletions have to be
+   * remembered.
+   */
   #changed(delta: MetadataDelta, known: number): void {
     this.#delta = this.#publisher === undefined ? new MetadataDelta() : delta;
     for (const { id, name, partitions } of delta.deletedTopics.slice(known)) {

@@ -1,8 +1,10 @@
 /**
  * The permission for the settings of a resource: on the topic, on the group, or else on the cluster.
  *
- * Errors  per resource: TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED or CLUSTER_AUTHORIZATION_FAILED.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ConfigHelper.scala#handleDescribeConfigsRequest, ControllerApis.scala#authorizeAlterResource
+ * Errors  per resource: TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED or
+ *         CLUSTER_AUTHORIZATION_FAILED.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ConfigHelper.scala#handleDescribeConfigsRequest,
+ *         ControllerApis.scala#authorizeAlterResource
  */
 import type { AlteredResource, BrokerToController } from '../../cluster/metadata/admin.ts';
 import { GROUP_RESOURCE } from '../../core/config/group-config.ts';
@@ -21,7 +23,9 @@ export function configRefusal(
   return { errorCode: refusalCodes[owner], errorMessage: `${owner} authorization failed.` };
 }
 
-/** Gives the controller the resources that the client may alter. The results are in the order of the command. */
+/**
+ * Gives the controller the resources that the client may alter. The results are in the order of the command.
+ */
 export function alterPermitted(
   controller: BrokerToController,
   access: Access,

@@ -3,7 +3,8 @@
  * settings, and forwards the remaining resources to the controller.
  *
  * Shape   `alterConfigs` answers once, with one result per resource, in the order of the request.
- * Errors  INVALID_REQUEST for a malformed resource, another broker or an invalid broker setting; INVALID_CONFIG for an unknown logger.
+ * Errors  INVALID_REQUEST for a malformed resource, another broker or an invalid broker setting;
+ *         INVALID_CONFIG for an unknown logger.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ConfigAdminManager.scala#preprocess
  */
 

@@ -1,12 +1,13 @@
 /**
  * The partitions, replicas and configuration of an automatically created topic.
  *
- * Shape   `creatableTopic(name, config, brokers)`: an internal topic has settings of its own, any other what the
- *         broker's own file sets, or else the defaults of the controller.
+ * Shape   `creatableTopic(name, config, brokers)`: an internal topic has settings of its own, any other what
+ *         the broker's own file sets, or else the defaults of the controller.
  * Units   partitions, replicas.
  * Errors  none; the controller decides.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/AutoTopicCreationManager.scala#creatableTopic,
- *         GroupCoordinatorService.java#groupMetadataTopicConfigs, TransactionStateManager.scala#transactionTopicConfigs
+ *         GroupCoordinatorService.java#groupMetadataTopicConfigs,
+ *         TransactionStateManager.scala#transactionTopicConfigs
  */
 import type { NewTopic } from '../../cluster/metadata/admin.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
@@ -52,17 +53,22 @@ const INTERNAL_TOPICS: ReadonlyMap<string, InternalTopic> = new Map([
 
 const MOST_REPLICAS = 0x7fff;
 
-/** `brokers` includes the fenced ones: right after the start of a cluster, a broker may not know yet that the others serve. */
+/**
+ * `brokers` includes the fenced ones: right after the start of a cluster, a broker may not know yet that the
+ * others serve.
+ */
 export function creatableTopic(name: string, config: BrokerConfig, brokers: number): NewTopic {
   // OURS: a client that names the topic first must not give it a retention.
   if (name === REMOTE_METADATA_TOPIC && hasRemoteTier(config)) return metadataTopic(config, brokers);
   const internal = INTERNAL_TOPICS.get(name);
   if (internal === undefined) {
-    const own = (setting: string): number => (config.texts.has(setting) ? config.number(setting) : -1); // META-019
+    // META-019
+    const own = (setting: string): number => (config.texts.has(setting) ? config.number(setting) : -1);
     return {
       name,
       numPartitions: own('num.partitions'),
-      // The setting has 32 bits and the request 16. No cluster has so many brokers: the controller refuses it.
+      // The setting has 32 bits and the request 16. No cluster has so many brokers: the controller refuses
+      // it.
       replicationFactor: Math.max(-MOST_REPLICAS, Math.min(own('default.replication.factor'), MOST_REPLICAS)),
       assignments: [],
       configs: [],
@@ -77,7 +83,8 @@ export function creatableTopic(name: string, config: BrokerConfig, brokers: numb
     name,
     numPartitions: config.number(internal.partitions), // TOP-037
     // OURS: Kafka also insists on its default of 3, which a single broker could never reach.
-    replicationFactor: config.texts.has(internal.replicas) ? replicas : Math.min(replicas, brokers), // TOP-058
+    // TOP-058
+    replicationFactor: config.texts.has(internal.replicas) ? replicas : Math.min(replicas, brokers),
     assignments: [],
     configs, // TOP-056
   };

@@ -2,7 +2,8 @@
  * DescribeCluster: the brokers of the cluster or, on the listener of a controller, its controllers.
  *
  * Errors  MISMATCHED_ENDPOINT_TYPE and UNSUPPORTED_ENDPOINT_TYPE; INVALID_REQUEST for both in version 0.
- * Source  KIP-700, KIP-919, KIP-1073; kafka@1eb7644:core/src/main/scala/kafka/server/AuthHelper.scala#computeDescribeClusterResponse
+ * Source  KIP-700, KIP-919, KIP-1073;
+ *         kafka@1eb7644:core/src/main/scala/kafka/server/AuthHelper.scala#computeDescribeClusterResponse
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -34,7 +35,8 @@ export const describeClusterHandler =
       respond.answer({ errorCode, errorMessage: `This is the listener of a ${kind}`, brokers: [] });
       return;
     }
-    const brokers = nodes(listenerName).filter(({ isFenced }) => !isFenced || body.includeFencedBrokers); // META-022
+    // META-022
+    const brokers = nodes(listenerName).filter(({ isFenced }) => !isFenced || body.includeFencedBrokers);
     const controller = brokers.find(({ brokerId }) => brokerId === controllerId());
     respond.answer({
       clusterId,

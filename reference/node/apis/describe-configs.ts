@@ -2,8 +2,8 @@
  * DescribeConfigs: all or selected configuration values of topics, of groups and of this node.
  *
  * Shape   a translation of `config/describe-config.ts`; what a version does not have is dropped by its codec.
- * Errors  per resource: UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION, and INVALID_REQUEST for another broker or an unknown resource type.
- *         One unknown type fails all resources of the request.
+ * Errors  per resource: UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION, and INVALID_REQUEST for another
+ *         broker or an unknown resource type. One unknown type fails all resources of the request.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ConfigHelper.scala#describeConfigs
  */
 
@@ -70,7 +70,8 @@ function describe(
   }
   if (Number(resourceName) !== context.nodeId) {
     const or = resourceType === BROKER ? ' or empty string,' : '';
-    return fault(42, `Unexpected broker id, expected ${context.nodeId}${or} but received ${resourceName}`); // CFG-020
+    // CFG-020
+    return fault(42, `Unexpected broker id, expected ${context.nodeId}${or} but received ${resourceName}`);
   }
   // OURS: this broker has no loggers.
   return resourceType === BROKER ? describeBroker(context.config()) : [];

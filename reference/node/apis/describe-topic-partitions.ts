@@ -3,8 +3,10 @@
  *
  * Shape   topics in the order of their names, partitions by index; a cursor is the first partition of a page.
  * Units   the limit counts partitions.
- * Errors  per topic: UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION; INVALID_REQUEST for all topics if the cursor is invalid.
- * Source  KIP-966; kafka 4.3.1: core/src/main/java/kafka/server/handlers/DescribeTopicPartitionsRequestHandler.java,
+ * Errors  per topic: UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION; INVALID_REQUEST for all topics if
+ *         the cursor is invalid.
+ * Source  KIP-966; kafka 4.3.1:
+ *         core/src/main/java/kafka/server/handlers/DescribeTopicPartitionsRequestHandler.java,
  *         metadata/src/main/java/org/apache/kafka/metadata/KRaftMetadataCache.java#describeTopicResponse
  */
 

@@ -1,5 +1,6 @@
 /**
- * Goal    a broker forwards the request of a client unchanged, and answers it whatever the controller does. @requirement REG-016
+ * Goal    a broker forwards the request of a client unchanged, and answers it whatever the controller
+ *         does. @requirement REG-016
  * Method  the test takes the place of the channel, and answers the Envelopes by hand.
  */
 

@@ -1,9 +1,10 @@
 /**
  * The administrative APIs of a broker whose controller is another node: it forwards the requests.
  *
- * Errors  REQUEST_TIMED_OUT or UNKNOWN_SERVER_ERROR in every error field of the response, if the controller has not responded. The connection is
- *         closed if the controller does not support the version.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#maybeForwardToController and `getErrorResponse` of the requests
+ * Errors  REQUEST_TIMED_OUT or UNKNOWN_SERVER_ERROR in every error field of the response, if the controller
+ *         has not responded. The connection is closed if the controller does not support the version.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#maybeForwardToController and
+ *         `getErrorResponse` of the requests
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';

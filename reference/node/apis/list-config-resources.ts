@@ -1,7 +1,8 @@
 /**
  * ListConfigResources: the names that DescribeConfigs can be asked for. KRaft mode only.
  *
- * Shape   version 0, ListClientMetricsResources in Apache Kafka 3.9, lists only subscriptions to client metrics.
+ * Shape   version 0, ListClientMetricsResources in Apache Kafka 3.9, lists only subscriptions to client
+ *         metrics.
  * Errors  UNSUPPORTED_VERSION for an unknown resource type.
  * Source  KIP-1142; kafka 4.3.1: core/src/main/scala/kafka/server/KafkaApis.scala#handleListConfigResources
  */

@@ -1,10 +1,12 @@
 /**
  * Metadata: brokers, topics, partitions and their leaders.
  *
- * Shape   an answer from the image; the only effect is that a missing topic may be asked for at the controller.
+ * Shape   an answer from the image; the only effect is that a missing topic may be asked for at the
+ *         controller.
  * Units   ids of topics are 32 hex digits; −1 is "none".
- * Errors  per topic: TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_ID; per partition:
- *         LEADER_NOT_AVAILABLE, LISTENER_NOT_FOUND; INVALID_REQUEST for the whole request.
+ * Errors  per topic: TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION,
+ *         UNKNOWN_TOPIC_ID; per partition: LEADER_NOT_AVAILABLE, LISTENER_NOT_FOUND; INVALID_REQUEST for the
+ *         whole request.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleTopicMetadataRequest,
  *         server/metadata/KRaftMetadataCache.scala; answers compared with Apache Kafka 4.3.1
  */
@@ -64,7 +66,8 @@ export function metadataHandler(context: BrokerContext): ApiHandler<'Metadata'> 
       ); // META-015
     const shown = topics.map((topic) => (forbidden.has(topic.name!) ? forbiddenTopic(topic.name!) : topic));
     respond.answer({
-      brokers: [...liveBrokers(image)].flatMap((broker) => clientAddress(broker, listenerName) ?? []), // GUA-001, GUA-007, GUA-008
+      // GUA-001, GUA-007, GUA-008
+      brokers: [...liveBrokers(image)].flatMap((broker) => clientAddress(broker, listenerName) ?? []),
       clusterId, // META-014
       controllerId: controllerForClients(context),
       topics: body.includeTopicAuthorizedOperations
@@ -107,11 +110,13 @@ function requestedTopics(body: Body, view: ClientView): RequestedTopics {
   const asked = body.topics;
   // META-005: null is "all"; in version 0, which knows no null, so is an empty list.
   if (asked === null || (apiVersion === 0 && asked.length === 0)) {
-    const visible = [...image.topics.values()].filter(({ name }) => access.allows('Describe', 'Topic', name)); // ACL-012
+    // ACL-012
+    const visible = [...image.topics.values()].filter(({ name }) => access.allows('Describe', 'Topic', name));
     return { topics: visible.map((topic) => topicAnswer(topic, view)), missing: [] };
   }
   const ids = new Set(asked.map(({ topicId }) => topicId).filter((id) => id !== ZERO_UUID));
-  if (ids.size > 0) return { topics: [...ids].map((id) => byId(id, view)), missing: [] }; // Names beside ids are ignored.
+  // Names beside ids are ignored.
+  if (ids.size > 0) return { topics: [...ids].map((id) => byId(id, view)), missing: [] };
   const names = new Set(asked.map(({ name }) => name ?? '')); // META-017: each once.
   return byName([...names], view);
 }
@@ -124,13 +129,17 @@ function byName(names: readonly string[], view: ClientView): RequestedTopics {
     if (topic !== undefined) return topicAnswer(topic, view);
     const bad = topicNameFault(name) !== undefined; // META-012
     if (!bad) missing.push(name);
-    const errorCode = bad ? errorCodes.INVALID_TOPIC_EXCEPTION : errorCodes.UNKNOWN_TOPIC_OR_PARTITION; // META-006
+    // META-006
+    const errorCode = bad ? errorCodes.INVALID_TOPIC_EXCEPTION : errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
     return { errorCode, name, topicId: ZERO_UUID, isInternal: isInternalTopic(name), partitions: [] };
   });
   return { topics, missing };
 }
 
-/** Versions 10 and 11 may not use ids and names may not be missing. Beside an id, entries without one are ignored. */
+/**
+ * Versions 10 and 11 may not use ids and names may not be missing. Beside an id, entries without one are
+ * ignored.
+ */
 function isWellFormed(body: Body, apiVersion: number): boolean {
   const hasId = body.topics?.some(({ topicId }) => topicId !== ZERO_UUID);
   return (body.topics ?? []).every(({ name, topicId }) => {

@@ -1,7 +1,8 @@
 /**
  * The APIs about client quotas: DescribeClientQuotas and AlterClientQuotas.
  *
- * Shape   in KRaft mode a broker describes what it has applied, and forwards changes. In ZooKeeper mode it reads and writes znodes.
+ * Shape   in KRaft mode a broker describes what it has applied, and forwards changes. In ZooKeeper mode it
+ *         reads and writes znodes.
  * Errors  those of `security/quotas`; UNKNOWN_SERVER_ERROR if the ZooKeeper session expires meanwhile.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleDescribeClientQuotasRequest,
  *         #handleAlterClientQuotasRequest; KIP-546

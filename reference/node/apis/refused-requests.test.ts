@@ -1,7 +1,8 @@
 /**
- * Goal:   a request of a user without permissions changes no file of any node, whatever its API, version and fields; and a controller
- *         serves nodes only with ClusterAction. @requirement ACL-017 ACL-026 ACL-032
- * Method: random requests that name an existing topic, group and transactional id, on a cluster in the simulator that is otherwise idle.
+ * Goal:   a request of a user without permissions changes no file of any node, whatever its API, version and
+ *         fields; and a controller serves nodes only with ClusterAction. @requirement ACL-017 ACL-026 ACL-032
+ * Method: random requests that name an existing topic, group and transactional id, on a cluster in the
+ *         simulator that is otherwise idle.
  */
 
 import fc from 'fast-check';

@@ -1,12 +1,13 @@
 /**
  * The controller on another node, as a broker sees it.
  *
- * Shape   requests of clients go there in an Envelope, those of the broker itself as they are. A request without a response is sent
- *         again, since the controller may be starting.
+ * Shape   requests of clients go there in an Envelope, those of the broker itself as they are. A request
+ *         without a response is sent again, since the controller may be starting.
  * Units   monotonic milliseconds.
- * Errors  REQUEST_TIMED_OUT without a response after `GIVE_UP_MS`, and UNKNOWN_SERVER_ERROR for an error of the Envelope. The controller may
- *         still have applied the request.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ForwardingManager.scala, NodeToControllerChannelManager.scala; KIP-590
+ * Errors  REQUEST_TIMED_OUT without a response after `GIVE_UP_MS`, and UNKNOWN_SERVER_ERROR for an error of
+ *         the Envelope. The controller may still have applied the request.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ForwardingManager.scala,
+ *         NodeToControllerChannelManager.scala; KIP-590
  */
 
 import { apiKeys } from '../../../spec/protocol/api-keys.ts';

@@ -1,9 +1,11 @@
 /**
- * Sets aside the topics of CreateTopics, CreatePartitions and DeleteTopics that the client may not change. The controller sees the others only.
+ * Sets aside the topics of CreateTopics, CreatePartitions and DeleteTopics that the client may not change.
+ * The controller sees the others only.
  *
- * Errors  TOPIC_AUTHORIZATION_FAILED; INVALID_REQUEST for a duplicate topic, as from the controller. The error does not reveal whether a topic
- *         exists.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#createTopics, #createPartitions, #deleteTopics
+ * Errors  TOPIC_AUTHORIZATION_FAILED; INVALID_REQUEST for a duplicate topic, as from the controller. The
+ *         error does not reveal whether a topic exists.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#createTopics,
+ *         #createPartitions, #deleteTopics
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -1,5 +1,6 @@
 /**
- * Goal:   reassignments, forwarded requests and the start of a broker end as in Apache Kafka 4.3.1 while a node is down or slow.
+ * Goal:   reassignments, forwarded requests and the start of a broker end as in Apache Kafka 4.3.1 while a
+ *         node is down or slow.
  * Method: brokers and a controller in the simulator.
  */
 import { expect, test } from 'vitest';

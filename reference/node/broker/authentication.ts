@@ -1,4 +1,7 @@
-/** What the listeners of a node need to authenticate clients: their settings, and the credentials in the metadata. */
+/**
+ * What the listeners of a node need to authenticate clients: their settings, and the credentials in the
+ * metadata.
+ */
 
 import { credentialsIn } from '../../cluster/metadata/credentials.ts';
 import type { MetadataImage } from '../../cluster/metadata/image.ts';

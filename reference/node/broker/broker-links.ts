@@ -1,5 +1,6 @@
 /**
- * Requests of this node's coordinators, or about remote segments, to the brokers of the cluster: those to this node go to its own handlers.
+ * Requests of this node's coordinators, or about remote segments, to the brokers of the cluster: those to
+ * this node go to its own handlers.
  *
  * Errors  `undefined` for a broker that cannot be reached.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/AddPartitionsToTxnManager.scala

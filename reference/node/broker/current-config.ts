@@ -3,7 +3,8 @@
  *
  * Shape   `config` is the current configuration. A change reaches the logs before any request sees it.
  * Errors  none: invalid stored settings are ignored with a warning (`config/dynamic-config.ts`).
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/metadata/DynamicConfigPublisher.scala, DynamicBrokerConfig.scala
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/metadata/DynamicConfigPublisher.scala,
+ *         DynamicBrokerConfig.scala
  */
 
 import type { MetadataDelta } from '../../cluster/metadata/delta.ts';
@@ -31,7 +32,10 @@ type NodeIdentity = Pick<
   'config' | 'nodeId' | 'listeners' | 'directories' | 'controllers' | 'controllerNetwork'
 >;
 
-/** Where the node stands in a cluster with several nodes. It is what the node was started with, whatever its file says. */
+/**
+ * Where the node stands in a cluster with several nodes. It is what the node was started with, whatever its
+ * file says.
+ */
 function placeOf({ config, nodeId, controllers, controllerNetwork }: NodeIdentity): [string, string][] {
   if (controllers === undefined) return [];
   const isController = controllers.some(({ id }) => id === nodeId);
@@ -106,7 +110,10 @@ export class CurrentConfig {
     this.#connectionLimits = connectionLimitsOf(this.#config);
   }
 
-  /** Applies new settings before the replicas see the change, and new topic defaults at once. @requirement CFG-014 */
+  /**
+   * Applies new settings before the replicas see the change, and new topic defaults at once. @requirement
+   * CFG-014
+   */
   before(replicas: ReplicaManager): MetadataPublisher {
     replicas.logs.reconfigure(this.#config); // The settings may have changed since the logs were loaded.
     return {

@@ -34,7 +34,8 @@ export function directoryIdOf(disk: Disk, directory: string): string {
 }
 
 /**
- * Reads from a directory before it is opened. A disk failure gives `undefined`; opening the directory reports it.
+ * Reads from a directory before it is opened. A disk failure gives `undefined`; opening the directory reports
+ * it.
  */
 export function peek<T>(look: () => T): T | undefined {
   try {

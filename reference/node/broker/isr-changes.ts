@@ -3,7 +3,8 @@
  *
  * Shape   an actor with one request in flight; what is proposed meanwhile goes with the next one.
  * Units   monotonic milliseconds.
- * Errors  a request without an answer, and one that is refused as a whole, is sent again; other errors go to the replica manager.
+ * Errors  a request without an answer, and one that is refused as a whole, is sent again; other errors go to
+ *         the replica manager.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/AlterPartitionManager.scala
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -60,7 +60,10 @@ export interface NodeOptions {
   readonly ports: NodePorts;
   readonly config: BrokerConfig;
   readonly security: NodeSecurity;
-  /** `advertised.listeners`: where clients and other brokers connect; of a node that is only a controller, its one listener. */
+  /**
+   * `advertised.listeners`: where clients and other brokers connect; of a node that is only a controller, its
+   * one listener.
+   */
   readonly listeners: readonly [Listener, ...Listener[]];
   /** `log.dirs`, as paths below the root of the disk. */
   readonly directories: readonly string[];
@@ -74,8 +77,9 @@ export interface NodeOptions {
 
 export interface KRaftNodeOptions extends NodeOptions {
   /**
-   * `controller.quorum.voters`. With `controller.quorum.bootstrap.servers` the voters are in the log: only this node, if it is a controller.
-   * Absent in a node that is the whole cluster: it is the only voter, and its controller has no listener.
+   * `controller.quorum.voters`. With `controller.quorum.bootstrap.servers` the voters are in the log: only
+   * this node, if it is a controller. Absent in a node that is the whole cluster: it is the only voter, and
+   * its controller has no listener.
    */
   readonly controllers?: readonly ControllerAddress[] | undefined;
   /** An empty directory begins a quorum with this controller as its only voter; others can be added. */
@@ -84,6 +88,9 @@ export interface KRaftNodeOptions extends NodeOptions {
   readonly zookeeper?: ZkConnection | undefined;
   /** Receives the states of its migration. */
   readonly migrationEntered?: ((state: DriverState) => void) | undefined;
-  /** Of a broker that is a controller, too: the network of its other listener, which has the port of its address. */
+  /**
+   * Of a broker that is a controller, too: the network of its other listener, which has the port of its
+   * address.
+   */
   readonly controllerNetwork?: PeerNetwork | undefined;
 }

@@ -1,8 +1,10 @@
 /**
- * Creates the actors of a broker and connects them: replicas, fetchers, coordinators, request pipeline and cleaner. Every broker is made
- * here. The modes differ in where its metadata come from, and in how it reaches the controller.
+ * Creates the actors of a broker and connects them: replicas, fetchers, coordinators, request pipeline and
+ * cleaner. Every broker is made here. The modes differ in where its metadata come from, and in how it reaches
+ * the controller.
  *
- * Shape   the logs are loaded by the caller, before or afterwards. The caller also publishes metadata to the replicas and coordinators.
+ * Shape   the logs are loaded by the caller, before or afterwards. The caller also publishes metadata to the
+ *         replicas and coordinators.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/BrokerServer.scala#startup
  */
 

@@ -1,5 +1,6 @@
 /**
- * Creates the actors of tiered storage and connects them: the metadata of remote segments, copying and deleting, and remote reads.
+ * Creates the actors of tiered storage and connects them: the metadata of remote segments, copying and
+ * deleting, and remote reads.
  *
  * Shape   a broker without `remote.log.storage.system.enable` has none of them.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/BrokerServer.scala#createRemoteLogManager

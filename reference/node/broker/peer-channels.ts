@@ -1,5 +1,6 @@
 /**
- * The connections of this node to other brokers: of its followers to the brokers that lead their partitions, and of its coordinators.
+ * The connections of this node to other brokers: of its followers to the brokers that lead their partitions,
+ * and of its coordinators.
  *
  * Shape   functions that give the channel to a broker, at the address in the metadata of that moment.
  * Units   `replica.socket.timeout.ms`, `request.timeout.ms`

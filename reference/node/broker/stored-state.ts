@@ -1,5 +1,6 @@
 /**
- * Stored state that this broker cannot honour: with it the node would open access to the cluster, or damage its data.
+ * Stored state that this broker cannot honour: with it the node would open access to the cluster, or damage
+ * its data.
  *
  * Shape   functions that only read. A node calls them before it changes any file.
  * Errors  a refusal to start is a value.
@@ -72,7 +73,10 @@ function listenerFault(image: MetadataImage, { config, nodeId }: StoredPlace): R
   };
 }
 
-/** Without the remote tier a broker would take the local start of a log for its start, and remove the leader epochs before it. */
+/**
+ * Without the remote tier a broker would take the local start of a log for its start, and remove the leader
+ * epochs before it.
+ */
 function tieredFault(image: MetadataImage, { ports, config, directories }: StoredPlace): Refused | undefined {
   if (hasRemoteTier(config)) return undefined;
   const prefix = `${TOPIC_RESOURCE}:`;

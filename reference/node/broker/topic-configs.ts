@@ -74,7 +74,8 @@ export function logConfig(
   );
   const config = storedTopicConfig(valid, broker);
   if (topic === REMOTE_METADATA_TOPIC) {
-    // OURS: local segments are deleted because of these records. Neither a power failure nor log.retention.bytes may take them.
+    // OURS: local segments are deleted because of these records. Neither a power failure nor
+    // log.retention.bytes may take them.
     const retentionBytes = valid.has('retention.bytes') ? config.retentionBytes : -1;
     return { ...config, tiered: false, flushMessages: 1, retentionBytes };
   }

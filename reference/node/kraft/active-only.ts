@@ -1,8 +1,8 @@
 /**
  * Returns NOT_CONTROLLER for requests that only the active controller handles, while another node is active.
  *
- * Shape   wraps the handlers of the controller listener. A request that is pending when leadership is lost gets the same error; the
- *         next controller may still commit its records.
+ * Shape   wraps the handlers of the controller listener. A request that is pending when leadership is lost
+ *         gets the same error; the next controller may still commit its records.
  * Errors  NOT_CONTROLLER in every error field of the response.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/QuorumController.java#cancelAppendedEvents,
  *         metadata/src/main/java/org/apache/kafka/controller/errors/ControllerExceptions.java

@@ -1,11 +1,13 @@
 /**
- * The lifecycle of a broker in KRaft mode: it learns the metadata, opens its logs, registers, serves, and leaves.
+ * The lifecycle of a broker in KRaft mode: it learns the metadata, opens its logs, registers, serves, and
+ * leaves.
  *
  * Shape   the states below; an actor moves from one to the next when the controller has answered.
  * Units   monotonic milliseconds; the metadata offset is that of the last record applied.
- * Errors  a controller that does not answer is asked again. A registration that can never succeed is a `MetadataFault`, one that
- *         takes too long is `NodeUnavailable`.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/BrokerLifecycleManager.scala, BrokerServer.scala#startup, #shutdown
+ * Errors  a controller that does not answer is asked again. A registration that can never succeed is a
+ *         `MetadataFault`, one that takes too long is `NodeUnavailable`.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/BrokerLifecycleManager.scala,
+ *         BrokerServer.scala#startup, #shutdown
  */
 import { errorCodes, errorName } from '../../../spec/protocol/errors.ts';
 import { MetadataFault } from '../../cluster/metadata/record-framing.ts';
@@ -41,13 +43,15 @@ export interface BrokerLifecycleOptions {
   readonly load: (now: Now) => number;
   /** The replicas follow the metadata from now on. */
   readonly follow: (now: Now) => void;
-  /** The controller is still being told the log directories of the replicas, which its elections depend on. */
+  /**
+   * The controller is still being told the log directories of the replicas, which its elections depend on.
+   */
   readonly isReportingDirectories?: () => boolean;
   /** So many controllers have stopped that nobody can answer. */
   readonly isMajorityUnreachable: () => boolean;
   /**
-   * `initial.broker.registration.timeout.ms`. Absent for a broker in ZooKeeper mode: it serves without this registration, and goes on
-   * asking for it.
+   * `initial.broker.registration.timeout.ms`. Absent for a broker in ZooKeeper mode: it serves without this
+   * registration, and goes on asking for it.
    */
   readonly registrationTimeoutMs?: number;
   readonly warn?: ((sentence: string) => void) | undefined;
@@ -200,7 +204,8 @@ export class BrokerLifecycle implements Actor {
         return;
       }
       if (!isDisconnected(reply)) this.#refused(reply.errorCode);
-      this.#wakeAt = later(now.monotonicMs, REGISTER_AGAIN_MS); // REG-003: the last process may still have its session.
+      // REG-003: the last process may still have its session.
+      this.#wakeAt = later(now.monotonicMs, REGISTER_AGAIN_MS);
     });
   }
 

@@ -3,8 +3,8 @@
  *
  * Shape   one handler for each API, and the registry of them all.
  * Errors  those of the decisions.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#handle; the versions are those that the controller of
- *         the release advertises
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#handle; the versions are those
+ *         that the controller of the release advertises
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -1,11 +1,12 @@
 /**
  * The connections of a node to the active controller, whichever node that is.
  *
- * Shape   an actor that reconnects all of them when the quorum leader changes. Pending requests are then sent to the new leader.
+ * Shape   an actor that reconnects all of them when the quorum leader changes. Pending requests are then sent
+ *         to the new leader.
  * Units   monotonic milliseconds.
  * Errors  a request without a response is `Disconnected`; while no leader is known it has no address.
- * Source  kafka@1eb7644:server/src/main/java/org/apache/kafka/server/NodeToControllerChannelManagerImpl.java. OURS: Kafka leaves a request
- *         where it is until its timeout, also when another controller is active.
+ * Source  kafka@1eb7644:server/src/main/java/org/apache/kafka/server/NodeToControllerChannelManagerImpl.java.
+ *         OURS: Kafka leaves a request where it is until its timeout, also when another controller is active.
  */
 import type { Quorum } from '../../cluster/quorum/quorum.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';

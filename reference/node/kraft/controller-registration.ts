@@ -1,8 +1,8 @@
 /**
  * Registers the controller of this process with the active controller.
  *
- * Shape   an actor that retries until the metadata has this process. Another process with the same id replaces the registration,
- *         and is replaced in turn.
+ * Shape   an actor that retries until the metadata has this process. Another process with the same id
+ *         replaces the registration, and is replaced in turn.
  * Units   monotonic milliseconds.
  * Errors  whatever the answer is, the controller asks again after a while.
  * Source  KIP-919; kafka@1eb7644:core/src/main/scala/kafka/server/ControllerRegistrationManager.scala

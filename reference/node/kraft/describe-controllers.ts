@@ -1,7 +1,9 @@
 /**
- * DescribeCluster on the listener of a controller: the registered controllers and the active one, for tools with `--bootstrap-controller`.
+ * DescribeCluster on the listener of a controller: the registered controllers and the active one, for tools
+ * with `--bootstrap-controller`.
  *
- * Source  KIP-919; kafka@1eb7644:core/src/main/scala/kafka/server/AuthHelper.scala#computeDescribeClusterResponse
+ * Source  KIP-919;
+ *         kafka@1eb7644:core/src/main/scala/kafka/server/AuthHelper.scala#computeDescribeClusterResponse
  */
 
 import type { MetadataImage } from '../../cluster/metadata/image.ts';

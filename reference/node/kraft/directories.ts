@@ -1,7 +1,8 @@
 /**
  * Opens the log directories and the directory of the metadata log, which may be a separate one.
  *
- * Shape   `openDirectories` reads the cluster id, locks all directories and returns the one of the metadata log.
+ * Shape   `openDirectories` reads the cluster id, locks all directories and returns the one of the metadata
+ *         log.
  * Errors  a refusal to start is a sentence. Without the directory of the metadata log no node can start.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaRaftServer.scala#initializeLogDirs
  */
@@ -63,7 +64,10 @@ function metadataElsewhere({ disk }: NodePorts, all: readonly string[], own: str
   return { refused: `the metadata log is in ${path}, but metadata.log.dir is ${own}` }; // DIR-010
 }
 
-/** The one directory of a node that is only a controller. A metadata log that is in its first log directory stays there. */
+/**
+ * The one directory of a node that is only a controller. A metadata log that is in its first log directory
+ * stays there.
+ */
 export function controllerDirectory({ ports, config, directories }: DirectoryOptions): string {
   const first = directories[0]!;
   return peek(() => ports.disk.exists(metadataLogIn(first)))

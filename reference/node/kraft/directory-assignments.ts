@@ -5,9 +5,11 @@
  * Shape   an actor with one request in flight. A replica is compared with the metadata whenever its partition
  *         changes or its log moves, so a report that arrives late is corrected by the next one.
  * Units   monotonic milliseconds.
- * Errors  a request that fails as a whole is sent again. An error of a partition means that the replica is gone.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#maybeUpdateTopicAssignment; KIP-858.
- *         OURS: a move is reported after its end and not before, and a replica without a log is reported as lost.
+ * Errors  a request that fails as a whole is sent again. An error of a partition means that the replica is
+ *         gone.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#maybeUpdateTopicAssignment;
+ *         KIP-858. OURS: a move is reported after its end and not before, and a replica without a log is
+ *         reported as lost.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { MetadataDelta } from '../../cluster/metadata/delta.ts';
@@ -63,7 +65,9 @@ export class DirectoryAssignments implements Actor, MetadataPublisher {
     });
   }
 
-  /** False after a failed request: a controller that lacks this API must not keep the broker from starting. */
+  /**
+   * False after a failed request: a controller that lacks this API must not keep the broker from starting.
+   */
   get isReporting(): boolean {
     return this.#pending.size > 0 && !this.#hasFailed;
   }

@@ -1,9 +1,11 @@
 /**
  * Envelope: a broker forwards the request of a client to the controller.
  *
- * Shape   the request inside goes to the handler of its API; the response comes back as bytes, with its header.
- * Errors  PRINCIPAL_DESERIALIZATION_FAILURE; INVALID_REQUEST for an invalid address or an API that is not forwarded; UNSUPPORTED_VERSION for a
- *         request that cannot be parsed; NOT_CONTROLLER while another controller is active.
+ * Shape   the request inside goes to the handler of its API; the response comes back as bytes, with its
+ *         header.
+ * Errors  PRINCIPAL_DESERIALIZATION_FAILURE; INVALID_REQUEST for an invalid address or an API that is not
+ *         forwarded; UNSUPPORTED_VERSION for a request that cannot be parsed; NOT_CONTROLLER while another
+ *         controller is active.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/EnvelopeUtils.scala#handleEnvelopeRequest,
  *         core/src/main/scala/kafka/network/RequestChannel.scala#buildResponseSend; KIP-590
  */
@@ -76,7 +78,8 @@ const insideEnvelope = (
     }
     const parts = encodedAnswer(answers, body);
     if (parts === undefined) {
-      respond.answer({ responseData: null, errorCode: errorCodes.UNKNOWN_SERVER_ERROR }); // After a close the broker would ask again.
+      // After a close the broker would ask again.
+      respond.answer({ responseData: null, errorCode: errorCodes.UNKNOWN_SERVER_ERROR });
       return;
     }
     const [bytes] = parts;

@@ -1,6 +1,8 @@
 /**
- * Goal:   a broker with a failed log directory gives up its replicas there, says so, and recovers after the repair.
- * Method: two brokers in the simulator. The first log of broker 1 is in `data-2`; its metadata log is in `data`.
+ * Goal:   a broker with a failed log directory gives up its replicas there, says so, and recovers after the
+ *         repair.
+ * Method: two brokers in the simulator. The first log of broker 1 is in `data-2`; its metadata log is in
+ *         `data`.
  */
 import { expect, test, vi } from 'vitest';
 import { partitionEpoch } from '../../core/base/ids.ts';
@@ -89,7 +91,8 @@ test('an AlterPartition that arrives after the failure does not add the offline 
   produce(cluster, 2, 't', 'b');
   fail(cluster);
   const answered = vi.spyOn(ReplicaManager.prototype, 'isrAnswered');
-  sender.propose({ ...proposal, partitionEpoch: partitionEpoch(proposal.partitionEpoch + 2) }); // It has joined and left.
+  // It has joined and left.
+  sender.propose({ ...proposal, partitionEpoch: partitionEpoch(proposal.partitionEpoch + 2) });
   cluster.advance(1_000);
   expect(answered.mock.lastCall?.[1].errorCode).toBe(107);
 });

@@ -1,13 +1,17 @@
 /**
- * A broker in KRaft mode. It may be one of the controllers, too; a node that is the whole cluster is both, and the only voter.
+ * A broker in KRaft mode. It may be one of the controllers, too; a node that is the whole cluster is both,
+ * and the only voter.
  *
  *     const node = KRaftBroker.start({ nodeId: 2, controllers: [{ id: 4, host, port }], … }, now);
- *     … turns, until node.state is 'running' …   node.stop(now); … turns, until it is 'stopped' …   node.close(now);
+ *     … turns, until node.state is 'running' …   node.stop(now); … turns, until it is 'stopped' …
+ *                                                node.close(now);
  *
- * Shape   `start` opens the directories and connects the actors; everything else happens in turns, since the controller answers in
- *         later ones. Clients may connect from `running` on, other nodes to `controllerListener` at once.
+ * Shape   `start` opens the directories and connects the actors; everything else happens in turns, since the
+ *         controller answers in later ones. Clients may connect from `running` on, other nodes to
+ *         `controllerListener` at once.
  * Errors  a refusal to start is a value. What makes it impossible to go on is thrown and ends the node.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaRaftServer.scala, BrokerServer.scala#startup, #shutdown
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaRaftServer.scala, BrokerServer.scala#startup,
+ *         #shutdown
  */
 
 import type { QuorumListener } from '../../cluster/quorum/quorum.ts';
@@ -160,7 +164,8 @@ export class KRaftBroker implements Lifecycle {
         if (!isAccepted(proposal, answer)) this.replicas.isrAnswered(proposal, answer, then); // ELE-035
       },
     });
-    // A request that is sent again may be carried out twice, so a slow controller gets as much time as in Kafka.
+    // A request that is sent again may be carried out twice, so a slow controller gets as much time as in
+    // Kafka.
     const forwarding = link.open('forwarding', options.config.number('request.timeout.ms')); // QUO-071
     const controller = new RemoteController(forwarding, { id: options.nodeId, epoch: brokerEpoch });
     // Clients are accepted only after the metadata log has been read (ACL-026).
@@ -195,7 +200,8 @@ export class KRaftBroker implements Lifecycle {
   #newLifecycle(link: ControllerChannels): BrokerLifecycle {
     const { options, clusterId, logs, current } = this.#parts;
     const { node } = this.#raft;
-    // The controller of a node that is the whole cluster answers at once, and needs no heartbeats to know that the broker is there.
+    // The controller of a node that is the whole cluster answers at once, and needs no heartbeats to know
+    // that the broker is there.
     const limitMs = (name: string): number =>
       options.controllers === undefined ? Number.POSITIVE_INFINITY : current.config.number(name);
     return new BrokerLifecycle({

@@ -1,5 +1,6 @@
 /**
- * Decides when a stopping broker leaves the metadata quorum. Its node may be a voter that other stopping brokers still need.
+ * Decides when a stopping broker leaves the metadata quorum. Its node may be a voter that other stopping
+ * brokers still need.
  *
  * Units   monotonic milliseconds.
  * Source  OURS

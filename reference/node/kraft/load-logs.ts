@@ -1,6 +1,6 @@
 /**
- * Loads the logs of a broker in KRaft mode. Deletes those of deleted topics. Logs of partitions that it should not have are kept under
- * another name.
+ * Loads the logs of a broker in KRaft mode. Deletes those of deleted topics. Logs of partitions that it
+ * should not have are kept under another name.
  *
  * Errors  a refusal to start is a value.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/metadata/BrokerMetadataPublisher.scala#initializeManagers

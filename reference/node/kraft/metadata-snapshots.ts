@@ -4,7 +4,8 @@
  *     const upkeep = snapshotUpkeep({ log, snapshots, config, loader: () => metadata }, now);
  *     quorum.start(upkeep.listener(controller), now);       // and give `upkeep.actors` turns
  *
- * Shape   the quorum's listener is notified first, so that a batch is applied to the metadata before it can trigger a snapshot.
+ * Shape   the quorum's listener is notified first, so that a batch is applied to the metadata before it can
+ *         trigger a snapshot.
  * Errors  `DiskFault` from the disk.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/SharedServer.scala#ensureRaftManagerStarted
  */

@@ -48,7 +48,8 @@ export function openMetadataLog(
 }
 
 /**
- * The defaults of Kafka. The topic defaults of the broker do not apply to the metadata log, and only its snapshots say what is deleted.
+ * The defaults of Kafka. The topic defaults of the broker do not apply to the metadata log, and only its
+ * snapshots say what is deleted.
  */
 function metadataLogConfig(config: BrokerConfig): LogConfig {
   const plain = parseBrokerConfig({});

@@ -3,8 +3,9 @@
  *
  * Shape   steps that wait for ZooKeeper. The first broker of a cluster creates its id.
  * Errors  a refusal to start is a sentence.
- * Source  kafka@3.9:core/src/main/scala/kafka/server/KafkaServer.scala#getOrGenerateClusterId, #getOrGenerateBrokerId;
- *         zk/KafkaZkClient.scala#createOrGetClusterId, #generateBrokerSequenceId; KIP-78
+ * Source  kafka@3.9:core/src/main/scala/kafka/server/KafkaServer.scala#getOrGenerateClusterId,
+ *         #getOrGenerateBrokerId; zk/KafkaZkClient.scala#createOrGetClusterId, #generateBrokerSequenceId;
+ *         KIP-78
  */
 import { randomUuid } from '../../cluster/metadata/random-uuid.ts';
 import { ask, type Steps } from '../../cluster/zk-controller/steps.ts';
@@ -55,5 +56,6 @@ function* brokerIdOf({ nodeId, ports, directories, config }: NodeOptions): Steps
   if (!config.boolean('broker.id.generation.enable')) return undefined;
   const write = { op: 'setData', path: BROKER_SEQUENCE_PATH, data: null, version: ANY_VERSION } as const;
   const answer = yield* ask(write);
-  return isZkFailure(answer) ? undefined : answer.stat.version + config.number('reserved.broker.max.id'); // MEM-002
+  // MEM-002
+  return isZkFailure(answer) ? undefined : answer.stat.version + config.number('reserved.broker.max.id');
 }

@@ -1,5 +1,6 @@
 /**
- * Controlled shutdown: a broker asks the controller to move leadership of its partitions, and serves them until then.
+ * Controlled shutdown: a broker asks the controller to move leadership of its partitions, and serves them
+ * until then.
  *
  * Shape   an actor. `begin` sends ControlledShutdown up to `controlled.shutdown.max.retries` times.
  * Units   monotonic milliseconds.

@@ -1,5 +1,6 @@
 /**
- * During a migration a broker sends requests to its current controller: a broker in ZooKeeper mode, or a KRaft controller.
+ * During a migration a broker sends requests to its current controller: a broker in ZooKeeper mode, or a
+ * KRaft controller.
  *
  * Shape   each function selects the controller per request.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/NodeToControllerChannelManager.scala#MetadataCacheControllerNodeProvider,

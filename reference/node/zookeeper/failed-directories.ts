@@ -23,7 +23,8 @@ export class FailedDirectories implements Actor {
     this.#logs = logs;
     this.#zookeeper = zookeeper;
     this.#brokerId = brokerId;
-    this.#told = logs.offlineDirectories().length; // The controller learns these from the answers to LeaderAndIsr.
+    // The controller learns these from the answers to LeaderAndIsr.
+    this.#told = logs.offlineDirectories().length;
   }
 
   hasMail(): boolean {

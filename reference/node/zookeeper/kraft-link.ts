@@ -1,11 +1,13 @@
 /**
- * Connects a migrating broker to the KRaft controllers: it follows their log and registers with them, while the broker still runs
- * in ZooKeeper mode.
+ * Connects a migrating broker to the KRaft controllers: it follows their log and registers with them, while
+ * the broker still runs in ZooKeeper mode.
  *
- * Shape   an observer of the quorum and the lifecycle of a registration. The broker serves clients whether or not it succeeds.
+ * Shape   an observer of the quorum and the lifecycle of a registration. The broker serves clients whether or
+ *         not it succeeds.
  * Units   the epoch is that of the registration with the KRaft controller; −1 before.
  * Errors  a refusal to start is a value.
- * Source  kafka@3.9:core/src/main/scala/kafka/server/KafkaServer.scala#startup, BrokerLifecycleManager.scala; KIP-866
+ * Source  kafka@3.9:core/src/main/scala/kafka/server/KafkaServer.scala#startup, BrokerLifecycleManager.scala;
+ *         KIP-866
  */
 import { protocolLevel } from '../../cluster/control-requests/request-versions.ts';
 import { METADATA_VERSION } from '../../cluster/metadata/metadata-version.ts';
@@ -45,7 +47,8 @@ export function openKRaftLink(
   const { nodeId, controllers, config, ports } = options;
   const directory = config.text('metadata.log.dir') ?? options.directories[0]!;
   const copy = `${directory}/${CLUSTER_METADATA_TOPIC}-0`;
-  if (ports.disk.exists(copy)) ports.disk.removeTree(copy); // It may be that of a migration that was taken back.
+  // It may be that of a migration that was taken back.
+  if (ports.disk.exists(copy)) ports.disk.removeTree(copy);
   const replicaEpoch = (): number => lifecycle.epoch;
   const raft = joinQuorum(options, { directory, clusterId, channels, replicaEpoch }, now);
   if ('refused' in raft) return raft;

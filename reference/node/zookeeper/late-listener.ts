@@ -1,4 +1,7 @@
-/** A listener that exists from the start of the broker. Its socket server is created later, and no client connects before that. */
+/**
+ * A listener that exists from the start of the broker. Its socket server is created later, and no client
+ * connects before that.
+ */
 import type { ConnectionId, PeerListener } from '../../core/ports/network.ts';
 import type { SocketServer } from '../../network/requests/socket-server.ts';
 

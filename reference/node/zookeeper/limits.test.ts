@@ -1,5 +1,6 @@
 /**
- * Goal:   a cluster in ZooKeeper mode refuses what ZooKeeper cannot store, and works with an old protocol version.
+ * Goal:   a cluster in ZooKeeper mode refuses what ZooKeeper cannot store, and works with an old protocol
+ *         version.
  * Method: brokers and ZooKeeper in the simulator.
  */
 import { expect, test } from 'vitest';

@@ -1,7 +1,9 @@
 /**
- * A broker's copy of znodes that any broker may change: it follows the notifications that come with each change.
+ * A broker's copy of znodes that any broker may change: it follows the notifications that come with each
+ * change.
  *
- * Shape   an actor that does one job at a time, so that what it has read is never applied after something newer.
+ * Shape   an actor that does one job at a time, so that what it has read is never applied after something
+ *         newer.
  * Units   a notification is kept for 15 minutes.
  * Source  kafka@3.9:core/src/main/scala/kafka/common/ZkNodeChangeNotificationListener.scala
  */

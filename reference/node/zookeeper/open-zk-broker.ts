@@ -47,7 +47,9 @@ export interface ZkBrokerOptions extends NodeOptions {
   /** −1: the log directories or ZooKeeper have it. */
   readonly nodeId: number;
   readonly zookeeper: ZkConnection;
-  /** `controller.quorum.voters` of a broker that migrates to KRaft (`zookeeper.metadata.migration.enable`). */
+  /**
+   * `controller.quorum.voters` of a broker that migrates to KRaft (`zookeeper.metadata.migration.enable`).
+   */
   readonly kraftControllers?: readonly ControllerAddress[] | undefined;
 }
 

@@ -1,8 +1,10 @@
 /**
- * The ACLs of a broker in ZooKeeper mode: it reads all of them before it opens its listener, and then follows the notifications.
+ * The ACLs of a broker in ZooKeeper mode: it reads all of them before it opens its listener, and then follows
+ * the notifications.
  *
  * Shape   an actor. A change is answered when this broker enforces it.
- * Errors  UNKNOWN_SERVER_ERROR if the ZooKeeper session expires during a change; those of `changeAcls` and `deletionsOf`.
+ * Errors  UNKNOWN_SERVER_ERROR if the ZooKeeper session expires during a change; those of `changeAcls` and
+ *         `deletionsOf`.
  * Source  kafka@3.9:core/src/main/scala/kafka/security/authorizer/AclAuthorizer.scala
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

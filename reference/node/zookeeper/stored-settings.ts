@@ -2,12 +2,15 @@
  * The settings of topics and brokers in ZooKeeper, and those of users, client ids and addresses.
  *
  *     yield* loadSettings(image, brokerId);            // at start: all but those of other brokers
- *     settings.read(['orders'], now, then);            // before a topic is used for the first time: no notification tells a new one
+ *     settings.read(['orders'], now, then);            // before a topic is used for the first time: no
+ *                                                      notification tells a new one
  *
- * Shape   an actor that follows the notifications in `/config/changes`. Each names an entity whose settings are read again.
+ * Shape   an actor that follows the notifications in `/config/changes`. Each names an entity whose settings
+ *         are read again.
  * Units   a notification is kept for 15 minutes.
  * Errors  malformed settings count as none, a malformed notification is skipped.
- * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkConfigManager.scala, kafka/common/ZkNodeChangeNotificationListener.scala
+ * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkConfigManager.scala,
+ *         kafka/common/ZkNodeChangeNotificationListener.scala
  */
 import { scramRecord } from '../../cluster/metadata/credentials.ts';
 import { MetadataDelta } from '../../cluster/metadata/delta.ts';
@@ -121,7 +124,10 @@ export class StoredSettings implements Actor, ZkSessionListener {
     options.zookeeper.listen(this);
   }
 
-  /** Reads the settings of the topics, whatever is known under their names, and calls `then`; at once if there is no topic. */
+  /**
+   * Reads the settings of the topics, whatever is known under their names, and calls `then`; at once if there
+   * is no topic.
+   */
   read(topics: readonly string[], now: Now, then: (now: Now) => void): void {
     if (topics.length === 0) {
       then(now);

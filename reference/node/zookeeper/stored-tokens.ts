@@ -1,8 +1,8 @@
 /**
  * The delegation tokens in ZooKeeper, kept in the metadata of a broker.
  *
- * Shape   an actor that reads all tokens at its start, and then those that notifications name. A change is written with the version that
- *         was read, and decided again if another broker was quicker.
+ * Shape   an actor that reads all tokens at its start, and then those that notifications name. A change is
+ *         written with the version that was read, and decided again if another broker was quicker.
  * Errors  a malformed token is ignored; UNKNOWN_SERVER_ERROR if a write to ZooKeeper fails.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/DelegationTokenManagerZk.scala#startup
  */
@@ -48,7 +48,8 @@ export class StoredTokens extends NotifiedStore implements TokenChanges {
       for (const tokenId of changed) {
         const token = tokenId === stored?.tokenId ? stored : undefined;
         const failed = yield* writeToken(tokenId, token, this.#versions.get(tokenId));
-        // A token that is gone needs no removal, and a new one exists only if the answer to this write was lost.
+        // A token that is gone needs no removal, and a new one exists only if the answer to this write was
+        // lost.
         isWritten &&= failed === undefined || failed === (token === undefined ? 'no-node' : 'node-exists');
       }
       yield* this.#read(changed);

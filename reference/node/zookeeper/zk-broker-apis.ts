@@ -1,7 +1,8 @@
 /**
  * The APIs that a broker serves only in ZooKeeper mode, and those of its controller.
  *
- * Shape   LeaderAndIsr and UpdateMetadata wait until the settings of new topics are read: no notification tells them.
+ * Shape   LeaderAndIsr and UpdateMetadata wait until the settings of new topics are read: no notification
+ *         tells them.
  */
 
 import { MetadataDelta } from '../../cluster/metadata/delta.ts';

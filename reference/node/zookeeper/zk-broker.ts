@@ -2,9 +2,11 @@
  * A broker in ZooKeeper mode. Every broker has a controller, and only the elected one is active.
  *
  *     const node = ZkBroker.start({ nodeId: 2, zookeeper, … });
- *     … turns, until node.state is 'running' …   node.stop(now); … turns, until it is 'stopped' …   node.close(now);
+ *     … turns, until node.state is 'running' …   node.stop(now); … turns, until it is 'stopped' …
+ *                                                node.close(now);
  *
- * Shape   its actors change, because the logs can be opened only after ZooKeeper has responded. Read `actors` again before each turn.
+ * Shape   its actors change, because the logs can be opened only after ZooKeeper has responded. Read `actors`
+ *         again before each turn.
  * Errors  a refusal to start, and what makes it impossible to go on, is thrown in a turn and ends the node.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/KafkaServer.scala
  */

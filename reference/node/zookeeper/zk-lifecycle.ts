@@ -1,7 +1,9 @@
 /**
- * The lifecycle of a broker in ZooKeeper mode: it learns who it is, opens its logs, registers, serves, and leaves.
+ * The lifecycle of a broker in ZooKeeper mode: it learns who it is, opens its logs, registers, serves, and
+ * leaves.
  *
- * Shape   an actor. Each new session after the first registers the broker again; it serves its clients all the time.
+ * Shape   an actor. Each new session after the first registers the broker again; it serves its clients all
+ *         the time.
  * Units   the broker epoch is the czxid of its znode.
  * Errors  a refusal ends the node with a `MetadataFault`.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/KafkaServer.scala#startup, #shutdown;

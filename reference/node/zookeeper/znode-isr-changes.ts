@@ -1,11 +1,12 @@
 /**
- * Changes ISRs by writing the state znodes of partitions, as leaders did before `inter.broker.protocol.version` 2.7. The controller learns of
- * them by notifications.
+ * Changes ISRs by writing the state znodes of partitions, as leaders did before
+ * `inter.broker.protocol.version` 2.7. The controller learns of them by notifications.
  *
  * Shape   an actor. A write succeeds only if the znode has the version that the leader knows.
  * Units   monotonic milliseconds.
  * Errors  INVALID_UPDATE_VERSION if another broker has written; the next LeaderAndIsr has the newer state.
- * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkAlterPartitionManager.scala, utils/ReplicationUtils.scala
+ * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkAlterPartitionManager.scala,
+ *         utils/ReplicationUtils.scala
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { ask, StepRunner, type Steps } from '../../cluster/zk-controller/steps.ts';

@@ -3,8 +3,9 @@
  *
  * Shape   a handler for the replicas of one node. The response confirms that a move has begun, and
  *         DescribeLogDirs reports its progress.
- * Errors  LOG_DIR_NOT_FOUND; KAFKA_STORAGE_ERROR if either directory is offline; UNKNOWN_TOPIC_OR_PARTITION (the directory is remembered until
- *         the partition is created); INVALID_TOPIC_EXCEPTION for a topic name that is too long with the suffix.
+ * Errors  LOG_DIR_NOT_FOUND; KAFKA_STORAGE_ERROR if either directory is offline; UNKNOWN_TOPIC_OR_PARTITION
+ *         (the directory is remembered until the partition is created); INVALID_TOPIC_EXCEPTION for a topic
+ *         name that is too long with the suffix.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#alterReplicaLogDirs; KIP-113
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

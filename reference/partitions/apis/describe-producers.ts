@@ -3,7 +3,8 @@
  *
  * Shape   a handler made for the replicas of one node.
  * Units   offsets count records; timestamps are wall milliseconds; −1 is "none".
- * Errors  per partition: INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_OR_PARTITION, and NOT_LEADER_OR_FOLLOWER without a local replica.
+ * Errors  per partition: INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_OR_PARTITION, and NOT_LEADER_OR_FOLLOWER
+ *         without a local replica.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleDescribeProducersRequest,
  *         kafka/cluster/Partition.scala#activeProducerState; KIP-664
  */
@@ -51,7 +52,8 @@ function describePartition(
   const partition = replicas.find(topic, partitionIndex);
   if (!(partition instanceof Partition))
     return { partitionIndex, errorCode: partition, errorMessage: null, activeProducers: [] };
-  const activeProducers = partition.log.producers.entries().map(producerStateOf); // MARK-028: also of a follower.
+  // MARK-028: also of a follower.
+  const activeProducers = partition.log.producers.entries().map(producerStateOf);
   return { partitionIndex, errorCode: errorCodes.NONE, errorMessage: null, activeProducers };
 }
 

@@ -1,5 +1,6 @@
 /**
- * The Fetch API: reads the partitions of a request or waits for records. Local records leave as regions of segment files.
+ * The Fetch API: reads the partitions of a request or waits for records. Local records leave as regions of
+ * segment files.
  *
  * Shape   a handler made for the replicas of one node.
  * Units   `maxWaitMs` from the turn that read first.
@@ -145,7 +146,8 @@ export function fetchHandler({
   };
 }
 
-const mayReplicate = (access: Access): boolean => access.allows('ClusterAction', 'Cluster', CLUSTER); // ACL-016
+// ACL-016
+const mayReplicate = (access: Access): boolean => access.allows('ClusterAction', 'Cluster', CLUSTER);
 
 /** Returns the test of whether the sender may read a topic. A follower may read every topic, or none. */
 const readableBy = (access: Access, params: FetchParams): ((topic: string) => boolean) =>

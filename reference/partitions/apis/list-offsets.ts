@@ -3,7 +3,8 @@
  *
  * Shape   a handler made for the replicas of one node.
  * Units   `timeoutMs` limits the wait for the remote tier.
- * Errors  INVALID_REQUEST for a duplicate partition; UNKNOWN_SERVER_ERROR for all partitions if the isolation level is unknown.
+ * Errors  INVALID_REQUEST for a duplicate partition; UNKNOWN_SERVER_ERROR for all partitions if the isolation
+ *         level is unknown.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleListOffsetRequest
  */
 
@@ -67,7 +68,8 @@ export function listOffsetsHandler({
         readCommitted: body.isolationLevel === READ_COMMITTED,
       });
     };
-    const found = body.topics.map(({ name, partitions }) => partitions.map((entry) => answers(name, entry))); // RSP-022
+    // RSP-022
+    const found = body.topics.map(({ name, partitions }) => partitions.map((entry) => answers(name, entry)));
 
     const answer = (answerOf: AnswerOf): void => respond.answer(responseOf(body, version, found, answerOf));
     const lookups = remoteReader === undefined ? [] : found.flat().filter(isRemoteLookup);

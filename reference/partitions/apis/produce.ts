@@ -90,7 +90,10 @@ const withCopiedRecords = (topic: TopicProduceData): TopicProduceData => ({
   })),
 });
 
-/** Appends the records, responds as `acks` requires (never, at once or after replication), and wakes the requests that wait for these partitions. With acks=0 an error closes the connection. */
+/**
+ * Appends the records, responds as `acks` requires (never, at once or after replication), and wakes the
+ * requests that wait for these partitions. With acks=0 an error closes the connection.
+ */
 function appendAndRespond(
   context: PartitionContext,
   command: ProduceRequest,

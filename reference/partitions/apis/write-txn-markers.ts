@@ -5,9 +5,10 @@
  * Shape   a handler for the replicas of one node. Each partition of each marker has its own
  *         result. The response is sent when all written markers are on the in-sync replicas.
  * Units   milliseconds.
- * Errors  UNKNOWN_TOPIC_OR_PARTITION without a local replica; INVALID_PRODUCER_EPOCH and TRANSACTION_COORDINATOR_FENCED for stale epochs;
- *         UNKNOWN_SERVER_ERROR for all partitions if a marker names no producer. OURS: a partition that a marker names twice gets one marker
- *         (Apache Kafka never responds).
+ * Errors  UNKNOWN_TOPIC_OR_PARTITION without a local replica; INVALID_PRODUCER_EPOCH and
+ *         TRANSACTION_COORDINATOR_FENCED for stale epochs; UNKNOWN_SERVER_ERROR for all partitions if a
+ *         marker names no producer. OURS: a partition that a marker names twice gets one marker (Apache Kafka
+ *         never responds).
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleWriteTxnMarkersRequest;
  *         KIP-98, KIP-890
  */

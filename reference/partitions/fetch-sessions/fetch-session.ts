@@ -29,7 +29,9 @@ export interface SessionOrigin {
 
 interface CachedPartition {
   asked: AskedPartition;
-  /** As in the last response; −1 after an error, so that the next response without one contains the partition. */
+  /**
+   * As in the last response; −1 after an error, so that the next response without one contains the partition.
+   */
   highWatermark: number;
   logStartOffset: number;
 }
@@ -79,11 +81,14 @@ export class FetchSession {
     for (const key of forgotten) this.#partitions.delete(key); // FSN-008
   }
 
-  /** All partitions, each as the client last listed it. A topic id is looked up again until its name is known. */
+  /**
+   * All partitions, each as the client last listed it. A topic id is looked up again until its name is known.
+   */
   asked(topicName: (topicId: string) => string | undefined): AskedPartition[] {
     return Array.from(this.#partitions.values(), (cached) => {
       const { topic, topicId } = cached.asked;
-      if (topic === undefined) cached.asked = withTopicName(cached.asked, topicName(topicId)); // FSN-013, FSN-023
+      // FSN-013, FSN-023
+      if (topic === undefined) cached.asked = withTopicName(cached.asked, topicName(topicId));
       return cached.asked;
     });
   }

@@ -4,7 +4,8 @@
  *
  * Shape   `begin` gives the partitions that a request reads, and afterwards `answer` chooses the results that
  *         the response contains.
- * Errors  FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH and FETCH_SESSION_TOPIC_ID_ERROR, for the whole request.
+ * Errors  FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH and FETCH_SESSION_TOPIC_ID_ERROR, for the
+ *         whole request.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/FetchSession.scala#newContext
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -98,7 +99,8 @@ export class FetchSessions {
   ): SessionFetch | number {
     const session = this.#cache.find(request.sessionId);
     if (session === undefined) return errorCodes.FETCH_SESSION_ID_NOT_FOUND; // FET-026
-    if (session.epoch !== request.sessionEpoch) return errorCodes.INVALID_FETCH_SESSION_EPOCH; // FSN-002, FSN-003
+    // FSN-002, FSN-003
+    if (session.epoch !== request.sessionEpoch) return errorCodes.INVALID_FETCH_SESSION_EPOCH;
     const byId = version >= TOPIC_IDS_SINCE_VERSION;
     if (session.origin.usesTopicIds !== byId) return errorCodes.FETCH_SESSION_TOPIC_ID_ERROR; // FSN-012
 
@@ -133,7 +135,11 @@ const withoutSession = (asked: readonly AskedPartition[]): SessionFetch => ({
   throttled: withoutResults,
 });
 
-/** Returns a function that answers with the partitions that have changed, or with INVALID_FETCH_SESSION_EPOCH if another request has continued the session meanwhile. The function remembers the offsets as sent, or releases the records with that error. */
+/**
+ * Returns a function that answers with the partitions that have changed, or with INVALID_FETCH_SESSION_EPOCH
+ * if another request has continued the session meanwhile. The function remembers the offsets as sent, or
+ * releases the records with that error.
+ */
 function incremental(session: FetchSession): SessionFetch['answer'] {
   const { id } = session.origin;
   const { epoch } = session;

@@ -1,6 +1,6 @@
 /**
- * Goal: the cache replaces sessions in Kafka's order and bounds their memory. Method: sessions with made-up partitions
- * and a clock that stands where the test puts it.
+ * Goal: the cache replaces sessions in Kafka's order and bounds their memory. Method: sessions with made-up
+ * partitions and a clock that stands where the test puts it.
  */
 import { expect, test } from 'vitest';
 import { monotonicMs } from '../../core/base/ids.ts';

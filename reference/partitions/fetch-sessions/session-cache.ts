@@ -11,7 +11,9 @@ import type { MonotonicMs } from '../../core/base/ids.ts';
 import type { PartitionResult } from '../fetch/read-partition.ts';
 import { FetchSession, type SessionOrigin } from './fetch-session.ts';
 
-/** A session that was not used for this long can be replaced; one of this age can be replaced by a larger one. */
+/**
+ * A session that was not used for this long can be replaced; one of this age can be replaced by a larger one.
+ */
 const EVICTION_MS = 120_000;
 const CACHES_IN_APACHE_KAFKA = 8;
 /** OURS: bounds the memory of all sessions together. Apache Kafka has no such limit. */
@@ -26,7 +28,10 @@ export class SessionCache {
   /** The sum of the sizes of all sessions. */
   #partitions = 0;
 
-  /** Creates an empty cache, with `slots` rounded down to a multiple of 8. `drawId` must give random numbers above 0. */
+  /**
+   * Creates an empty cache, with `slots` rounded down to a multiple of 8. `drawId` must give random numbers
+   * above 0.
+   */
   constructor(slots: number, drawId: () => number, maxPartitions: number = MAX_PARTITIONS) {
     this.#slots = slots - (slots % CACHES_IN_APACHE_KAFKA); // FSN-015
     this.#drawId = drawId;
@@ -61,7 +66,8 @@ export class SessionCache {
   /** Opens a session, and evicts another if all slots are taken. Returns `undefined` if there is no room. */
   open(origin: Omit<SessionOrigin, 'id'>, results: readonly PartitionResult[]): FetchSession | undefined {
     if (this.#partitions + results.length > this.#maxPartitions) return undefined;
-    if (this.#sessions.size >= this.#slots && !this.#evictFor(origin, results.length)) return undefined; // FSN-025
+    // FSN-025
+    if (this.#sessions.size >= this.#slots && !this.#evictFor(origin, results.length)) return undefined;
     const session = new FetchSession({ ...origin, id: this.#newId() }, results);
     this.#add(session);
     return session;
@@ -79,7 +85,9 @@ export class SessionCache {
     }
   }
 
-  /** Closes the session that a new one with `size` partitions may replace, and returns whether there was one. */
+  /**
+   * Closes the session that a new one with `size` partitions may replace, and returns whether there was one.
+   */
   #evictFor({ privileged, createdMs: now }: Omit<SessionOrigin, 'id'>, size: number): boolean {
     const [oldest] = this.#sessions.values();
     const unused = oldest !== undefined && now - oldest.lastUsedMs > EVICTION_MS; // FSN-016
@@ -91,7 +99,10 @@ export class SessionCache {
     return true;
   }
 
-  /** Of the sessions that can be replaced while in use, the one with the lowest rank. @requirement FSN-017 FSN-018 */
+  /**
+   * Of the sessions that can be replaced while in use, the one with the lowest rank. @requirement FSN-017
+   * FSN-018
+   */
   #leastValuable(byReplica: boolean): FetchSession | undefined {
     let least: FetchSession | undefined;
     let leastRank = Number.POSITIVE_INFINITY;

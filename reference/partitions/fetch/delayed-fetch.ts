@@ -53,13 +53,19 @@ export class DelayedFetch implements DelayedOperation {
     this.#found = found;
   }
 
-  /** Responds at once if the request can complete. Otherwise it waits in the purgatory for a change of one of its partitions, or for the deadline. */
+  /**
+   * Responds at once if the request can complete. Otherwise it waits in the purgatory for a change of one of
+   * its partitions, or for the deadline.
+   */
   watch(now: Now): void {
     const keys = this.#targets.map(({ watchKey }) => watchKey);
     this.#replicas.fetches.tryCompleteElseWatch(this, keys, now);
   }
 
-  /** Whether `minBytes` are available, or a partition has an error or a change that ends the wait. From the second call on it discards the result of the first read. */
+  /**
+   * Whether `minBytes` are available, or a partition has an error or a change that ends the wait. From the
+   * second call on it discards the result of the first read.
+   */
   canComplete(): boolean {
     this.#looks += 1;
     if (this.#looks > 1)
@@ -70,7 +76,8 @@ export class DelayedFetch implements DelayedOperation {
     let bytes = 0;
     for (const [index, target] of this.#targets.entries()) {
       const partition = servingPartition(this.#replicas, target, this.#params);
-      if (!(partition instanceof Partition)) return true; // PURG-008, PURG-009: gone, fenced, or led by another.
+      // PURG-008, PURG-009: gone, fenced, or led by another.
+      if (!(partition instanceof Partition)) return true;
       const available = this.#available(partition, target, index);
       if (available === 'changed') return true;
       bytes += Math.min(available, target.maxBytes);
@@ -84,7 +91,11 @@ export class DelayedFetch implements DelayedOperation {
     this.#answer(this.#found ?? readAll(this.#replicas, this.#params, this.#targets), now);
   }
 
-  /** The bytes that a read would return, or just 1 if any record is enough. Returns `'changed'` if the request must complete because the log was truncated or rolled, or cannot be read. A partition that is throttled, or that a consumer would read from the remote tier, counts as 0. */
+  /**
+   * The bytes that a read would return, or just 1 if any record is enough. Returns `'changed'` if the request
+   * must complete because the log was truncated or rolled, or cannot be read. A partition that is throttled,
+   * or that a consumer would read from the remote tier, counts as 0.
+   */
   #available(partition: Partition, target: FetchTarget, index: number): number | 'changed' {
     if (target.isHeldBack === true) return 0;
     const bound = boundOf(partition, this.#params);
@@ -95,7 +106,8 @@ export class DelayedFetch implements DelayedOperation {
 
     if (bound < target.fetchOffset) return partition.log.logEndOffset < target.fetchOffset ? 'changed' : 0;
     if (bound === target.fetchOffset) return 0;
-    // Its remote read could not begin, because of the quota or the number of reads: the consumer asks again afterwards.
+    // Its remote read could not begin, because of the quota or the number of reads: the consumer asks again
+    // afterwards.
     if (isOnlyRemote(partition.log, target.fetchOffset) && !isFollower(this.#params)) return 0;
     if (this.#params.minBytes <= 1) return 1; // Any record satisfies min_bytes, so its size is not needed.
 

@@ -1,5 +1,6 @@
 /**
- * Goal    a disk that fails while a batch is converted takes its directory offline, and never the node (DIR-005).
+ * Goal    a disk that fails while a batch is converted takes its directory offline, and never the node
+ *         (DIR-005).
  * Method  a read through the real replicas on a simulated disk; the disk fails between read and conversion.
  */
 import { expect, test } from 'vitest';

@@ -4,8 +4,9 @@
  * Shape   `downConversion(replicas, compression)` gives a function from an outcome and the version of the
  *         request to the outcome that is answered. Release 3.9 has one, release 4.3 serves no consumer that
  *         old.
- * Errors  UNSUPPORTED_VERSION if conversion is disabled; UNSUPPORTED_COMPRESSION_TYPE for zstd; NOT_LEADER_OR_FOLLOWER for a disk
- *         failure, because these consumers do not know KAFKA_STORAGE_ERROR. A partition with an error has −1 for every offset.
+ * Errors  UNSUPPORTED_VERSION if conversion is disabled; UNSUPPORTED_COMPRESSION_TYPE for zstd;
+ *         NOT_LEADER_OR_FOLLOWER for a disk failure, because these consumers do not know KAFKA_STORAGE_ERROR.
+ *         A partition with an error has −1 for every offset.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleFetchRequest; KIP-283, KIP-110
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -42,7 +43,8 @@ export function downConversion(replicas: ReplicaManager, compression: Compressio
     const found = topic === undefined ? undefined : replicas.find(topic, partition);
     if (result.errorCode !== errorCodes.NONE || !(found instanceof Partition)) return result;
     const { compressionType, messageDownconversionEnable } = found.log.config;
-    if (compressionType === 'zstd') return refused(result, errorCodes.UNSUPPORTED_COMPRESSION_TYPE); // OLD-021
+    // OLD-021
+    if (compressionType === 'zstd') return refused(result, errorCodes.UNSUPPORTED_COMPRESSION_TYPE);
     if (version >= BATCHES_SINCE_VERSION) return result;
     if (!messageDownconversionEnable) return refused(result, errorCodes.UNSUPPORTED_VERSION); // OLD-018
     return convertRecords(result, found.log, version);

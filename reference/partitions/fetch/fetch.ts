@@ -1,11 +1,12 @@
 /**
- * Fetch: reads the partitions in the order of the request up to its size limits, and decides whether the response must be delayed.
+ * Fetch: reads the partitions in the order of the request up to its size limits, and decides whether the
+ * response must be delayed.
  *
  * Shape   `splitTargets` sets aside the partitions that do not exist; `readAll` gives one result for each of
  *         the others; `mustWait` looks at those results.
  * Units   bytes.
- * Errors  an error of one partition is its result, and completes the request at once. The error of a partition that does not exist
- *         does not complete it.
+ * Errors  an error of one partition is its result, and completes the request at once. The error of a
+ *         partition that does not exist does not complete it.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#fetchMessages, #readFromLog
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -51,7 +52,10 @@ export function splitTargets(
   return { known, unknown };
 }
 
-/** Reads all targets within the limits. `note` is called with each result at once. `remote` has the data that was read from the remote tier for this request. The caller must send or release the records. */
+/**
+ * Reads all targets within the limits. `note` is called with each result at once. `remote` has the data that
+ * was read from the remote tier for this request. The caller must send or release the records.
+ */
 export function readAll(
   replicas: ReplicaManager,
   params: FetchParams,
@@ -82,7 +86,8 @@ export function mustWait(params: FetchParams, outcome: FetchOutcome): boolean {
   if (outcome.bytes >= params.minBytes) return false; // FET-007, PURG-005
   return outcome.results.every(
     ({ errorCode, diverging, preferredReplica }) =>
-      errorCode === errorCodes.NONE && diverging === undefined && preferredReplica === undefined, // FET-008, FET-034
+      // FET-008, FET-034
+      errorCode === errorCodes.NONE && diverging === undefined && preferredReplica === undefined,
   );
 }
 

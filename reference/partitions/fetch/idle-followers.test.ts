@@ -1,4 +1,7 @@
-/** Tests that the fetches of an idle follower read no partition, and that every change still reaches the follower. */
+/**
+ * Tests that the fetches of an idle follower read no partition, and that every change still reaches the
+ * follower.
+ */
 import { beforeEach, expect, test, vi } from 'vitest';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { offset } from '../../core/base/ids.ts';

@@ -1,9 +1,10 @@
 /**
  * Answers the fetches of an idle follower without reading its partitions, of which there may be thousands.
  *
- * A follower is idle if its last Fetch got an empty response, its next one in that session lists no partition, and no partition of this
- * broker has changed in between. A read would then find the same again. Its only effect would be to note the time at which the follower
- * was caught up, so the partitions share one such time. After any change the Fetch takes the normal path.
+ * A follower is idle if its last Fetch got an empty response, its next one in that session lists no
+ * partition, and no partition of this broker has changed in between. A read would then find the same again.
+ * Its only effect would be to note the time at which the follower was caught up, so the partitions share one
+ * such time. After any change the Fetch takes the normal path.
  *
  * Source  OURS: Apache Kafka reads every partition of the session for each Fetch.
  */
@@ -24,7 +25,10 @@ interface FollowerFetch {
   readonly registration: BrokerImage;
   /** Set if the follower is idle. */
   idle?: { readonly targets: readonly FetchTarget[]; readonly fetches: IdleFetches };
-  /** The handler sets this to all partitions of the session if the response has neither a partition nor an error. */
+  /**
+   * The handler sets this to all partitions of the session if the response has neither a partition nor an
+   * error.
+   */
   unchanged?: readonly FetchTarget[];
 }
 
@@ -39,7 +43,11 @@ export class IdleFollowers {
     this.#image = image;
   }
 
-  /** Records a follower's Fetch before anything is read, and returns the record, with `idle` set if the read can be skipped. Returns `undefined` for a broker that is not registered. An idle follower counts as caught up now in all partitions of its session. */
+  /**
+   * Records a follower's Fetch before anything is read, and returns the record, with `idle` set if the read
+   * can be skipped. Returns `undefined` for a broker that is not registered. An idle follower counts as
+   * caught up now in all partitions of its session.
+   */
   begin(request: FetchRequest, params: FetchParams, now: Now): FollowerFetch | undefined {
     const last = this.#lastFetches.get(params.replicaId);
     this.#lastFetches.delete(params.replicaId);
@@ -57,7 +65,11 @@ export class IdleFollowers {
     return fetch;
   }
 
-  /** Marks the follower as idle in its partitions, and returns the fetch time that they share. Returns `undefined` unless the follower is in the ISR of every partition, and unchanged at its fully committed log end. Some partitions may be marked even then. */
+  /**
+   * Marks the follower as idle in its partitions, and returns the fetch time that they share. Returns
+   * `undefined` unless the follower is in the ISR of every partition, and unchanged at its fully committed
+   * log end. Some partitions may be marked even then.
+   */
   #markIdle(targets: readonly FetchTarget[], params: FetchParams, now: Now): IdleFetches | undefined {
     const fetches = { lastFetchMs: now.monotonicMs };
     const isIdle = targets.every(({ topic, partition: number, fetchOffset, logStartOffset }) => {
@@ -69,7 +81,10 @@ export class IdleFollowers {
   }
 }
 
-/** Whether a Fetch directly follows the last one in its session, and would wait for the same partitions in the same state. */
+/**
+ * Whether a Fetch directly follows the last one in its session, and would wait for the same partitions in the
+ * same state.
+ */
 const repeats = ({ request, params, changes, registration }: FollowerFetch, last: FollowerFetch): boolean =>
   request.sessionId === last.request.sessionId &&
   request.sessionEpoch === last.request.sessionEpoch + 1 &&

@@ -1,8 +1,8 @@
 /**
  * Records a follower's progress from its Fetch: it has all records below the fetch offset.
  *
- * Shape   called for each partition right after the first read: the response still has the high watermark from before, which
- *         is why a follower learns a new one with its next Fetch.
+ * Shape   called for each partition right after the first read: the response still has the high watermark
+ *         from before, which is why a follower learns a new one with its next Fetch.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#updateFollowerFetchState
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

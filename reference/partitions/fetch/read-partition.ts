@@ -94,7 +94,9 @@ const isOfAnotherTopic = ({ log }: Partition, { topicId }: FetchTarget): boolean
   topicId !== ZERO_UUID && log.topicId !== undefined && log.topicId !== topicId;
 
 /**
- * Checks and reads one partition. The result has its offsets and records, or else an error, a diverging epoch or a preferred replica. `remote` is used for an offset that is only in the remote tier. The caller must send or release the records.
+ * Checks and reads one partition. The result has its offsets and records, or else an error, a diverging epoch
+ * or a preferred replica. `remote` is used for an offset that is only in the remote tier. The caller must
+ * send or release the records.
  * @requirement FET-016
  */
 export function readPartition(
@@ -131,7 +133,8 @@ export function readPartition(
   const upperBoundOffset = boundOf(partition, params); // FET-003, FET-036
   const fetchOffset = behindGap(partition, target.fetchOffset, remote);
   if (fetchOffset < 0) return failed(target, errorCodes.OFFSET_OUT_OF_RANGE); // FET-001
-  if (fetchOffset === upperBoundOffset && fetchOffset >= result.logStartOffset) return result; // The client has everything.
+  // The client has everything.
+  if (fetchOffset === upperBoundOffset && fetchOffset >= result.logStartOffset) return result;
   const maxBytes = Math.min(target.maxBytes, limits.bytesLeft);
   if (maxBytes < 0 && fetchOffset >= result.logStartOffset && fetchOffset < upperBoundOffset) {
     return failed(target, errorCodes.UNKNOWN_SERVER_ERROR); // FET-032: only where there are records.
@@ -170,7 +173,8 @@ export function readPartition(
 /** The offset below which this client may read. @requirement MARK-003 */
 export function boundOf(partition: Partition, params: FetchParams): Offset {
   if (isFollower(params)) return partition.log.logEndOffset; // REP-008
-  return params.isolation === 'read_committed' ? partition.lastStableOffset : partition.highWatermark; // MARK-004, GUA-015
+  // MARK-004, GUA-015
+  return params.isolation === 'read_committed' ? partition.lastStableOffset : partition.highWatermark;
 }
 
 /**
@@ -184,7 +188,8 @@ function divergence(partition: Partition, target: FetchTarget): DivergingEpoch |
     leaderEpoch(target.lastFetchedEpoch),
   );
   if (epoch < 0 || endOffset < 0) return errorCodes.OFFSET_OUT_OF_RANGE;
-  if (epoch < target.lastFetchedEpoch || endOffset < target.fetchOffset) return { epoch, endOffset }; // REP-028
+  // REP-028
+  if (epoch < target.lastFetchedEpoch || endOffset < target.fetchOffset) return { epoch, endOffset };
   return undefined;
 }
 

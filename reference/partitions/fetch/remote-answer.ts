@@ -38,7 +38,9 @@ const outcomeOf = (
 ): RemoteAnswer['outcome'] | undefined =>
   remote?.log === partition.log && remote.leaderEpoch === partition.leaderEpoch ? remote.outcome : undefined;
 
-/** The offset to read from: a later one if the remote tier has found no batch before it. @requirement TIR-027 */
+/**
+ * The offset to read from: a later one if the remote tier has found no batch before it. @requirement TIR-027
+ */
 export function behindGap(
   partition: Partition,
   fetchOffset: number,
@@ -63,7 +65,8 @@ export function remoteFields(
   if (outcome === undefined) return { isRemote: true }; // TIR-020, TIR-022, TIR-037
   // Consumers do not expect REQUEST_TIMED_OUT for a partition of a Fetch.
   if (isLogError(outcome))
-    return outcome.error === errorCodes.REQUEST_TIMED_OUT ? errorCodes.UNKNOWN_SERVER_ERROR : outcome.error; // TIR-036
+    // TIR-036
+    return outcome.error === errorCodes.REQUEST_TIMED_OUT ? errorCodes.UNKNOWN_SERVER_ERROR : outcome.error;
   const { batches } = withinLimit(outcome.batches, limits); // TIR-023
   return batches.length === 0 ? {} : { records: kept(batches), aborted: outcome.aborted };
 }

@@ -1,9 +1,9 @@
 /**
- * A Fetch that waits for reads from the remote tier. When they are done, or the time is over, all partitions are read
- * again: the local ones from their logs, the others from what has arrived.
+ * A Fetch that waits for reads from the remote tier. When they are done, or the time is over, all partitions
+ * are read again: the local ones from their logs, the others from what has arrived.
  *
- * Shape   an operation of the fetch purgatory. The second read repeats every check and applies the size limits, so a
- *         remote read only has to be large enough.
+ * Shape   an operation of the fetch purgatory. The second read repeats every check and applies the size
+ *         limits, so a remote read only has to be large enough.
  * Units   monotonic milliseconds; bytes.
  * Errors  a failed read is the error of its partition. One that is late gives no records and no error.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/DelayedRemoteFetch.scala; KAFKA-19462
@@ -40,7 +40,10 @@ export class RemoteFetch implements DelayedOperation {
     this.deadline = later(now.monotonicMs, reader.fetchWaitMs); // TIR-024, TIR-037
   }
 
-  /** Begins the remote reads that the first read has found necessary, and delays the request until they end. It responds at once if earlier reads have left all records. Returns false if none can begin now. */
+  /**
+   * Begins the remote reads that the first read has found necessary, and delays the request until they end.
+   * It responds at once if earlier reads have left all records. Returns false if none can begin now.
+   */
   static begin(fetch: FetchInProgress, first: FetchOutcome, reader: RemoteReader, now: Now): boolean {
     const operation = new RemoteFetch(fetch, reader, now);
     operation.#beginReads(first, now);
@@ -87,7 +90,10 @@ export class RemoteFetch implements DelayedOperation {
     }
   }
 
-  /** Begins or joins the remote read of one partition, and stores its outcome, at once or when it arrives. It does nothing if the reader is at its quota or has too many reads. */
+  /**
+   * Begins or joins the remote read of one partition, and stores its outcome, at once or when it arrives. It
+   * does nothing if the reader is at its quota or has too many reads.
+   */
   #beginRead(partition: Partition, target: FetchTarget, maxBytes: number, now: Now): void {
     const { replicas, params } = this.#fetch;
     const { log, leaderEpoch } = partition;

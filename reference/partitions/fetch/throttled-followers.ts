@@ -1,8 +1,10 @@
 /**
- * Throttled followers: their Fetch gets no records of throttled partitions while the leader's quota is exceeded.
+ * Throttled followers: their Fetch gets no records of throttled partitions while the leader's quota is
+ * exceeded.
  *
  * Shape   called before the first read, and with the results that are sent.
- * Source  kafka 4.3.1: core/src/main/scala/kafka/server/ReplicaManager.scala#shouldLeaderThrottle, KafkaApis.scala#handleFetchRequest; KIP-73
+ * Source  kafka 4.3.1: core/src/main/scala/kafka/server/ReplicaManager.scala#shouldLeaderThrottle,
+ *         KafkaApis.scala#handleFetchRequest; KIP-73
  */
 import type { Now } from '../../core/base/actor.ts';
 import { Partition } from '../replication/partition.ts';

@@ -1,8 +1,10 @@
 /**
  * Follows the metadata: each partition that another broker leads is fetched from that broker.
  *
- *     const fetchers = new Fetchers({ nodeId, replicas, config, brokerEpoch, channelTo });   // one actor for the node
- *     fetchers.publish(delta, image, now);                                                   // after replicas.publish
+ *     const fetchers = new Fetchers({ nodeId, replicas, config, brokerEpoch, channelTo }); // one actor for
+ *     the node
+ *     fetchers.publish(delta, image, now);                                                   // after
+ *                                                                                            replicas.publish
  *
  * Shape   an actor with one `ReplicaFetcher` for each broker that leads a partition of this node.
  * Units   monotonic milliseconds.
@@ -72,7 +74,11 @@ export class Fetchers implements Actor {
     this.follow(changed, now);
   }
 
-  /** Updates the fetchers after the leaders of these partitions may have changed, or their directory has failed. It may truncate a log without leader epochs, and closes the fetchers that have no partitions left. */
+  /**
+   * Updates the fetchers after the leaders of these partitions may have changed, or their directory has
+   * failed. It may truncate a log without leader epochs, and closes the fetchers that have no partitions
+   * left.
+   */
   follow(changed: Iterable<PartitionName>, now: Now): void {
     const truncated: PartitionLog[] = [];
     for (const { topic, partition } of changed) this.#update(topic, partition, truncated, now);

@@ -1,13 +1,14 @@
 /**
- * One partition that this node follows in one leader epoch: its next request to the leader, and the handling of the response.
+ * One partition that this node follows in one leader epoch: its next request to the leader, and the handling
+ * of the response.
  *
- * Shape   a follower always fetches from its log end offset, so there is no separate position. Each leader epoch gets a new object,
- *         so that a late response is ignored.
+ * Shape   a follower always fetches from its log end offset, so there is no separate position. Each leader
+ *         epoch gets a new object, so that a late response is ignored.
  * Units   offsets count records; monotonic milliseconds.
  * Errors  an invalid response only leads to a retry after a backoff. A broken invariant asserts.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/AbstractFetcherThread.scala#processFetchRequest,
- *         #getOffsetTruncationState, #fetchOffsetAndTruncate; ReplicaFetcherThread.scala#processPartitionData; KIP-101,
- *         KIP-279, KIP-595
+ *         #getOffsetTruncationState, #fetchOffsetAndTruncate;
+ *         ReplicaFetcherThread.scala#processPartitionData; KIP-101, KIP-279, KIP-595
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
@@ -19,8 +20,8 @@ import type { PartitionLog } from '../../storage/log/partition-log.ts';
 import type { Partition } from '../replication/partition.ts';
 
 /**
- * The effect of a response: the log has advanced, is unchanged or was truncated; or the partition must back off, or is no longer
- * fetched.
+ * The effect of a response: the log has advanced, is unchanged or was truncated; or the partition must back
+ * off, or is no longer fetched.
  */
 export type Effect = 'progress' | 'nothing-new' | 'truncated' | 'retry' | 'stopped';
 
@@ -71,7 +72,10 @@ export class FollowedPartition {
     return this.#missing;
   }
 
-  /** Prepares the log for this leader epoch. A log without epochs is truncated to its high watermark: only committed records are safe. */
+  /**
+   * Prepares the log for this leader epoch. A log without epochs is truncated to its high watermark: only
+   * committed records are safe.
+   */
   begin(now: Now): Effect {
     const { latestEpoch, highWatermark, logEndOffset } = this.#log;
     if (latestEpoch !== undefined || highWatermark === logEndOffset) return 'progress';
@@ -104,7 +108,12 @@ export class FollowedPartition {
     );
   }
 
-  /** Applies the response to a Fetch that was sent when the log ended at `askedFrom`. It truncates a diverging log, or else appends the records and adopts the leader's high watermark and log start offset. It ignores the response if the log end has moved since, and leaves errors to `failed`. If the logs may diverge below the leader's log start, it discards the whole log. */
+  /**
+   * Applies the response to a Fetch that was sent when the log ended at `askedFrom`. It truncates a diverging
+   * log, or else appends the records and adopts the leader's high watermark and log start offset. It ignores
+   * the response if the log end has moved since, and leaves errors to `failed`. If the logs may diverge below
+   * the leader's log start, it discards the whole log.
+   */
   fetched(data: PartitionData, askedFrom: number, now: Now): Effect {
     this.assertFollows();
     if (this.#log.logEndOffset !== askedFrom) return 'retry'; // Something else has changed the log meanwhile.
@@ -113,7 +122,8 @@ export class FollowedPartition {
     const { epoch, endOffset } = data.divergingEpoch;
     if (epoch >= 0 && isOffset(endOffset) && this.#divergesBelowStart(endOffset, data.logStartOffset))
       return this.#log.restartAt(offset(endOffset), now) === undefined ? 'truncated' : 'stopped'; // GUA-064
-    if (epoch >= 0 && isOffset(endOffset)) return this.#truncate(this.#commonEnd(epoch, endOffset), now); // REP-010, GUA-019
+    // REP-010, GUA-019
+    if (epoch >= 0 && isOffset(endOffset)) return this.#truncate(this.#commonEnd(epoch, endOffset), now);
 
     const { records, highWatermark, logStartOffset } = data;
     if (records !== null && records.length > 0) {
@@ -192,8 +202,8 @@ export class FollowedPartition {
   }
 
   /**
-   * The offset to truncate to, if the leader's records of `epoch` and earlier end at `leaderEnd`. If this log lacks that epoch, it
-   * is the end of the previous one, and the next Fetch shows whether that is enough.
+   * The offset to truncate to, if the leader's records of `epoch` and earlier end at `leaderEnd`. If this log
+   * lacks that epoch, it is the end of the previous one, and the next Fetch shows whether that is enough.
    * @requirement REP-001
    */
   #commonEnd(epoch: number, leaderEnd: number): Offset {

@@ -1,6 +1,7 @@
 /**
  * Property: a follower ends with the log of its leader, with fetch sessions as without.
- * Method: random commands on two replicas with the real handler and fetcher; then some undisturbed Fetches, and both are compared.
+ * Method: random commands on two replicas with the real handler and fetcher; then some undisturbed Fetches,
+ *         and both are compared.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

@@ -1,11 +1,12 @@
 /**
- * The fetch session that a follower has with one leader: each Fetch lists only the partitions whose position has changed.
+ * The fetch session that a follower has with one leader: each Fetch lists only the partitions whose position
+ * has changed.
  *
  *     const { fields, isFull, usesTopicIds } = session.next(ready, partitionMaxBytes);
  *     if (session.answered(response)) session.asked(key)?.position.fetchOffset;
  *
- * Shape   mirrors the leader's copy of the session. A leader reports each change only once, so `doubt` marks a partition whose
- *         response was not applied, which forces a full fetch.
+ * Shape   mirrors the leader's copy of the session. A leader reports each change only once, so `doubt` marks
+ *         a partition whose response was not applied, which forces a full fetch.
  * Errors  every error of a whole response ends the session; the next request begins another one.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/clients/FetchSessionHandler.java; KIP-227
  */
@@ -92,7 +93,9 @@ export class FollowerSession {
   }
 
   /**
-   * Advances the session after a successful response, and returns true. After an error it returns false, and the next request begins a new session. The same holds without a response: it is then unknown whether the leader has continued the old one.
+   * Advances the session after a successful response, and returns true. After an error it returns false, and
+   * the next request begins a new session. The same holds without a response: it is then unknown whether the
+   * leader has continued the old one.
    * @requirement REP-017
    */
   answered(response: Pick<Messages['FetchResponse'], 'errorCode' | 'sessionId'> | undefined): boolean {
@@ -103,7 +106,11 @@ export class FollowerSession {
     return isAccepted;
   }
 
-  /** The partitions whose position differs from the leader's copy. `undefined` if a new session is needed, because a partition is doubtful or was replaced, or because the request changes between topic names and ids. */
+  /**
+   * The partitions whose position differs from the leader's copy. `undefined` if a new session is needed,
+   * because a partition is doubtful or was replaced, or because the request changes between topic names and
+   * ids.
+   */
   #changed(wanted: readonly FollowedPartition[]): FollowedPartition[] | undefined {
     const changed: FollowedPartition[] = [];
     let usesTopicIds = true;

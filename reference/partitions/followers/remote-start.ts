@@ -1,6 +1,6 @@
 /**
- * How a follower starts after OFFSET_MOVED_TO_TIERED_STORAGE: it takes the leader epochs and producers from a remote segment, and
- * fetches from the end of that segment.
+ * How a follower starts after OFFSET_MOVED_TO_TIERED_STORAGE: it takes the leader epochs and producers from a
+ * remote segment, and fetches from the end of that segment.
  *
  *     ListOffsets            the last offset that the follower can leave to the remote tier
  *     OffsetForLeaderEpoch   whether a segment with that offset has only records of the leader's log
@@ -9,8 +9,9 @@
  * Shape   one attempt. `step` says what is asked next; the fetcher asks, and passes the answer on.
  * Units   offsets count records, ends are exclusive.
  * Errors  a method answers false if the attempt cannot go on. The follower then waits, and fetches again.
- * Source  kafka@3.9:core/src/main/java/kafka/server/TierStateMachine.java; KIP-405, KIP-1023. OURS: Kafka checks the
- *         epoch of that one offset, and not that of the segment's end, which an unclean election may have replaced.
+ * Source  kafka@3.9:core/src/main/java/kafka/server/TierStateMachine.java; KIP-405, KIP-1023. OURS: Kafka
+ *         checks the epoch of that one offset, and not that of the segment's end, which an unclean election
+ *         may have replaced.
  */
 import { type LeaderEpoch, type Offset, offset } from '../../core/base/ids.ts';
 import type { EpochEndOffset } from '../../core/protocol/generated/OffsetForLeaderEpochResponse.ts';

@@ -1,7 +1,9 @@
 /**
- * The partitions of one fetcher whose log end offset the leader has only in the remote tier. Each runs a `RemoteStart` instead of fetching.
+ * The partitions of one fetcher whose log end offset the leader has only in the remote tier. Each runs a
+ * `RemoteStart` instead of fetching.
  *
- * Shape   the fetcher sends the request of each step and passes the response here. An attempt ends with its `FollowedPartition`.
+ * Shape   the fetcher sends the request of each step and passes the response here. An attempt ends with its
+ *         `FollowedPartition`.
  * Errors  an error ends the attempt, and has the same effect as in a Fetch response.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -35,7 +37,11 @@ export class RemoteStarts {
     return this.#attempts.get(followed)?.step;
   }
 
-  /** Begins an attempt if the Fetch response is OFFSET_MOVED_TO_TIERED_STORAGE, and returns whether it did. The partition then counts as not in sync. A follower that does not know yet that the topic is tiered backs off, as after other errors. */
+  /**
+   * Begins an attempt if the Fetch response is OFFSET_MOVED_TO_TIERED_STORAGE, and returns whether it did.
+   * The partition then counts as not in sync. A follower that does not know yet that the topic is tiered
+   * backs off, as after other errors.
+   */
   begin(followed: FollowedPartition, { errorCode, logStartOffset }: PartitionData): boolean {
     if (errorCode !== errorCodes.OFFSET_MOVED_TO_TIERED_STORAGE) return false;
     const { partition } = followed;
@@ -71,7 +77,8 @@ export class RemoteStarts {
   }
 
   /**
-   * Ends the attempt, discards the local records, and restarts the log after the remote segment whose state was downloaded. After a failed download the log stays, and the effect is `retry`.
+   * Ends the attempt, discards the local records, and restarts the log after the remote segment whose state
+   * was downloaded. After a failed download the log stays, and the effect is `retry`.
    * @requirement TIR-042 TIR-043
    */
   foundState(followed: FollowedPartition, state: StateAfterSegment | LogError, now: Now): Effect {

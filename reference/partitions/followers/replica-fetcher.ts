@@ -1,12 +1,14 @@
 /**
  * Fetches all partitions that one other broker leads.
  *
- * Shape   one request at a time: ListOffsets while a partition is out of range, OffsetForLeaderEpoch while one looks for its start
- *         in the remote tier, and otherwise a Fetch of all ready partitions in a fetch session. A partition that got records moves
- *         to the end of the order, so that none starves.
+ * Shape   one request at a time: ListOffsets while a partition is out of range, OffsetForLeaderEpoch while
+ *         one looks for its start in the remote tier, and otherwise a Fetch of all ready partitions in a
+ *         fetch session. A partition that got records moves to the end of the order, so that none starves.
  * Units   monotonic milliseconds.
- * Errors  a lost connection, and every error of a partition, is followed by a pause of `replica.fetch.backoff.ms`.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/AbstractFetcherThread.scala#doWork; RemoteLeaderEndPoint.scala
+ * Errors  a lost connection, and every error of a partition, is followed by a pause of
+ *         `replica.fetch.backoff.ms`.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/AbstractFetcherThread.scala#doWork;
+ *         RemoteLeaderEndPoint.scala
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
@@ -55,8 +57,8 @@ export class ReplicaFetcher {
   readonly #downloads = new Map<string, RemoteTask>();
   #isAsking = false;
   /**
-   * `ReplicaManager.changes` when all partitions were last fetched. While it stays the same and the responses are empty, the request is
-   * repeated without a look at each partition.
+   * `ReplicaManager.changes` when all partitions were last fetched. While it stays the same and the responses
+   * are empty, the request is repeated without a look at each partition.
    */
   #idleAtChanges: number | undefined;
 
@@ -135,7 +137,10 @@ export class ReplicaFetcher {
     return step?.asks === 'offset' ? step.timestamp : followed.missingEnd;
   }
 
-  /** While the follower quota is exceeded, delays the throttled replicas that are not in sync. @requirement RAS-007 */
+  /**
+   * While the follower quota is exceeded, delays the throttled replicas that are not in sync. @requirement
+   * RAS-007
+   */
   #holdBack(now: Now): void {
     const { throttle, config } = this.#options;
     if (!throttle.quota.isExceeded(now)) return;
@@ -186,7 +191,10 @@ export class ReplicaFetcher {
     );
   }
 
-  /** Applies a Fetch response to the session and its partitions, and sends the next request. The partitions back off if there is no response, or if a full one omits them. */
+  /**
+   * Applies a Fetch response to the session and its partitions, and sends the next request. The partitions
+   * back off if there is no response, or if a full one omits them.
+   */
   #handleFetchResponse(isFull: boolean, answer: Messages['FetchResponse'] | undefined, now: Now): void {
     this.#isAsking = false;
     const isEmpty = answer?.errorCode === errorCodes.NONE && answer.responses.length === 0;
@@ -208,7 +216,11 @@ export class ReplicaFetcher {
     this.#applyEffects(effects, now);
   }
 
-  /** Applies the response for one partition, adds its effect to `effects`, and counts its bytes against the throttle. Duplicates and partitions that were not requested are ignored. A response from an earlier leader epoch is discarded, and forces a full fetch. */
+  /**
+   * Applies the response for one partition, adds its effect to `effects`, and counts its bytes against the
+   * throttle. Duplicates and partitions that were not requested are ignored. A response from an earlier
+   * leader epoch is discarded, and forces a full fetch.
+   */
   #applyPartitionData(
     key: string,
     data: PartitionData,
@@ -316,7 +328,9 @@ export class ReplicaFetcher {
   }
 
   /**
-   * Carries out the effects of a response, and sends the next request. A partition backs off, is dropped, has its truncation reported, or moves to the end of the order and wakes its consumers. It also begins the downloads that are due, and checkpoints the log start offsets.
+   * Carries out the effects of a response, and sends the next request. A partition backs off, is dropped, has
+   * its truncation reported, or moves to the end of the order and wakes its consumers. It also begins the
+   * downloads that are due, and checkpoints the log start offsets.
    * @requirement REP-003
    */
   #applyEffects(effects: ReadonlyMap<FollowedPartition, Effect>, now: Now): void {
@@ -342,7 +356,8 @@ export class ReplicaFetcher {
     }
 
     if (truncated.length > 0) replicas.logs.truncated(truncated, now);
-    replicas.logs.checkpointLogStarts(); // The leader completes DeleteRecords when the next Fetch reports them.
+    // The leader completes DeleteRecords when the next Fetch reports them.
+    replicas.logs.checkpointLogStarts();
     this.turn(now); // The next request goes out at once: acks=all waits for the offsets in it.
   }
 }

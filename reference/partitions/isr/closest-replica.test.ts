@@ -1,4 +1,7 @@
-/** Goal: consumers are sent to the replica that RackAwareReplicaSelector of Apache Kafka 4.3.1 chooses. Method: one row for each of its rules. */
+/**
+ * Goal: consumers are sent to the replica that RackAwareReplicaSelector of Apache Kafka 4.3.1 chooses.
+ * Method: one row for each of its rules.
+ */
 import { expect, test } from 'vitest';
 import { closestReplica, type ReadableFollower } from './closest-replica.ts';
 

@@ -3,7 +3,8 @@
  *
  * Shape   a pure decision. `undefined` is the leader.
  * Units   monotonic milliseconds; a rack is the value of `broker.rack` or `client.rack`.
- * Source  kafka 4.3.1: clients/src/main/java/org/apache/kafka/common/replica/RackAwareReplicaSelector.java, ReplicaView.java#comparator; KIP-392
+ * Source  kafka 4.3.1: clients/src/main/java/org/apache/kafka/common/replica/RackAwareReplicaSelector.java,
+ *         ReplicaView.java#comparator; KIP-392
  */
 
 /** A follower that has the records that the consumer asks for. */

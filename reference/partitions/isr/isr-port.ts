@@ -1,8 +1,8 @@
 /**
  * How the leader of a partition asks the controller for another set of in-sync replicas (AlterPartition).
  *
- * Shape   `propose` returns at once; the answer reaches `ReplicaManager.isrAnswered` in a later turn. A request that
- *         is lost is sent again by the implementation, until there is an answer.
+ * Shape   `propose` returns at once; the answer reaches `ReplicaManager.isrAnswered` in a later turn. A
+ *         request that is lost is sent again by the implementation, until there is an answer.
  * Errors  Kafka's error codes, in the answer.
  * Source  KIP-497, KIP-903
  */

@@ -32,7 +32,10 @@ export class LagCheck implements Actor {
     return this.#options.lagTimeMaxMs() === undefined ? undefined : this.#nextMs;
   }
 
-  /** Checks twice within `replica.lag.time.max.ms`, so a follower is removed after at most 1.5 times that limit. @requirement ISR-001 */
+  /**
+   * Checks twice within `replica.lag.time.max.ms`, so a follower is removed after at most 1.5 times that
+   * limit. @requirement ISR-001
+   */
   turn(now: Now): void {
     const lagTimeMaxMs = this.#options.lagTimeMaxMs();
     if (lagTimeMaxMs === undefined || now.monotonicMs < this.#nextMs) return;

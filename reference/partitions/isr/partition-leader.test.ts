@@ -1,6 +1,6 @@
 /**
- * Tests what a leader does for its followers, with requests through the real handlers. The test plays the followers and the
- * controller; the courses follow what three brokers of Apache Kafka 4.3.1 did.
+ * Tests what a leader does for its followers, with requests through the real handlers. The test plays the
+ * followers and the controller; the courses follow what three brokers of Apache Kafka 4.3.1 did.
  */
 import { beforeEach, expect, test } from 'vitest';
 import { errorCodes, errorName } from '../../../spec/protocol/errors.ts';

@@ -1,9 +1,10 @@
 /**
- * One leadership of a partition: its followers, the in-sync replicas, and the high watermark that follows from both.
+ * One leadership of a partition: its followers, the in-sync replicas, and the high watermark that follows
+ * from both.
  *
- * Shape   `Partition` creates one in each leader epoch. The controller alone changes the ISR. While a change is proposed,
- *         the leader counts every replica that may be in the ISR, before or after (KIP-497); one change is proposed at a
- *         time.
+ * Shape   `Partition` creates one in each leader epoch. The controller alone changes the ISR. While a change
+ *         is proposed, the leader counts every replica that may be in the ISR, before or after (KIP-497); one
+ *         change is proposed at a time.
  * Units   offsets count records; monotonic milliseconds.
  * Errors  none; an answer that fits no proposal is ignored. A broken invariant asserts.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#maybeExpandIsr, #maybeShrinkIsr,
@@ -81,9 +82,13 @@ export class PartitionLeader {
     return this.#maximalIsr;
   }
 
-  /** Applies a state of the same leader epoch from the metadata, and forgets the pending proposal. It ignores a state whose partition epoch is not newer. */
+  /**
+   * Applies a state of the same leader epoch from the metadata, and forgets the pending proposal. It ignores
+   * a state whose partition epoch is not newer.
+   */
   update(image: PartitionImage, now: Now): void {
-    if (image.partitionEpoch <= this.#image.partitionEpoch) return; // The AlterPartition response has arrived first.
+    // The AlterPartition response has arrived first.
+    if (image.partitionEpoch <= this.#image.partitionEpoch) return;
     this.#commit(image);
     this.#followReplicas(now.monotonicMs);
   }
@@ -102,26 +107,36 @@ export class PartitionLeader {
     return errorCodes[fenced('Fetch.replicaEpoch', brokerEpoch, registered)]; // FEN-001
   }
 
-  /** Records a follower's Fetch, and proposes to add the follower to the ISR if it has caught up, is eligible, and no proposal is pending. */
+  /**
+   * Records a follower's Fetch, and proposes to add the follower to the ISR if it has caught up, is eligible,
+   * and no proposal is pending.
+   */
   fetched(replicaId: number, position: FollowerPosition, log: PartitionLog, now: Now): void {
     const follower = this.#followers.get(replicaId);
     if (follower === undefined) return;
     follower.fetched(position, log.logEndOffset, now.monotonicMs);
     const { fetchOffset } = position;
-    // A new leader's high watermark may be too low: records up to the start of its epoch may be committed already.
+    // A new leader's high watermark may be too low: records up to the start of its epoch may be committed
+    // already.
     const isInSync = fetchOffset >= log.highWatermark && fetchOffset >= this.startOffset; // ISR-003
     const mayJoin = !this.isr.includes(replicaId) && isInSync && this.#isEligible(replicaId, follower);
     if (mayJoin) this.#propose([...this.isr, replicaId], log, now); // GUA-009, GUA-064
   }
 
-  /** Records only the time of a Fetch and returns true if the follower is in the ISR, its position is unchanged and all records are committed. Otherwise it does nothing, and the caller must use `fetched`. */
+  /**
+   * Records only the time of a Fetch and returns true if the follower is in the ISR, its position is
+   * unchanged and all records are committed. Otherwise it does nothing, and the caller must use `fetched`.
+   */
   fetchedAgain(replicaId: number, position: FollowerPosition, log: PartitionLog, now: Now): boolean {
     const follower = this.#unchangedFollower(replicaId, position, log);
     follower?.fetched(position, log.logEndOffset, now.monotonicMs);
     return follower !== undefined;
   }
 
-  /** Marks an in-sync follower as idle if its position is unchanged and at the fully committed log end, and returns whether it did. Until its next normal Fetch the follower is caught up at the time in `fetches`. */
+  /**
+   * Marks an in-sync follower as idle if its position is unchanged and at the fully committed log end, and
+   * returns whether it did. Until its next normal Fetch the follower is caught up at the time in `fetches`.
+   */
   markIdle(replicaId: number, position: FollowerPosition, log: PartitionLog, fetches: IdleFetches): boolean {
     const follower = this.#unchangedFollower(replicaId, position, log);
     if (follower === undefined || position.fetchOffset !== log.logEndOffset) return false;
@@ -157,7 +172,8 @@ export class PartitionLeader {
   }
 
   /**
-   * Proposes an ISR without the followers that have lagged for too long or are no longer replicas, unless a proposal is pending.
+   * Proposes an ISR without the followers that have lagged for too long or are no longer replicas, unless a
+   * proposal is pending.
    * @requirement ISR-001
    */
   removeLagging(log: PartitionLog, now: Now): void {
@@ -169,9 +185,14 @@ export class PartitionLeader {
     if (kept.length < this.isr.length) this.#propose(kept, log, now);
   }
 
-  /** Handles the controller's answer to the pending proposal. It adopts an accepted ISR and withdraws a refused proposal. After other errors it waits for newer metadata, or sends the proposal again. It ignores the answer to any other proposal. */
+  /**
+   * Handles the controller's answer to the pending proposal. It adopts an accepted ISR and withdraws a
+   * refused proposal. After other errors it waits for newer metadata, or sends the proposal again. It ignores
+   * the answer to any other proposal.
+   */
   answered(proposal: IsrProposal, answer: IsrAnswer, now: Now): void {
-    if (proposal !== this.#pending) return; // The metadata has arrived first, or the proposal is from an earlier leader epoch.
+    // The metadata has arrived first, or the proposal is from an earlier leader epoch.
+    if (proposal !== this.#pending) return;
 
     const { errorCode, leaderEpoch, partitionEpoch, isr } = answer;
     if (errorCode === errorCodes.NONE) {
@@ -190,12 +211,16 @@ export class PartitionLeader {
     else if (!WAIT_FOR_METADATA.has(errorCode)) this.#context.isr?.propose(proposal, now);
   }
 
-  /** Moves the high watermark as far as the replicas allow; returns whether it moved. It stays while the ISR is below its minimum or has a removed replica, and while a partition epoch is awaited. */
+  /**
+   * Moves the high watermark as far as the replicas allow; returns whether it moved. It stays while the ISR
+   * is below its minimum or has a removed replica, and while a partition epoch is awaited.
+   */
   advanceHighWatermark(log: PartitionLog, now: Now): boolean {
     assert(log.logEndOffset >= this.startOffset, 'the log of a leader is never truncated');
     assert(log.highWatermark >= this.#highWatermark, 'the high watermark of a leader never goes back');
 
-    // OURS: in ZooKeeper mode a reassignment removes a replica before it shrinks the ISR. Until then a new controller could still elect it.
+    // OURS: in ZooKeeper mode a reassignment removes a replica before it shrinks the ISR. Until then a new
+    // controller could still elect it.
     if (this.isr.some((id) => !this.#image.replicas.includes(id))) return false;
     if (this.partitionEpoch < this.#awaitedEpoch) return false;
 
@@ -226,8 +251,8 @@ export class PartitionLeader {
   }
 
   /**
-   * The log end offsets that limit the high watermark. A caught-up follower that may join the ISR counts already, so that it lacks
-   * no committed record when it joins.
+   * The log end offsets that limit the high watermark. A caught-up follower that may join the ISR counts
+   * already, so that it lacks no committed record when it joins.
    */
   #countedEnds(log: PartitionLog, nowMs: number): Offset[] {
     const ends: Offset[] = [];
@@ -255,7 +280,10 @@ export class PartitionLeader {
     return brokerEpoch === -1 || broker.epoch === UNKNOWN_EPOCH || brokerEpoch === broker.epoch;
   }
 
-  /** Sends a new ISR to the controller, and widens the maximal ISR. It does nothing while a proposal is pending, or without an `IsrPort`. */
+  /**
+   * Sends a new ISR to the controller, and widens the maximal ISR. It does nothing while a proposal is
+   * pending, or without an `IsrPort`.
+   */
   #propose(isr: readonly number[], { topic, topicId = ZERO_UUID }: PartitionLog, now: Now): void {
     const { isr: port, nodeId, broker } = this.#context;
     // With two open proposals the leader would not know which replicas the controller may count as in sync.
@@ -285,7 +313,8 @@ export class PartitionLeader {
     };
 
     this.#pending = proposal;
-    // The controller may elect a joining replica, or keep a leaving one, before its response arrives: both must have every record.
+    // The controller may elect a joining replica, or keep a leaving one, before its response arrives: both
+    // must have every record.
     this.#maximalIsr = [...new Set([...this.isr, ...isr])]; // ISR-004
     port.propose(proposal, now);
   }

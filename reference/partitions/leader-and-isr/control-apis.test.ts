@@ -1,6 +1,6 @@
 /**
- * Tests what a broker does with the requests of a controller in ZooKeeper mode. The test plays the controller; this broker is 1, and its
- * broker epoch is 40.
+ * Tests what a broker does with the requests of a controller in ZooKeeper mode. The test plays the
+ * controller; this broker is 1, and its broker epoch is 40.
  */
 import { beforeEach, expect, test } from 'vitest';
 import { errorName } from '../../../spec/protocol/errors.ts';

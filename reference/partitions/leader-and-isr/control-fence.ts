@@ -1,12 +1,14 @@
 /**
- * Fences control requests in ZooKeeper mode: rejects those of a stale controller, and those meant for an earlier broker epoch.
+ * Fences control requests in ZooKeeper mode: rejects those of a stale controller, and those meant for an
+ * earlier broker epoch.
  *
- * Shape   one object for LeaderAndIsr, UpdateMetadata and StopReplica: a controller epoch that one of them raises applies to all.
+ * Shape   one object for LeaderAndIsr, UpdateMetadata and StopReplica: a controller epoch that one of them
+ *         raises applies to all.
  * Units   the broker epoch is the czxid of the broker's znode; the controller epoch counts elections.
- * Errors  STALE_BROKER_EPOCH takes precedence over STALE_CONTROLLER_EPOCH. OURS: INVALID_REQUEST for a KRaft controller, unless
- *         this broker is migrating.
- * Source  kafka@3.9:core/src/main/scala/kafka/server/KafkaApis.scala#handleLeaderAndIsrRequest, ReplicaManager.scala#controllerEpoch;
- *         KIP-380
+ * Errors  STALE_BROKER_EPOCH takes precedence over STALE_CONTROLLER_EPOCH. OURS: INVALID_REQUEST for a KRaft
+ *         controller, unless this broker is migrating.
+ * Source  kafka@3.9:core/src/main/scala/kafka/server/KafkaApis.scala#handleLeaderAndIsrRequest,
+ *         ReplicaManager.scala#controllerEpoch; KIP-380
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { fenced } from '../../core/fencing/epoch-rules.ts';
@@ -41,7 +43,11 @@ export class ControlFence {
     return this.#controllerEpoch;
   }
 
-  /** Checks the broker epoch and the controller epoch, and adopts the latter if both are valid. Returns NONE, or the error with which the whole request is rejected. An accepted request with other epochs than the last one clears `obeyed`. */
+  /**
+   * Checks the broker epoch and the controller epoch, and adopts the latter if both are valid. Returns NONE,
+   * or the error with which the whole request is rejected. An accepted request with other epochs than the
+   * last one clears `obeyed`.
+   */
   check({ isKRaftController, controllerEpoch, brokerEpoch }: ControlRequest): number {
     const ownEpoch = this.#ownEpochFor(isKRaftController);
     if (ownEpoch === undefined) return errorCodes.INVALID_REQUEST;

@@ -1,8 +1,9 @@
 /**
- * Carries out the requests of the controller one after the other, and a large one in several turns. Between them the broker serves its
- * clients and keeps its session with ZooKeeper.
+ * Carries out the requests of the controller one after the other, and a large one in several turns. Between
+ * them the broker serves its clients and keeps its session with ZooKeeper.
  *
- * Shape   an actor. Work is a generator that pauses between slices. It begins at once if no other work is left.
+ * Shape   an actor. Work is a generator that pauses between slices. It begins at once if no other work is
+ *         left.
  * Source  OURS: Kafka holds a lock in one of its handler threads, while others serve clients.
  */
 import { PARTITIONS_PER_TURN } from '../../cluster/metadata/delta.ts';

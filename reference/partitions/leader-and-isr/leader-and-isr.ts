@@ -1,12 +1,16 @@
 /**
- * LeaderAndIsr: the controller of ZooKeeper mode says which partitions this broker leads and which it follows.
+ * LeaderAndIsr: the controller of ZooKeeper mode says which partitions this broker leads and which it
+ * follows.
  *
- * Shape   in slices of partitions. Each partition of a slice is checked first; then all leaders change, then all followers.
- *         The main rule is in `validatePartitionState`; older versions and the migration to KRaft are at the end of the file.
- * Errors  STALE_BROKER_EPOCH and STALE_CONTROLLER_EPOCH for the whole request, repeated for each partition. Per partition:
- *         KAFKA_STORAGE_ERROR for an offline directory, INCONSISTENT_TOPIC_ID, STALE_CONTROLLER_EPOCH for a leader epoch that is
- *         not newer, and UNKNOWN_TOPIC_OR_PARTITION if this broker is not a replica.
- * Source  kafka@3.9:core/src/main/scala/kafka/server/ReplicaManager.scala#becomeLeaderOrFollower, #makeLeaders, #makeFollowers
+ * Shape   in slices of partitions. Each partition of a slice is checked first; then all leaders change, then
+ *         all followers. The main rule is in `validatePartitionState`; older versions and the migration to
+ *         KRaft are at the end of the file.
+ * Errors  STALE_BROKER_EPOCH and STALE_CONTROLLER_EPOCH for the whole request, repeated for each partition.
+ *         Per partition: KAFKA_STORAGE_ERROR for an offline directory, INCONSISTENT_TOPIC_ID,
+ *         STALE_CONTROLLER_EPOCH for a leader epoch that is not newer, and UNKNOWN_TOPIC_OR_PARTITION if this
+ *         broker is not a replica.
+ * Source  kafka@3.9:core/src/main/scala/kafka/server/ReplicaManager.scala#becomeLeaderOrFollower,
+ *         #makeLeaders, #makeFollowers
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { MetadataDelta } from '../../cluster/metadata/delta.ts';
@@ -40,7 +44,10 @@ const FULL = 2;
 /** From this version on the response names topics by their ids. */
 const FIRST_VERSION_BY_ID = 5;
 
-/** Creates the handler that queues each request, checks its epochs, and applies its partitions in slices. After a full request of a KRaft controller, the replicas that it omits are strays. */
+/**
+ * Creates the handler that queues each request, checks its epochs, and applies its partitions in slices.
+ * After a full request of a KRaft controller, the replicas that it omits are strays.
+ */
 export function leaderAndIsrHandler(context: ControlContext): ApiHandler<'LeaderAndIsr'> {
   return ({ apiVersion, body }, respond, received) =>
     context.queue.run(function* (now) {
@@ -87,7 +94,11 @@ function becomeLeaderOrFollower(
   changed(delta, now);
 }
 
-/** Returns `undefined` if the state is to be applied, and otherwise the code to answer with. A state needs a higher leader epoch; that of a KRaft controller may repeat it. Another state with the current epoch may still give the topic its id. */
+/**
+ * Returns `undefined` if the state is to be applied, and otherwise the code to answer with. A state needs a
+ * higher leader epoch; that of a KRaft controller may repeat it. Another state with the current epoch may
+ * still give the topic its id.
+ */
 function validatePartitionState(
   context: ControlContext,
   assigned: Assigned,
@@ -95,7 +106,8 @@ function validatePartitionState(
 ): number | undefined {
   const { replicas, nodeId, fence } = context;
   const { topic, topicId, partition, state } = assigned;
-  if (partition < 0) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION; // OURS: Kafka creates a directory that it cannot read again.
+  // OURS: Kafka creates a directory that it cannot read again.
+  if (partition < 0) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
   const found = replicas.find(topic, partition);
   const known = found instanceof Partition ? found : undefined;
   if (found === errorCodes.KAFKA_STORAGE_ERROR || known?.log.offline === true)
@@ -114,7 +126,10 @@ function validatePartitionState(
   return sameEpochResult(context, assigned, hadId);
 }
 
-/** Opens or creates the replica, applies the state, wakes the waiting requests, and returns the error code. It skips the state, and still returns NONE, if the leader is not alive or the partition epoch is older. */
+/**
+ * Opens or creates the replica, applies the state, wakes the waiting requests, and returns the error code. It
+ * skips the state, and still returns NONE, if the leader is not alive or the partition epoch is older.
+ */
 function applyPartitionState(
   { replicas, cache, nodeId, fence }: ControlContext,
   assigned: Assigned,
@@ -235,7 +250,8 @@ function isFullStateOfMigration({ isKRaftController, type }: LeaderAndIsr): bool
 }
 
 /**
- * Stops hosting the replicas that the request omits or names with another topic id, and renames their logs as strays: their topics were deleted while the cluster had no controller.
+ * Stops hosting the replicas that the request omits or names with another topic id, and renames their logs as
+ * strays: their topics were deleted while the cluster had no controller.
  * @requirement MIG-016
  */
 function setAsideStrays(

@@ -1,10 +1,12 @@
 /**
- * The cluster metadata that this broker has received by UpdateMetadata. It serves Metadata requests, and followers find their
- * leaders in it.
+ * The cluster metadata that this broker has received by UpdateMetadata. It serves Metadata requests, and
+ * followers find their leaders in it.
  *
- * Shape   an image of its own. It may differ for a while from the state in ZooKeeper and from what this broker leads.
+ * Shape   an image of its own. It may differ for a while from the state in ZooKeeper and from what this
+ *         broker leads.
  * Units   −1 is "none"; the topic id is zeros if the controller sends none.
- * Errors  none: only the controller epoch protects it, and an older state of a partition replaces a newer one.
+ * Errors  none: only the controller epoch protects it, and an older state of a partition replaces a newer
+ *         one.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/metadata/ZkMetadataCache.scala#updateMetadata
  */
 import { MetadataDelta } from '../../cluster/metadata/delta.ts';
@@ -42,7 +44,8 @@ export class MetadataCache {
   }
 
   /**
-   * Replaces the brokers and the controller, and changes the partitions that are named. A full request of a KRaft controller also removes the topics that it omits.
+   * Replaces the brokers and the controller, and changes the partitions that are named. A full request of a
+   * KRaft controller also removes the topics that it omits.
    * @requirement CTL-030
    */
   update(request: UpdateMetadata): MetadataDelta {

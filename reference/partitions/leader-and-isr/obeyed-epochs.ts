@@ -1,10 +1,10 @@
 /**
- * The latest leader epoch of each partition that one controller has sent in one broker epoch. It is kept after the replica is
- * deleted.
+ * The latest leader epoch of each partition that one controller has sent in one broker epoch. It is kept
+ * after the replica is deleted.
  *
- * Shape   a controller that gets no response retries on a new connection, and the first copy of its request can arrive much later.
- *         If the replica was deleted in between, that copy must not create it again: a new topic of the same name would be rejected
- *         permanently.
+ * Shape   a controller that gets no response retries on a new connection, and the first copy of its request
+ *         can arrive much later. If the replica was deleted in between, that copy must not create it again: a
+ *         new topic of the same name would be rejected permanently.
  * Source  OURS. Apache Kafka forgets the leader epoch with the replica.
  */
 import { NO_LEADER_EPOCH, ZERO_UUID } from '../../core/base/ids.ts';
@@ -22,7 +22,8 @@ export class ObeyedEpochs {
 
   /** Remembers the leader epoch of a partition, if its topic has an id. */
   add(topicId: string, partition: number, leaderEpoch: number): void {
-    if (topicId === ZERO_UUID) return; // Without an id the next topic of a name cannot be told from the deleted one.
+    // Without an id the next topic of a name cannot be told from the deleted one.
+    if (topicId === ZERO_UUID) return;
     const key = `${topicId}-${partition}`;
     this.#epochs.delete(key);
     this.#epochs.set(key, leaderEpoch);

@@ -1,10 +1,11 @@
 /**
  * StopReplica: stops fetching a partition, and deletes its log if the controller asks for that.
  *
- * Errors  STALE_BROKER_EPOCH and STALE_CONTROLLER_EPOCH for the whole request, without partitions. Per partition:
- *         KAFKA_STORAGE_ERROR for an offline directory, FENCED_LEADER_EPOCH for an older leader epoch. A partition that is not
- *         hosted counts as stopped, and a leftover log of it is deleted.
- * Source  kafka@3.9:core/src/main/scala/kafka/server/ReplicaManager.scala#stopReplicas, #stopPartitions; KIP-570
+ * Errors  STALE_BROKER_EPOCH and STALE_CONTROLLER_EPOCH for the whole request, without partitions. Per
+ *         partition: KAFKA_STORAGE_ERROR for an offline directory, FENCED_LEADER_EPOCH for an older leader
+ *         epoch. A partition that is not hosted counts as stopped, and a leftover log of it is deleted.
+ * Source  kafka@3.9:core/src/main/scala/kafka/server/ReplicaManager.scala#stopReplicas, #stopPartitions;
+ *         KIP-570
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { MetadataDelta } from '../../cluster/metadata/delta.ts';
@@ -89,7 +90,10 @@ function checkStop(replicas: ReplicaManager, { topic, partition, leaderEpoch }: 
   return errorCodes[fenced('StopReplica.leaderEpoch', given, found.leaderEpoch)]; // CTL-020
 }
 
-/** Stops fetching the partition, deletes its log if the request says so, and wakes the waiting requests. If the whole topic is being deleted, it also announces that, so that its remote segments are deleted. */
+/**
+ * Stops fetching the partition, deletes its log if the request says so, and wakes the waiting requests. If
+ * the whole topic is being deleted, it also announces that, so that its remote segments are deleted.
+ */
 function stop({ replicas, fetchers }: ControlContext, stopped: Stopped, now: Now): void {
   const { topic, partition, isDeleted } = stopped;
   fetchers.stop(topic, partition);

@@ -1,4 +1,7 @@
-/** UpdateMetadata: updates the metadata that this broker serves. It is fenced with STALE_BROKER_EPOCH and STALE_CONTROLLER_EPOCH. */
+/**
+ * UpdateMetadata: updates the metadata that this broker serves. It is fenced with STALE_BROKER_EPOCH and
+ * STALE_CONTROLLER_EPOCH.
+ */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
 import type { ControlContext } from './control-context.ts';

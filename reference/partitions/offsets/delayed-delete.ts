@@ -3,8 +3,8 @@
  *
  * Shape   an operation of the produce purgatory, watched by the keys of its partitions.
  * Units   monotonic milliseconds; offsets count records.
- * Errors  a partition that another broker leads gets NOT_LEADER_OR_FOLLOWER; one that is not done at the deadline gets
- *         REQUEST_TIMED_OUT.
+ * Errors  a partition that another broker leads gets NOT_LEADER_OR_FOLLOWER; one that is not done at the
+ *         deadline gets REQUEST_TIMED_OUT.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/DelayedDeleteRecords.scala
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

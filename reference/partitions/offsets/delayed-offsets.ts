@@ -1,11 +1,12 @@
 /**
  * A ListOffsets request that waits for lookups by time in the remote tier.
  *
- * Shape   an operation of the fetch purgatory. Each lookup completes its own answer, in the turn in which it ends:
- *         the search goes on in the local segments before another one can be deleted.
+ * Shape   an operation of the fetch purgatory. Each lookup completes its own answer, in the turn in which it
+ *         ends: the search goes on in the local segments before another one can be deleted.
  * Units   monotonic milliseconds.
  * Errors  REQUEST_TIMED_OUT for each lookup that has not ended at the deadline.
- * Source  kafka 4.3.1: storage/src/main/java/org/apache/kafka/server/purgatory/DelayedRemoteListOffsets.java; KIP-1075
+ * Source  kafka 4.3.1: storage/src/main/java/org/apache/kafka/server/purgatory/DelayedRemoteListOffsets.java;
+ *         KIP-1075
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
@@ -49,6 +50,7 @@ export class DelayedOffsets implements DelayedOperation {
   /** Cancels the unfinished lookups, and responds, with REQUEST_TIMED_OUT for those. */
   complete(): void {
     for (const task of this.#tasks) task.cancel();
-    this.#respond((lookup) => this.#answers.get(lookup) ?? offsetError(errorCodes.REQUEST_TIMED_OUT)); // TIR-037
+    // TIR-037
+    this.#respond((lookup) => this.#answers.get(lookup) ?? offsetError(errorCodes.REQUEST_TIMED_OUT));
   }
 }

@@ -86,7 +86,8 @@ export function listOffset(replicas: ReplicaManager, query: OffsetQuery): Offset
   const partition = replicas.find(query.topic, query.partition);
   if (!(partition instanceof Partition)) return offsetError(partition); // LOF-013
   const refused = partition.checkLeader(query.currentLeaderEpoch);
-  const isServed = refused === errorCodes.NOT_LEADER_OR_FOLLOWER && query.replicaId === DEBUGGER_REPLICA_ID; // LOF-020
+  // LOF-020
+  const isServed = refused === errorCodes.NOT_LEADER_OR_FOLLOWER && query.replicaId === DEBUGGER_REPLICA_ID;
   if (refused !== errorCodes.NONE && !isServed) return offsetError(refused); // ISR-026
 
   switch (query.timestamp) {
@@ -110,12 +111,16 @@ export function listOffset(replicas: ReplicaManager, query: OffsetQuery): Offset
       return NOTHING; // LOF-012: the log is not tiered.
     default: {
       const { logStartOffset, localLogStartOffset } = partition.log;
-      return logStartOffset < localLogStartOffset ? { partition, query } : recordByTime(partition, query); // TIR-031
+      // TIR-031
+      return logStartOffset < localLogStartOffset ? { partition, query } : recordByTime(partition, query);
     }
   }
 }
 
-/** The answer when the remote tier has been searched: its record, or else a local one. It is an error if the search has failed, or this replica no longer leads. */
+/**
+ * The answer when the remote tier has been searched: its record, or else a local one. It is an error if the
+ * search has failed, or this replica no longer leads.
+ */
 export function afterRemoteLookup(
   replicas: ReplicaManager,
   { partition, query }: RemoteLookup,
@@ -126,7 +131,8 @@ export function afterRemoteLookup(
     return offsetError(current instanceof Partition ? errorCodes.NOT_LEADER_OR_FOLLOWER : current);
   const lost = partition.checkLeader(NO_LEADER_EPOCH);
   if (lost !== errorCodes.NONE) return offsetError(lost);
-  return found === undefined ? recordByTime(partition, query) : recordAnswer(found, partition, query); // TIR-034
+  // TIR-034
+  return found === undefined ? recordByTime(partition, query) : recordAnswer(found, partition, query);
 }
 
 /** An answer with this offset and the leader epoch that the log has there. */
@@ -136,10 +142,14 @@ const offsetAnswer = ({ log }: Partition, offset: number): OffsetAnswer => ({
   leaderEpoch: log.epochAt(offset) ?? NO_LEADER_EPOCH, // TIR-033
 });
 
-/** The last offset that was copied (−5), or the first one that is still to be copied (−6). The latter is −1 if it is not known yet, or the client may not read it. */
+/**
+ * The last offset that was copied (−5), or the first one that is still to be copied (−6). The latter is −1 if
+ * it is not known yet, or the client may not read it.
+ */
 function copiedBoundary(partition: Partition, query: OffsetQuery): OffsetAnswer {
   const { highestCopiedOffset, logStartOffset, localLogStartOffset } = partition.log;
-  if (query.timestamp === LATEST_TIERED_TIMESTAMP) return offsetAnswer(partition, highestCopiedOffset); // TIR-029
+  // TIR-029
+  if (query.timestamp === LATEST_TIERED_TIMESTAMP) return offsetAnswer(partition, highestCopiedOffset);
   const pending = Math.max(highestCopiedOffset + 1, logStartOffset); // TIR-030
   const isUnknown = pending < localLogStartOffset; // The metadata has not been read yet.
   return isUnknown || pending >= boundOf(partition, query) ? NOTHING : offsetAnswer(partition, pending);

@@ -1,5 +1,6 @@
 /**
- * Goal    a disk that fails while segments are dated takes its directory offline, and never the node (DIR-005).
+ * Goal    a disk that fails while segments are dated takes its directory offline, and never the node
+ *         (DIR-005).
  * Method  ListOffsets of version 0 through its handler, on a simulated disk that fails.
  */
 import { expect, test } from 'vitest';

@@ -1,8 +1,8 @@
 /**
  * ListOffsets version 0: returns the base offsets of segments, newest first.
  *
- * Shape   one function for one partition. Segments are dated by the modification times of their files, as before records had
- *         timestamps.
+ * Shape   one function for one partition. Segments are dated by the modification times of their files, as
+ *         before records had timestamps.
  * Units   offsets count records; times are wall milliseconds.
  * Errors  error codes as values, with an empty list.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#legacyFetchOffsetsBefore,
@@ -64,7 +64,10 @@ interface DatedOffset {
   readonly atMs: number;
 }
 
-/** The base offset and modification time of each segment, followed by the log end offset with the current time. */
+/**
+ * The base offset and modification time of each segment, followed by the log end offset with the current
+ * time.
+ */
 function datedOffsets({ log }: Partition, wallMs: number): DatedOffset[] {
   const { segments, logStartOffset, logEndOffset } = log;
   const dated = segments.map((segment, index) => ({

@@ -3,9 +3,9 @@
  *
  * Shape   an operation of the produce purgatory, watched by the keys of its partitions.
  * Units   monotonic milliseconds.
- * Errors  each partition completes with NONE, NOT_LEADER_OR_FOLLOWER, NOT_ENOUGH_REPLICAS_AFTER_APPEND, KAFKA_STORAGE_ERROR or
- *         UNKNOWN_TOPIC_OR_PARTITION. Those that still wait at the deadline get REQUEST_TIMED_OUT, and their records stay in the
- *         log.
+ * Errors  each partition completes with NONE, NOT_LEADER_OR_FOLLOWER, NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+ *         KAFKA_STORAGE_ERROR or UNKNOWN_TOPIC_OR_PARTITION. Those that still wait at the deadline get
+ *         REQUEST_TIMED_OUT, and their records stay in the log.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/DelayedProduce.scala#tryComplete
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -1,7 +1,8 @@
 /**
  * Removes duplicate partitions from a Produce request, and validates each entry before any append.
  *
- * Shape   `withoutDuplicates` keeps the last entry of each partition; `checkEntry` is the checks that need no log.
+ * Shape   `withoutDuplicates` keeps the last entry of each partition; `checkEntry` is the checks that need no
+ *         log.
  * Errors  a refusal is a `Verdict`.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleProduceRequest,
  *         clients/src/main/java/org/apache/kafka/common/requests/ProduceRequest.java#validateRecords

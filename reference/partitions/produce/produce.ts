@@ -1,9 +1,10 @@
 /**
- * Produce: validates and appends the records of each partition. The order of the checks decides which of several errors is
- * returned.
+ * Produce: validates and appends the records of each partition. The order of the checks decides which of
+ * several errors is returned.
  *
  *     const outcome = produce(replicas, command, now);
- *     // acks=−1: outcome.waiting is watched by `DelayedProduce`; afterwards every key of outcome.touched is woken.
+ *     // acks=−1: outcome.waiting is watched by `DelayedProduce`; afterwards every key of outcome.touched is
+ *     woken.
  *
  * Shape   the request's partitions pass the checks in Kafka's order; those that are left are appended one
  *         after another.
@@ -170,7 +171,8 @@ function appendEntry(
     return;
   }
   if (isEmptySet(records)) {
-    setResult(entry, refused(index, partition.checkLeader(NO_LEADER_EPOCH))); // OLD-010: NONE on the leader, without an offset.
+    // OLD-010: NONE on the leader, without an offset.
+    setResult(entry, refused(index, partition.checkLeader(NO_LEADER_EPOCH)));
     return;
   }
   if (lacksFirstSequence(partition, records, command.version)) {

@@ -1,10 +1,12 @@
 /**
- * Transaction verification (KIP-890): before an append, the coordinator is asked whether the partition belongs to the transaction.
- * This is skipped if the transaction is already open in the partition, or if verification is disabled.
+ * Transaction verification (KIP-890): before an append, the coordinator is asked whether the partition
+ * belongs to the transaction. This is skipped if the transaction is already open in the partition, or if
+ * verification is disabled.
  *
- * Shape   `admissionFor` returns the request for the coordinator; the node provides the `TransactionGate` that sends it.
- * Errors  INVALID_TXN_STATE, or TRANSACTION_ABORTABLE for clients that know it, for a partition that is not in the transaction;
- *         others come from the gate.
+ * Shape   `admissionFor` returns the request for the coordinator; the node provides the `TransactionGate`
+ *         that sends it.
+ * Errors  INVALID_TXN_STATE, or TRANSACTION_ABORTABLE for clients that know it, for a partition that is not
+ *         in the transaction; others come from the gate.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#maybeStartTransactionVerificationForPartition;
  *         KIP-890; the versions as Apache Kafka 4.3.1 answers
  */
@@ -140,7 +142,10 @@ function partitionToVerify(
   };
 }
 
-/** Returns a function that tells whether the producer's last entry in this log is a marker that was appended after this call. */
+/**
+ * Returns a function that tells whether the producer's last entry in this log is a marker that was appended
+ * after this call.
+ */
 export function watchForMarker(log: PartitionLog, producerId: Int64, epoch: number): () => boolean {
   const { coordinatorEpoch, lastTimestampMs } = log.producers.entry(producerId) ?? {};
   return () => {
@@ -161,5 +166,8 @@ export const refusalIn = (code: number, version: number): number =>
     ? errorCodes.INVALID_TXN_STATE
     : code;
 
-/** Whether the first batch of an unknown producer has to have sequence 0, since each transaction has an epoch of its own. */
+/**
+ * Whether the first batch of an unknown producer has to have sequence 0, since each transaction has an epoch
+ * of its own.
+ */
 export const beginsAtZero = (version: number): boolean => version >= ADDED_BY_BROKER_SINCE_VERSION;

@@ -20,7 +20,10 @@ export interface FetchedValues {
   readonly isDamaged: boolean;
 }
 
-/** Decodes the records from `fetchOffset` on, up to the first incomplete or damaged batch. It skips control batches; an old format counts as damage. */
+/**
+ * Decodes the records from `fetchOffset` on, up to the first incomplete or damaged batch. It skips control
+ * batches; an old format counts as damage.
+ */
 export function fetchedValues(bytes: Uint8Array, fetchOffset: number, ports: BatchPorts): FetchedValues {
   const records: StoredRecord[] = [];
   let next = fetchOffset;

@@ -1,10 +1,12 @@
 /**
  * A consumer of all partitions of `__remote_log_metadata`, from their start.
  *
- * Shape   one Fetch at a time to each broker, for the partitions that it leads. The end of a partition is asked for with ListOffsets:
- *         a new leader refuses that until it knows its high watermark, while its Fetch shows one that is too low.
+ * Shape   one Fetch at a time to each broker, for the partitions that it leads. The end of a partition is
+ *         asked for with ListOffsets: a new leader refuses that until it knows its high watermark, while its
+ *         Fetch shows one that is too low.
  * Units   monotonic milliseconds.
- * Errors  every error is followed by a pause and another try. A damaged batch is not skipped: it may say that a segment was copied.
+ * Errors  every error is followed by a pause and another try. A damaged batch is not skipped: it may say that
+ *         a segment was copied.
  * Source  kafka@3.9:storage/src/main/java/org/apache/kafka/server/log/remote/metadata/storage/ConsumerTask.java.
  *         OURS: Kafka reads only the partitions that its replicas need.
  */
@@ -168,7 +170,11 @@ export class MetadataConsumer {
     });
   }
 
-  /** Applies the Fetch response of one partition: pauses after an error, goes back if the log has diverged, or else advances the position and passes the records on. OFFSET_OUT_OF_RANGE also marks the position as invalid. */
+  /**
+   * Applies the Fetch response of one partition: pauses after an error, goes back if the log has diverged, or
+   * else advances the position and passes the records on. OFFSET_OUT_OF_RANGE also marks the position as
+   * invalid.
+   */
   #applyPartitionData(position: ReadPosition, data: PartitionData, now: Now): void {
     const { errorCode, divergingEpoch, records } = data;
     this.#options.answered(errorCode);

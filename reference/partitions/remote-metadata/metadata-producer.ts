@@ -1,8 +1,9 @@
 /**
  * An idempotent producer for `__remote_log_metadata`, with acks=all.
  *
- * Shape   one batch of each partition is on its way at a time, and is sent again until it is acknowledged or its time is over.
- *         After a batch that was given up, the partition gets the next producer epoch: a late copy of that batch cannot follow later ones.
+ * Shape   one batch of each partition is on its way at a time, and is sent again until it is acknowledged or
+ *         its time is over. After a batch that was given up, the partition gets the next producer epoch: a
+ *         late copy of that batch cannot follow later ones.
  * Units   monotonic milliseconds.
  * Errors  a record that was given up may still have been stored.
  * Source  kafka@3.9:storage/src/main/java/org/apache/kafka/server/log/remote/metadata/storage/ProducerManager.java
@@ -110,7 +111,9 @@ export class MetadataProducer {
     for (const { done } of overdue) done(undefined, now);
   }
 
-  /** Asks this broker for a producer id. The response stores it in the queue and schedules the next request. */
+  /**
+   * Asks this broker for a producer id. The response stores it in the queue and schedules the next request.
+   */
   #initProducerId(queue: PartitionQueue): void {
     const { nodeId, link } = this.#options;
     const request = { transactionalId: null, transactionTimeoutMs: 0, producerId: -1, producerEpoch: -1 };
@@ -134,7 +137,10 @@ export class MetadataProducer {
     );
   }
 
-  /** Builds a batch of about `MOST_BATCH_BYTES` at most from the first waiting records, which stay in the queue. */
+  /**
+   * Builds a batch of about `MOST_BATCH_BYTES` at most from the first waiting records, which stay in the
+   * queue.
+   */
   #nextBatch({ waiting, producer }: PartitionQueue, now: Now): Batch {
     const records = [];
     let sizeBytes = 0;

@@ -3,7 +3,8 @@
  *
  * Shape   an event to bytes, and back.
  * Units   the record has the last offset of a segment, the event the offset after it.
- * Errors  anybody who may write to the topic can put anything there: a value that describes no possible segment is `undefined`.
+ * Errors  anybody who may write to the topic can put anything there: a value that describes no possible
+ *         segment is `undefined`.
  * Source  kafka@3.9:storage/src/main/java/org/apache/kafka/server/log/remote/metadata/storage/serialization/RemoteLogMetadataSerde.java
  */
 import { topicNameFault } from '../../cluster/metadata/topic-name.ts';

@@ -1,5 +1,6 @@
 /**
- * The topic `__remote_log_metadata`: its name, its creation, and how a broker reaches the leaders of its partitions.
+ * The topic `__remote_log_metadata`: its name, its creation, and how a broker reaches the leaders of its
+ * partitions.
  *
  * Shape   every broker with a remote tier asks for the topic until it exists.
  * Units   monotonic milliseconds.
@@ -19,7 +20,10 @@ export const REMOTE_METADATA_TOPIC = '__remote_log_metadata';
 
 export type ClientApi = 'InitProducerId' | 'Produce' | 'ListOffsets' | 'Fetch';
 
-/** Requests to a broker, which may be this one. `answered` is called once, in a later turn; with `undefined` if no answer came. */
+/**
+ * Requests to a broker, which may be this one. `answered` is called once, in a later turn; with `undefined`
+ * if no answer came.
+ */
 export interface ClientLink {
   ask<Api extends ClientApi>(
     brokerId: number,
@@ -97,7 +101,8 @@ export class TopicCreation {
 
     const settings = remoteMetadataSettings(config());
     const brokers = [...liveBrokers(image())].length;
-    // OURS: Kafka insists on the replication factor, by default 3. Without the setting this broker waits only until the topic is needed.
+    // OURS: Kafka insists on the replication factor, by default 3. Without the setting this broker waits only
+    // until the topic is needed.
     const hasBrokers = brokers >= (this.#isNeeded ? 1 : settings.replicationFactor);
     if (!hasBrokers) this.#retryAt = undefined;
     else if (now.monotonicMs >= (this.#retryAt ?? now.monotonicMs)) {

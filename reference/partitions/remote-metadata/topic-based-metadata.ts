@@ -1,12 +1,14 @@
 /**
- * The metadata of remote segments, kept in the topic `__remote_log_metadata`. A broker writes events to the topic, and changes its state
- * only by what it reads there, so that all brokers see the same events in the same order.
+ * The metadata of remote segments, kept in the topic `__remote_log_metadata`. A broker writes events to the
+ * topic, and changes its state only by what it reads there, so that all brokers see the same events in the
+ * same order.
  *
  * Shape   an actor. It begins with the first metadata of the cluster that is published to it.
  * Units   monotonic milliseconds.
- * Errors  a record that is no event is skipped with a warning. While a partition of the topic cannot be read, the partitions whose
- *         records it has are not known; all others are.
- * Source  KIP-405; kafka@3.9:storage/src/main/java/org/apache/kafka/server/log/remote/metadata/storage/TopicBasedRemoteLogMetadataManager.java
+ * Errors  a record that is no event is skipped with a warning. While a partition of the topic cannot be read,
+ *         the partitions whose records it has are not known; all others are.
+ * Source  KIP-405;
+ *         kafka@3.9:storage/src/main/java/org/apache/kafka/server/log/remote/metadata/storage/TopicBasedRemoteLogMetadataManager.java
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { MetadataDelta } from '../../cluster/metadata/delta.ts';
@@ -64,7 +66,10 @@ export class TopicBasedMetadata implements RemoteMetadata, Actor {
     this.#creation = new TopicCreation(options);
   }
 
-  /** The remote segments of a partition, or `undefined` until its stored records have been read. The first call also lets the metadata topic be created without waiting for more brokers. */
+  /**
+   * The remote segments of a partition, or `undefined` until its stored records have been read. The first
+   * call also lets the metadata topic be created without waiting for more brokers.
+   */
   segmentsOf(partition: RemotePartition): RemoteSegments | undefined {
     const known = this.#clients?.known[this.#metadataPartitionOf(partition)];
     if (this.#creation.need()) this.#hasNews = true;
@@ -77,7 +82,10 @@ export class TopicBasedMetadata implements RemoteMetadata, Actor {
       if (known.isComplete) for (const segments of known.all()) if (segments.count > 0) yield segments;
   }
 
-  /** Produces the event. `done` succeeds when this broker has read it back, and fails at the deadline or if the topic is not usable yet. A failed event may still have been stored. */
+  /**
+   * Produces the event. `done` succeeds when this broker has read it back, and fails at the deadline or if
+   * the topic is not usable yet. A failed event may still have been stored.
+   */
   write(event: SegmentEvent, done: Done, now: Now): void {
     const clients = this.#clientsFor(done);
     if (clients === undefined) return;
@@ -138,7 +146,10 @@ export class TopicBasedMetadata implements RemoteMetadata, Actor {
     this.#clients?.consumer.turn(now);
   }
 
-  /** Returns the producer and the consumer, marks the topic as needed, and asks for a turn. If the clients do not exist yet, `done` fails in the next turn. */
+  /**
+   * Returns the producer and the consumer, marks the topic as needed, and asks for a turn. If the clients do
+   * not exist yet, `done` fails in the next turn.
+   */
   #clientsFor(done: Done): Clients | undefined {
     this.#creation.need();
     if (this.#clients === undefined) this.#refused.push(done);
@@ -204,7 +215,10 @@ export class TopicBasedMetadata implements RemoteMetadata, Actor {
     this.#notifyListeners(known, [...known.all()], now);
   }
 
-  /** Applies fetched events to the known segments, warns of unusable records, and notifies the listeners once the first read is complete. */
+  /**
+   * Applies fetched events to the known segments, warns of unusable records, and notifies the listeners once
+   * the first read is complete.
+   */
   #applyRecords(number: number, { records, isDamaged, nextOffset }: FetchedValues, now: Now): void {
     const known = this.#clients!.known[number]!;
     const changed = new Set<RemoteSegments>();

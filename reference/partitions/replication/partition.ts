@@ -1,8 +1,8 @@
 /**
  * The state of one partition on this broker: leader, leader epoch and high watermark.
  *
- * Shape   one class around one log. The controller decides the leader. The state of a leader is in `isr/partition-leader.ts`; a
- *         follower's fetcher appends to its log.
+ * Shape   one class around one log. The controller decides the leader. The state of a leader is in
+ *         `isr/partition-leader.ts`; a follower's fetcher appends to its log.
  * Units   offsets count records and ends are exclusive.
  * Errors  Kafka's error codes as values. A broken invariant asserts.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala
@@ -104,7 +104,11 @@ export class Partition {
     return this.#leadership === undefined || this.highWatermark >= this.#leadership.startOffset;
   }
 
-  /** Applies a new state from the controller. A new leader epoch is recorded in the log before anything is appended in it. Only a leader records it, and returns the error if that fails. A leader also advances its high watermark. An older leader epoch is a broken invariant. */
+  /**
+   * Applies a new state from the controller. A new leader epoch is recorded in the log before anything is
+   * appended in it. Only a leader records it, and returns the error if that fails. A leader also advances its
+   * high watermark. An older leader epoch is a broken invariant.
+   */
   update(image: PartitionImage, now: Now): LogError | undefined {
     assert(image.leaderEpoch >= this.#leaderEpoch, 'the leader epoch of a replica never goes back');
     const sameEpoch = image.leaderEpoch === this.#leaderEpoch;
@@ -134,8 +138,8 @@ export class Partition {
   }
 
   /**
-   * NONE if this replica is the leader; otherwise KAFKA_STORAGE_ERROR, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH or
-   * NOT_LEADER_OR_FOLLOWER. A request without an epoch is not fenced.
+   * NONE if this replica is the leader; otherwise KAFKA_STORAGE_ERROR, FENCED_LEADER_EPOCH,
+   * UNKNOWN_LEADER_EPOCH or NOT_LEADER_OR_FOLLOWER. A request without an epoch is not fenced.
    */
   checkLeader(currentLeaderEpoch: number): number {
     if (this.log.offline) return errorCodes.KAFKA_STORAGE_ERROR; // DIR-005
@@ -162,7 +166,10 @@ export class Partition {
     return this.#leadership?.closestReplica(clientRack, fetchOffset);
   }
 
-  /** Records a follower's Fetch on a leader, which may propose a larger ISR and advance the high watermark. True if a watermark has moved, so that delayed requests must be checked. */
+  /**
+   * Records a follower's Fetch on a leader, which may propose a larger ISR and advance the high watermark.
+   * True if a watermark has moved, so that delayed requests must be checked.
+   */
   fetched(replicaId: number, position: FollowerPosition, now: Now): boolean {
     const leadership = this.#leadership;
     if (leadership === undefined || leadership.fetchedAgain(replicaId, position, this.log, now)) return false;
@@ -196,7 +203,10 @@ export class Partition {
     return this.#leadership?.lowWatermark(this.log) ?? -1;
   }
 
-  /** Appends one batch and moves the high watermark as far as the replicas allow. It refuses if this replica does not lead, or if the ISR is too small for acks=−1. */
+  /**
+   * Appends one batch and moves the high watermark as far as the replicas allow. It refuses if this replica
+   * does not lead, or if the ISR is too small for acks=−1.
+   */
   append(records: Uint8Array, acks: number, now: Now): AppendInfo | LogError {
     return this.#append(acks, now, () =>
       this.log.appendAsLeader(records, { leaderEpoch: this.#leaderEpoch, now, origin: 'client' }),
@@ -210,7 +220,10 @@ export class Partition {
     );
   }
 
-  /** Appends a transaction marker, as with acks=−1, and calls `markerAppended` if that succeeds. It does not wait for replication. */
+  /**
+   * Appends a transaction marker, as with acks=−1, and calls `markerAppended` if that succeeds. It does not
+   * wait for replication.
+   */
   appendMarker(marker: MarkerRequest, now: Now): AppendInfo | LogError {
     const info = this.#append(-1, now, () =>
       this.log.appendMarker(marker, { leaderEpoch: this.#leaderEpoch, now }),

@@ -3,8 +3,8 @@
  *
  * Shape   `publish` follows the metadata log; Produce, Fetch and ListOffsets look partitions up here and
  *         complete the requests that wait for them.
- * Errors  a partition that is not available is an error code: UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER if it is hosted
- *         elsewhere, KAFKA_STORAGE_ERROR if its directory has failed.
+ * Errors  a partition that is not available is an error code: UNKNOWN_TOPIC_OR_PARTITION,
+ *         NOT_LEADER_OR_FOLLOWER if it is hosted elsewhere, KAFKA_STORAGE_ERROR if its directory has failed.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#getPartitionOrError,
  *         #applyDelta
  */
@@ -119,7 +119,8 @@ export class ReplicaManager {
     const found = this.#byName.get(topic)?.partitions.get(partition);
     if (found === undefined) {
       const isElsewhere = this.#image?.topics.get(topic)?.partitions.has(partition);
-      return isElsewhere ? errorCodes.NOT_LEADER_OR_FOLLOWER : errorCodes.UNKNOWN_TOPIC_OR_PARTITION; // ISR-023
+      // ISR-023
+      return isElsewhere ? errorCodes.NOT_LEADER_OR_FOLLOWER : errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
     }
     return found === 'offline' ? errorCodes.KAFKA_STORAGE_ERROR : found;
   }
@@ -159,7 +160,10 @@ export class ReplicaManager {
     for (const topic of this.#byName.keys()) this.#reconfigure(topic);
   }
 
-  /** Completes the waiting requests of a changed partition whose condition now holds. It also raises `changes`, which ends the idle state of all followers. */
+  /**
+   * Completes the waiting requests of a changed partition whose condition now holds. It also raises
+   * `changes`, which ends the idle state of all followers.
+   */
   wake(key: string, now: Now): void {
     this.#wakeCount += 1;
     this.produces.checkAndComplete(key, now);
@@ -192,7 +196,10 @@ export class ReplicaManager {
     this.wake(partition.key, now);
   }
 
-  /** Returns the partition, opens or creates its log if necessary, and notifies the watchers. Returns `undefined` if the log cannot be opened. `isNew` says that the log cannot exist in any directory yet. */
+  /**
+   * Returns the partition, opens or creates its log if necessary, and notifies the watchers. Returns
+   * `undefined` if the log cannot be opened. `isNew` says that the log cannot exist in any directory yet.
+   */
   open(topic: TopicIdentity, number: number, now: Now, isNew: boolean): Partition | undefined {
     const { partitions } = this.#findOrAddTopic(topic);
     const known = partitions.get(number);
@@ -214,7 +221,9 @@ export class ReplicaManager {
     for (const watcher of this.#watchers) watcher.topicDeleted(log, wasLeader);
   }
 
-  /** Stops hosting the partition, and wakes its waiting requests. Its log is deleted, or renamed as a stray. */
+  /**
+   * Stops hosting the partition, and wakes its waiting requests. Its log is deleted, or renamed as a stray.
+   */
   drop(topic: string, number: number, now: Now, isStray = false): void {
     const hosted = this.#byName.get(topic);
     const known = hosted?.partitions.get(number);
@@ -269,14 +278,15 @@ export class ReplicaManager {
   }
 
   /**
-   * Opens or creates the log. A log with another topic id is first renamed as a stray: it belongs to an earlier topic of the same
-   * name, or to an unknown one.
+   * Opens or creates the log. A log with another topic id is first renamed as a stray: it belongs to an
+   * earlier topic of the same name, or to an unknown one.
    */
   #open(topic: TopicIdentity, partition: number, now: Now, isNew: boolean): Partition | 'offline' {
     const { logs, configOf } = this.#options;
     const topicId = topic.id === ZERO_UUID ? undefined : topic.id;
     const old = logs.get(topic.name, partition);
-    const isEmpty = old?.topicId === undefined && old?.logEndOffset === 0; // Its first batch was never written.
+    // Its first batch was never written.
+    const isEmpty = old?.topicId === undefined && old?.logEndOffset === 0;
     if (old !== undefined && old.topicId !== topicId && !isEmpty)
       logs.deleteLog(topic.name, partition, now, true); // RCV-022
     const fresh = { topicId, config: configOf(topic.name) };
@@ -323,7 +333,10 @@ export class ReplicaManager {
     if (state !== undefined) partition.awaitEpoch(state.partitionEpoch);
   }
 
-  /** Applies the current configuration of a topic to its logs, and notifies the watchers. A leader's high watermark then waits for the newest state of its partition. */
+  /**
+   * Applies the current configuration of a topic to its logs, and notifies the watchers. A leader's high
+   * watermark then waits for the newest state of its partition.
+   */
   #reconfigure(topic: string): void {
     const hosted = this.#byName.get(topic);
     if (hosted === undefined) return;

@@ -1,7 +1,8 @@
 /**
  * Replication throttling: which replicas are throttled, and the rate at which they are copied.
  *
- * Shape   one object for the replicas that others copy from this broker, one for those that this broker copies.
+ * Shape   one object for the replicas that others copy from this broker, one for those that this broker
+ *         copies.
  * Units   bytes.
  * Source  kafka 4.3.1: core/src/main/java/kafka/server/ReplicationQuotaManager.java,
  *         core/src/main/scala/kafka/server/ConfigHandler.scala#parseThrottledPartitions; KIP-73

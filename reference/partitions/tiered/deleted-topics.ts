@@ -1,12 +1,13 @@
 /**
  * Removes the remote segments of deleted topics.
  *
- * Shape   the last leader of a partition begins at once. Its other replicas take over when the segments do not become fewer, and so
- *         does a broker that finds its own segments of a topic that was deleted while it was down.
+ * Shape   the last leader of a partition begins at once. Its other replicas take over when the segments do
+ *         not become fewer, and so does a broker that finds its own segments of a topic that was deleted
+ *         while it was down.
  * Units   monotonic milliseconds.
  * Errors  a deletion that has failed is repeated in the next pass.
- * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#deleteRemoteLogPartition. OURS: in Kafka only the
- *         leader tries, and only once.
+ * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#deleteRemoteLogPartition.
+ *         OURS: in Kafka only the leader tries, and only once.
  */
 import type { Now } from '../../core/base/actor.ts';
 import { later, type MonotonicMs } from '../../core/base/ids.ts';
@@ -85,13 +86,18 @@ export class DeletedTopics {
     this.#options.pool.add(() => this.#deleteOne(deletion));
   }
 
-  /** Deletes one segment and queues the next, or ends the deletion if none is left. Each segment has its own job, so that a large topic does not hold up the retention of others. After a failure, or while all remaining segments are being copied, it leaves the rest to a later pass. */
+  /**
+   * Deletes one segment and queues the next, or ends the deletion if none is left. Each segment has its own
+   * job, so that a large topic does not hold up the retention of others. After a failure, or while all
+   * remaining segments are being copied, it leaves the rest to a later pass.
+   */
   *#deleteOne(deletion: Deletion): Steps {
     const { metadata, writer } = this.#options;
     const segments = metadata.segmentsOf(deletion.partition);
     const segment = this.#firstIdle(segments?.all() ?? []);
     const hasGone =
-      segment !== undefined && (yield* writer.delete(segment, { kind: 'topic-deleted' })) === undefined; // TIR-015
+      // TIR-015
+      segment !== undefined && (yield* writer.delete(segment, { kind: 'topic-deleted' })) === undefined;
     deletion.isRunning = false;
     if (hasGone) this.#queueDeletion(deletion);
     else if (segments?.count === 0) this.#deletions.delete(keyOf(deletion.partition));

@@ -1,8 +1,9 @@
 /**
- * Runs a limited number of jobs that wait for the remote tier or its metadata. The others wait in the order in which they came.
+ * Runs a limited number of jobs that wait for the remote tier or its metadata. The others wait in the order
+ * in which they came.
  *
- * Shape   a job is a generator that yields what it waits for. It runs only inside `turn`, and must check again after each wait
- *         whether it is still wanted.
+ * Shape   a job is a generator that yields what it waits for. It runs only inside `turn`, and must check
+ *         again after each wait whether it is still wanted.
  * Units   monotonic milliseconds.
  * Errors  none: the result of a wait is a value of the job.
  * Source  OURS. Kafka has a pool of threads for copying, and one for expiration.

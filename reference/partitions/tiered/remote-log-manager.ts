@@ -1,9 +1,9 @@
 /**
- * The actor that writes to the remote tier: it copies the segments of the partitions that this broker leads, applies their total
- * retention, and tells each replica how far local retention may go.
+ * The actor that writes to the remote tier: it copies the segments of the partitions that this broker leads,
+ * applies their total retention, and tells each replica how far local retention may go.
  *
- * Shape   every remote.log.manager.task.interval.ms a pass visits all tiered replicas. One whose leader or remote segments have
- *         changed is visited at once.
+ * Shape   every remote.log.manager.task.interval.ms a pass visits all tiered replicas. One whose leader or
+ *         remote segments have changed is visited at once.
  * Units   monotonic milliseconds.
  * Errors  none: while the remote tier fails, segments stay local.
  * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java; KIP-405, KIP-950, KIP-956

@@ -1,13 +1,16 @@
 /**
- * All reads of a broker from the remote tier: records for Fetch, lookups by time, and the state that a new follower
- * begins with or that a replica has lost.
+ * All reads of a broker from the remote tier: records for Fetch, lookups by time, and the state that a new
+ * follower begins with or that a replica has lost.
  *
- * Shape   an actor. A call returns at once, and its callback comes in a later turn. `remote.log.reader.threads` tasks
- *         run at a time, and `remote.log.reader.max.pending.tasks` reads of records wait for them.
+ * Shape   an actor. A call returns at once, and its callback comes in a later turn.
+ *         `remote.log.reader.threads` tasks run at a time, and `remote.log.reader.max.pending.tasks` reads of
+ *         records wait for them.
  * Units   bytes; monotonic milliseconds.
- * Errors  `LogError` values: REPLICA_NOT_AVAILABLE while the metadata is incomplete, REQUEST_TIMED_OUT if the store does not respond,
- *         UNKNOWN_SERVER_ERROR if it fails or an object is missing or damaged. The last two are also logged as warnings.
- * Source  kafka@3.9:core/src/main/java/kafka/log/remote/RemoteLogManager.java#asyncRead, RemoteLogReader.java; KIP-956
+ * Errors  `LogError` values: REPLICA_NOT_AVAILABLE while the metadata is incomplete, REQUEST_TIMED_OUT if the
+ *         store does not respond, UNKNOWN_SERVER_ERROR if it fails or an object is missing or damaged. The
+ *         last two are also logged as warnings.
+ * Source  kafka@3.9:core/src/main/java/kafka/log/remote/RemoteLogManager.java#asyncRead,
+ *         RemoteLogReader.java; KIP-956
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';

@@ -1,6 +1,6 @@
 /**
- * Runs work that reads from the remote tier: a limited number of tasks at a time, the others in the order of their
- * arrival.
+ * Runs work that reads from the remote tier: a limited number of tasks at a time, the others in the order of
+ * their arrival.
  *
  * Shape   a task begins and continues only in `turn`, so its `done` is never called from `run`.
  * Units   monotonic milliseconds.

@@ -1,12 +1,15 @@
 /**
- * Copies one segment to the remote tier, or deletes one there. The metadata names an object before it is written and until it is removed:
+ * Copies one segment to the remote tier, or deletes one there. The metadata names an object before it is
+ * written and until it is removed:
  *
- *     copy-started → put all objects → copy-finished          delete-started → remove all objects → delete-finished
+ *     copy-started → put all objects → copy-finished delete-started → remove all objects → delete-finished
  *
  * Shape   steps of a job. Each answers why it failed, or `undefined`.
  * Units   milliseconds and bytes.
- * Errors  a call that failed may still take effect. The leader finds what is left in the metadata, and deletes it.
- * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#copyLogSegment, #deleteRemoteLogSegment
+ * Errors  a call that failed may still take effect. The leader finds what is left in the metadata, and
+ *         deletes it.
+ * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#copyLogSegment,
+ *         #deleteRemoteLogSegment
  */
 import type { Now } from '../../core/base/actor.ts';
 import { assert } from '../../core/base/assert.ts';
@@ -45,7 +48,10 @@ type StoreCall = (done: (result: RemoteWriteResult) => void) => RemoteCall;
 /** A call is given up after this time, and the time that its bytes take at the slowest rate. */
 const CALL_TIMEOUT_MS = 30_000;
 const SLOWEST_BYTES_PER_MS = 256;
-/** After these times the objects of an unfinished copy are removed again: a failed put may have completed since. */
+/**
+ * After these times the objects of an unfinished copy are removed again: a failed put may have completed
+ * since.
+ */
 const LATE_PUT_DELAYS_MS = [10_000, 600_000];
 
 const OWN_COPY = { kind: 'own-copy' } as const;
@@ -67,7 +73,11 @@ export class SegmentWriter {
     return this.#copying.has(id);
   }
 
-  /** Copies a segment to the remote tier, and records that in the metadata. A failed or unwanted upload is deleted again. `isWanted` is false when the log may have changed under the copy, or must not be copied any more. An unwanted copy is no failure. It always releases `copy.records`. */
+  /**
+   * Copies a segment to the remote tier, and records that in the metadata. A failed or unwanted upload is
+   * deleted again. `isWanted` is false when the log may have changed under the copy, or must not be copied
+   * any more. An unwanted copy is no failure. It always releases `copy.records`.
+   */
   *copy(partition: RemotePartition, copy: SegmentCopy, isWanted: () => boolean): Steps<Failure> {
     const { nodeId, ports } = this.#options;
     const id = readUuid(ports.random.bytes('remote-segment', 16), 0); // TIR-009: a new one for each attempt.
@@ -85,7 +95,10 @@ export class SegmentWriter {
     }
   }
 
-  /** Deletes a remote segment, and records that in the metadata. It also completes a deletion that another broker has begun. It asserts that the evidence gives a reason for the deletion. */
+  /**
+   * Deletes a remote segment, and records that in the metadata. It also completes a deletion that another
+   * broker has begun. It asserts that the evidence gives a reason for the deletion.
+   */
   *delete(segment: RemoteSegment, evidence: DeletionEvidence): Steps<Failure> {
     assert(deletionReason(segment, evidence) !== undefined, 'a remote segment is deleted only for a reason');
     const before = this.#stateOf(segment);
@@ -131,7 +144,10 @@ export class SegmentWriter {
     return callAll(calls, CALL_TIMEOUT_MS + Math.ceil(segment.sizeBytes / SLOWEST_BYTES_PER_MS));
   }
 
-  /** Records the copy as finished, with its checksums if they fit into the custom metadata. It deletes the copy if a later leader has given it up. */
+  /**
+   * Records the copy as finished, with its checksums if they fit into the custom metadata. It deletes the
+   * copy if a later leader has given it up.
+   */
   *#finish(segment: RemoteSegment, { objects }: SegmentCopy): Steps<Failure> {
     const { config, metadata, ports } = this.#options;
     const checksums = encodeChecksums(objects, ports.digest);
@@ -169,7 +185,10 @@ function updateOf(segment: RemoteSegment, state: SegmentUpdate['state']): Segmen
   return { topic, topicId, partition, id, state, customMetadata };
 }
 
-/** Makes all calls at once, waits for all of them or for the timeout, and returns the first failure. Calls that are still running then are cancelled. */
+/**
+ * Makes all calls at once, waits for all of them or for the timeout, and returns the first failure. Calls
+ * that are still running then are cancelled.
+ */
 function* callAll(calls: readonly StoreCall[], timeoutMs: number): Steps<Failure> {
   const results: RemoteWriteResult[] = [];
   let running: RemoteCall[] = [];

@@ -1,12 +1,12 @@
 /**
- * The remote reads of Fetch requests. A consumer that got no records in time asks for the same offset again: it joins
- * the read that still runs, or gets the records that came too late.
+ * The remote reads of Fetch requests. A consumer that got no records in time asks for the same offset again:
+ * it joins the read that still runs, or gets the records that came too late.
  *
  * Shape   one read for each key. A read that has not begun ends with its last request.
  * Units   monotonic milliseconds.
  * Errors  an error is told to the requests that wait, and is not kept.
- * Source  OURS: Kafka begins again with each request, so a tier that is slower than `remote.fetch.max.wait.ms`
- *         serves nothing.
+ * Source  OURS: Kafka begins again with each request, so a tier that is slower than
+ *         `remote.fetch.max.wait.ms` serves nothing.
  */
 import type { Now } from '../../core/base/actor.ts';
 import { later, type MonotonicMs } from '../../core/base/ids.ts';

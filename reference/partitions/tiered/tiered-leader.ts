@@ -1,9 +1,12 @@
 /**
- * What the leader of a tiered partition decides in one leader epoch: where its log starts, and which segment is copied or deleted next.
+ * What the leader of a tiered partition decides in one leader epoch: where its log starts, and which segment
+ * is copied or deleted next.
  *
- * Shape   decisions only; `RemoteLogManager` carries them out. None is made before the broker has read what earlier leaders wrote.
+ * Shape   decisions only; `RemoteLogManager` carries them out. None is made before the broker has read what
+ *         earlier leaders wrote.
  * Units   ends are exclusive.
- * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#RLMCopyTask, #RLMExpirationTask; KIP-405, KIP-950
+ * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#RLMCopyTask,
+ *         #RLMExpirationTask; KIP-405, KIP-950
  */
 import type { Now } from '../../core/base/actor.ts';
 import { type LeaderEpoch, type Offset, offset } from '../../core/base/ids.ts';
@@ -35,7 +38,11 @@ export class TieredLeader {
     this.#openedStartOffset = openedStartOffset;
   }
 
-  /** Updates the highest copied offset, and raises the log start offset past deleted segments and by total retention. It does neither while a doomed segment still looks like a copy of the log, or with tiering turned off; in the latter case it marks the existing segments as given up. */
+  /**
+   * Updates the highest copied offset, and raises the log start offset past deleted segments and by total
+   * retention. It does neither while a doomed segment still looks like a copy of the log, or with tiering
+   * turned off; in the latter case it marks the existing segments as given up.
+   */
   update(segments: RemoteSegments, now: Now): void {
     const { log } = this.#partition;
     if (log.config.tiered) this.#givenUpIds = undefined;
@@ -99,7 +106,8 @@ export class TieredLeader {
    */
   #isUnsettled(segments: RemoteSegments): boolean {
     const doomed = segments.get(this.#doomedId);
-    return doomed?.state === 'copy-finished' && doomed.endOffset > this.#partition.log.logStartOffset; // TIR-019
+    // TIR-019
+    return doomed?.state === 'copy-finished' && doomed.endOffset > this.#partition.log.logStartOffset;
   }
 
   /**

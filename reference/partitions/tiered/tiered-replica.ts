@@ -1,12 +1,13 @@
 /**
- * The work of one replica on the remote tier. A follower learns how far its log is copied, and restores the state that it has lost;
- * the leader also copies and deletes.
+ * The work of one replica on the remote tier. A follower learns how far its log is copied, and restores the
+ * state that it has lost; the leader also copies and deletes.
  *
- * Shape   `visit` looks at the partition and queues at most one copy and one deletion. A job chooses its segment when it begins,
- *         and visits the partition again when it has succeeded.
+ * Shape   `visit` looks at the partition and queues at most one copy and one deletion. A job chooses its
+ *         segment when it begins, and visits the partition again when it has succeeded.
  * Units   ends are exclusive.
  * Errors  after a failure that kind of job waits for the next pass. The first failure in a row is logged.
- * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#RLMCopyTask, #RLMExpirationTask, #RLMFollowerTask
+ * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#RLMCopyTask,
+ *         #RLMExpirationTask, #RLMFollowerTask
  */
 import type { Now } from '../../core/base/actor.ts';
 import type { Offset } from '../../core/base/ids.ts';
@@ -26,7 +27,10 @@ import { TieredLeader } from './tiered-leader.ts';
 
 type Work = 'copy' | 'delete';
 
-/** Each failed copy that cannot be deleted stays in the metadata. While deletions fail too, they show when the tier is back. */
+/**
+ * Each failed copy that cannot be deleted stays in the metadata. While deletions fail too, they show when the
+ * tier is back.
+ */
 const PASSES_BETWEEN_COPIES = 100;
 
 export interface TierTools {
@@ -57,7 +61,8 @@ export class TieredReplica {
 
   constructor(partition: Partition, tools: TierTools) {
     this.#partition = partition;
-    this.#id = { topic: partition.topic, topicId: partition.topicId, partition: partition.partition }; // TIR-016
+    // TIR-016
+    this.#id = { topic: partition.topic, topicId: partition.topicId, partition: partition.partition };
     this.#tools = tools;
     this.#openedStartOffset = partition.log.logStartOffset;
   }
@@ -76,7 +81,11 @@ export class TieredReplica {
     if (this.#restoring === 'paused') this.#restoring = 'idle';
   }
 
-  /** Brings the log's view of the remote tier up to date, and restores lost epochs and producers. A leader first catches up with the metadata; then it applies retention, and queues the next copy and deletion. It does nothing until the remote segments are known, or if the replica is gone or offline. */
+  /**
+   * Brings the log's view of the remote tier up to date, and restores lost epochs and producers. A leader
+   * first catches up with the metadata; then it applies retention, and queues the next copy and deletion. It
+   * does nothing until the remote segments are known, or if the replica is gone or offline.
+   */
   visit(now: Now): void {
     const { log, isLeader, leaderEpoch, key } = this.#partition;
     const segments = this.#segments();
@@ -128,7 +137,10 @@ export class TieredReplica {
     });
   }
 
-  /** Begins to wait, unless it waits already, until this broker has read all metadata that earlier leaders wrote. If that succeeds, it marks the leader epoch as caught up and revisits the partition. */
+  /**
+   * Begins to wait, unless it waits already, until this broker has read all metadata that earlier leaders
+   * wrote. If that succeeds, it marks the leader epoch as caught up and revisits the partition.
+   */
   #catchUp(now: Now): void {
     if (this.#isCatchingUp) return;
     this.#isCatchingUp = true;
@@ -164,7 +176,10 @@ export class TieredReplica {
     this.#tools.revisit(this.#partition);
   }
 
-  /** Waits for the copy quota, and then copies the next closed segment, if there is one. It may extend the log's first leader epoch, and fails for old records without one. */
+  /**
+   * Waits for the copy quota, and then copies the next closed segment, if there is one. It may extend the
+   * log's first leader epoch, and fails for old records without one.
+   */
   *#copy(leader: TieredLeader, began: Now): Steps<Failure> {
     const { copyQuota, writer } = this.#tools;
     let now = began;

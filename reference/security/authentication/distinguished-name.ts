@@ -1,6 +1,7 @@
 /**
- * The subject of an X.509 certificate as Java writes it in the form of RFC 2253: `CN=carol,OU=dev,O=Acme\, Inc,C=DE`. ACLs name
- * this text, so it must be the same to the letter. OpenSSL has other keywords and escapes.
+ * The subject of an X.509 certificate as Java writes it in the form of RFC 2253:
+ * `CN=carol,OU=dev,O=Acme\, Inc,C=DE`. ACLs name this text, so it must be the same to the letter. OpenSSL has
+ * other keywords and escapes.
  *
  * Shape   a pure function of the DER bytes of a certificate that TLS has read and verified.
  * Source  RFC 2253, RFC 5280 §4.1; javax.security.auth.x500.X500Principal#getName

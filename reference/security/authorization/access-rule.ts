@@ -1,12 +1,14 @@
 /**
  * The permissions that an API needs. `defineApi` takes one rule for each API.
  *
- *     defineApi('TxnOffsetCommit', allOf(onTransactionalId('Write'), onGroup('Read'), onEach('Read', 'Topic')), handler)
+ *     defineApi('TxnOffsetCommit', allOf(onTransactionalId('Write'), onGroup('Read'), onEach('Read',
+ *     'Topic')), handler)
  *
- * Shape   a rule refuses a whole request before its handler sees it. Where each entry of a request has its own result (`onEach`), the
- *         handler asks `accessOf(request)` for each.
+ * Shape   a rule refuses a whole request before its handler sees it. Where each entry of a request has its
+ *         own result (`onEach`), the handler asks `accessOf(request)` for each.
  * Errors  the code of the resource type whose permission is lacking.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala, ControllerApis.scala, AuthHelper.scala
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala, ControllerApis.scala,
+ *         AuthHelper.scala
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Access } from './access.ts';

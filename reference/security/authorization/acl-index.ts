@@ -1,8 +1,8 @@
 /**
  * The ACLs that a node enforces, arranged so that a lookup reads only those that apply.
  *
- * Shape   resource type → pattern → principal → host → ACLs. A lookup costs one step for each length that a prefix has, and does not
- *         depend on the number of ACLs.
+ * Shape   resource type → pattern → principal → host → ACLs. A lookup costs one step for each length that a
+ *         prefix has, and does not depend on the number of ACLs.
  * Errors  none: adding an ACL twice, or removing one that is not there, changes nothing.
  * Source  OURS
  */
@@ -89,7 +89,8 @@ export class AclIndex<One extends Acl = Acl> {
     const wildcard = type.literal.get(WILDCARD); // ACL-002
     const found: PatternAcls<One>[] = wildcard === undefined ? [] : [wildcard];
     for (const length of type.prefixLengths.keys()) {
-      const prefixed = length <= prefix.length ? type.prefixed.get(prefix.slice(0, length)) : undefined; // ACL-002
+      // ACL-002
+      const prefixed = length <= prefix.length ? type.prefixed.get(prefix.slice(0, length)) : undefined;
       if (prefixed !== undefined) found.push(prefixed);
     }
     return found;
@@ -104,7 +105,10 @@ export class AclIndex<One extends Acl = Acl> {
     return [...(principals?.values() ?? [])].flatMap((hosts) => [...hosts.values()].flat());
   }
 
-  /** All ACLs that the filter matches, and others. Each step of the search yields one, so their number is its cost. */
+  /**
+   * All ACLs that the filter matches, and others. Each step of the search yields one, so their number is its
+   * cost.
+   */
   *candidatesOf(filter: AclFilter): Generator<One> {
     const { resourceName: name, principal, host } = filter;
     for (const [resourceType, type] of this.#types) {

@@ -29,10 +29,16 @@ export const SUCCESS: AclResult = { errorCode: errorCodes.NONE, errorMessage: nu
 /** One request creates or deletes at most so many. An ACL counts once for each filter that matches it. */
 export const MAX_ACLS_PER_REQUEST = 10_000;
 
-/** OURS: a request keeps the node busy for a fraction of a second at most. Only filters that match little of what they name come near it. */
+/**
+ * OURS: a request keeps the node busy for a fraction of a second at most. Only filters that match little of
+ * what they name come near it.
+ */
 const MAX_COMPARED_ACLS = 2_000_000;
 
-/** What each filter deletes. Filters do not see each other, so two of them may list one ACL. @requirement ACL-023 */
+/**
+ * What each filter deletes. Filters do not see each other, so two of them may list one ACL. @requirement
+ * ACL-023
+ */
 export function deletionsOf<Stored extends Acl>(
   filters: readonly AclFilter[],
   stored: AclIndex<Stored>,

@@ -2,7 +2,8 @@
  * What a client may do with a resource, for the responses that say so.
  *
  * Units   sets of operations are bits, 1 << code.
- * Source  KIP-430; kafka@1eb7644:server/src/main/java/org/apache/kafka/security/authorizer/AclEntry.java#supportedOperations
+ * Source  KIP-430;
+ *         kafka@1eb7644:server/src/main/java/org/apache/kafka/security/authorizer/AclEntry.java#supportedOperations
  */
 import type { Access } from './access.ts';
 import { CLUSTER, type Operation, operations } from './operations.ts';

@@ -1,13 +1,15 @@
 /**
- * Decides whether a principal may perform an operation on a resource. Both modes decide alike; they differ in where the ACLs are stored.
+ * Decides whether a principal may perform an operation on a resource. Both modes decide alike; they differ in
+ * where the ACLs are stored.
  *
- *     const authorizer = authorizerOf(config, () => acls);            // undefined without `authorizer.class.name`
+ *     const authorizer = authorizerOf(config, () => acls); // undefined without `authorizer.class.name`
  *     authorizer.accessOf(request).allows('Write', 'Topic', 'orders');
  *
  * Shape   every decision reads the ACLs as they are now, so a change counts from the next request.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/metadata/authorizer/StandardAuthorizerData.java#authorize,
  *         clients/src/main/java/org/apache/kafka/server/authorizer/Authorizer.java#authorizeByResourceType,
- *         kafka@3.9:core/src/main/scala/kafka/security/authorizer/AclAuthorizer.scala; KIP-11, KIP-679, KIP-801
+ *         kafka@3.9:core/src/main/scala/kafka/security/authorizer/AclAuthorizer.scala; KIP-11, KIP-679,
+ *         KIP-801
  */
 import { principalText, THIS_NODE } from '../../core/base/principal.ts';
 import { type AuthorizerSettings, authorizerSettings } from '../../core/config/authorizer-settings.ts';

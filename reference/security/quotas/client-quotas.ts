@@ -1,11 +1,14 @@
 /**
- * What the clients of one broker have used of their quotas for bytes and request time, and for how long each is throttled.
+ * What the clients of one broker have used of their quotas for bytes and request time, and for how long each
+ * is throttled.
  *
  *     const throttleTimeMs = quotas.produced(request, request.frame.length, now);
  *
- * Shape   each method records a use and returns the throttle time; 0 for a client without a quota. Every broker measures by itself.
+ * Shape   each method records a use and returns the throttle time; 0 for a client without a quota. Every
+ *         broker measures by itself.
  * Units   bytes; throttle times are milliseconds.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ClientQuotaManager.scala, ClientRequestQuotaManager.scala; KIP-13, KIP-124
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ClientQuotaManager.scala,
+ *         ClientRequestQuotaManager.scala; KIP-13, KIP-124
  */
 import type { Now } from '../../core/base/actor.ts';
 import type { Principal } from '../../core/base/principal.ts';
@@ -22,8 +25,8 @@ export interface QuotaClient {
 }
 
 /**
- * OURS: Kafka measures the time that its threads spend on a request. The core reads no clock, and charges what a small request takes
- * there, and the time to copy its bytes.
+ * OURS: Kafka measures the time that its threads spend on a request. The core reads no clock, and charges
+ * what a small request takes there, and the time to copy its bytes.
  */
 const REQUEST_MS = 0.2;
 const BYTES_PER_MS = 1_000_000;
@@ -67,7 +70,10 @@ export class ClientQuotas {
     return quota === undefined ? Infinity : Math.floor((quota.limit * (count - 1) * sizeMs) / 1_000);
   }
 
-  /** Includes the request time. A throttled Fetch gets no records, so its bytes are taken back. @requirement QTA-008 */
+  /**
+   * Includes the request time. A throttled Fetch gets no records, so its bytes are taken back. @requirement
+   * QTA-008
+   */
   fetched(client: QuotaClient, responseBytes: number, now: Now): number {
     const forBytes = this.#record('consumer_byte_rate', client, responseBytes, now);
     const throttleMs = Math.max(forBytes, this.handled(client, responseBytes, now));

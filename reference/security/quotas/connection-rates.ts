@@ -1,7 +1,8 @@
 /**
  * How fast a node accepts new connections: from one address, on one listener, and in all.
  *
- * Shape   `opened` says how long a new connection waits, and whether it is served or closed afterwards. The limits are read each time.
+ * Shape   `opened` says how long a new connection waits, and whether it is served or closed afterwards. The
+ *         limits are read each time.
  * Units   connections per second; a wait is at most one window longer than that of the connection before.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/network/SocketServer.scala#ConnectionQuotas; KIP-612
  */

@@ -1,9 +1,10 @@
 /**
  * The meters of one kind of quota: one for each group of clients that shares a limit.
  *
- * Shape   a meter is made at its first use. Under a default quota clients choose how many there are, so idle ones are removed whenever
- *         their number has doubled.
- * Source  OURS: Kafka removes a sensor that was not used for an hour. An idle meter gives the same answers as a new one.
+ * Shape   a meter is made at its first use. Under a default quota clients choose how many there are, so idle
+ *         ones are removed whenever their number has doubled.
+ * Source  OURS: Kafka removes a sensor that was not used for an hour. An idle meter gives the same answers as
+ *         a new one.
  */
 
 interface Meter {

@@ -3,14 +3,18 @@
  *
  * Shape   a pure function of the table; each key is looked up by itself.
  * Errors  none: a client without a quota gets `undefined`.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ClientQuotaManager.scala#DefaultQuotaCallback; KIP-55
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ClientQuotaManager.scala#DefaultQuotaCallback;
+ *         KIP-55
  */
 import { CLIENT_ID, type ClientKey, partKey, type QuotaTable, USER } from './quota-table.ts';
 
 /** How an entity names the user or the client id of a request. */
 type Naming = 'name' | 'default' | 'absent';
 
-/** The first entity that has the key applies, also if a later one has a lower value. @requirement QTA-012 QTA-013 */
+/**
+ * The first entity that has the key applies, also if a later one has a lower value. @requirement QTA-012
+ * QTA-013
+ */
 const PRECEDENCE: readonly (readonly [user: Naming, clientId: Naming])[] = [
   ['name', 'name'],
   ['name', 'default'],

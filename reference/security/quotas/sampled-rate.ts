@@ -1,12 +1,13 @@
 /**
- * A rate, measured over the last few windows of time, and how long a client must pause to bring it down to a limit.
+ * A rate, measured over the last few windows of time, and how long a client must pause to bring it down to a
+ * limit.
  *
  *     rate.record(100_106, now); rate.throttleMs(9_000, now);   // 1,123 with 11 windows of one second
  *
  * Shape   one sum for each window in which something was recorded.
  * Units   a limit is per second; times are monotonic milliseconds.
- * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/metrics/stats/Rate.java, SampledStat.java;
- *         server-common/src/main/java/org/apache/kafka/server/quota/QuotaUtils.java; KIP-13
+ * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/metrics/stats/Rate.java,
+ *         SampledStat.java; server-common/src/main/java/org/apache/kafka/server/quota/QuotaUtils.java; KIP-13
  */
 
 /** `quota.window.num` and `quota.window.size.seconds`, or those of the controller. */
@@ -44,7 +45,10 @@ export class SampledRate {
     current.lastMs = nowMs;
   }
 
-  /** The time that the recorded amount takes at the limit, less the time over which it was measured. @requirement QTA-005 */
+  /**
+   * The time that the recorded amount takes at the limit, less the time over which it was
+   * measured. @requirement QTA-005
+   */
   throttleMs(limit: number, nowMs: number): number {
     if (this.isIdle(nowMs)) return 0;
     const sum = this.#samples.reduce((total, sample) => total + sample.sum, 0);

@@ -1,9 +1,9 @@
 /**
- * Nothing is deleted without a reason, and a deletion is not forgotten. Retention deletes nothing in a simulation, so the reasons are
- * DeleteRecords and DeleteTopics, as the clients have sent them.
+ * Nothing is deleted without a reason, and a deletion is not forgotten. Retention deletes nothing in a
+ * simulation, so the reasons are DeleteRecords and DeleteTopics, as the clients have sent them.
  *
- * Shape   `removing` is called for each removal that a broker sends to the remote tier. It reads the objects, and shares no logic with
- *         `deletionReason`.
+ * Shape   `removing` is called for each removal that a broker sends to the remote tier. It reads the objects,
+ *         and shares no logic with `deletionReason`.
  * Units   offsets count records; ends are exclusive.
  * Errors  `Violation`.
  */
@@ -53,7 +53,8 @@ export class DeletionChecks {
         );
       const { start: before, end } = seen.get(key) ?? { start, end: 0 };
       seen.set(key, { start, end: log.logEndOffset });
-      // A replica that begins anew takes the start of its leader, which may never have heard of an unanswered DeleteRecords.
+      // A replica that begins anew takes the start of its leader, which may never have heard of an unanswered
+      // DeleteRecords.
       if (log.logEndOffset === 0 || log.localLogStartOffset > end) continue;
       if (start < before && !hasLostLogStarts(node))
         throw new Violation(

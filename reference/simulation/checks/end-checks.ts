@@ -1,5 +1,6 @@
 /**
- * What must hold for the replicas once all faults are over: they are in sync, with equal logs that have every promised record.
+ * What must hold for the replicas once all faults are over: they are in sync, with equal logs that have every
+ * promised record.
  *
  * Errors  `notInSync` says what is still to come; `checkLogs` throws a `Violation`.
  */

@@ -26,7 +26,8 @@ export function* fetchedBatches(
     const topics = [{ topic, partitions: [{ partition, fetchOffset: next, partitionMaxBytes: MAX_BYTES }] }];
     const { leaderEpoch } = replica;
     const answer = ask(cluster, node, 'Fetch', 12, { maxBytes: MAX_BYTES, sessionEpoch: -1, topics });
-    if (replica.leaderEpoch !== leaderEpoch) continue; // The election of a preferred leader has ended the remote read.
+    // The election of a preferred leader has ended the remote read.
+    if (replica.leaderEpoch !== leaderEpoch) continue;
     const { errorCode, records } = answer?.responses[0]?.partitions[0] ?? {};
     if (errorCode !== errorCodes.NONE || !records?.length)
       throw broken(`error ${errorCode} and no records at ${next}`);

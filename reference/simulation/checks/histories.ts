@@ -2,7 +2,9 @@
 import type { Compression } from '../../core/ports/codecs.ts';
 import { PartitionHistory } from './partition-history.ts';
 
-/** Producers with this prefix send again until they have an answer; the broker removes what it has already. */
+/**
+ * Producers with this prefix send again until they have an answer; the broker removes what it has already.
+ */
 export const IDEMPOTENT = 'idempotent';
 
 export class Histories {

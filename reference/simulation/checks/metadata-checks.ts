@@ -24,7 +24,10 @@ export class MetadataChecks {
     this.#journal = journal;
   }
 
-  /** `isZk`: they are read from ZooKeeper, whose partition epochs cannot be compared with those of a metadata log. */
+  /**
+   * `isZk`: they are read from ZooKeeper, whose partition epochs cannot be compared with those of a metadata
+   * log.
+   */
   check({ topics, brokers }: MetadataImage, isZk = false): void {
     if (isZk !== this.#isZk) this.#seen.clear();
     this.#isZk = isZk;
@@ -82,7 +85,10 @@ function stepFaultOf(
   return undefined;
 }
 
-/** A fenced broker leaves the in-sync replicas in the same moment, and comes back after its registration is confirmed (KIP-841). */
+/**
+ * A fenced broker leaves the in-sync replicas in the same moment, and comes back after its registration is
+ * confirmed (KIP-841).
+ */
 function joinFaultOf(
   before: PartitionImage,
   { isr }: PartitionImage,

@@ -1,9 +1,9 @@
 /**
- * What one partition has promised: the batches that were acknowledged or below a high watermark, and the records that each producer has
- * in it.
+ * What one partition has promised: the batches that were acknowledged or below a high watermark, and the
+ * records that each producer has in it.
  *
- * Shape   batches are known by their offset and their CRC, since followers keep them as they are. Records are texts `producer:number`; the
- *         numbers of a producer rise.
+ * Shape   batches are known by their offset and their CRC, since followers keep them as they are. Records are
+ *         texts `producer:number`; the numbers of a producer rise.
  * Units   offsets count records; ends are exclusive.
  * Errors  `Violation`.
  */
@@ -122,7 +122,8 @@ export class PartitionHistory {
         `${this.name} has another batch at offset ${at}: it ${why}, and the first one ${known.why}`,
       );
     if (at < this.committedEnd) return;
-    if (at > this.committedEnd) this.#open.clear(); // Their markers may be among the batches that no check has seen.
+    // Their markers may be among the batches that no check has seen.
+    if (at > this.committedEnd) this.#open.clear();
     this.committedEnd = endOffset;
     const transactional = this.#transactional.get(crc);
     if (transactional !== undefined) this.#noteTransaction(transactional, at);
@@ -168,7 +169,8 @@ export class PartitionHistory {
     const number = Number.parseInt(digits, 10);
     const key = this.#isOrdered(producer) ? producer : record;
     const last = this.#lastNumber.get(key);
-    // A retry may come after DeleteRecords has removed the record, and with it what a new replica knows of the producer.
+    // A retry may come after DeleteRecords has removed the record, and with it what a new replica knows of
+    // the producer.
     if (last !== undefined && number <= last.number && last.offset >= this.deletableEnd)
       throw new Violation(
         `${this.name} has record ${record} at offset ${at}, after number ${last.number} at offset ${last.offset}`,

@@ -1,4 +1,7 @@
-/** Goal: voters elect one leader, and elect another when they lose it. Method: single scenarios in the simulator. */
+/**
+ * Goal: voters elect one leader, and elect another when they lose it. Method: single scenarios in the
+ * simulator.
+ */
 import { expect, test } from 'vitest';
 import { simQuorum } from '../../hosts/sim/sim-quorum.ts';
 import { QuorumHistory } from './quorum-history.ts';

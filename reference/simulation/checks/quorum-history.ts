@@ -5,8 +5,8 @@
  *     const cluster = simQuorum({ voters: 3, seed, faults, watch: history });
  *     cluster.advance(30_000); … history.violations
  *
- * Shape   one leader in an epoch; a voter votes once in an epoch; what one node has seen committed is the same on all nodes and in all
- *         their later processes.
+ * Shape   one leader in an epoch; a voter votes once in an epoch; what one node has seen committed is the
+ *         same on all nodes and in all their later processes.
  * Units   offsets count records.
  * Errors  a violation is a sentence.
  */

@@ -1,11 +1,12 @@
 /**
  * What must hold for the replicas of all partitions at every moment, whatever fails.
  *
- * Shape   reads only the batches that came since the last check, and skips replicas that have not changed. A replica whose process or log is
- *         another one is read from its start.
+ * Shape   reads only the batches that came since the last check, and skips replicas that have not changed. A
+ *         replica whose process or log is another one is read from its start.
  * Units   offsets count records; ends are exclusive.
  * Errors  `Violation`.
- * Source  the invariants of hachikuji/kafka-specification and Vanlightly/kafka-tlaplus: StrongIsr, LogMatching, LeaderCompleteness
+ * Source  the invariants of hachikuji/kafka-specification and Vanlightly/kafka-tlaplus: StrongIsr,
+ *         LogMatching, LeaderCompleteness
  */
 import type { MetadataImage, PartitionImage, TopicImage } from '../../cluster/metadata/image.ts';
 import { isInternalTopic } from '../../cluster/metadata/topic-name.ts';
@@ -107,7 +108,8 @@ export class ReplicaChecks {
     seen.highWatermark = highWatermark;
     if (isInternalTopic(partition.topic)) {
       seen.readEnd = log.logEndOffset;
-      history.committedEnd = Math.max(history.committedEnd, highWatermark); // Each replica compacts its log by itself.
+      // Each replica compacts its log by itself.
+      history.committedEnd = Math.max(history.committedEnd, highWatermark);
       return;
     }
     this.#read(log, seen, history, where);

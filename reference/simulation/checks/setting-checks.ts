@@ -1,7 +1,9 @@
 /**
- * What must hold for settings: no log ever has one of a deleted topic, no replication factor is lowered, and in the end every broker uses and describes the stored ones.
+ * What must hold for settings: no log ever has one of a deleted topic, no replication factor is lowered, and
+ * in the end every broker uses and describes the stored ones.
  *
- * Shape   the value in force is worked out here, from the stored texts: topic, broker, default of all brokers, the broker's file.
+ * Shape   the value in force is worked out here, from the stored texts: topic, broker, default of all
+ *         brokers, the broker's file.
  * Errors  `Violation`, or a sentence about what is still to come.
  */
 import type { MetadataImage } from '../../cluster/metadata/image.ts';

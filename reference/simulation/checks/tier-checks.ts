@@ -1,6 +1,6 @@
 /**
- * What must hold for tiered storage: a record leaves a disk only after its copy is complete, no replica forgets an aborted transaction,
- * and in the end everything is copied and nothing is left half done.
+ * What must hold for tiered storage: a record leaves a disk only after its copy is complete, no replica
+ * forgets an aborted transaction, and in the end everything is copied and nothing is left half done.
  *
  * Shape   looks at a replica when its local start has risen, and then reads the remote objects themselves.
  * Units   offsets count records; ends are exclusive.
@@ -47,7 +47,9 @@ export class TierChecks {
     this.#counts = counts;
   }
 
-  /** The remote segments of a deleted topic go, also while a broker that has not heard of it has its replica. */
+  /**
+   * The remote segments of a deleted topic go, also while a broker that has not heard of it has its replica.
+   */
   check({ node, replicas, metadata }: TieredBroker, { topicsById }: MetadataImage): void {
     for (const partition of replicas.partitions()) {
       const { log, topicId } = partition;
@@ -70,7 +72,8 @@ export class TierChecks {
       const segments = metadata.segmentsOf(partition);
       if (segments === undefined) return `broker ${node} does not know the remote segments of ${key}`;
       if (log.lacksProducers) return `broker ${node} has not restored the producers of ${key}`;
-      // An interrupted copy stays until finished ones have its offsets, which the log may not have reached after an unclean election.
+      // An interrupted copy stays until finished ones have its offsets, which the log may not have reached
+      // after an unclean election.
       const closedEnd = partition.isLeader ? log.segments.at(-1)!.baseOffset : 0;
       const halfDone = [...segments.unfinished()].find(
         ({ state, endOffset }) => state !== 'copy-started' || endOffset <= closedEnd,

@@ -1,4 +1,7 @@
-/** Tests that the simulation reads partitions from znodes, and notices one that a former controller has written. */
+/**
+ * Tests that the simulation reads partitions from znodes, and notices one that a former controller has
+ * written.
+ */
 import { expect, test } from 'vitest';
 import { ZkDatabase } from '../../zookeeper/tree/zk-database.ts';
 import { encodeControllerEpoch } from '../../zookeeper/znodes/controller.ts';

@@ -1,7 +1,9 @@
 /**
- * Brokers, topics, partitions and settings as ZooKeeper has them, and the check that no former controller has written them.
+ * Brokers, topics, partitions and settings as ZooKeeper has them, and the check that no former controller has
+ * written them.
  *
- * Units   the partition epoch is the sum of the versions of both znodes of a partition: that of its topic has the replicas.
+ * Units   the partition epoch is the sum of the versions of both znodes of a partition: that of its topic has
+ *         the replicas.
  * Errors  `Violation`.
  */
 import { type BrokerImage, type MetadataImage, MutableImage } from '../../cluster/metadata/image.ts';

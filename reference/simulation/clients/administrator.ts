@@ -1,7 +1,8 @@
 /**
  * Creates and deletes topics, deletes records, and moves replicas between brokers.
  *
- * Shape   one topic stays for ever; the others are deleted, and their names are given to new topics with other settings.
+ * Shape   one topic stays for ever; the others are deleted, and their names are given to new topics with
+ *         other settings.
  * Errors  none: what a broker refuses is tried again in another form.
  */
 import type { Now } from '../../core/base/actor.ts';
@@ -77,7 +78,10 @@ export class Administrator extends Client {
     );
   }
 
-  /** Tiered topics do not wait for a broker that starts late, so that they need the remote metadata before it is there. */
+  /**
+   * Tiered topics do not wait for a broker that starts late, so that they need the remote metadata before it
+   * is there.
+   */
   #place(replicas: number): number[] {
     const drawn = this.someBrokers(replicas);
     const live = drawn.filter((id) => this.liveBrokers.includes(id));

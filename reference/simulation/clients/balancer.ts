@@ -1,7 +1,9 @@
 /**
- * Gives partitions another leader and then the former one again, as operators do when they restart brokers one after the other.
+ * Gives partitions another leader and then the former one again, as operators do when they restart brokers
+ * one after the other.
  *
- * Shape   both elections follow each other at once, so that the former leader leads again before all brokers have heard that it did not.
+ * Shape   both elections follow each other at once, so that the former leader leads again before all brokers
+ *         have heard that it did not.
  * Errors  none: what a broker refuses is tried again later.
  */
 import { Client, type KnownPartition, LASTING_TOPIC } from './client.ts';

@@ -1,5 +1,6 @@
 /**
- * A consumer with the classic protocol: it resolves expressions itself, gives up all partitions when it joins, and assigns them if it leads.
+ * A consumer with the classic protocol: it resolves expressions itself, gives up all partitions when it
+ * joins, and assigns them if it leads.
  *
  * Errors  none.
  */

@@ -1,5 +1,6 @@
 /**
- * The kinds of clients, and the node of all of them: an actor that gives each client its turn, and their connections.
+ * The kinds of clients, and the node of all of them: an actor that gives each client its turn, and their
+ * connections.
  *
  * Errors  a client that finds a violation throws, which ends the node; `SimCluster.alive` has the message.
  */

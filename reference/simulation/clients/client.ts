@@ -1,7 +1,8 @@
 /**
  * What all simulated clients share: connections to the brokers, and the leaders as the metadata show them.
  *
- * Shape   a client sends one request at a time and is called again at `wakeAtMs`. It believes the highest leader epoch that it has seen.
+ * Shape   a client sends one request at a time and is called again at `wakeAtMs`. It believes the highest
+ *         leader epoch that it has seen.
  * Units   virtual milliseconds.
  * Errors  a request without an answer is `undefined`.
  */
@@ -26,7 +27,9 @@ export interface ClientContext {
   readonly counts: Counts;
   /** The metadata as they really are: only for checks. */
   readonly image: () => MetadataImage;
-  /** Produce has no topic ids before release 4.0, so that a new topic could get the records of a deleted one. */
+  /**
+   * Produce has no topic ids before release 4.0, so that a new topic could get the records of a deleted one.
+   */
   readonly isZk: boolean;
   /** The brokers have a remote tier. */
   readonly isTiered: boolean;

@@ -1,8 +1,8 @@
 /**
  * Commits offsets of consumer groups, and reads them again, also long afterwards.
  *
- * Shape   each commit is sent until it succeeds. A copy of it that is still on its way could undo a later one, so that a group gets no more
- *         commits after a repeated one.
+ * Shape   each commit is sent until it succeeds. A copy of it that is still on its way could undo a later
+ *         one, so that a group gets no more commits after a repeated one.
  * Errors  `Violation` if a committed offset is lost.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -1,5 +1,6 @@
 /**
- * An administrator who sets and removes settings of topics, of single brokers and of all brokers, in every spelling that Kafka accepts.
+ * An administrator who sets and removes settings of topics, of single brokers and of all brokers, in every
+ * spelling that Kafka accepts.
  *
  * Errors  none: `SettingChecks` compares what is stored with what the brokers use.
  */
@@ -32,7 +33,8 @@ export class Configurer extends ScriptedClient {
     const topic = this.pick('topic', this.partitions)?.topic ?? 'unknown';
     const resourceName = { topic, broker: String(broker), 'all brokers': '' }[level];
     const { name, value } = this.#drawSetting(isTopic);
-    // AlterConfigs removes all other settings, and those of topics and of all brokers include min.insync.replicas.
+    // AlterConfigs removes all other settings, and those of topics and of all brokers include
+    // min.insync.replicas.
     if (level === 'broker' && this.draw('replace', 4) === 0) {
       const resources = [{ resourceType, resourceName, configs: [{ name, value }] }];
       return (yield* this.call(broker, 'AlterConfigs', 2, { resources }))?.responses[0]?.errorCode;

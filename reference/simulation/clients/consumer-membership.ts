@@ -1,5 +1,6 @@
 /**
- * A member with the consumer protocol (KIP-848). Like real clients, it leaves out the fields that have not changed.
+ * A member with the consumer protocol (KIP-848). Like real clients, it leaves out the fields that have not
+ * changed.
  *
  * Errors  `Violation` if the coordinator calls a heartbeat invalid.
  */
@@ -13,7 +14,9 @@ type Owned = readonly { readonly topicId: string; readonly partitions: readonly 
 
 const JOINS = 0;
 const LEAVES = -1;
-/** A heartbeat without an answer can still arrive and undo a later one, so that the next ones have all fields. */
+/**
+ * A heartbeat without an answer can still arrive and undo a later one, so that the next ones have all fields.
+ */
 const FULL_AFTER_SILENCE = 10;
 /** It has to join again. The group is not found if it has become a classic one without this member. */
 const NO_MEMBER: ReadonlySet<number | undefined> = new Set([

@@ -1,10 +1,11 @@
 /**
- * A consumer that changes its subscription, between names and expressions, and its protocol, while the others of its group go on.
+ * A consumer that changes its subscription, between names and expressions, and its protocol, while the others
+ * of its group go on.
  *
  * Shape   a `Membership` speaks one of the two protocols. No records are read.
  * Units   virtual milliseconds.
- * Errors  `Violation` if a stable group reads only a part of a topic, or a partition twice. `unfinished` names a partition without its
- *         one owner.
+ * Errors  `Violation` if a stable group reads only a part of a topic, or a partition twice. `unfinished`
+ *         names a partition without its one owner.
  */
 import type { TopicImage } from '../../cluster/metadata/image.ts';
 import { isInternalTopic } from '../../cluster/metadata/topic-name.ts';

@@ -1,6 +1,6 @@
 /**
- * An administrator who gives tiered topics other defaults for a moment, for all brokers, for one broker or for one topic. None of the
- * values is a reason to delete a record.
+ * An administrator who gives tiered topics other defaults for a moment, for all brokers, for one broker or
+ * for one topic. None of the values is a reason to delete a record.
  *
  * Errors  none: `TierChecks` and `DeletionChecks` see what is lost.
  */

@@ -1,8 +1,10 @@
 /**
- * A user to whom everything is denied, and who tries to change the cluster all the time. An administrator looks for its traces.
+ * A user to whom everything is denied, and who tries to change the cluster all the time. An administrator
+ * looks for its traces.
  *
- * Shape   the nodes of such a run allow everything that no ACL covers, so a node that lacks the Deny for a moment lets the user in:
- *         while it starts, after a snapshot, or during a migration. All other clients and the nodes are `User:ANONYMOUS`, a super user.
+ * Shape   the nodes of such a run allow everything that no ACL covers, so a node that lacks the Deny for a
+ *         moment lets the user in: while it starts, after a snapshot, or during a migration. All other
+ *         clients and the nodes are `User:ANONYMOUS`, a super user.
  * Errors  a `Violation` for a request that succeeds, and for a change that a refused request has made.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -1,8 +1,10 @@
 /**
- * Takes one group after the other through a few drawn steps, and asks for its offset again later, when other brokers coordinate it.
+ * Takes one group after the other through a few drawn steps, and asks for its offset again later, when other
+ * brokers coordinate it.
  *
- * Shape   offsets are committed with and without transactions, transactions end or time out, a member of either protocol joins and leaves,
- *         and the offset or the group is deleted. A group is given up at the first request whose result is not certain.
+ * Shape   offsets are committed with and without transactions, transactions end or time out, a member of
+ *         either protocol joins and leaves, and the offset or the group is deleted. A group is given up at
+ *         the first request whose result is not certain.
  * Units   virtual milliseconds.
  * Errors  `Violation` if an offset is lost, or if a deleted or aborted one comes back.
  */

@@ -1,10 +1,11 @@
 /**
  * A transactional producer that commits nothing but offsets.
  *
- * Shape   each request is sent once, to one coordinator. A method answers false if the result is not certain; the producer is not used
- *         after that, since a copy of the request may still be on its way.
+ * Shape   each request is sent once, to one coordinator. A method answers false if the result is not certain;
+ *         the producer is not used after that, since a copy of the request may still be on its way.
  * Units   virtual milliseconds.
- * Errors  `Violation` if it is fenced under transaction version 2, where only another producer of its id can do that (KIP-890).
+ * Errors  `Violation` if it is fenced under transaction version 2, where only another producer of its id can
+ *         do that (KIP-890).
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';

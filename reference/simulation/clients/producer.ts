@@ -1,6 +1,6 @@
 /**
- * A producer that sends one batch at a time. An idempotent one sends a batch again until it is acknowledged; another one goes on after any
- * failure. What was acknowledged with acks=1 may be lost.
+ * A producer that sends one batch at a time. An idempotent one sends a batch again until it is acknowledged;
+ * another one goes on after any failure. What was acknowledged with acks=1 may be lost.
  *
  * Shape   the records are `name:number`, and the numbers rise.
  * Errors  `Violation` where a broker finds a gap in the sequence of a producer that leaves none.
@@ -41,7 +41,10 @@ export class Producer extends Client {
   #sending: Sending | undefined;
   #refusedSinceMs: number | undefined;
   #number = 0;
-  /** The next sequence of each partition; `lost` after a batch was given up, since the next one would leave a gap. */
+  /**
+   * The next sequence of each partition; `lost` after a batch was given up, since the next one would leave a
+   * gap.
+   */
   readonly #sequences = new Map<string, number | 'lost'>();
 
   constructor(name: string, context: ClientContext, options: ProducerOptions) {
@@ -117,7 +120,8 @@ export class Producer extends Client {
   #failed(errorCode: number | undefined, now: Now): void {
     if (errorCode === errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER) this.#refused(now);
     else this.#refusedSinceMs = undefined;
-    if (!this.#isIdempotent) this.#sending = undefined; // It may have been written: sending it again could repeat it.
+    // It may have been written: sending it again could repeat it.
+    if (!this.#isIdempotent) this.#sending = undefined;
     this.learn(RETRY_MS);
   }
 

@@ -1,8 +1,8 @@
 /**
  * A reader of one partition after another, from the first record on, as a consumer without a group.
  *
- * Errors  `Violation` if a record is left out or changes, if the high watermark of one leader goes back, or if a position that was read up to
- *         does not exist any more.
+ * Errors  `Violation` if a record is left out or changes, if the high watermark of one leader goes back, or
+ *         if a position that was read up to does not exist any more.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
@@ -91,8 +91,9 @@ export class Reader extends Client {
   }
 
   /**
-   * With the epoch in the request, only the leader that the reader means answers. In ZooKeeper mode this can be another process: a broker that
-   * returns before a controller misses it leads in the same epoch, from the high watermark of its checkpoint.
+   * With the epoch in the request, only the leader that the reader means answers. In ZooKeeper mode this can
+   * be another process: a broker that returns before a controller misses it leads in the same epoch, from the
+   * high watermark of its checkpoint.
    */
   #checkHighWatermark({ leaderEpoch, topic, partition }: KnownPartition, highWatermark: number): void {
     const isSameLeader = !this.context.isZk && leaderEpoch === this.#shown.leaderEpoch;

@@ -1,7 +1,9 @@
 /**
- * An administrator who moves a partition to two or three replicas, and then repeats, replaces or cancels this request.
+ * An administrator who moves a partition to two or three replicas, and then repeats, replaces or cancels this
+ * request.
  *
- * Errors  none: `MetadataChecks` finds a reassignment that ends too early, and `notInSync` one that does not end.
+ * Errors  none: `MetadataChecks` finds a reassignment that ends too early, and `notInSync` one that does not
+ *         end.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { KnownPartition } from './client.ts';

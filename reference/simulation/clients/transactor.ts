@@ -1,10 +1,12 @@
 /**
- * A producer whose transactions write one record to each partition of the lasting topic, and then looks whether all of them got the same marker.
+ * A producer whose transactions write one record to each partition of the lasting topic, and then looks
+ * whether all of them got the same marker.
  *
- * Shape   one transaction after the other; one of three is aborted. The coordinator may have aborted it before, after its timeout.
+ * Shape   one transaction after the other; one of three is aborted. The coordinator may have aborted it
+ *         before, after its timeout.
  * Units   virtual milliseconds.
- * Errors  `Violation` if a partition has another result than the coordinator has told, or if the coordinator has forgotten the transaction.
- *         `unfinished` names a marker that is still missing.
+ * Errors  `Violation` if a partition has another result than the coordinator has told, or if the coordinator
+ *         has forgotten the transaction. `unfinished` names a marker that is still missing.
  */
 import { errorCodes, errorName } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';

@@ -1,8 +1,9 @@
 /**
- * Writes to a tiered topic with unclean elections, reads it at drawn offsets, and gives it other replicas. The remote tier then has
- * segments of several lineages at the same offsets.
+ * Writes to a tiered topic with unclean elections, reads it at drawn offsets, and gives it other replicas.
+ * The remote tier then has segments of several lineages at the same offsets.
  *
- * Errors  `Violation` if a leader gives a batch that is not at the offset, or not of its own log, or loses the start of its log.
+ * Errors  `Violation` if a leader gives a batch that is not at the offset, or not of its own log, or loses
+ *         the start of its log.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { batchesIn } from '../../core/records/batch-cursor.ts';

@@ -1,5 +1,6 @@
 /**
- * An operator of ZooKeeper mode who deletes `/controller` now and then, so that the brokers elect another controller while the former one works.
+ * An operator of ZooKeeper mode who deletes `/controller` now and then, so that the brokers elect another
+ * controller while the former one works.
  *
  * Errors  none: without an answer it is deleted again later.
  */

@@ -1,8 +1,9 @@
 /**
  * Cleans one batch: removes it, keeps it unchanged, rewrites it with fewer records, or keeps only its header.
  *
- * Shape   a `BatchFilter` is created for one cleaning and gets the batches in the order of the log. It returns the bytes to write (a
- *         view of its input if nothing changed), or `undefined` if the batch is removed.
+ * Shape   a `BatchFilter` is created for one cleaning and gets the batches in the order of the log. It
+ *         returns the bytes to write (a view of its input if nothing changed), or `undefined` if the batch is
+ *         removed.
  * Units   offsets count records; times are wall milliseconds.
  * Errors  `CannotClean` for corrupt bytes: it ends the cleaning, and the log is marked as uncleanable.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/MemoryRecords.java#filterTo,
@@ -76,7 +77,9 @@ export class BatchFilter {
   }
 
   /**
-   * Cleans one batch, and returns the bytes to write to the new segment, or `undefined` if the batch is removed. It tracks transactions, so batches must come in the order of the log. It throws `CannotClean` for a corrupt batch.
+   * Cleans one batch, and returns the bytes to write to the new segment, or `undefined` if the batch is
+   * removed. It tracks transactions, so batches must come in the order of the log. It throws `CannotClean`
+   * for a corrupt batch.
    * @requirement CMP-016
    */
   filter(batch: BatchAt): Uint8Array | undefined {
@@ -95,7 +98,10 @@ export class BatchFilter {
     return this.#mustKeepHeader(bytes, at, isMarker) ? emptiedBatch(batch, this.#ports.digest) : undefined;
   }
 
-  /** Updates the transaction state. True for data of an aborted transaction, and for a marker whose data is gone. */
+  /**
+   * Updates the transaction state. True for data of an aborted transaction, and for a marker whose data is
+   * gone.
+   */
   #isVoid({ bytes, at, sizeBytes }: BatchAt, isMarker: boolean): boolean {
     const { transactions } = this.#rules;
     const id = header.exactProducerId(bytes, at);
@@ -109,7 +115,10 @@ export class BatchFilter {
     return header.hasDeleteHorizon(bytes, at) && header.baseTimestamp(bytes, at) <= this.#rules.nowMs;
   }
 
-  /** Returns the indexes of the retained records, valid until the next batch. It throws `CannotClean` for a corrupt record. */
+  /**
+   * Returns the indexes of the retained records, valid until the next batch. It throws `CannotClean` for a
+   * corrupt record.
+   */
   #chooseRecords({ bytes, at, sizeBytes }: BatchAt, isMarker: boolean): KeptRecords {
     openRecords(cursor, bytes, at, sizeBytes, this.#ports.compression);
     // Limits the allocation: a corrupt count is detected only during the iteration.
@@ -136,7 +145,8 @@ export class BatchFilter {
    */
   #rewritten(batch: BatchAt, kept: KeptRecords, isVoidMarker: boolean): Uint8Array {
     const { bytes, at, sizeBytes } = batch;
-    const needsHorizon = (kept.hasTombstone || isVoidMarker) && !header.hasDeleteHorizon(bytes, at); // CMP-005
+    // CMP-005
+    const needsHorizon = (kept.hasTombstone || isVoidMarker) && !header.hasDeleteHorizon(bytes, at);
     if (kept.count === header.recordsCount(bytes, at) && !needsHorizon)
       return bytes.subarray(at, at + sizeBytes);
     const { nowMs, deleteRetentionMs } = this.#rules;
@@ -148,7 +158,8 @@ export class BatchFilter {
    * range, or the last of a producer that the log still knows.
    */
   #mustKeepHeader(bytes: Uint8Array, at: number, isMarker: boolean): boolean {
-    if (header.nextOffset(bytes, at) === this.#rules.upperEnd) return true; // It preserves the last offset of the cleaning.
+    // It preserves the last offset of the cleaning.
+    if (header.nextOffset(bytes, at) === this.#rules.upperEnd) return true;
     const last = this.#rules.lastOf.get(header.exactProducerId(bytes, at));
     if (last === undefined) return false;
     return last.lastDataOffset === undefined

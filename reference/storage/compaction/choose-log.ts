@@ -1,7 +1,8 @@
 /**
  * Which log is cleaned next, and how far.
  *
- * Shape   `cleanableRange` examines one log; `filthiest` chooses among the results. Both are pure functions of views.
+ * Shape   `cleanableRange` examines one log; `filthiest` chooses among the results. Both are pure functions
+ *         of views.
  * Units   offsets count records, the upper end is exclusive; sizes are bytes; times are wall milliseconds.
  * Errors  none: nothing to clean is `undefined`.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogCleanerManager.scala#grabFilthiestCompactedLog,

@@ -1,10 +1,10 @@
 /**
- * One cleaning: builds the offset map from the dirty part, then copies each group of segments into a new segment that
- * replaces them.
+ * One cleaning: builds the offset map from the dirty part, then copies each group of segments into a new
+ * segment that replaces them.
  *
- * Shape   a generator: each step does a slice of the work, yields its cost and receives the time of the next turn. It returns the
- *         end offset of the cleaning, or `undefined` if the log has changed meanwhile. If it is aborted (`return()`), it deletes its
- *         unfinished segment.
+ * Shape   a generator: each step does a slice of the work, yields its cost and receives the time of the next
+ *         turn. It returns the end offset of the cleaning, or `undefined` if the log has changed meanwhile.
+ *         If it is aborted (`return()`), it deletes its unfinished segment.
  * Units   offsets count records; a cost is bytes; times are those of `Now`.
  * Errors  `CannotClean` for corrupt bytes, and for more than a segment can hold; `DiskFault` from the disk.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala#doClean, #cleanSegments
@@ -27,7 +27,9 @@ import { segmentBatches } from './segment-batches.ts';
 export type Cleaning = Generator<number, Offset | undefined, Now>;
 
 /**
- * Compacts one log in slices: builds the offset map, and then replaces each group of segments with a cleaned one. Returns the offset up to which the log is clean, or `undefined` if a group could not be replaced. It throws `CannotClean` for corrupt or oversized data; groups that were replaced before stay so.
+ * Compacts one log in slices: builds the offset map, and then replaces each group of segments with a cleaned
+ * one. Returns the offset up to which the log is clean, or `undefined` if a group could not be replaced. It
+ * throws `CannotClean` for corrupt or oversized data; groups that were replaced before stay so.
  * @requirement CMP-002 CMP-003
  */
 export function* cleanLog(tools: CleaningTools, began: Now): Cleaning {
@@ -95,7 +97,10 @@ class SegmentCopier {
     this.#legacyHorizonMs = legacyHorizonMs(tools);
   }
 
-  /** Cleans adjacent segments into one, which replaces them in the log. Returns false if the log has changed meanwhile or the replacement fails. An unfinished segment is deleted. */
+  /**
+   * Cleans adjacent segments into one, which replaces them in the log. Returns false if the log has changed
+   * meanwhile or the replacement fails. An unfinished segment is deleted.
+   */
   *cleanGroup(group: readonly LogSegment[]): Generator<number, boolean, Now> {
     const { log } = this.#tools;
     const made = { config: log.config, nowMs: this.#now.wallMs, rollJitterMs: 0 };
@@ -105,7 +110,8 @@ class SegmentCopier {
       this.#rules.transactions.retained = [];
       let now = this.#now;
       for (const segment of group) now = yield* this.#cleanSegment(segment, cleaned, now);
-      for (const transaction of this.#rules.transactions.retained) cleaned.txnIndex.append(transaction); // CMP-006
+      // CMP-006
+      for (const transaction of this.#rules.transactions.retained) cleaned.txnIndex.append(transaction);
 
       cleaned.becomeInactive();
       cleaned.modifiedAtMs = group.at(-1)!.modifiedAtMs; // CMP-023, CMP-026
@@ -118,7 +124,10 @@ class SegmentCopier {
     }
   }
 
-  /** Appends the retained batches of `segment` to `cleaned`. It yields the cost of each slice, and returns the time of the last turn. It throws `CannotClean` for corrupt data, or if `cleaned` would grow too large. */
+  /**
+   * Appends the retained batches of `segment` to `cleaned`. It yields the cost of each slice, and returns the
+   * time of the last turn. It throws `CannotClean` for corrupt data, or if `cleaned` would grow too large.
+   */
   *#cleanSegment(segment: LogSegment, cleaned: LogSegment, began: Now): Generator<number, Now, Now> {
     const { log, buffer } = this.#tools;
     const next = log.segments[log.segments.indexOf(segment) + 1];

@@ -1,8 +1,10 @@
 /**
- * Tracks transactions while the cleaner reads a log: which data was aborted, and which markers have no data left.
+ * Tracks transactions while the cleaner reads a log: which data was aborted, and which markers have no data
+ * left.
  *
- * Shape   gets the aborted transactions of the next segments, then every batch in the order of the log. A cleaning uses one object to
- *         build the offset map and one to copy. `retained` collects the entries for the new transaction index.
+ * Shape   gets the aborted transactions of the next segments, then every batch in the order of the log. A
+ *         cleaning uses one object to build the offset map and one to copy. `retained` collects the entries
+ *         for the new transaction index.
  * Units   offsets count records.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala#CleanedTransactionMetadata
  */
@@ -26,7 +28,10 @@ export class CleanedTransactions {
   /** By first offset, the next one first. */
   #ahead: AbortedTransaction[] = [];
 
-  /** Adds the aborted transactions that overlap the next segment. One that spans several segments may be added repeatedly. */
+  /**
+   * Adds the aborted transactions that overlap the next segment. One that spans several segments may be added
+   * repeatedly.
+   */
   expect(aborted: readonly AbortedTransaction[]): void {
     if (aborted.length === 0) return;
     this.#ahead = [...this.#ahead, ...aborted].sort((a, b) => a.firstOffset - b.firstOffset);
@@ -45,7 +50,10 @@ export class CleanedTransactions {
     return true; // CMP-006: aborted data is removed.
   }
 
-  /** Ends the producer's transaction, and returns whether the marker can be removed because no batch of that transaction was found. An aborted transaction that still had data is added to `retained`. */
+  /**
+   * Ends the producer's transaction, and returns whether the marker can be removed because no batch of that
+   * transaction was found. An aborted transaction that still had data is added to `retained`.
+   */
   onMarker(producerId: Int64, lastOffset: number, kind: MarkerKind): boolean {
     this.#beginAbortedUpTo(lastOffset);
     if (kind === 'emptied') return true;

@@ -4,9 +4,10 @@
  * Shape   a directory's file is read once, for the logs that are there then: a log that is created later is
  *         dirty from its start, whatever an earlier log by its name had reached.
  * Units   offsets count records.
- * Errors  `DiskFault` from the disk, or for a malformed file, as for every checkpoint. The caller runs inside the directory's
- *         guard.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogCleanerManager.scala#allCleanerCheckpoints, #updateCheckpoints
+ * Errors  `DiskFault` from the disk, or for a malformed file, as for every checkpoint. The caller runs inside
+ *         the directory's guard.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogCleanerManager.scala#allCleanerCheckpoints,
+ *         #updateCheckpoints
  */
 import type { Offset } from '../../core/base/ids.ts';
 import { partitionKey, readOffsets, writeRows } from '../log/checkpoint-file.ts';

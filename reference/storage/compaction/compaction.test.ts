@@ -1,5 +1,6 @@
 /**
- * Goal    the parts of the cleaner decide as the chapter says: map, choice, groups, batches (CMP-003 to CMP-023).
+ * Goal    the parts of the cleaner decide as the chapter says: map, choice, groups, batches (CMP-003 to
+ *         CMP-023).
  * Method  transcripts; the emptied batch against the golden bytes of Apache Kafka.
  */
 import { createHash } from 'node:crypto';

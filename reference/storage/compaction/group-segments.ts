@@ -3,7 +3,8 @@
  *
  * Shape   one pure function over sizes.
  * Units   sizes are bytes; offsets count records.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala#groupSegmentsBySize; KAFKA-6264, KAFKA-12889
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala#groupSegmentsBySize; KAFKA-6264,
+ *         KAFKA-12889
  */
 import type { Offset } from '../../core/base/ids.ts';
 import { LARGEST_RELATIVE_OFFSET } from '../index/offset-index.ts';

@@ -1,13 +1,13 @@
 /**
- * Cleans a message of format 0 or 1: a single record is kept or removed, and a compressed wrapper is rebuilt if it loses records.
- * Release 3.9 keeps the formats; release 4 converts everything that it copies to format 2. A message has no batch header: its
- * offset is that of its last record.
+ * Cleans a message of format 0 or 1: a single record is kept or removed, and a compressed wrapper is rebuilt
+ * if it loses records. Release 3.9 keeps the formats; release 4 converts everything that it copies to
+ * format 2. A message has no batch header: its offset is that of its last record.
  *
  * Shape   `filterLegacy` over the batch and a verdict on each record.
  * Units   offsets count records; times are wall milliseconds.
  * Errors  `CannotClean` for a corrupt message.
- * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/MemoryRecords.java#filterTo; KIP-724,
- *         KAFKA-13093
+ * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/MemoryRecords.java#filterTo;
+ *         KIP-724, KAFKA-13093
  */
 
 import { magic } from '../../core/records/batch-header.ts';
@@ -35,7 +35,11 @@ export interface LegacyRules {
   readonly keeps: (record: StoredRecord) => boolean;
 }
 
-/** Cleans a message of format 0 or 1, and returns the bytes to write to the new segment, or `undefined` if the message is removed. It converts to format 2 if the rules say so, and throws `CannotClean` for a corrupt message. */
+/**
+ * Cleans a message of format 0 or 1, and returns the bytes to write to the new segment, or `undefined` if the
+ * message is removed. It converts to format 2 if the rules say so, and throws `CannotClean` for a corrupt
+ * message.
+ */
 export function filterLegacy(batch: BatchAt, ports: BatchPorts, rules: LegacyRules): Uint8Array | undefined {
   const { bytes, at, sizeBytes } = batch;
   const { records, codec = 'none', timestampType, maxTimestamp } = legacyBatch(batch, ports);

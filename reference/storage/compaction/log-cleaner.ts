@@ -1,10 +1,11 @@
 /**
  * The log cleaner: repeatedly chooses the dirtiest log and cleans it in slices.
  *
- *     const cleaner = new LogCleaner({ logs, config: () => brokerConfig, ports });   // one more actor of the node
+ *     const cleaner = new LogCleaner({ logs, config: () => brokerConfig, ports }); // one more actor of the
+ *     node
  *
- * Shape   an actor without a mailbox. A turn cleans one slice, so that requests are served in between; the I/O throttle delays the
- *         next turn. One log is cleaned at a time.
+ * Shape   an actor without a mailbox. A turn cleans one slice, so that requests are served in between; the
+ *         I/O throttle delays the next turn. One log is cleaned at a time.
  * Units   times are those of `Now`; a slice's cost is bytes.
  * Errors  a corrupt log is uncleanable until the next start. A disk failure takes the directory offline.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala#CleanerThread, LogCleanerManager.scala
@@ -121,7 +122,10 @@ export class LogCleaner implements Actor, LogWatcher {
     log.logDir.guard(() => this.#checkpointOf(log).forget(log)); // CMP-028
   }
 
-  /** False before the logs are loaded, if the cleaner is off or if its buffer holds no key. Settings can change at run time. */
+  /**
+   * False before the logs are loaded, if the cleaner is off or if its buffer holds no key. Settings can
+   * change at run time.
+   */
   get #isEnabled(): boolean {
     if (!this.#options.logs.isLoaded) return false; // CMP-020: the entries of all logs would be dropped.
     const config = this.#options.config();
@@ -166,7 +170,8 @@ export class LogCleaner implements Actor, LogWatcher {
       (log) => isCleanable(log) && !this.#uncleanable.has(log), // CMP-015, CMP-022
     );
     const withRanges = candidates.flatMap((log) => {
-      log.applyRetention(now); // CMP-024: the cleaner applies retention to compacted logs, so that the two never overlap.
+      // CMP-024: the cleaner applies retention to compacted logs, so that the two never overlap.
+      log.applyRetention(now);
       const range = log.logDir.guard(() => this.#cleanableRangeOf(log, now));
       return isLogError(range) ? [] : [{ log, range }];
     });

@@ -4,8 +4,10 @@
  * Shape   `md5(bytes, start, length, into)` writes the digest as four words; nothing is allocated. It lives
  *         here and not behind a port because a key is a few dozen bytes: crossing to a library costs more
  *         than the digest.
- * Units   lengths are bytes, at most 2^29; a word is 32 bits, and holds the digest's bytes in little-endian order.
- * Source  RFC 1321; kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/SkimpyOffsetMap.java
+ * Units   lengths are bytes, at most 2^29; a word is 32 bits, and holds the digest's bytes in little-endian
+ *         order.
+ * Source  RFC 1321;
+ *         kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/SkimpyOffsetMap.java
  */
 
 const BLOCK_BYTES = 64;
@@ -30,7 +32,8 @@ export function md5(bytes: Uint8Array, start: number, length: number, into: Int3
     mix();
   }
   mixLastBlocks(bytes, start + at, length - at, length);
-  for (let word = 0; word < 4; word++) into[word] = state[word]!; // For so few words, `set` and `fill` are slower.
+  // For so few words, `set` and `fill` are slower.
+  for (let word = 0; word < 4; word++) into[word] = state[word]!;
 }
 
 /** Reads a little-endian word of 32 bits. */
@@ -57,9 +60,9 @@ function mixLastBlocks(bytes: Uint8Array, start: number, rest: number, length: n
 const rotateLeft = (word: number, by: number): number => (word << by) | (word >>> (32 - by));
 
 /**
- * Mixes one block into the state: four rounds of sixteen steps, written four steps at a time because then no word
- * has to change places. A round has its own function of three words, its own order of the block and its own
- * rotations.
+ * Mixes one block into the state: four rounds of sixteen steps, written four steps at a time because then no
+ * word has to change places. A round has its own function of three words, its own order of the block and its
+ * own rotations.
  */
 function mix(): void {
   let a = state[0]!;

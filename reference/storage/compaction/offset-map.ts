@@ -1,6 +1,6 @@
 /**
- * The offset map of one cleaning: the last offset of each key in the dirty part. It stores the MD5 of a key, so
- * that each slot has 24 bytes.
+ * The offset map of one cleaning: the last offset of each key in the dirty part. It stores the MD5 of a key,
+ * so that each slot has 24 bytes.
  *
  * Shape   `put` and `get` take a key as a range of bytes; nothing is allocated. `isFull` says that the load
  *         factor was reached: the cleaning ends before the first record that did not fit. The table begins as
@@ -65,7 +65,10 @@ export class OffsetMap {
     return this.#size >= this.#mostKeys; // CMP-013
   }
 
-  /** Stores the offset of a key, and notes an earlier one in `replaced`. It asserts that the map is not full, even for a known key. */
+  /**
+   * Stores the offset of a key, and notes an earlier one in `replaced`. It asserts that the map is not full,
+   * even for a known key.
+   */
   put(bytes: Uint8Array, start: number, length: number, offset: number): void {
     assert(!this.isFull, 'nothing is put into a full map');
     if (this.#tableSlots < this.slots && this.#size * 2 >= this.#tableSlots) this.#grow();
@@ -144,8 +147,8 @@ export class OffsetMap {
 }
 
 /**
- * The slot of a probe: the four bytes of the hash from byte `attempt` on as one big-endian number, then one slot
- * further each time.
+ * The slot of a probe: the four bytes of the hash from byte `attempt` on as one big-endian number, then one
+ * slot further each time.
  */
 export function slotOf(words: Int32Array, attempt: number, slots: number): number {
   const from = Math.min(attempt, HASH_PROBES);

@@ -1,10 +1,13 @@
 /**
- * The first pass of a cleaning: reads the dirty part, and stores the last offset of each key in the offset map.
+ * The first pass of a cleaning: reads the dirty part, and stores the last offset of each key in the offset
+ * map.
  *
- * Shape   a generator that yields the cost of each slice, and returns the end offset of the range that the map covers.
+ * Shape   a generator that yields the cost of each slice, and returns the end offset of the range that the
+ *         map covers.
  * Units   offsets count records; a cost is bytes.
  * Errors  `CannotClean` for corrupt bytes; `DiskFault` from the disk.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala#buildOffsetMap, #buildOffsetMapForSegment
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala#buildOffsetMap,
+ *         #buildOffsetMapForSegment
  */
 import { isIntact } from '../../core/records/batch-cursor.ts';
 import * as header from '../../core/records/batch-header.ts';
@@ -21,7 +24,9 @@ import { segmentBatches } from './segment-batches.ts';
 const cursor = new RecordCursor();
 
 /**
- * Fills the offset map from the dirty part of the log until the map is full. It yields the cost of each slice, and returns the end offset of the range that the map covers. It throws `CannotClean` for corrupt data.
+ * Fills the offset map from the dirty part of the log until the map is full. It yields the cost of each
+ * slice, and returns the end offset of the range that the map covers. It throws `CannotClean` for corrupt
+ * data.
  * @requirement CMP-006
  */
 export function* readDirtyPart(tools: CleaningTools): Generator<number, number, unknown> {
@@ -63,7 +68,9 @@ class DirtyReader {
   }
 
   /**
-   * Validates a batch, and puts its keys into the offset map, unless it is a marker or aborted. Returns false if the map became full before the end of the batch. It advances `end`, and throws `CannotClean` for a corrupt batch.
+   * Validates a batch, and puts its keys into the offset map, unless it is a marker or aborted. Returns false
+   * if the map became full before the end of the batch. It advances `end`, and throws `CannotClean` for a
+   * corrupt batch.
    * @requirement CMP-006
    */
   note(batch: BatchAt): boolean {
@@ -92,7 +99,10 @@ class DirtyReader {
     return true;
   }
 
-  /** Puts the keys of a batch of format 2 into the offset map. Returns false if one did not fit. It throws `CannotClean` for a corrupt record. */
+  /**
+   * Puts the keys of a batch of format 2 into the offset map. Returns false if one did not fit. It throws
+   * `CannotClean` for a corrupt record.
+   */
   #noteRecords({ bytes, at, sizeBytes }: BatchAt): boolean {
     openRecords(cursor, bytes, at, sizeBytes, this.#tools.ports.compression);
     const base = header.baseOffset(bytes, at);
@@ -104,7 +114,10 @@ class DirtyReader {
     return true;
   }
 
-  /** Puts a key into the offset map and advances `end`, unless it is null or below the dirty part. Returns false if the map is full. */
+  /**
+   * Puts a key into the offset map and advances `end`, unless it is null or below the dirty part. Returns
+   * false if the map is full.
+   */
   #put(bytes: Uint8Array, start: number, length: number, offset: number): boolean {
     const { map, range } = this.#tools;
     if (offset < range.firstDirtyOffset || length < 0) return true;
@@ -114,7 +127,10 @@ class DirtyReader {
     return true;
   }
 
-  /** Puts the keys of a message of format 0 or 1 into the offset map. Returns false if one did not fit. It throws `CannotClean` for a corrupt message. */
+  /**
+   * Puts the keys of a message of format 0 or 1 into the offset map. Returns false if one did not fit. It
+   * throws `CannotClean` for a corrupt message.
+   */
   #noteLegacy(batch: BatchAt): boolean {
     for (const { key, offset } of legacyBatch(batch, this.#tools.ports).records) {
       if (!this.#put(key ?? NO_KEY, 0, key?.length ?? -1, offset)) return false;

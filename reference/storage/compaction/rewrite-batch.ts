@@ -39,7 +39,8 @@ export function rewrittenBatch(
   const codec = header.compressionOf(bytes, at);
   assert(codec !== undefined, 'the records of the batch were read before');
   const deleteHorizonMs =
-    horizonMs ?? (header.hasDeleteHorizon(bytes, at) ? header.exactBaseTimestamp(bytes, at) : undefined); // CMP-005
+    // CMP-005
+    horizonMs ?? (header.hasDeleteHorizon(bytes, at) ? header.exactBaseTimestamp(bytes, at) : undefined);
   const logAppendTime = header.isLogAppendTime(bytes, at);
 
   rewindCursor({ bytes, at, sizeBytes }, kept.cursor);

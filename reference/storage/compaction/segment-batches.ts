@@ -16,7 +16,10 @@ import type { LogSegment } from '../log/segment.ts';
 import type { BatchAt } from './batch-at.ts';
 import { CannotClean } from './cannot-clean.ts';
 
-/** Yields the batches of a segment from the file position `from` on. Each is valid until the next one. It throws `CannotClean` at bytes that are not a whole batch. */
+/**
+ * Yields the batches of a segment from the file position `from` on. Each is valid until the next one. It
+ * throws `CannotClean` at bytes that are not a whole batch.
+ */
 export function* segmentBatches(
   segment: LogSegment,
   from: number,

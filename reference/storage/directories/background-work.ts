@@ -56,7 +56,8 @@ export function planBackgroundWork(
     for (const log of host.logs()) log.flushIfDue(host.now().wallMs);
   });
   const retentionMs = config.number('log.retention.check.interval.ms');
-  schedule.every(retentionMs, from, () => retain(host), config.number('log.initial.task.delay.ms')); // RET-013, CFG-048
+  // RET-013, CFG-048
+  schedule.every(retentionMs, from, () => retain(host), config.number('log.initial.task.delay.ms'));
   schedule.every(config.producerIdExpirationCheckIntervalMs, from, () => {
     const ageMs = host.producerIdExpirationMs();
     for (const log of host.logs()) log.producers.expire(host.now().wallMs, ageMs);

@@ -1,6 +1,7 @@
 /**
- * `meta.properties` in ZooKeeper mode: version 0, which names the cluster and the broker. During a migration to KRaft it also names the
- * directory, and version 1 is accepted: the broker may have run in KRaft mode before.
+ * `meta.properties` in ZooKeeper mode: version 0, which names the cluster and the broker. During a migration
+ * to KRaft it also names the directory, and version 1 is accepted: the broker may have run in KRaft mode
+ * before.
  *
  * Errors  a directory of another cluster or broker, or of a node in KRaft mode, is a refusal to start.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/KafkaServer.scala#startup,

@@ -40,7 +40,9 @@ export class DirectoryCheckpoints {
     this.#write(HIGH_WATERMARKS, logs, (log) => log.highWatermark);
   }
 
-  /** A start is worth a line only where the first segment's name does not say it. @requirement DRC-002 TIR-051 */
+  /**
+   * A start is worth a line only where the first segment's name does not say it. @requirement DRC-002 TIR-051
+   */
   writeLogStarts(logs: readonly PartitionLog[]): void {
     const moved = logs.filter((log) => log.config.tiered || log.logStartOffset > log.segments[0]!.baseOffset);
     this.#write(LOG_STARTS, moved, (log) => log.logStartOffset);

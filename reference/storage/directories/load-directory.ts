@@ -127,7 +127,8 @@ function openReplica(
     // A checkpoint speaks of the replica in force, never of a copy that is still growing.
     recoveryPoint: (directoryName === undefined ? recoveryPoints.get(key) : undefined) ?? offset(0),
     logStartOffset: (directoryName === undefined ? logStarts.get(key) : undefined) ?? offset(0),
-    highWatermark: (directoryName === undefined ? highWatermarks.get(key) : undefined) ?? offset(0), // ISR-028
+    // ISR-028
+    highWatermark: (directoryName === undefined ? highWatermarks.get(key) : undefined) ?? offset(0),
   });
   return isLogError(log) ? [] : [log];
 }

@@ -96,8 +96,8 @@ export class LogManager {
   }
 
   /**
-   * Opens every log. Call it once, when the configuration of topics is known. Of two logs of one partition, one
-   * that `isObsolete` becomes a stray: it could not be deleted while its directory was offline.
+   * Opens every log. Call it once, when the configuration of topics is known. Of two logs of one partition,
+   * one that `isObsolete` becomes a stray: it could not be deleted while its directory was offline.
    */
   load(
     configOf: (topic: string) => LogConfig,
@@ -166,8 +166,8 @@ export class LogManager {
   }
 
   /**
-   * The log. If there is none, it is created in the directory with the fewest logs. `isNew` says that the partition
-   * is new, so that no directory can have its log.
+   * The log. If there is none, it is created in the directory with the fewest logs. `isNew` says that the
+   * partition is new, so that no directory can have its log.
    * @requirement DIR-007
    */
   getOrCreate(
@@ -185,9 +185,11 @@ export class LogManager {
       this.#claimed.map(({ directory }) => directory),
       (directory) => this.#logsOf(directory).length,
     );
-    // DIR-017: the log may be in a directory that was not read. A second one elsewhere would hide its records.
+    // DIR-017: the log may be in a directory that was not read. A second one elsewhere would hide its
+    // records.
     if (logDir === undefined || (!isNew && this.offlineDirectories().length > 0)) {
-      return logError(errorCodes.KAFKA_STORAGE_ERROR, 'a log directory is offline'); // DIR-032: not a new partition.
+      // DIR-032: not a new partition.
+      return logError(errorCodes.KAFKA_STORAGE_ERROR, 'a log directory is offline');
     }
     this.#forgetGone();
     const log = PartitionLog.open({
@@ -227,7 +229,10 @@ export class LogManager {
     return refused;
   }
 
-  /** These logs were truncated: neither checkpoints nor moving copies may contain what went. @requirement REP-003 */
+  /**
+   * These logs were truncated: neither checkpoints nor moving copies may contain what went. @requirement
+   * REP-003
+   */
   truncated(logs: readonly PartitionLog[], now: Now): void {
     for (const log of logs) {
       this.#outdated.add(this.#directoryOf(log.logDir));
@@ -237,7 +242,10 @@ export class LogManager {
     this.#forgetGone();
   }
 
-  /** Makes the starts of tiered logs durable, if any has moved. Call it before another node hears of them. @requirement TIR-059 */
+  /**
+   * Makes the starts of tiered logs durable, if any has moved. Call it before another node hears of
+   * them. @requirement TIR-059
+   */
   checkpointLogStarts(): void {
     for (const { directory, checkpoints } of this.#claimed)
       if (directory.hasMovedLogStart)

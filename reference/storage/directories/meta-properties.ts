@@ -49,7 +49,8 @@ export function readMetaProperties(disk: Disk, directory: string): MetaPropertie
     (version === 0 || (version === 1 && node !== undefined && clusterId !== undefined)) &&
     (node === undefined || /^\+?\d{1,10}$/.test(node)) &&
     (directoryId === undefined || uuidFromBase64(directoryId) !== undefined);
-  if (!isSound) throw new DiskFault('EIO', `${directory}/${META_PROPERTIES}`, 'the file is malformed'); // RCV-025
+  // RCV-025
+  if (!isSound) throw new DiskFault('EIO', `${directory}/${META_PROPERTIES}`, 'the file is malformed');
   return { version, clusterId, nodeId: node === undefined ? undefined : Number(node), directoryId };
 }
 
@@ -70,7 +71,8 @@ export function claimDirectory(
   if (found !== undefined && found.nodeId !== nodeId) {
     return { refused: `${directory} belongs to node ${found.nodeId}, not to ${nodeId}` }; // RCV-010
   }
-  if (found?.directoryId !== undefined) return { directoryId: found.directoryId }; // MIG-024: also in version 0.
+  // MIG-024: also in version 0.
+  if (found?.directoryId !== undefined) return { directoryId: found.directoryId };
   const directoryId = randomId(owner.random);
   const lines = [
     '#',
@@ -83,7 +85,10 @@ export function claimDirectory(
   return { directoryId };
 }
 
-/** OURS: a directory that holds nothing is fresh, and formatted on the way; Kafka wants its tool to have been there. */
+/**
+ * OURS: a directory that holds nothing is fresh, and formatted on the way; Kafka wants its tool to have been
+ * there.
+ */
 function lostName(disk: Disk, directory: string): string | undefined {
   const holdsLogs = disk
     .list(directory)

@@ -125,7 +125,10 @@ export class ReplicaMoves {
     return finished;
   }
 
-  /** To ask again at once would be refused again; a replica that has grown, or obeys other settings, may be copied. */
+  /**
+   * To ask again at once would be refused again; a replica that has grown, or obeys other settings, may be
+   * copied.
+   */
   #stall({ logEndOffset, config }: PartitionLog, copy: PartitionLog): void {
     this.#stalled.set(copy, { logEndOffset, config });
   }

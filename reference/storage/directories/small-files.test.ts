@@ -1,5 +1,6 @@
 /**
- * Goal    a broker that becomes leader of many partitions, or starts with many, never waits for a sync of each in one turn.
+ * Goal    a broker that becomes leader of many partitions, or starts with many, never waits for a sync of
+ *         each in one turn.
  * Method  the calls that sync are counted on the simulated disk, for few and for many partitions.
  */
 import { expect, test } from 'vitest';
@@ -59,7 +60,8 @@ test.each([2, 200])('the leader of %i partitions syncs the files of one of them 
   const taken = countSyncs(disk);
   lead(manager, partitions, 3);
   expect(taken()).toBe(0);
-  expect(largestTurn(manager, taken)).toBe(4); // partition.metadata and leader-epoch-checkpoint, each with its directory
+  // partition.metadata and leader-epoch-checkpoint, each with its directory
+  expect(largestTurn(manager, taken)).toBe(4);
   expect(readLeaderEpochs(disk, `data/orders-${partitions - 1}`).entries).toEqual([
     { epoch: 3, startOffset: 0 },
   ]);

@@ -141,7 +141,8 @@ export class ProducerStateManager {
   expire(nowMs: number, expirationMs: number): void {
     for (const [id, entry] of this.#producers) {
       const isSilent = nowMs - entry.lastTimestampMs >= expirationMs;
-      if (isSilent && entry.currentTxnFirstOffset === undefined) this.#producers.delete(id); // IDM-009, MARK-025
+      // IDM-009, MARK-025
+      if (isSilent && entry.currentTxnFirstOffset === undefined) this.#producers.delete(id);
     }
   }
 

@@ -4,7 +4,8 @@
  * Shape   entries live in two flat arrays; loaded at first use, written by `write` (roll, flush, close).
  * Units   an entry is 8 bytes: i32 offset − base, i32 byte position. The offset is the last one of the append
  *         that began at the position.
- * Errors  an append out of order is a broken invariant. A file with invalid entries fails `isSane()` and is rebuilt.
+ * Errors  an append out of order is a broken invariant. A file with invalid entries fails `isSane()` and is
+ *         rebuilt.
  * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/OffsetIndex.java
  */
 import { assert } from '../../core/base/assert.ts';
@@ -60,7 +61,10 @@ export class OffsetIndex {
     return { offset: offset(this.baseOffset + this.#offsets[at]!), position: this.#positions[at]! };
   }
 
-  /** Adds an entry in memory for the batch that ends with the offset `last` and begins at `position`. It asserts that the offset increases, and that both values fit an entry. */
+  /**
+   * Adds an entry in memory for the batch that ends with the offset `last` and begins at `position`. It
+   * asserts that the offset increases, and that both values fit an entry.
+   */
   append(last: Offset, position: number): void {
     this.#load();
     const relative = last - this.baseOffset;
@@ -127,7 +131,10 @@ export class OffsetIndex {
     if (this.#loaded) this.file.write(this.#count, (from) => this.#encode(from));
   }
 
-  /** Reads the entries from the file, unless they are loaded already. It drops the zeros at the end of a preallocated file. */
+  /**
+   * Reads the entries from the file, unless they are loaded already. It drops the zeros at the end of a
+   * preallocated file.
+   */
   #load(): void {
     if (this.#loaded) return;
     this.#loaded = true;

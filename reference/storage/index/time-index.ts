@@ -1,10 +1,12 @@
 /**
- * The time index of a segment: sparse, timestamp → offset. No record up to an entry's offset has a larger timestamp than the entry.
+ * The time index of a segment: sparse, timestamp → offset. No record up to an entry's offset has a larger
+ * timestamp than the entry.
  *
  * Shape   entries live in two flat arrays; loaded at first use, written by `write` (roll, flush, close).
  * Units   an entry is 12 bytes: i64 timestamp in milliseconds, i32 offset − base. Timestamps are doubles
  *         inside: beyond 2^53 they lose their last digits, which no lookup can notice before the year 287396.
- * Errors  an append with a smaller offset is a broken invariant. A file with invalid entries fails `isSane()` and is rebuilt.
+ * Errors  an append with a smaller offset is a broken invariant. A file with invalid entries fails `isSane()`
+ *         and is rebuilt.
  * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/TimeIndex.java
  */
 import { assert } from '../../core/base/assert.ts';
@@ -45,7 +47,10 @@ export class TimeIndex {
     return this.#count;
   }
 
-  /** Whether the index has room for at most one more entry. One entry stays free for the roll, which adds the segment's largest timestamp. It is false until the index is loaded. */
+  /**
+   * Whether the index has room for at most one more entry. One entry stays free for the roll, which adds the
+   * segment's largest timestamp. It is false until the index is loaded.
+   */
   get isFull(): boolean {
     return this.#loaded && this.#count >= this.#maxEntries - 1;
   }
@@ -61,7 +66,10 @@ export class TimeIndex {
     return { timestampMs: this.#timestamps[at]!, offset: offset(this.baseOffset + this.#offsets[at]!) };
   }
 
-  /** Adds an entry if the timestamp is larger than that of the last one. It asserts that the offset of a new entry does not go back. */
+  /**
+   * Adds an entry if the timestamp is larger than that of the last one. It asserts that the offset of a new
+   * entry does not go back.
+   */
   maybeAppend(timestampMs: number, upTo: Offset): void {
     const { timestampMs: lastMs, offset: lastOffset } = this.last;
     if (timestampMs <= lastMs) return;
@@ -101,7 +109,10 @@ export class TimeIndex {
     this.file.truncated(0);
   }
 
-  /** True if neither column decreases and all offsets lie from the base offset up to `end`, exclusive. The base offset itself always passes, even in an empty segment. OURS: see OffsetIndex.isSane. */
+  /**
+   * True if neither column decreases and all offsets lie from the base offset up to `end`, exclusive. The
+   * base offset itself always passes, even in an empty segment. OURS: see OffsetIndex.isSane.
+   */
   isSane(end: Offset): boolean {
     this.#load();
     for (let at = 0; at < this.#count; at++) {
@@ -118,7 +129,10 @@ export class TimeIndex {
     if (this.#loaded) this.file.write(this.#count, (from) => this.#encode(from));
   }
 
-  /** Reads the entries from the file, unless they are loaded already. It drops the zeros at the end of a preallocated file. */
+  /**
+   * Reads the entries from the file, unless they are loaded already. It drops the zeros at the end of a
+   * preallocated file.
+   */
   #load(): void {
     if (this.#loaded) return;
     this.#loaded = true;

@@ -1,13 +1,15 @@
 /**
- * A region of a segment that is converted while it is sent, batch by batch: as much memory is held as one batch
- * needs, however much was asked for.
+ * A region of a segment that is converted while it is sent, batch by batch: as much memory is held as one
+ * batch needs, however much was asked for.
  *
- * Shape   `convertRegion(source, demand, compression)` gives a `FileRegion` whose file makes its bytes when they
- *         are read. Only the first batch is converted before, because the length of the answer must be known.
+ * Shape   `convertRegion(source, demand, compression)` gives a `FileRegion` whose file makes its bytes when
+ *         they are read. Only the first batch is converted before, because the length of the answer must be
+ *         known.
  * Units   positions and sizes are bytes.
- * Errors  what makes the first batch inconvertible is the answer of the partition; a later one ends the messages.
- *         `DiskFault` from the disk.
- * Source  kafka@1eb7644:…/common/record/LazyDownConversionRecords.java, LazyDownConversionRecordsSend.java; KIP-283
+ * Errors  what makes the first batch inconvertible is the answer of the partition; a later one ends the
+ *         messages. `DiskFault` from the disk.
+ * Source  kafka@1eb7644:…/common/record/LazyDownConversionRecords.java, LazyDownConversionRecordsSend.java;
+ *         KIP-283
  */
 import { assert } from '../../core/base/assert.ts';
 import type { Compression } from '../../core/ports/codecs.ts';
@@ -45,8 +47,8 @@ export function sourceOf(bytes: Uint8Array): ConversionSource {
 }
 
 /**
- * The region as the consumer can read it; `undefined` where it holds no whole batch. The source is released with
- * the answer, and here where there is none.
+ * The region as the consumer can read it; `undefined` where it holds no whole batch. The source is released
+ * with the answer, and here where there is none.
  */
 export function convertRegion(
   source: ConversionSource,

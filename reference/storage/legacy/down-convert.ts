@@ -3,8 +3,8 @@
  *
  * Shape   `downConvert(batch, demand, compression)` gives bytes, none of them where nothing can be shown.
  * Units   offsets count records; sizes are bytes.
- * Errors  `Inconvertible` as a value: UNSUPPORTED_COMPRESSION_TYPE for zstd, CORRUPT_MESSAGE for an unreadable batch. OURS: Apache Kafka fails
- *         the whole request for such a batch.
+ * Errors  `Inconvertible` as a value: UNSUPPORTED_COMPRESSION_TYPE for zstd, CORRUPT_MESSAGE for an
+ *         unreadable batch. OURS: Apache Kafka fails the whole request for such a batch.
  * Source  kafka@1eb7644:…/common/record/RecordsUtil.java#downConvert, #convertRecordBatch; KIP-283
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

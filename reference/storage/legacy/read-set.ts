@@ -1,10 +1,11 @@
 /**
  * A message set as an old client sends it: looked at from the outside in, before anything of it is believed.
  *
- * Shape   `readMessageSet(bytes, maxMessageBytes, compression)` gives its records in order, or the first fault.
+ * Shape   `readMessageSet(bytes, maxMessageBytes, compression)` gives its records in order, or the first
+ *         fault.
  * Units   sizes are bytes; timestamps are wall milliseconds.
- * Errors  `SetFault` as a value: MESSAGE_TOO_LARGE, CORRUPT_MESSAGE, INVALID_RECORD, and UNKNOWN_SERVER_ERROR for an unknown codec;
- *         `DecompressionFailed` of the port.
+ * Errors  `SetFault` as a value: MESSAGE_TOO_LARGE, CORRUPT_MESSAGE, INVALID_RECORD, and UNKNOWN_SERVER_ERROR
+ *         for an unknown codec; `DecompressionFailed` of the port.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#analyzeAndValidateRecords,
  *         …/common/record/AbstractLegacyRecordBatch.java#DeepRecordsIterator
  */

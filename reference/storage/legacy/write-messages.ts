@@ -1,8 +1,8 @@
 /**
  * Writes messages of format 0 and 1, alone or in a wrapper, for consumers that know nothing newer.
  *
- * Shape   `messageSet(records, form, compression)` gives the bytes of a set: messages one after another, or one
- *         wrapper around all of them.
+ * Shape   `messageSet(records, form, compression)` gives the bytes of a set: messages one after another, or
+ *         one wrapper around all of them.
  * Units   offsets count records; timestamps are wall milliseconds, −1 is "none"; sizes are bytes.
  * Errors  none: a record that cannot be written does not type.
  * Source  kafka@1eb7644:…/common/record/MemoryRecordsBuilder.java#appendLegacyRecord,

@@ -1,6 +1,6 @@
 /**
- * Tests what a follower does with the records of a leader: it stores them as they are, and refuses what is damaged, out of
- * order or of a later epoch, without a change of its log.
+ * Tests what a follower does with the records of a leader: it stores them as they are, and refuses what is
+ * damaged, out of order or of a later epoch, without a change of its log.
  */
 import { expect, test } from 'vitest';
 import { errorCodes } from '../../../spec/protocol/errors.ts';

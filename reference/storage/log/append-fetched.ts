@@ -3,10 +3,11 @@
  *
  * Shape   `validPrefixBytes` decides how much of the bytes may be appended; nothing is written before that.
  * Units   offsets count records; sizes are bytes.
- * Errors  a wrong or damaged response is an error value and changes nothing: the follower asks again. `DiskFault` from the
- *         disk.
+ * Errors  a wrong or damaged response is an error value and changes nothing: the follower asks again.
+ *         `DiskFault` from the disk.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#analyzeAndValidateRecords,
- *         core/src/main/scala/kafka/cluster/Partition.scala#appendRecordsToFollowerOrFutureReplica; KAFKA-18723
+ *         core/src/main/scala/kafka/cluster/Partition.scala#appendRecordsToFollowerOrFutureReplica;
+ *         KAFKA-18723
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
@@ -26,7 +27,11 @@ import { type LogError, logError } from './log-results.ts';
 import type { LogState } from './log-state.ts';
 import { restartAt } from './truncate.ts';
 
-/** Validates fetched records, and appends them up to the first batch of a later leader epoch than `epoch`. Returns CORRUPT_MESSAGE and appends nothing if one of them is damaged or out of order. An empty log also takes a batch that lies across its start. */
+/**
+ * Validates fetched records, and appends them up to the first batch of a later leader epoch than `epoch`.
+ * Returns CORRUPT_MESSAGE and appends nothing if one of them is damaged or out of order. An empty log also
+ * takes a batch that lies across its start.
+ */
 export function appendFetched(
   state: LogState,
   records: Uint8Array,
@@ -34,17 +39,20 @@ export function appendFetched(
   now: Now,
 ): LogError | undefined {
   const first = acrossStart(state, records);
-  const validBytes = validPrefixBytes(records, first ?? state.logEndOffset, epoch, state.ports.digest); // RAS-021
+  // RAS-021
+  const validBytes = validPrefixBytes(records, first ?? state.logEndOffset, epoch, state.ports.digest);
   if (typeof validBytes !== 'number') return validBytes;
   if (validBytes === 0) return undefined;
 
   if (first !== undefined) {
-    restartAt(state, state.logStartOffset, now, offset(first)); // REP-006: a later segment could not hold the batch.
+    // REP-006: a later segment could not hold the batch.
+    restartAt(state, state.logStartOffset, now, offset(first));
     state.logEndOffset = offset(first);
   }
 
   const refused = appendFollower(state, records.subarray(0, validBytes), now);
-  if (state.logEndOffset < state.logStartOffset) state.logEndOffset = state.logStartOffset; // The append was refused.
+  // The append was refused.
+  if (state.logEndOffset < state.logStartOffset) state.logEndOffset = state.logStartOffset;
   if (first !== undefined) state.epochs.truncateFromStart(state.logStartOffset); // CKP-006
   return refused;
 }
@@ -61,7 +69,8 @@ function acrossStart({ logStartOffset, logEndOffset }: LogState, records: Uint8A
 }
 
 /**
- * The number of bytes that may be appended at `end`: all whole batches before the first of a later epoch. Returns CORRUPT_MESSAGE instead if one of them is damaged or out of order.
+ * The number of bytes that may be appended at `end`: all whole batches before the first of a later epoch.
+ * Returns CORRUPT_MESSAGE instead if one of them is damaged or out of order.
  * @requirement REP-004
  */
 function validPrefixBytes(

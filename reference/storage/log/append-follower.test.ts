@@ -1,6 +1,6 @@
 /**
- * Goal    messages of the old formats are copied by the rules that hold for batches: flush.messages counts them, and none goes
- *         back behind the end of the log.
+ * Goal    messages of the old formats are copied by the rules that hold for batches: flush.messages counts
+ *         them, and none goes back behind the end of the log.
  * Method  a slice of format 1 into a log on the simulated disk.
  */
 import { expect, test } from 'vitest';

@@ -24,12 +24,16 @@ import { advanceLogEnd, prepare, write } from './append.ts';
 import type { LogError } from './log-results.ts';
 import { activeSegment, type LogState } from './log-state.ts';
 
-/** Appends the whole batches at the front; a batch that is cut off at the end is left for the next slice. It checks no CRC, and throws for a batch below the log end offset. */
+/**
+ * Appends the whole batches at the front; a batch that is cut off at the end is left for the next slice. It
+ * checks no CRC, and throws for a batch below the log end offset.
+ */
 export function appendFollower(state: LogState, slice: Uint8Array, now: Now): LogError | undefined {
   for (const at of batchesIn(slice).positions) {
     const bytes = slice.subarray(at, at + sizeInBytes(slice, at));
     const refused =
-      magic(bytes, 0) < 2 ? appendLegacyMessage(state, bytes, now) : appendBatch(state, bytes, now); // REP-022
+      // REP-022
+      magic(bytes, 0) < 2 ? appendLegacyMessage(state, bytes, now) : appendBatch(state, bytes, now);
     if (refused !== undefined) return refused;
   }
   return undefined;

@@ -1,10 +1,11 @@
 /**
- * Appends a transaction marker: checks the producer epoch and the coordinator epoch, then appends it like any batch that this
- * broker created.
+ * Appends a transaction marker: checks the producer epoch and the coordinator epoch, then appends it like any
+ * batch that this broker created.
  *
  * Shape   one function on the log's state, called inside the directory's guard.
  * Units   times are wall milliseconds.
- * Errors  INVALID_PRODUCER_EPOCH and TRANSACTION_COORDINATOR_FENCED as values; nothing was written then. `DiskFault` from the disk.
+ * Errors  INVALID_PRODUCER_EPOCH and TRANSACTION_COORDINATOR_FENCED as values; nothing was written then.
+ *         `DiskFault` from the disk.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleWriteTxnMarkersRequest; KIP-98
  */
 import type { Now } from '../../core/base/actor.ts';

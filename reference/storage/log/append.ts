@@ -1,8 +1,9 @@
 /**
- * Appends a batch as leader: validates it, assigns offsets, rolls the segment if needed, writes it and updates the producer state.
+ * Appends a batch as leader: validates it, assigns offsets, rolls the segment if needed, writes it and
+ * updates the producer state.
  *
- * Shape   `appendBatches` on the log's state. As in Kafka, a rejected batch may still begin a leader epoch or roll the segment; it
- *         changes nothing else.
+ * Shape   `appendBatches` on the log's state. As in Kafka, a rejected batch may still begin a leader epoch or
+ *         roll the segment; it changes nothing else.
  * Units   offsets count records; times are wall milliseconds; sizes are bytes.
  * Errors  refusals are `LogError` values; `DiskFault` from the disk.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#append
@@ -20,7 +21,11 @@ import { activeSegment, type LogState, lacksProducers, unknownProducers } from '
 import { flushAll, roll, writeMetadata } from './roll.ts';
 import { type AssignedBatch, assignTrusted } from './trusted-batches.ts';
 
-/** Appends records as leader: validates them, assigns offsets (patching `records` in place), rolls if needed, and writes. A duplicate is not written, and gets the offsets of the original batch. Only the records of clients are validated and checked for duplicates. */
+/**
+ * Appends records as leader: validates them, assigns offsets (patching `records` in place), rolls if needed,
+ * and writes. A duplicate is not written, and gets the offsets of the original batch. Only the records of
+ * clients are validated and checked for duplicates.
+ */
 export function appendBatches(
   state: LogState,
   records: Uint8Array,
@@ -46,12 +51,17 @@ export function appendBatches(
   if (refused !== undefined) return refused;
   const verdict = state.transactions.producers.check(batch.bytes, 0);
   if (verdict === undefined) return write(state, batch, now);
-  if ('error' in verdict) return logError(verdict.error, verdict.reason); // PRD-021: the producer state is unchanged.
+  // PRD-021: the producer state is unchanged.
+  if ('error' in verdict) return logError(verdict.error, verdict.reason);
   const { firstOffset, lastOffset, timestampMs } = verdict.duplicate; // IDM-001, IDM-016, ACK-003
   return appendInfoOf(state, { firstOffset, lastOffset, maxTimestampMs: timestampMs }, timestampMs, true, 0);
 }
 
-/** Prepares the log for a batch: checks it against segment.bytes (only as leader), writes partition.metadata, begins its leader epoch, and rolls if needed. This precedes the check of the producer's sequence, and the effects remain if the batch is rejected later. */
+/**
+ * Prepares the log for a batch: checks it against segment.bytes (only as leader), writes partition.metadata,
+ * begins its leader epoch, and rolls if needed. This precedes the check of the producer's sequence, and the
+ * effects remain if the batch is rejected later.
+ */
 export function prepare(
   state: LogState,
   batch: AssignedBatch,
@@ -79,10 +89,14 @@ export function prepare(
 /** A batch with its offsets. `logAppendTimeMs` is the broker's clock under LogAppendTime. */
 type PlacedBatch = AssignedBatch & { readonly logAppendTimeMs?: number };
 
-/** Writes a batch at the end of the log, and updates the producer state, the transaction index and the log end offset. Compaction may have left a gap before the batch. It flushes if flush.messages is reached. */
+/**
+ * Writes a batch at the end of the log, and updates the producer state, the transaction index and the log end
+ * offset. Compaction may have left a gap before the batch. It flushes if flush.messages is reached.
+ */
 export function write(state: LogState, batch: PlacedBatch, now: Now): AppendInfo {
   const { bytes, firstOffset, lastOffset } = batch;
-  assert(firstOffset >= state.logEndOffset && lastOffset >= firstOffset, 'a batch begins behind all others'); // LOG-002
+  // LOG-002
+  assert(firstOffset >= state.logEndOffset && lastOffset >= firstOffset, 'a batch begins behind all others');
   activeSegment(state).append(batch);
   const aborted = state.transactions.note(bytes, 0, firstOffset);
   if (aborted !== undefined && activeSegment(state).txnIndex.append(aborted)) state.durability.filesCreated();
@@ -98,7 +112,10 @@ export function advanceLogEnd(state: LogState, lastOffset: Offset, now: Now): vo
   if (unflushed >= state.config.flushMessages) flushAll(state, now.wallMs); // LOG-015
 }
 
-/** Appends batches that this broker created, without validation. A batch above segment.bytes returns an error; the batches before it stay appended. */
+/**
+ * Appends batches that this broker created, without validation. A batch above segment.bytes returns an error;
+ * the batches before it stay appended.
+ */
 function appendTrusted(state: LogState, records: Uint8Array, context: AppendContext): AppendInfo | LogError {
   const { leaderEpoch, now } = context;
   const batches = assignTrusted(records, state.logEndOffset, leaderEpoch);

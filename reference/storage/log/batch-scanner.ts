@@ -4,11 +4,11 @@
  *     batchScanner.open(file, position, end);
  *     while (batchScanner.next()) { … batchScanner.position, batchScanner.lastOffset … }
  *
- * Shape   one shared scanner, because turns are synchronous and scans do not overlap. It reads 8 KiB at a time, which costs no more
- *         than a smaller read, and allocates nothing.
+ * Shape   one shared scanner, because turns are synchronous and scans do not overlap. It reads 8 KiB at a
+ *         time, which costs no more than a smaller read, and allocates nothing.
  * Units   positions and sizes are bytes; timestamps are wall milliseconds; offsets count records.
- * Errors  the scan ends at the first bytes that are not a whole batch; `corrupt` tells an invalid header from a truncated one.
- *         `DiskFault` from the disk.
+ * Errors  the scan ends at the first bytes that are not a whole batch; `corrupt` tells an invalid header from
+ *         a truncated one. `DiskFault` from the disk.
  * Source
  *         kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/FileLogInputStream.java#nextBatch
  */
@@ -52,7 +52,10 @@ export class BatchScanner {
     this.corrupt = false;
   }
 
-  /** Steps to the next batch, and returns false if no whole batch follows. `corrupt` then tells whether the header was invalid. */
+  /**
+   * Steps to the next batch, and returns false if no whole batch follows. `corrupt` then tells whether the
+   * header was invalid.
+   */
   next(): boolean {
     const position = this.position + this.sizeBytes;
     const wanted = Math.min(header.BATCH_OVERHEAD_BYTES, this.#end - position);
@@ -69,7 +72,10 @@ export class BatchScanner {
     return this.#readHeader(at, position, size);
   }
 
-  /** Sets the scanner's fields from the header at `at` of the chunk. Sets `corrupt` and returns false if the batch is too short for its format. */
+  /**
+   * Sets the scanner's fields from the header at `at` of the chunk. Sets `corrupt` and returns false if the
+   * batch is too short for its format.
+   */
   #readHeader(at: number, position: number, size: number): boolean {
     this.magic = header.magic(this.chunk, at);
     const shortest = this.magic === 2 ? header.BATCH_OVERHEAD_BYTES : LEGACY_TIMESTAMP_END;

@@ -3,9 +3,9 @@
  *
  * Shape   converts between lines and rows of fields; `readOffsets` reads the form `topic partition offset`.
  * Units   offsets count records.
- * Errors  a file of another version, with another count or with a malformed line is a `DiskFault`: the directory goes offline, as
- *         in Kafka. Fields that should be numbers and are not, or do not fit their 32 or
- *         64 bits, make the file count as absent.
+ * Errors  a file of another version, with another count or with a malformed line is a `DiskFault`: the
+ *         directory goes offline, as in Kafka. Fields that should be numbers and are not, or do not fit their
+ *         32 or 64 bits, make the file count as absent.
  * Source  kafka@1eb7644:server-common/src/main/java/org/apache/kafka/server/common/CheckpointFile.java;
  *         storage/src/main/java/org/apache/kafka/storage/internals/checkpoint/OffsetCheckpointFile.java
  */
@@ -20,7 +20,8 @@ export const HIGH_WATERMARKS = 'replication-offset-checkpoint';
 export const LOG_STARTS = 'log-start-offset-checkpoint';
 
 /**
- * The rows of a checkpoint; none when the file is missing or empty. Throws a `DiskFault` if the version, the count or the number of fields is wrong.
+ * The rows of a checkpoint; none when the file is missing or empty. Throws a `DiskFault` if the version, the
+ * count or the number of fields is wrong.
  * @requirement CKP-001 CKP-002
  */
 export function readRows(disk: Disk, path: string, fields: number): string[][] {
@@ -49,7 +50,10 @@ export function writeRows(disk: Disk, directory: string, name: string, rows: Row
 /** The key of a partition in the result of `readOffsets`. */
 export const partitionKey = (topic: string, partition: number): string => `${topic}-${partition}`;
 
-/** Reads a checkpoint of offsets into a map by `partitionKey`. The map is empty if a number is invalid. Throws a `DiskFault` for a malformed file, or an offset that is too large for a JavaScript number. */
+/**
+ * Reads a checkpoint of offsets into a map by `partitionKey`. The map is empty if a number is invalid. Throws
+ * a `DiskFault` for a malformed file, or an offset that is too large for a JavaScript number.
+ */
 export function readOffsets(disk: Disk, path: string): Map<string, Offset> {
   const rows = readRows(disk, path, 3);
   const isNumeric = rows.every(([, partition, at]) => isInt32(partition!) && isInt64(at!));

@@ -1,8 +1,9 @@
 /**
- * Files that were renamed for deletion and wait to be removed. The delay lets slow readers finish, and lets an operator undo a
- * mistake.
+ * Files that were renamed for deletion and wait to be removed. The delay lets slow readers finish, and lets
+ * an operator undo a mistake.
  *
- * Shape   one queue per log directory, whose next deadline the manager polls. The entries of a closed log are dropped.
+ * Shape   one queue per log directory, whose next deadline the manager polls. The entries of a closed log are
+ *         dropped.
  * Units   monotonic milliseconds.
  * Errors  `DiskFault` from the removal; the caller runs inside the directory's guard.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LocalLog.scala#deleteSegmentFiles
@@ -17,7 +18,10 @@ interface PendingRemoval {
 /** The pending removals of one log directory. */
 export class DeferredRemovals {
   readonly #waiting = new Map<object, PendingRemoval[]>();
-  /** The earliest deadline, cached because it is read after every turn; `'unknown'` if it must be computed again. */
+  /**
+   * The earliest deadline, cached because it is read after every turn; `'unknown'` if it must be computed
+   * again.
+   */
   #next: MonotonicMs | undefined | 'unknown';
 
   /**

@@ -1,8 +1,8 @@
 /**
  * Small files of logs that wait to be written: partition.metadata and leader-epoch-checkpoint.
  *
- * Shape   one queue per log directory. Each file costs a sync, so the manager writes those of one log in a turn, and requests and
- *         heartbeats come in between.
+ * Shape   one queue per log directory. Each file costs a sync, so the manager writes those of one log in a
+ *         turn, and requests and heartbeats come in between.
  * Errors  the writes run inside the directory's guard.
  */
 export class DeferredWrites {

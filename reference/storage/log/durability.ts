@@ -1,8 +1,8 @@
 /**
  * Flushes a log and keeps its recovery point.
  *
- * Shape   one object per log, to which the log reports each write. A file is synced before its directory, so that a directory entry
- *         never refers to lost bytes.
+ * Shape   one object per log, to which the log reports each write. A file is synced before its directory, so
+ *         that a directory entry never refers to lost bytes.
  * Units   the recovery point is an offset: everything below it was flushed.
  * Errors  `DiskFault` from the disk.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LocalLog.scala#flush, #markFlushed
@@ -16,7 +16,9 @@ export class Durability {
   /** The log's directory, and its parent. */
   readonly #directories: readonly string[];
   #recoveryPoint: Offset;
-  /** Closed segments that were found above the recovery point: an earlier process may not have flushed them. */
+  /**
+   * Closed segments that were found above the recovery point: an earlier process may not have flushed them.
+   */
   #doubtful: readonly LogSegment[];
   /** Files were created since the directories were last synced, perhaps by an earlier process. */
   #namesUnsynced = true;
@@ -80,7 +82,8 @@ export class Durability {
    */
   flush(active: LogSegment, logEndOffset: Offset, nowMs: number): void {
     if (this.#isAsFound && logEndOffset === this.#recoveryPoint) {
-      for (const { file } of [active.offsetIndex, active.timeIndex, active.txnIndex]) file.sync(); // A shutdown may add entries.
+      // A shutdown may add entries.
+      for (const { file } of [active.offsetIndex, active.timeIndex, active.txnIndex]) file.sync();
       return;
     }
 

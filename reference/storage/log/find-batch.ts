@@ -25,7 +25,10 @@ export interface SearchedFile {
   readonly baseOffset: Offset;
 }
 
-/** The first batch whose last offset is at or after the target, looked for from `start` on; `undefined` when the segment ends before. If the position `start` proves to be wrong, it searches the whole segment. */
+/**
+ * The first batch whose last offset is at or after the target, looked for from `start` on; `undefined` when
+ * the segment ends before. If the position `start` proves to be wrong, it searches the whole segment.
+ */
 export function findBatch(segment: SearchedFile, target: Offset, start: number): BatchPosition | undefined {
   const found = scanFor(segment, target, start);
   // A wrong index entry must not hide records (IDX-005).

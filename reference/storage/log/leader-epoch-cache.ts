@@ -1,5 +1,6 @@
 /**
- * The start offset of each leader epoch of a partition, with which replicas find the point where their logs diverge.
+ * The start offset of each leader epoch of a partition, with which replicas find the point where their logs
+ * diverge.
  *
  * Shape   entries strictly increasing in both columns; each mutator returns whether it changed anything.
  *         `LeaderEpochStore` writes the file.
@@ -48,7 +49,10 @@ export class LeaderEpochCache {
     return this.#entries.findLast((entry) => entry.startOffset <= at)?.epoch;
   }
 
-  /** Begins an epoch, and returns whether the cache has changed. It removes the entries whose epoch or start offset is not below the new one. It does nothing if the epoch is the latest already and began no later. */
+  /**
+   * Begins an epoch, and returns whether the cache has changed. It removes the entries whose epoch or start
+   * offset is not below the new one. It does nothing if the epoch is the latest already and began no later.
+   */
   assign(epoch: LeaderEpoch, startOffset: Offset): boolean {
     assert(epoch >= 0 && startOffset >= 0, 'an epoch that begins has a number and an offset');
     const { latest } = this;
@@ -58,13 +62,18 @@ export class LeaderEpochCache {
     return true;
   }
 
-  /** Removes the epochs that begin at or above the new log end offset. Returns whether the cache has changed. */
+  /**
+   * Removes the epochs that begin at or above the new log end offset. Returns whether the cache has changed.
+   */
   truncateFromEnd(endOffset: Offset): boolean {
     const kept = this.#entries.filter((entry) => entry.startOffset < endOffset);
     return this.#keepOnly(kept);
   }
 
-  /** Removes the epochs below the new log start offset. The last one that began at or before it now begins there. Returns whether the cache has changed. */
+  /**
+   * Removes the epochs below the new log start offset. The last one that began at or before it now begins
+   * there. Returns whether the cache has changed.
+   */
   truncateFromStart(startOffset: Offset): boolean {
     const straddling = this.#entries.findLast((entry) => entry.startOffset <= startOffset);
     if (straddling === undefined || straddling.startOffset === startOffset) {
@@ -75,7 +84,11 @@ export class LeaderEpochCache {
     return true;
   }
 
-  /** Returns the largest known epoch up to the requested one, and the offset at which it ends. The latest epoch ends at the log end offset. An epoch above it, or −1, gives (−1, −1). An epoch below all known ones is returned itself, with the start of the first entry. */
+  /**
+   * Returns the largest known epoch up to the requested one, and the offset at which it ends. The latest
+   * epoch ends at the log end offset. An epoch above it, or −1, gives (−1, −1). An epoch below all known ones
+   * is returned itself, with the start of the first entry.
+   */
   endOffsetFor(requested: LeaderEpoch, logEndOffset: Offset): EpochEndOffset {
     if (requested === this.latest?.epoch && requested >= 0) {
       return { leaderEpoch: requested, endOffset: logEndOffset }; // OLE-003
@@ -97,7 +110,10 @@ export class LeaderEpochCache {
   }
 }
 
-/** Reads `leader-epoch-checkpoint`; entries that are not numbers make the file count as absent. Throws a `DiskFault` if the file is malformed in another way. */
+/**
+ * Reads `leader-epoch-checkpoint`; entries that are not numbers make the file count as absent. Throws a
+ * `DiskFault` if the file is malformed in another way.
+ */
 export function readLeaderEpochs(disk: Disk, directory: string): LeaderEpochCache {
   const rows = readRows(disk, `${directory}/${LEADER_EPOCHS}`, 2);
   const cache = new LeaderEpochCache();
@@ -113,9 +129,10 @@ export function writeLeaderEpochs(disk: Disk, directory: string, cache: LeaderEp
 }
 
 /**
- * The cache of one log and its file. A change is written when the log is flushed, or by the manager's ticks before that: a leader of a
- * thousand partitions must not wait for a thousand syncs. After a crash, recovery finds the epochs of all batches that were not flushed.
- * Source: OURS. Kafka writes a new epoch at once, on a thread that sends no heartbeats, and what was truncated later (KAFKA-15046).
+ * The cache of one log and its file. A change is written when the log is flushed, or by the manager's ticks
+ * before that: a leader of a thousand partitions must not wait for a thousand syncs. After a crash, recovery
+ * finds the epochs of all batches that were not flushed. Source: OURS. Kafka writes a new epoch at once, on a
+ * thread that sends no heartbeats, and what was truncated later (KAFKA-15046).
  */
 export class LeaderEpochStore {
   readonly cache: LeaderEpochCache;

@@ -21,13 +21,15 @@ interface NamedFile extends SegmentFileName {
  */
 export function completeReplacements(disk: Disk, directory: string): void {
   for (const name of fileNamesIn(disk, directory)) {
-    if (name.endsWith('.deleted')) disk.remove(`${directory}/${name}`); // RCV-004: the deletion was interrupted after the rename.
+    // RCV-004: the deletion was interrupted after the rename.
+    if (name.endsWith('.deleted')) disk.remove(`${directory}/${name}`);
   }
 
   const cleaned = segmentFilesIn(disk, directory).filter((file) => file.stage === 'cleaned');
   const firstCleaned = Math.min(...cleaned.map((file) => file.base));
   for (const file of segmentFilesIn(disk, directory)) {
-    // RCV-004: files are renamed to .swap from the highest base offset down, so a remaining .cleaned file invalidates the swap.
+    // RCV-004: files are renamed to .swap from the highest base offset down, so a remaining .cleaned file
+    // invalidates the swap.
     const isVoid = file.stage === 'cleaned' || (file.stage === 'swap' && file.base >= firstCleaned);
     if (isVoid) disk.remove(`${directory}/${file.name}`);
   }

@@ -1,5 +1,6 @@
 /**
- * Loads a log from its directory, in Kafka's order: leftover files, segments, recovery, log start offset, leader epochs, producers.
+ * Loads a log from its directory, in Kafka's order: leftover files, segments, recovery, log start offset,
+ * leader epochs, producers.
  *
  * Shape   `loadSegments` and its helpers are steps of `loadLog`, which returns plain parts; `PartitionLog` is
  *         made from them.
@@ -101,7 +102,8 @@ export function loadLog(options: LoadOptions): LoadedLog {
   });
 
   const { baseOffset } = segments[0]!;
-  const isSnapshotLost = baseOffset > logStartOffset && storedSnapshot(logDir, baseOffset) === undefined; // TIR-060
+  // TIR-060
+  const isSnapshotLost = baseOffset > logStartOffset && storedSnapshot(logDir, baseOffset) === undefined;
   // CKP-004
   const recoveryPoint = options.clean ? logEndOffset : offset(Math.min(options.recoveryPoint, logEndOffset));
   return {
@@ -127,7 +129,8 @@ interface LoadedSegments {
 }
 
 /**
- * Opens the segments; after an unclean stop those from the recovery point on are checked byte by byte. It creates a segment if there is none, and cuts the log at the first invalid batch that it finds.
+ * Opens the segments; after an unclean stop those from the recovery point on are checked byte by byte. It
+ * creates a segment if there is none, and cuts the log at the first invalid batch that it finds.
  * @requirement RCV-020
  */
 function loadSegments(options: LoadOptions, epochs: LeaderEpochCache): LoadedSegments {
@@ -143,7 +146,8 @@ function loadSegments(options: LoadOptions, epochs: LeaderEpochCache): LoadedSeg
   const isDurable = isWhole && resumed !== undefined && sizeBytes === segments.at(-1)!.sizeBytes;
   const logEndOffset = resumed ?? recoverSegments(segments, options, epochs, recovered);
 
-  const firstKept = options.config.tiered ? 0 : segments[0]!.baseOffset; // TIR-039: earlier segments may be remote.
+  // TIR-039: earlier segments may be remote.
+  const firstKept = options.config.tiered ? 0 : segments[0]!.baseOffset;
   const logStartOffset = offset(Math.max(options.logStartOffset, firstKept));
   return { segments, recovered, logStartOffset, logEndOffset, isDurable };
 }
@@ -183,7 +187,11 @@ export function rollJitter(config: LogConfig, random: Random): number {
   return boundMs > 0 ? random.draw('segment-jitter', boundMs) : 0; // LOG-016
 }
 
-/** Prepares the active segment for appends after a clean shutdown, and returns the log end offset. Returns `undefined` if there are batches that the segment cannot hold, which need recovery. Other bytes after the last whole batch are truncated. */
+/**
+ * Prepares the active segment for appends after a clean shutdown, and returns the log end offset. Returns
+ * `undefined` if there are batches that the segment cannot hold, which need recovery. Other bytes after the
+ * last whole batch are truncated.
+ */
 function resumeClean(segments: readonly LogSegment[]): Offset | undefined {
   const active = segments.at(-1)!;
   const { endOffset, endPosition } = active.resume();
@@ -218,7 +226,8 @@ function recoverSegments(
       expected,
       options.ports.digest,
       (batch) => {
-        // CKP-003: epochs after the checkpoint's last one are learned here. With an empty checkpoint they are learned later.
+        // CKP-003: epochs after the checkpoint's last one are learned here. With an empty checkpoint they are
+        // learned later.
         const isNewer = epochs.latest !== undefined && batch.leaderEpoch > epochs.latest.epoch;
         if (isNewer) epochs.assign(leaderEpoch(batch.leaderEpoch), batch.baseOffset);
       },

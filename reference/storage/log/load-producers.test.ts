@@ -1,5 +1,6 @@
 /**
- * Goal    a start loads the producers whose records are left and drops the others (IDM-007, IDM-009, IDM-020).
+ * Goal    a start loads the producers whose records are left and drops the others (IDM-007, IDM-009,
+ *         IDM-020).
  * Method  a log on the simulated disk is opened again after a clean stop, and after a stop without one.
  */
 import { describe, expect, test } from 'vitest';

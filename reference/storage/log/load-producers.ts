@@ -1,6 +1,6 @@
 /**
- * Loads the producer state at the end of a log: from the latest readable snapshot and the batches after it. The replay also
- * rebuilds the transaction indexes that cannot be trusted.
+ * Loads the producer state at the end of a log: from the latest readable snapshot and the batches after it.
+ * The replay also rebuilds the transaction indexes that cannot be trusted.
  *
  * Shape   `loadProducers` reads files and segments; `writeSnapshot` and `readSnapshotFile` are the files.
  * Units   offsets count records; a snapshot covers everything below the offset in its name.
@@ -52,7 +52,10 @@ export interface LoadedProducers {
 }
 
 /**
- * Rebuilds the producer state at the log end offset from a snapshot and the batches after it. It also rebuilds the transaction indexes of recovered segments, and invalid ones. It drops expired producers, and deletes the damaged snapshots that it meets and those up to the log start offset. An empty log has no producers.
+ * Rebuilds the producer state at the log end offset from a snapshot and the batches after it. It also
+ * rebuilds the transaction indexes of recovered segments, and invalid ones. It drops expired producers, and
+ * deletes the damaged snapshots that it meets and those up to the log start offset. An empty log has no
+ * producers.
  * @requirement IDM-007
  */
 export function loadProducers(logDir: SnapshotDirectory, log: LogOfProducers): LoadedProducers {
@@ -88,7 +91,10 @@ function emptyStateAt(end: Offset): LoadedProducers {
   return { transactions: new PartitionTransactions(new ProducerStateManager()), lastSnapshotOffset: end };
 }
 
-/** Removes all snapshots above `end`. Of the others it keeps those at the base offset of a segment, and the newest one, which a shutdown may have written. */
+/**
+ * Removes all snapshots above `end`. Of the others it keeps those at the base offset of a segment, and the
+ * newest one, which a shutdown may have written.
+ */
 export function removeStraySnapshots(
   { disk, directory }: SnapshotDirectory,
   bases: readonly Offset[],
@@ -167,7 +173,10 @@ export function storedSnapshot(
   return stored && decodeSnapshot(stored, digest) && stored;
 }
 
-/** Returns the bytes of the snapshot at the base offset of a segment. If its file is missing or damaged, a replay rebuilds the bytes without storing them, and deletes the damaged snapshots that it meets. */
+/**
+ * Returns the bytes of the snapshot at the base offset of a segment. If its file is missing or damaged, a
+ * replay rebuilds the bytes without storing them, and deletes the damaged snapshots that it meets.
+ */
 export function snapshotAt(
   logDir: SnapshotDirectory,
   segments: readonly LogSegment[],
@@ -212,7 +221,10 @@ function snapshotsIn(disk: Disk, directory: string): Offset[] {
   return offsets.sort((a, b) => a - b);
 }
 
-/** Applies the batches of a segment from the offset `from` on to the producer state. With `indexing`, it also adds the aborted transactions to the segment's index. It stops silently at an invalid header. */
+/**
+ * Applies the batches of a segment from the offset `from` on to the producer state. With `indexing`, it also
+ * adds the aborted transactions to the segment's index. It stops silently at an invalid header.
+ */
 function replay(
   segment: LogSegment,
   transactions: PartitionTransactions,

@@ -1,4 +1,7 @@
-/** Tests a tiered log on its disk: what local retention leaves, and what a restart, a power failure or a move finds. */
+/**
+ * Tests a tiered log on its disk: what local retention leaves, and what a restart, a power failure or a move
+ * finds.
+ */
 import { expect, test } from 'vitest';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { offset } from '../../core/base/ids.ts';

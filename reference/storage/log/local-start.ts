@@ -47,13 +47,20 @@ const snapshotDirectoryOf = ({ ports, directory }: LogState): SnapshotDirectory 
   digest: ports.digest,
 });
 
-/** The producers at the base offset of a segment, as the bytes of a snapshot file. Returns REPLICA_NOT_AVAILABLE while the log lacks its producers. */
+/**
+ * The producers at the base offset of a segment, as the bytes of a snapshot file. Returns
+ * REPLICA_NOT_AVAILABLE while the log lacks its producers.
+ */
 export const producerSnapshotAt = (state: LogState, baseOffset: Offset): Uint8Array | LogError =>
   lacksProducers(state)
     ? unknownProducers(state)
     : snapshotAt(snapshotDirectoryOf(state), state.segments, baseOffset);
 
-/** Restores the lost snapshot, and rebuilds what was derived without it: later snapshots and transaction indexes. The file is written last, so that a crash repeats the restoration. It does nothing unless the log still lacks the snapshot at this offset. */
+/**
+ * Restores the lost snapshot, and rebuilds what was derived without it: later snapshots and transaction
+ * indexes. The file is written last, so that a crash repeats the restoration. It does nothing unless the log
+ * still lacks the snapshot at this offset.
+ */
 export function restoreProducers(state: LogState, at: Offset, snapshot: Uint8Array, now: Now): undefined {
   if (!lacksProducers(state) || at !== state.lostSnapshotOffset) return;
 
@@ -79,7 +86,10 @@ export function restoreProducers(state: LogState, at: Offset, snapshot: Uint8Arr
   state.lostSnapshotOffset = undefined;
 }
 
-/** Deletes the copied segments that exceed local retention, and returns their number. It rolls an expired active segment if no other segment is left, and does nothing while the log lacks its producers. */
+/**
+ * Deletes the copied segments that exceed local retention, and returns their number. It rolls an expired
+ * active segment if no other segment is left, and does nothing while the log lacks its producers.
+ */
 export function applyLocalRetention(state: LogState, now: Now): number {
   if (lacksProducers(state)) return 0; // The snapshot at the next local start would be wrong.
   const { config, segments } = state;
@@ -121,7 +131,11 @@ function deleteOldestLocalSegment(state: LogState, now: Now): void {
   removeSnapshots(state, gone);
 }
 
-/** Deletes all local records, and continues the log at the local start offset. The new segment is created last: after an earlier crash the log is empty at its log start offset, and the follower starts again. Returns CORRUPT_MESSAGE and changes nothing if the producer snapshot is damaged. */
+/**
+ * Deletes all local records, and continues the log at the local start offset. The new segment is created
+ * last: after an earlier crash the log is empty at its log start offset, and the follower starts again.
+ * Returns CORRUPT_MESSAGE and changes nothing if the producer snapshot is damaged.
+ */
 export function restartAtLocalStart(state: LogState, start: LocalStart, now: Now): LogError | undefined {
   const { logStartOffset, localLogStartOffset, producerSnapshot } = start;
   assert(state.config.tiered, 'only a tiered log has a local start');

@@ -1,7 +1,8 @@
 /**
  * One entry of log.dirs, and the one place where a failing disk is caught.
  *
- * Shape   `guard(work)` wraps every disk access. The first `DiskFault` takes the directory offline until the broker restarts.
+ * Shape   `guard(work)` wraps every disk access. The first `DiskFault` takes the directory offline until the
+ *         broker restarts.
  * Errors  an offline directory returns KAFKA_STORAGE_ERROR without retrying.
  * Source
  *         kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogDirFailureChannel.java;
@@ -25,7 +26,9 @@ export class LogDirectory {
   readonly writes = new DeferredWrites();
   /** The start of a tiered log has moved since the checkpoint of log starts was written. */
   hasMovedLogStart = false;
-  /** Grows when the start, the end or the topic id of one of its logs changes, and when the directory fails. */
+  /**
+   * Grows when the start, the end or the topic id of one of its logs changes, and when the directory fails.
+   */
   changes = 0;
   #failure: DiskFault | undefined;
 
@@ -43,7 +46,9 @@ export class LogDirectory {
     return this.#failure !== undefined;
   }
 
-  /** Like `guard`, for a new log: running out of file handles is not a disk failure, so only this log fails. */
+  /**
+   * Like `guard`, for a new log: running out of file handles is not a disk failure, so only this log fails.
+   */
   guardCreation<T>(work: () => T): T | LogError {
     return this.guard(() => {
       try {

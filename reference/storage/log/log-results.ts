@@ -14,7 +14,10 @@ import type { FileRegion } from '../../core/ports/network.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
 import type { RecordError } from '../validation/rejection.ts';
 
-/** An error of the log. Produce v8+ returns `message` and `recordErrors`; `reason` is a description for diagnostics. */
+/**
+ * An error of the log. Produce v8+ returns `message` and `recordErrors`; `reason` is a description for
+ * diagnostics.
+ */
 export interface LogError {
   readonly error: number;
   readonly reason: string;
@@ -33,7 +36,10 @@ export function logError(error: number, reason: string): LogError {
   return { error, reason, message: null, recordErrors: [] };
 }
 
-/** The result of an append. For a duplicate nothing was written, and the offsets are those of the original batch. */
+/**
+ * The result of an append. For a duplicate nothing was written, and the offsets are those of the original
+ * batch.
+ */
 export interface AppendInfo {
   readonly firstOffset: Offset;
   readonly lastOffset: Offset;
@@ -68,7 +74,9 @@ export interface ReadResult {
   readonly firstBatchOffset: Offset;
   /** The region was cut inside its first batch, because `minOneBatch` was off. */
   readonly firstBatchIncomplete: boolean;
-  /** Later segments hold more below the upper bound: this one will not grow, so there is nothing to wait for. */
+  /**
+   * Later segments hold more below the upper bound: this one will not grow, so there is nothing to wait for.
+   */
   readonly moreFollows: boolean;
 }
 
@@ -86,8 +94,8 @@ export interface EpochEndOffset {
 }
 
 /**
- * The origin of an append. Batches of clients are checked in full; only the quorum and the coordinators of this
- * node may append control batches.
+ * The origin of an append. Batches of clients are checked in full; only the quorum and the coordinators of
+ * this node may append control batches.
  */
 export type AppendOrigin = 'client' | 'raft' | 'coordinator';
 

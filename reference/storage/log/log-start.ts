@@ -1,11 +1,12 @@
 /**
  * The log start offset: retention and DeleteRecords advance it, and the segments below it are deleted.
  *
- * Shape   functions on the log's state, called inside the directory's guard. The offset moves before files are deleted, so a reader
- *         never finds a valid offset whose segment is gone.
+ * Shape   functions on the log's state, called inside the directory's guard. The offset moves before files
+ *         are deleted, so a reader never finds a valid offset whose segment is gone.
  * Units   offsets count records; times are those of `Now`.
  * Errors  OFFSET_OUT_OF_RANGE for a start above the high watermark; `DiskFault` from the disk.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#maybeIncrementLogStartOffset, #deleteSegments
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#maybeIncrementLogStartOffset,
+ *         #deleteSegments
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
@@ -20,7 +21,9 @@ import { flushAll, roll } from './roll.ts';
 import { removeSnapshots, retire } from './segment-replacement.ts';
 
 /**
- * Advances the log start offset to `to`, unless it is higher already. Returns OFFSET_OUT_OF_RANGE above the high watermark. Earlier leader epochs are dropped; the segments and the producer state are kept. The offset is checkpointed at the next interval or at a clean shutdown, and for a tiered log at once.
+ * Advances the log start offset to `to`, unless it is higher already. Returns OFFSET_OUT_OF_RANGE above the
+ * high watermark. Earlier leader epochs are dropped; the segments and the producer state are kept. The offset
+ * is checkpointed at the next interval or at a clean shutdown, and for a tiered log at once.
  * @requirement DRC-001 DRC-006 TIR-014
  */
 export function raiseLogStart(state: LogState, to: Offset): LogError | undefined {
@@ -48,11 +51,14 @@ export function switchTiers(state: LogState, next: LogConfig): void {
   const { segments, logStartOffset } = state;
   raiseLogStart(state, localStartOf({ config: next.tiered ? next : state.config, segments, logStartOffset }));
   state.highestCopiedOffset = NOTHING_COPIED;
-  state.logDir.hasMovedLogStart = true; // The name of the first segment does not tell the start of a tiered log.
+  // The name of the first segment does not tell the start of a tiered log.
+  state.logDir.hasMovedLogStart = true;
 }
 
 /**
- * Deletes the segments that exceed retention, and returns their number. It advances the log start offset, and rolls first if all segments have expired. A tiered log that copies segments or has remote-only offsets gets local retention instead.
+ * Deletes the segments that exceed retention, and returns their number. It advances the log start offset, and
+ * rolls first if all segments have expired. A tiered log that copies segments or has remote-only offsets gets
+ * local retention instead.
  * @requirement RET-001 LOG-010
  */
 export function applyRetention(state: LogState, now: Now): number {
@@ -71,13 +77,15 @@ export function applyRetention(state: LogState, now: Now): number {
 
   if (count === segments.length) {
     roll(state, state.logEndOffset, now); // RET-006: the active segment may be deleted too.
-    // OURS: the new segment is durable before the old ones are deleted. A directory without segments would restart at offset 0.
+    // OURS: the new segment is durable before the old ones are deleted. A directory without segments would
+    // restart at offset 0.
     flushAll(state, now.wallMs);
   }
 
   const refused = raiseLogStart(state, segments[count]!.baseOffset);
   assert(refused === undefined, 'retention ends at the high watermark');
-  if (config.tiered) state.epochs.write(); // After a crash only the epochs show that these offsets are not remote.
+  // After a crash only the epochs show that these offsets are not remote.
+  if (config.tiered) state.epochs.write();
   const expired = segments.splice(0, count);
   retire(state, expired, now);
   removeSnapshots(state, expired);

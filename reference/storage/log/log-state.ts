@@ -42,7 +42,10 @@ export interface LogState {
   lastSnapshotOffset: Offset;
   /** Set if a tiered log was opened without a valid producer snapshot at its local start offset. */
   lostSnapshotOffset: Offset | undefined;
-  /** All local records up to it are in the remote tier, too. It is not stored: it comes from the remote metadata. */
+  /**
+   * All local records up to it are in the remote tier, too. It is not stored: it comes from the remote
+   * metadata.
+   */
   highestCopiedOffset: number;
 }
 

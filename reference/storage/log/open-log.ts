@@ -16,7 +16,10 @@ export interface OpenLog {
   readonly logDir: LogDirectory;
   readonly topic: string;
   readonly partition: number;
-  /** Set if the directory is not named after the partition: for a replica that moves in from another log directory. */
+  /**
+   * Set if the directory is not named after the partition: for a replica that moves in from another log
+   * directory.
+   */
   readonly directoryName?: string;
   readonly config: LogConfig;
   /** Known from partition.metadata, or to be written there before the first batch. */

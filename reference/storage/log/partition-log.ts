@@ -11,9 +11,10 @@
  *     const read = log.read(offset, { maxBytes, minOneBatch: true, upperBoundOffset: log.highWatermark });
  *     if (!isLogError(read) && read.region) parts.push(read.region);            // region.release() when sent
  *
- * Shape   the manager opens and owns it; `PartitionLog.open` opens one without a manager (the metadata log). The operations are
- *         implemented in `append.ts`, `append-follower.ts`, `append-marker.ts`, `roll.ts`, `log-start.ts`, `local-start.ts`,
- *         `segment-replacement.ts`, `read-region.ts`, `aborted-in-region.ts` and `timestamp-lookup.ts`, on one `LogState`.
+ * Shape   the manager opens and owns it; `PartitionLog.open` opens one without a manager (the metadata log).
+ *         The operations are implemented in `append.ts`, `append-follower.ts`, `append-marker.ts`, `roll.ts`,
+ *         `log-start.ts`, `local-start.ts`, `segment-replacement.ts`, `read-region.ts`,
+ *         `aborted-in-region.ts` and `timestamp-lookup.ts`, on one `LogState`.
  * Units   offsets count records, ends are exclusive; times are wall milliseconds; sizes are bytes.
  * Errors  protocol errors are `LogError` values; a `DiskFault` is caught by the log directory's guard, which
  *         goes offline (KAFKA_STORAGE_ERROR).
@@ -79,7 +80,10 @@ export class PartitionLog {
     if (!state.metadataWritten || !state.epochs.isWritten) this.#deferSmallFiles();
   }
 
-  /** Opens the log in `<log dir>/<topic>-<partition>`, creating the directory if it does not exist. It repairs the damage of a crash, which may truncate the log. */
+  /**
+   * Opens the log in `<log dir>/<topic>-<partition>`, creating the directory if it does not exist. It repairs
+   * the damage of a crash, which may truncate the log.
+   */
   static open(options: OpenLog): PartitionLog | LogError {
     const { logDir } = options;
     const open = (): PartitionLog => {
@@ -96,7 +100,10 @@ export class PartitionLog {
     return this.#state.topicId;
   }
 
-  /** Sets the topic id of a log that has none, and schedules the write of partition.metadata. Such a log was empty when its process ended, or its topic had no id. Throws if the log has an id. */
+  /**
+   * Sets the topic id of a log that has none, and schedules the write of partition.metadata. Such a log was
+   * empty when its process ended, or its topic had no id. Throws if the log has an id.
+   */
   identify(topicId: string): void {
     assert(this.topicId === undefined, 'the topic id of a log never changes');
     this.#state.topicId = topicId;
@@ -203,19 +210,26 @@ export class PartitionLog {
   }
 
   /**
-   * Records that `epoch` starts at the log end offset, when this replica becomes leader (KAFKA-7415). An epoch that is not above the latest one is ignored.
+   * Records that `epoch` starts at the log end offset, when this replica becomes leader (KAFKA-7415). An
+   * epoch that is not above the latest one is ignored.
    * @requirement LOF-009 OLE-003
    */
   assignEpochStartOffset(epoch: LeaderEpoch): LogError | undefined {
     return this.logDir.guard(() => this.#state.epochs.begin(epoch, this.logEndOffset));
   }
 
-  /** Validates, assigns offsets (patching `records` in place), rolls, writes. `records` may be a view of the read buffer. A duplicate is not written, and gets the offsets of the original batch. */
+  /**
+   * Validates, assigns offsets (patching `records` in place), rolls, writes. `records` may be a view of the
+   * read buffer. A duplicate is not written, and gets the offsets of the original batch.
+   */
   appendAsLeader(records: Uint8Array, context: AppendContext): AppendInfo | LogError {
     return this.logDir.guard(() => appendBatches(this.#state, records, context));
   }
 
-  /** Ends a producer's transaction. Returns INVALID_PRODUCER_EPOCH or TRANSACTION_COORDINATOR_FENCED for an old epoch. */
+  /**
+   * Ends a producer's transaction. Returns INVALID_PRODUCER_EPOCH or TRANSACTION_COORDINATOR_FENCED for an
+   * old epoch.
+   */
   appendMarker(
     marker: MarkerRequest,
     context: { readonly leaderEpoch: LeaderEpoch; readonly now: Now },
@@ -223,7 +237,10 @@ export class PartitionLog {
     return this.logDir.guard(() => appendMarker(this.#state, marker, context));
   }
 
-  /** Whether the producer has a transaction open here, in this epoch: another one belongs to a former or later producer. */
+  /**
+   * Whether the producer has a transaction open here, in this epoch: another one belongs to a former or later
+   * producer.
+   */
   hasOpenTransaction(producerId: Int64, epoch: number): boolean {
     return this.#state.transactions.isOpen(producerId, epoch);
   }
@@ -248,17 +265,27 @@ export class PartitionLog {
     return this.logDir.guard(() => abortedIn(this.segments, from, read, upperBoundOffset));
   }
 
-  /** Appends batches of another log with the offsets and epochs that they have. A batch that is cut off at the end is left out. It checks no CRC, and throws for a batch below the log end offset. */
+  /**
+   * Appends batches of another log with the offsets and epochs that they have. A batch that is cut off at the
+   * end is left out. It checks no CRC, and throws for a batch below the log end offset.
+   */
   appendAsFollower(slice: Uint8Array, now: Now): LogError | undefined {
     return this.logDir.guard(() => appendFollower(this.#state, slice, now));
   }
 
-  /** Validates and appends fetched records. Returns CORRUPT_MESSAGE and changes nothing if they are damaged or out of order. Batches from the first of a later epoch than `leaderEpoch` on are left out without an error. */
+  /**
+   * Validates and appends fetched records. Returns CORRUPT_MESSAGE and changes nothing if they are damaged or
+   * out of order. Batches from the first of a later epoch than `leaderEpoch` on are left out without an
+   * error.
+   */
   appendFetched(records: Uint8Array, leaderEpoch: LeaderEpoch, now: Now): LogError | undefined {
     return this.logDir.guard(() => appendFetched(this.#state, records, leaderEpoch, now));
   }
 
-  /** Removes the batches that have offsets at or above `target`. A target below the log start offset lowers that offset too. Call `LogManager.truncated` afterwards. */
+  /**
+   * Removes the batches that have offsets at or above `target`. A target below the log start offset lowers
+   * that offset too. Call `LogManager.truncated` afterwards.
+   */
   truncateTo(target: Offset, now: Now): LogError | undefined {
     return this.logDir.guard(() => truncateTo(this.#state, target, now));
   }
@@ -269,8 +296,8 @@ export class PartitionLog {
   }
 
   /**
-   * Deletes all local records, and continues a tiered log at the local start offset. Returns CORRUPT_MESSAGE and changes nothing if
-   * the snapshot is damaged. Call `LogManager.truncated` afterwards.
+   * Deletes all local records, and continues a tiered log at the local start offset. Returns CORRUPT_MESSAGE
+   * and changes nothing if the snapshot is damaged. Call `LogManager.truncated` afterwards.
    */
   restartAtLocalStart(start: LocalStart, now: Now): LogError | undefined {
     return this.logDir.guard(() => restartAtLocalStart(this.#state, start, now));
@@ -305,7 +332,9 @@ export class PartitionLog {
   }
 
   /**
-   * Finds the file region that begins with the batch containing `from`, within the limits. Returns OFFSET_OUT_OF_RANGE outside [log start, log end], and OFFSET_MOVED_TO_TIERED_STORAGE for an offset that is only remote. The caller must release the region.
+   * Finds the file region that begins with the batch containing `from`, within the limits. Returns
+   * OFFSET_OUT_OF_RANGE outside [log start, log end], and OFFSET_MOVED_TO_TIERED_STORAGE for an offset that
+   * is only remote. The caller must release the region.
    * @requirement FET-001
    */
   read(from: Offset, limits: ReadLimits): ReadResult | LogError {
@@ -344,14 +373,20 @@ export class PartitionLog {
     return this.#state.epochs.cache.endOffsetFor(requested, this.logEndOffset);
   }
 
-  /** Sets the high watermark, clamped to [local start, log end], and settles the transactions that ended below it. The high watermark may also decrease. */
+  /**
+   * Sets the high watermark, clamped to [local start, log end], and settles the transactions that ended below
+   * it. The high watermark may also decrease.
+   */
   updateHighWatermark(highWatermark: Offset): void {
     const { localLogStartOffset, logEndOffset } = this;
     this.#state.highWatermark = clamp(highWatermark, localLogStartOffset, logEndOffset); // CKP-005
     this.#state.transactions.settle(this.#state.highWatermark);
   }
 
-  /** Advances the log start offset to `to`, unless it is higher already. Returns OFFSET_OUT_OF_RANGE above the high watermark. */
+  /**
+   * Advances the log start offset to `to`, unless it is higher already. Returns OFFSET_OUT_OF_RANGE above the
+   * high watermark.
+   */
   raiseLogStartOffset(to: Offset): LogError | undefined {
     return this.logDir.guard(() => raiseLogStart(this.#state, to));
   }
@@ -361,7 +396,10 @@ export class PartitionLog {
     return this.logDir.guard(() => applyRetention(this.#state, now));
   }
 
-  /** Puts cleaned segments (`LogSegment.createCleaned`) in the place of old ones, safe against a crash at any step. */
+  /**
+   * Puts cleaned segments (`LogSegment.createCleaned`) in the place of old ones, safe against a crash at any
+   * step.
+   */
   replaceSegments(
     cleaned: readonly LogSegment[],
     old: readonly LogSegment[],
@@ -373,7 +411,10 @@ export class PartitionLog {
     });
   }
 
-  /** Replaces the configuration. Turning tiered storage on or off also moves the log start offset to the first local record. */
+  /**
+   * Replaces the configuration. Turning tiered storage on or off also moves the log start offset to the first
+   * local record.
+   */
   updateConfig(config: LogConfig): void {
     switchTiers(this.#state, config);
     this.#state.config = config;

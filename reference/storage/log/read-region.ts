@@ -14,7 +14,8 @@ import type { ReadLimits, ReadResult } from './log-results.ts';
 import type { LogSegment } from './segment.ts';
 
 /**
- * Returns the region of one segment that begins with the first batch ending at or after `from`, cut to the limits. The caller must release the region.
+ * Returns the region of one segment that begins with the first batch ending at or after `from`, cut to the
+ * limits. The caller must release the region.
  * @requirement FET-003 FET-006
  */
 export function readRegion(
@@ -31,7 +32,8 @@ export function readRegion(
   };
   if (from >= limits.upperBoundOffset) return nothing;
 
-  // Compaction leaves gaps: if a segment has no batch at or after the offset, the search continues in the next one.
+  // Compaction leaves gaps: if a segment has no batch at or after the offset, the search continues in the
+  // next one.
   for (let at = floorSegment(segments, from); at < segments.length; at++) {
     const segment = segments[at]!;
     const first = segment.find(from);

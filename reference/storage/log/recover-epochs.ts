@@ -4,8 +4,9 @@
  * Shape   `learnMissingEpochs` is called after recovery, on what is left of the checkpoint.
  * Units   offsets count records.
  * Errors  `DiskFault` from the disk.
- * Source  OURS: a log start offset that advanced and was lost in the crash has already truncated the checkpoint. Kafka
- *         recovers only the epochs after the newest entry, and knows no epoch for the records below the first one.
+ * Source  OURS: a log start offset that advanced and was lost in the crash has already truncated the
+ *         checkpoint. Kafka recovers only the epochs after the newest entry, and knows no epoch for the
+ *         records below the first one.
  */
 import { leaderEpoch, type Offset, offset } from '../../core/base/ids.ts';
 import { batchScanner } from './batch-scanner.ts';

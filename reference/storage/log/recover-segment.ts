@@ -1,6 +1,6 @@
 /**
- * Recovers one segment after an unclean shutdown: validates every batch, rebuilds the indexes, and truncates at the first invalid
- * byte.
+ * Recovers one segment after an unclean shutdown: validates every batch, rebuilds the indexes, and truncates
+ * at the first invalid byte.
  *
  * Shape   `recoverSegment(segment, expected, digest, visit)`; `visit` sees each good batch once, in order.
  * Units   positions and sizes are bytes; offsets count records.
@@ -52,7 +52,8 @@ export function recoverSegment(
   batchScanner.open(segment.file, 0, segment.sizeBytes);
   while (batchScanner.next()) {
     const { position, sizeBytes, baseOffset, lastOffset, maxTimestampMs, leaderEpoch } = batchScanner;
-    // RCV-009, LOG-002: a file with the wrong base offset, or a batch out of order, does not continue this log.
+    // RCV-009, LOG-002: a file with the wrong base offset, or a batch out of order, does not continue this
+    // log.
     const isInOrder = baseOffset >= next && lastOffset >= baseOffset && lastOffset < Number.MAX_SAFE_INTEGER;
     if (!isInOrder || !isSound(segment, position, sizeBytes, batchScanner.magic, digest)) break; // RCV-003
 
@@ -67,7 +68,8 @@ export function recoverSegment(
     next = lastOffset + 1;
   }
 
-  // RCV-002, RCV-006, RCV-037: a torn or zero-filled tail is not a batch. OLD-027: neither is an unknown format.
+  // RCV-002, RCV-006, RCV-037: a torn or zero-filled tail is not a batch. OLD-027: neither is an unknown
+  // format.
   const truncated = validBytes < segment.sizeBytes;
   if (truncated) segment.truncateFile(validBytes);
   return { endOffset: offset(next), truncated, overflow: undefined };

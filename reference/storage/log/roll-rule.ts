@@ -25,8 +25,8 @@ export interface RollView {
 }
 
 /**
- * Whether the segment must roll before this batch. An empty one rolls only if the relative offset would overflow: any other roll
- * would create the same file again.
+ * Whether the segment must roll before this batch. An empty one rolls only if the relative offset would
+ * overflow: any other roll would create the same file again.
  */
 export function mustRoll(view: RollView, config: LogConfig, nowMs: number): boolean {
   const { incoming } = view;
@@ -40,7 +40,8 @@ export function mustRoll(view: RollView, config: LogConfig, nowMs: number): bool
 /** The age of the segment, by the timestamps of its records if they have any. */
 function segmentAgeMs({ firstBatchTimestampMs, incoming, createdAtMs }: RollView, nowMs: number): number {
   // LOG-005
-  return firstBatchTimestampMs >= 0 ? incoming.maxTimestampMs - firstBatchTimestampMs : nowMs - createdAtMs; // LOG-020
+  // LOG-020
+  return firstBatchTimestampMs >= 0 ? incoming.maxTimestampMs - firstBatchTimestampMs : nowMs - createdAtMs;
 }
 
 /**

@@ -15,8 +15,9 @@ import { writeTopicId } from './partition-metadata.ts';
 import { LogSegment } from './segment.ts';
 
 /**
- * Ends the active segment, takes a producer snapshot, and begins another segment at `base`. The old one is durable first, or a power cut could leave a hole between two segments, which in a log that may have been compacted looks like any other gap.
- * OURS: Kafka flushes it later, on another thread.
+ * Ends the active segment, takes a producer snapshot, and begins another segment at `base`. The old one is
+ * durable first, or a power cut could leave a hole between two segments, which in a log that may have been
+ * compacted looks like any other gap. OURS: Kafka flushes it later, on another thread.
  * @requirement LOG-001 LOG-007 RCV-001
  */
 export function roll(state: LogState, base: Offset, now: Now): void {

@@ -1,5 +1,6 @@
 /**
- * The files of one segment and their stage: live, being written by compaction, being swapped in, or waiting for removal.
+ * The files of one segment and their stage: live, being written by compaction, being swapped in, or waiting
+ * for removal.
  *
  * Shape   `SegmentFiles` knows only the paths. The segment, which owns it, updates the open files.
  * Units   a segment's files are named by its base offset.
@@ -44,7 +45,10 @@ export class SegmentFiles {
     return `${this.directory}/${segmentFile(this.baseOffset, suffix)}${staged}`;
   }
 
-  /** Renames the existing files, the log file first: a crash in between leaves orphaned indexes, which loading removes. */
+  /**
+   * Renames the existing files, the log file first: a crash in between leaves orphaned indexes, which loading
+   * removes.
+   */
   moveTo(stage: SegmentStage): void {
     const from = SEGMENT_SUFFIXES.map((suffix) => this.path(suffix));
     this.#stage = stage;

@@ -1,18 +1,20 @@
 /**
- * Replaces segments so that recovery after a crash at any step ends with either the old or the new ones. As in Kafka, a last old
- * segment of which no record was kept may remain beside the new ones: all its records are superseded, and the next cleaning removes
- * it.
+ * Replaces segments so that recovery after a crash at any step ends with either the old or the new ones. As
+ * in Kafka, a last old segment of which no record was kept may remain beside the new ones: all its records
+ * are superseded, and the next cleaning removes it.
  *
  *     .cleaned files complete and durable
- *       → renamed to .swap, from the highest base down   (a .cleaned file left over: nothing has happened yet)
+ *       → renamed to .swap, from the highest base down (a .cleaned file left over: nothing has happened yet)
  *       → old files renamed to .deleted                  (a .swap log left over: everything has happened)
- *       → .swap taken off, directory synced              → .deleted files removed when file.delete.delay.ms has passed
+ *       → .swap taken off, directory synced              → .deleted files removed when file.delete.delay.ms
+ *                                                        has passed
  *
  * Shape   functions on the log's state, called inside the directory's guard. Responses that
  *         send from an old segment are not interrupted.
  * Units   times are those of `Now`.
  * Errors  `DiskFault` from the disk.
- * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LocalLog.java#replaceSegments, #deleteSegmentFiles
+ * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LocalLog.java#replaceSegments,
+ *         #deleteSegmentFiles
  */
 import type { Now } from '../../core/base/actor.ts';
 import { assert } from '../../core/base/assert.ts';
@@ -21,7 +23,10 @@ import { snapshotName } from '../idempotence/producer-snapshot.ts';
 import type { LogState } from './log-state.ts';
 import type { LogSegment } from './segment.ts';
 
-/** Takes segments out of service: their files are renamed at once and removed after file.delete.delay.ms. The caller removes them from `state.segments`. */
+/**
+ * Takes segments out of service: their files are renamed at once and removed after file.delete.delay.ms. The
+ * caller removes them from `state.segments`.
+ */
 export function retire(state: LogState, gone: readonly LogSegment[], now: Now): void {
   state.durability.forget(gone);
   const dueAt = later(now.monotonicMs, state.config.fileDeleteDelayMs);
@@ -32,7 +37,10 @@ export function retire(state: LogState, gone: readonly LogSegment[], now: Now): 
   }
 }
 
-/** Replaces `old`, which are adjacent closed segments, with `cleaned`. It is not an error if retention has deleted one of them meanwhile. */
+/**
+ * Replaces `old`, which are adjacent closed segments, with `cleaned`. It is not an error if retention has
+ * deleted one of them meanwhile.
+ */
 export function replace(
   state: LogState,
   cleaned: readonly LogSegment[],

@@ -83,7 +83,9 @@ export class LogSegment {
     this.txnIndex = new TransactionIndex(disk, this.path('txnindex'), base, fresh);
   }
 
-  /** Creates an empty segment with its files. It discards the contents of existing files with the same names. */
+  /**
+   * Creates an empty segment with its files. It discards the contents of existing files with the same names.
+   */
   static create(disk: Disk, directory: string, base: Offset, made: SegmentOptions): LogSegment {
     // The transaction index of an earlier segment with this name does not apply to this one.
     const txnIndex = new SegmentFiles(disk, directory, base, made.stage ?? '').path('txnindex');
@@ -163,7 +165,10 @@ export class LogSegment {
     return this.#firstBatchTimestampMs ?? -1;
   }
 
-  /** Greatest timestamp of any batch; −1 for an empty segment. A closed segment's last time index entry holds it. */
+  /**
+   * Greatest timestamp of any batch; −1 for an empty segment. A closed segment's last time index entry holds
+   * it.
+   */
   get maxTimestampMs(): number {
     if (this.#maxTimestampMs === undefined) this.checkIndexes(); // A rebuild sets it.
     if (this.#maxTimestampMs === undefined) {
@@ -180,8 +185,8 @@ export class LogSegment {
   }
 
   /**
-   * Loads the indexes at their first use, and rebuilds them from the log file if they are invalid. OURS: Apache Kafka trusts them;
-   * here an invalid index must not change the result (IDX-005).
+   * Loads the indexes at their first use, and rebuilds them from the log file if they are invalid. OURS:
+   * Apache Kafka trusts them; here an invalid index must not change the result (IDX-005).
    */
   checkIndexes(): void {
     if (this.#indexesChecked) return;
@@ -192,8 +197,8 @@ export class LogSegment {
   }
 
   /**
-   * Rebuilds the indexes from the batch headers, without checking CRCs. It stops at an invalid header: below the recovery point
-   * this is the first code that reads it.
+   * Rebuilds the indexes from the batch headers, without checking CRCs. It stops at an invalid header: below
+   * the recovery point this is the first code that reads it.
    * @requirement IDX-004
    */
   rebuildIndexes(): void {
@@ -258,7 +263,9 @@ export class LogSegment {
     this.#bytesSinceLastEntry += sizeBytes;
   }
 
-  /** The first batch whose last offset is at or after the target; `undefined` when the segment ends before. */
+  /**
+   * The first batch whose last offset is at or after the target; `undefined` when the segment ends before.
+   */
   find(target: Offset): BatchPosition | undefined {
     this.checkIndexes();
     return findBatch(this, target, this.offsetIndex.lookupPosition(target));
@@ -282,7 +289,10 @@ export class LogSegment {
     };
   }
 
-  /** After loading: walks the batches after the last index entry, so that appends can resume. Returns where the records end and where the last whole batch ends. It rebuilds indexes that do not match the batches. */
+  /**
+   * After loading: walks the batches after the last index entry, so that appends can resume. Returns where
+   * the records end and where the last whole batch ends. It rebuilds indexes that do not match the batches.
+   */
   resume(): { readonly endOffset: Offset; readonly endPosition: number } {
     this.checkIndexes();
     const walked = this.#scanTail();
@@ -333,7 +343,10 @@ export class LogSegment {
     return batchScanner.next() && batchScanner.lastOffset - this.baseOffset > LARGEST_RELATIVE_OFFSET;
   }
 
-  /** Clears the offset index, the time index and the cached timestamps before a rebuild. The transaction index stays. */
+  /**
+   * Clears the offset index, the time index and the cached timestamps before a rebuild. The transaction index
+   * stays.
+   */
   forget(): void {
     this.offsetIndex.reset();
     this.timeIndex.reset();

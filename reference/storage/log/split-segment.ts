@@ -1,12 +1,14 @@
 /**
- * Splits a segment whose offsets overflow its indexes, during recovery. Brokers before 1.1 could create such segments.
+ * Splits a segment whose offsets overflow its indexes, during recovery. Brokers before 1.1 could create such
+ * segments.
  *
  * Shape   `splitSegment` leaves two `.log` files in the place of one; the caller opens and recovers them,
  *         and may find that the second is to be cut again. The steps are those of every replacement of
  *         segments, so a crash between two of them is resolved by `leftovers.ts`.
  * Units   positions are bytes; offsets count records.
  * Errors  `DiskFault` from the disk.
- * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LocalLog.java#splitOverflowedSegment; KAFKA-6264
+ * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LocalLog.java#splitOverflowedSegment;
+ *         KAFKA-6264
  */
 import type { Offset } from '../../core/base/ids.ts';
 import type { Disk } from '../../core/ports/disk.ts';
@@ -16,8 +18,9 @@ import { SegmentFiles } from './segment-files.ts';
 const CHUNK_BYTES = 1 << 20;
 
 /**
- * Splits the segment before the batch at `position`, whose base offset is `tailBase`, and returns the base offsets of both parts.
- * The first keeps the old name even if it is empty, so that a crash never leaves the old segment beside the new ones.
+ * Splits the segment before the batch at `position`, whose base offset is `tailBase`, and returns the base
+ * offsets of both parts. The first keeps the old name even if it is empty, so that a crash never leaves the
+ * old segment beside the new ones.
  * @requirement RCV-024
  */
 export function splitSegment(

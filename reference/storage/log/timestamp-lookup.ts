@@ -1,5 +1,6 @@
 /**
- * Finds a record by its timestamp: first the segment, then the index entry, then the batch, and finally the record.
+ * Finds a record by its timestamp: first the segment, then the index entry, then the batch, and finally the
+ * record.
  *
  * Shape   functions over the segments of a log; a batch is read whole, and unpacked, only when it may hold
  *         the answer.
@@ -23,7 +24,10 @@ import type { LogSegment } from './segment.ts';
 /** Which record of a batch is wanted. */
 type RecordPredicate = (record: StoredRecord) => boolean;
 
-/** The first record from `startOffset` on, in the order of offsets, with timestamp ≥ target. A segment is skipped by its greatest timestamp alone. */
+/**
+ * The first record from `startOffset` on, in the order of offsets, with timestamp ≥ target. A segment is
+ * skipped by its greatest timestamp alone.
+ */
 export function findByTimestamp(
   segments: readonly LogSegment[],
   target: Int64,
@@ -32,7 +36,8 @@ export function findByTimestamp(
 ): TimestampedOffset | undefined {
   const targetMs = typeof target === 'number' ? target : Number.MAX_SAFE_INTEGER;
   const isLate: RecordPredicate = (record) => record.timestamp >= targetMs && record.timestamp >= target;
-  const wanted: RecordPredicate = (record) => isLate(record) && record.offset >= startOffset; // LOF-008, IDX-008
+  // LOF-008, IDX-008
+  const wanted: RecordPredicate = (record) => isLate(record) && record.offset >= startOffset;
 
   // OURS: the greatest timestamp may be that of a removed record. Apache Kafka then searches no further.
   for (const segment of segments.filter((one) => one.maxTimestampMs >= targetMs)) {

@@ -1,8 +1,9 @@
 /**
- * Property: a truncated log is the log that never had the records that went: the same records, indexes, epochs,
+ * Property: a truncated log is the log that never had the records that went: the same records, indexes,
+ * epochs,
  *           producers, open and aborted transactions (REP-001), also after a restart, and appends go on.
- * Method    random batches, transactions and leaders in one log. It is truncated at a random offset; a second log
- *           gets only the batches before that offset, as a follower.
+ * Method    random batches, transactions and leaders in one log. It is truncated at a random offset; a second
+ *           log gets only the batches before that offset, as a follower.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

@@ -1,10 +1,11 @@
 /**
- * Truncates a log: removes records that the leader does not have, or all records if the leader's log starts later.
+ * Truncates a log: removes records that the leader does not have, or all records if the leader's log starts
+ * later.
  *
- * Shape   segments, indexes, producers, open transactions, epochs, recovery point and high watermark are truncated together.
- *         Segments are deleted from the last one down, so a crash leaves a partly truncated log, which the follower truncates
- *         again. Everything is durable when a function returns: otherwise a power failure could bring back old records after new
- *         ones.
+ * Shape   segments, indexes, producers, open transactions, epochs, recovery point and high watermark are
+ *         truncated together. Segments are deleted from the last one down, so a crash leaves a partly
+ *         truncated log, which the follower truncates again. Everything is durable when a function returns:
+ *         otherwise a power failure could bring back old records after new ones.
  * Units   offsets count records, ends are exclusive.
  * Errors  `DiskFault` from the disk.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#truncateTo, #truncateFullyAndStartAt
@@ -18,7 +19,8 @@ import { LogSegment } from './segment.ts';
 import { retire } from './segment-replacement.ts';
 
 /**
- * Truncates the log to at most `target`. A batch that contains the target is removed whole. A target below the log start offset lowers that offset too, and one below the first segment restarts the log empty.
+ * Truncates the log to at most `target`. A batch that contains the target is removed whole. A target below
+ * the log start offset lowers that offset too, and one below the first segment restarts the log empty.
  * @requirement REP-001
  */
 export function truncateTo(state: LogState, target: Offset, now: Now): undefined {
@@ -31,7 +33,8 @@ export function truncateTo(state: LogState, target: Offset, now: Now): undefined
   const at = segments.findLastIndex(({ baseOffset }) => baseOffset <= target);
   const last = segments[at];
   if (last === undefined) {
-    // Producers at a remote offset are not known here: a tiered log begins again, and learns them from its leader.
+    // Producers at a remote offset are not known here: a tiered log begins again, and learns them from its
+    // leader.
     restartAt(state, state.config.tiered ? offset(Math.min(logStartOffset, target)) : target, now);
     return;
   }
@@ -78,7 +81,10 @@ export function beginSegmentsAt(state: LogState, base: Offset, now: Now): void {
   state.durability.filesCreated();
 }
 
-/** Sets the log end offset, and discards all state that refers to later records. It reloads the producer state, and rebuilds the transaction indexes of `changed`. The caller must have cut the segments already. */
+/**
+ * Sets the log end offset, and discards all state that refers to later records. It reloads the producer
+ * state, and rebuilds the transaction indexes of `changed`. The caller must have cut the segments already.
+ */
 export function endAt(state: LogState, end: Offset, changed: readonly LogSegment[], now: Now): void {
   const { ports, directory, segments, logStartOffset } = state;
   state.logEndOffset = end;
@@ -93,7 +99,8 @@ export function endAt(state: LogState, end: Offset, changed: readonly LogSegment
   removeStraySnapshots(logDir, bases, end);
   ports.disk.syncDirectory(directory);
   state.epochs.truncateFromEnd(end); // LEC-002
-  state.epochs.write(); // Recovery adds epochs to the file, and removes none that began before the end of the log.
+  // Recovery adds epochs to the file, and removes none that began before the end of the log.
+  state.epochs.write();
 
   const loaded = loadProducers(logDir, {
     segments,

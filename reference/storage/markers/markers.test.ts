@@ -105,7 +105,9 @@ describe('one partition', () => {
   const ports = { digest, compression };
   const stamp = { wallMs: 0, logAppendTime: false };
 
-  /** `A` and `a` are data and the abort of producer 1 and so on, `C` … the commit by a capital after a dot. */
+  /**
+   * `A` and `a` are data and the abort of producer 1 and so on, `C` … the commit by a capital after a dot.
+   */
   function play(story: string, highWatermark = story.length) {
     const transactions = new PartitionTransactions(new ProducerStateManager());
     const aborted: (AbortedTransaction | undefined)[] = [];

@@ -57,7 +57,8 @@ function walk(view: RetentionView, from: number, rule: Rule): number {
     const next = segments[at + 1];
     const endOffset = next?.baseOffset ?? logEndOffset;
     if (endOffset > highWatermark) break; // RET-003
-    if (next === undefined && segment.sizeBytes === 0) break; // RET-006: an empty active segment would only be made again.
+    // RET-006: an empty active segment would only be made again.
+    if (next === undefined && segment.sizeBytes === 0) break;
     if (!rule(segment, next)) break; // RET-004
   }
   return at;

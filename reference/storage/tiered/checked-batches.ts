@@ -1,8 +1,8 @@
 /**
  * Which of the bytes that came from a remote segment are whole batches of this segment, as they were written.
  *
- * Shape   one function. The checksum of a batch does not cover its offset, length and leader epoch, so these are
- *         compared with the batches around it and with the metadata of the segment.
+ * Shape   one function. The checksum of a batch does not cover its offset, length and leader epoch, so these
+ *         are compared with the batches around it and with the metadata of the segment.
  * Units   positions and sizes are bytes.
  * Errors  none: the sound part ends before the first damage.
  * Source  OURS: Apache Kafka 4.3.1 serves the bytes unchecked.
@@ -27,8 +27,8 @@ export const lastOffsetAt = (bytes: Uint8Array, batch: number): number =>
   header.magic(bytes, batch) === 2 ? header.lastOffset(bytes, batch) : header.baseOffset(bytes, batch);
 
 /**
- * Where the sound batches end in bytes that begin at `start`. Leader epochs are compared from `firstServed` on: the
- * metadata does not know those below the log start.
+ * Where the sound batches end in bytes that begin at `start`. Leader epochs are compared from `firstServed`
+ * on: the metadata does not know those below the log start.
  */
 export function soundEnd(
   bytes: Uint8Array,

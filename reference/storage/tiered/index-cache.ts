@@ -1,11 +1,14 @@
 /**
- * Copies of the indexes of remote segments, in the folder `remote-log-index-cache` of the first log directory.
+ * Copies of the indexes of remote segments, in the folder `remote-log-index-cache` of the first log
+ * directory.
  *
- * Shape   the files that were used least recently go first. The ones in use are also in memory. A file is trusted only
- *         if it has the checksum that it was written with, or that the metadata of its segment has.
+ * Shape   the files that were used least recently go first. The ones in use are also in memory. A file is
+ *         trusted only if it has the checksum that it was written with, or that the metadata of its segment
+ *         has.
  * Units   bytes; monotonic milliseconds, as of the last `tick`.
  * Errors  none. A file that is damaged, or cannot be read or written, is not in the cache.
- * Source  kafka@3.9:storage/src/main/java/org/apache/kafka/storage/internals/log/RemoteIndexCache.java; KAFKA-15511
+ * Source  kafka@3.9:storage/src/main/java/org/apache/kafka/storage/internals/log/RemoteIndexCache.java;
+ *         KAFKA-15511
  */
 import { later, type MonotonicMs, monotonicMs } from '../../core/base/ids.ts';
 import type { Digest } from '../../core/ports/codecs.ts';

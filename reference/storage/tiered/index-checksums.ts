@@ -1,9 +1,9 @@
 /**
- * Checksums of the remote objects that have none of their own. A shortened transaction index looks like a valid one,
- * and would let consumers see aborted records.
+ * Checksums of the remote objects that have none of their own. A shortened transaction index looks like a
+ * valid one, and would let consumers see aborted records.
  *
- * Shape   20 bytes in the custom metadata of a segment: the letters `ktck`, then a CRC-32C for each kind. An object
- *         that does not exist counts as empty.
+ * Shape   20 bytes in the custom metadata of a segment: the letters `ktck`, then a CRC-32C for each kind. An
+ *         object that does not exist counts as empty.
  * Errors  none: a segment that another broker has copied has no checksums.
  * Source  OURS. KIP-917 leaves the custom metadata to the plug-in that copies the segment.
  */

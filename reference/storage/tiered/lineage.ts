@@ -1,9 +1,12 @@
 /**
- * Which records of a remote segment belong to a log. After an unclean election the remote tier can hold records that the log has lost.
+ * Which records of a remote segment belong to a log. After an unclean election the remote tier can hold
+ * records that the log has lost.
  *
- * Shape   pure functions. Two logs with the same leader epoch at one offset have the same records up to that offset.
+ * Shape   pure functions. Two logs with the same leader epoch at one offset have the same records up to that
+ *         offset.
  * Units   ends are exclusive.
- * Source  KIP-405; kafka@3.9:core/src/main/java/kafka/log/remote/RemoteLogManager.java#isRemoteSegmentWithinLeaderEpochs
+ * Source  KIP-405;
+ *         kafka@3.9:core/src/main/java/kafka/log/remote/RemoteLogManager.java#isRemoteSegmentWithinLeaderEpochs
  */
 import { type LeaderEpoch, type Offset, offset } from '../../core/base/ids.ts';
 import type { EpochEntry } from '../log/leader-epoch-cache.ts';
@@ -20,7 +23,10 @@ export function epochAt({ leaderEpochs, endOffset }: Lineage, at: Offset): Leade
   return at < endOffset ? leaderEpochs.findLast(({ startOffset }) => startOffset <= at)?.epoch : undefined;
 }
 
-/** Below this offset the segment has the records of the log. It is the start of the segment if they have no record in common. */
+/**
+ * Below this offset the segment has the records of the log. It is the start of the segment if they have no
+ * record in common.
+ */
 export function agreedEndOffset(segment: RemoteSegment, log: Lineage): Offset {
   for (let own = segment.leaderEpochs.length - 1; own >= 0; own -= 1) {
     const { epoch, startOffset } = segment.leaderEpochs[own]!;

@@ -11,7 +11,9 @@ import type { RemoteSegment } from './remote-segment.ts';
 const MOST_POSITIONS = 10_000;
 
 export class ReadMemory {
-  /** The first offset of the oldest transaction that is open at the end of a segment; `Infinity` if none is. */
+  /**
+   * The first offset of the oldest transaction that is open at the end of a segment; `Infinity` if none is.
+   */
   readonly oldestOpenOffsets = new WeakMap<RemoteSegment, number>();
   readonly #positions = new Map<string, number>();
 

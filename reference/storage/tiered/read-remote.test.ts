@@ -1,6 +1,8 @@
 /**
- * Goal:   a read from the remote tier gives what the log gave while it was local, or a fault; never other records.
- * Method: a real log is copied to objects in a map, and loses its local segments. Then every object is damaged in turn.
+ * Goal:   a read from the remote tier gives what the log gave while it was local, or a fault; never other
+ *         records.
+ * Method: a real log is copied to objects in a map, and loses its local segments. Then every object is
+ *         damaged in turn.
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -149,7 +151,9 @@ test('records, aborted transactions and lookups by time are those of the local l
   fc.assert(property, { numRuns: 25 });
 });
 
-/** Three remote segments of five batches. A transaction begins in the first one, and is aborted in the second. */
+/**
+ * Three remote segments of five batches. A transaction begins in the first one, and is aborted in the second.
+ */
 const EXAMPLE: Step[] = [
   20,
   19,

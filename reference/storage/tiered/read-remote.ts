@@ -1,7 +1,8 @@
 /**
  * From an offset below the local start to batches of one remote segment.
  *
- * Shape   `readRemote` reads; `withinLimit` cuts its batches when the response is made and the limit is known.
+ * Shape   `readRemote` reads; `withinLimit` cuts its batches when the response is made and the limit is
+ *         known.
  * Units   offsets count records, ends are exclusive; sizes are bytes.
  * Errors  `RemoteFault`.
  * Source  kafka@3.9:core/src/main/java/kafka/log/remote/RemoteLogManager.java#read; KAFKA-15388

@@ -1,10 +1,10 @@
 /**
- * The aborted transactions that overlap records of a remote segment. A transaction is in the index of the segment with
- * its marker, which can be a later remote one or a local one.
+ * The aborted transactions that overlap records of a remote segment. A transaction is in the index of the
+ * segment with its marker, which can be a later remote one or a local one.
  *
- * Shape   the search goes from segment to segment until all transactions that began before the end of the records are
- *         decided. OURS: the producer snapshot of a segment tells that too, so the search does not visit every later
- *         segment of a log without aborts.
+ * Shape   the search goes from segment to segment until all transactions that began before the end of the
+ *         records are decided. OURS: the producer snapshot of a segment tells that too, so the search does
+ *         not visit every later segment of a log without aborts.
  * Units   offsets count records, ends are exclusive.
  * Errors  `RemoteFault`.
  * Source  kafka@3.9:core/src/main/java/kafka/log/remote/RemoteLogManager.java#collectAbortedTransactions
@@ -62,7 +62,10 @@ function abortedLocally({ log }: TieredLog, from: Offset, upTo: Offset): Aborted
   return aborted;
 }
 
-/** Whether no transaction that began before `upTo` is open at the end of the span. Without a snapshot it is not known. */
+/**
+ * Whether no transaction that began before `upTo` is open at the end of the span. Without a snapshot it is
+ * not known.
+ */
 function* isDecidedAtEnd({ memory, digest }: TieredLog, span: Span, upTo: Offset): RemoteWork<boolean> {
   const { segment, endOffset } = span;
   if (endOffset !== segment.endOffset || endOffset < upTo) return false;
@@ -85,7 +88,10 @@ function* transactionIndex(tiered: TieredLog, segment: RemoteSegment): RemoteWor
   return yield* loadIndex(tiered, segment, 'txnindex', fetchTransactionIndex(tiered, segment));
 }
 
-/** Metadata in the format of Apache Kafka 3.9 does not say whether there is an index. The checksum or the segment does. */
+/**
+ * Metadata in the format of Apache Kafka 3.9 does not say whether there is an index. The checksum or the
+ * segment does.
+ */
 function* fetchTransactionIndex(tiered: TieredLog, segment: RemoteSegment): RemoteWork<Uint8Array> {
   const index = (yield* findObject(segment, 'txnindex')) ?? new Uint8Array(0);
   if (index.length > 0) return index;
@@ -98,7 +104,10 @@ function* fetchTransactionIndex(tiered: TieredLog, segment: RemoteSegment): Remo
   return index;
 }
 
-/** The marker of a transaction without records is in no index. It counts only if it cannot be told from another one. */
+/**
+ * The marker of a transaction without records is in no index. It counts only if it cannot be told from
+ * another one.
+ */
 function* hasAbortMarker(tiered: TieredLog, segment: RemoteSegment): RemoteWork<boolean> {
   const { startOffset } = segment;
   const { logStartOffset } = tiered.log;

@@ -1,11 +1,11 @@
 /**
  * Which part of a log the remote tier has: where it begins, where it ends, and its leader epochs.
  *
- * Shape   pure functions of a log and its remote segments. Only segments that exist now count, and only as far as they have the
- *         records of this log.
+ * Shape   pure functions of a log and its remote segments. Only segments that exist now count, and only as
+ *         far as they have the records of this log.
  * Units   ends are exclusive; the highest copied offset is inclusive.
- * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#findLogStartOffset, #findHighestRemoteOffset.
- *         OURS: Kafka also counts deleted segments as copied.
+ * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#findLogStartOffset,
+ *         #findHighestRemoteOffset. OURS: Kafka also counts deleted segments as copied.
  */
 import { type Offset, offset } from '../../core/base/ids.ts';
 import type { EpochEntry } from '../log/leader-epoch-cache.ts';
@@ -23,28 +23,35 @@ export const lineageOf = (log: PartitionLog): Lineage => ({
 /** The last offset up to which no local record is missing in the remote tier, or −1. */
 export function highestCopiedOffset(log: PartitionLog, segments: RemoteSegments): number {
   const { logStartOffset, localLogStartOffset } = log;
-  const endOffset = segments.copiedEndOffset(lineageOf(log), localLogStartOffset); // TIR-019, TIR-046, TIR-047
+  // TIR-019, TIR-046, TIR-047
+  const endOffset = segments.copiedEndOffset(lineageOf(log), localLogStartOffset);
   if (endOffset > logStartOffset) return endOffset - 1;
-  // TIR-029: an offset stays the highest after its segment has expired. Below the log start it protects no record.
+  // TIR-029: an offset stays the highest after its segment has expired. Below the log start it protects no
+  // record.
   const ofFirstEpoch = log.epochs[0] && segments.highestOffset(log.epochs[0].epoch);
   const earlier = Math.max(log.highestCopiedOffset, ofFirstEpoch ?? NOTHING_COPIED);
   return earlier < logStartOffset ? earlier : NOTHING_COPIED;
 }
 
 /**
- * The log start without the records that are known to be deleted. After a crash, or on a new leader, it can still be below them.
- * OURS: Kafka also passes offsets of which the metadata says nothing. If that is lost, consumers get errors here, and skip no records.
+ * The log start without the records that are known to be deleted. After a crash, or on a new leader, it can
+ * still be below them. OURS: Kafka also passes offsets of which the metadata says nothing. If that is lost,
+ * consumers get errors here, and skip no records.
  */
 export function undeletedStartOffset(log: PartitionLog, segments: RemoteSegments): Offset {
   const { logStartOffset, localLogStartOffset } = log;
   // The checkpoint of epochs follows the log start, too.
   const ofEpochs = Math.min(log.epochs[0]?.startOffset ?? localLogStartOffset, localLogStartOffset);
-  // It also begins later after its loss, or after a compaction, so an offset that a segment still has is not passed.
+  // It also begins later after its loss, or after a compaction, so an offset that a segment still has is not
+  // passed.
   const deletedEnd = Math.max(logStartOffset, ofEpochs, segments.deletedEndOffset);
   return offset(Math.min(firstStoredOffset(log, segments, logStartOffset), deletedEnd));
 }
 
-/** The first offset from this one on that either tier has. A remote segment counts unless the log knows it to be of another lineage. */
+/**
+ * The first offset from this one on that either tier has. A remote segment counts unless the log knows it to
+ * be of another lineage.
+ */
 function firstStoredOffset(log: PartitionLog, segments: RemoteSegments, from: Offset): Offset {
   let first = log.localLogStartOffset;
   for (const segment of segments.finished(from)) {
@@ -58,8 +65,8 @@ function firstStoredOffset(log: PartitionLog, segments: RemoteSegments, from: Of
 }
 
 /**
- * The epochs from the log start to the first one of the log. A log that has lost its checkpoint of epochs knows only those of the
- * batches that were local at that time. OURS: Kafka then serves no remote record.
+ * The epochs from the log start to the first one of the log. A log that has lost its checkpoint of epochs
+ * knows only those of the batches that were local at that time. OURS: Kafka then serves no remote record.
  * @requirement TIR-062
  */
 export function forgottenEpochs(log: PartitionLog, segments: RemoteSegments): EpochEntry[] {
@@ -74,7 +81,10 @@ export function forgottenEpochs(log: PartitionLog, segments: RemoteSegments): Ep
   return found.reverse();
 }
 
-/** The epoch before this entry in a segment that has the entry, too. Without such a segment, the latest one that can precede it. */
+/**
+ * The epoch before this entry in a segment that has the entry, too. Without such a segment, the latest one
+ * that can precede it.
+ */
 function epochBefore(next: EpochEntry, segments: RemoteSegments): EpochEntry | undefined {
   const at = offset(next.startOffset - 1);
   let latest: EpochEntry | undefined;

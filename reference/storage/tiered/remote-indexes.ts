@@ -1,8 +1,9 @@
 /**
- * The indexes of a remote segment: fetched, checked, kept in the cache, and searched as the bytes that they are.
+ * The indexes of a remote segment: fetched, checked, kept in the cache, and searched as the bytes that they
+ * are.
  *
- * Shape   the formats are those of `storage/index` and `storage/markers`. An index is checked by its checksum if the
- *         metadata has one, and always by its size and the order and range of its entries.
+ * Shape   the formats are those of `storage/index` and `storage/markers`. An index is checked by its checksum
+ *         if the metadata has one, and always by its size and the order and range of its entries.
  * Units   positions are bytes; timestamps are wall milliseconds.
  * Errors  `RemoteFault` for an index that is missing or damaged.
  * Source  kafka@3.9:storage/src/main/java/org/apache/kafka/storage/internals/log/RemoteIndexCache.java

@@ -2,8 +2,10 @@
  * A segment in the remote tier: its metadata, its states, and the names of its objects.
  *
  * Shape   values and pure functions.
- * Units   `endOffset` is exclusive; the record in `__remote_log_metadata` has it inclusive. Ids are 32 hex digits.
- * Source  KIP-405; kafka@3.9:storage/api/src/main/java/org/apache/kafka/server/log/remote/storage/RemoteLogSegmentState.java.
+ * Units   `endOffset` is exclusive; the record in `__remote_log_metadata` has it inclusive. Ids are 32 hex
+ *         digits.
+ * Source  KIP-405;
+ *         kafka@3.9:storage/api/src/main/java/org/apache/kafka/server/log/remote/storage/RemoteLogSegmentState.java.
  *         The names are those of Kafka's `LocalTieredStorage`, so that both brokers can open one directory.
  */
 import type { Offset } from '../../core/base/ids.ts';
@@ -43,9 +45,15 @@ export interface RemoteSegment extends RemoteSegmentId {
   readonly maxTimestampMs: number;
   /** Of the object `log`. */
   readonly sizeBytes: number;
-  /** The epochs of its records in ascending order; the first one begins at `startOffset`, or at the log start if that was higher. */
+  /**
+   * The epochs of its records in ascending order; the first one begins at `startOffset`, or at the log start
+   * if that was higher.
+   */
   readonly leaderEpochs: readonly EpochEntry[];
-  /** False if there is no object `txnindex`. A segment of Apache Kafka before 4.0 says true, also if there is none. */
+  /**
+   * False if there is no object `txnindex`. A segment of Apache Kafka before 4.0 says true, also if there is
+   * none.
+   */
   readonly hasTransactionIndex: boolean;
   /** What the broker that copied the segment has noted about it. */
   readonly customMetadata?: Uint8Array | undefined;

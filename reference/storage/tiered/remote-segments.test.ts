@@ -1,6 +1,7 @@
 /**
  * Goal:   the state of remote segments answers as a plain list would, without looking at all of them.
- * Method: examples for lineages; random events against a list; a count of the segments that a lookup looks at.
+ * Method: examples for lineages; random events against a list; a count of the segments that a lookup looks
+ *         at.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

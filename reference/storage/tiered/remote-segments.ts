@@ -1,9 +1,11 @@
 /**
  * The remote segments of one partition, as the records of `__remote_log_metadata` describe them.
  *
- * Shape   `apply` changes the state, everything else asks. An iteration must end in the turn in which it began.
+ * Shape   `apply` changes the state, everything else asks. An iteration must end in the turn in which it
+ *         began.
  * Units   ends are exclusive.
- * Errors  an event that does not fit the state of its segment is ignored: a record can be written twice, or by a former leader.
+ * Errors  an event that does not fit the state of its segment is ignored: a record can be written twice, or
+ *         by a former leader.
  * Source  kafka@3.9:storage/src/main/java/org/apache/kafka/server/log/remote/metadata/storage/RemoteLogMetadataCache.java
  */
 import { type LeaderEpoch, type Offset, offset } from '../../core/base/ids.ts';
@@ -61,7 +63,10 @@ export class RemoteSegments {
     return this.#finished.from(from, timestampMs);
   }
 
-  /** The finished segment with the record that was written at this offset in this epoch. Of several, the one that ends last. */
+  /**
+   * The finished segment with the record that was written at this offset in this epoch. Of several, the one
+   * that ends last.
+   */
   find(epoch: LeaderEpoch, at: Offset): RemoteSegment | undefined {
     let found: RemoteSegment | undefined;
     for (const segment of this.finished(at)) {

@@ -1,12 +1,13 @@
 /**
- * From a timestamp to a record in the remote tier: first by the metadata of the segments, then by the time index, then
- * batch by batch.
+ * From a timestamp to a record in the remote tier: first by the metadata of the segments, then by the time
+ * index, then batch by batch.
  *
- * Shape   only finished copies with records of this log are searched. The caller searches the local segments if nothing
- *         is found here.
+ * Shape   only finished copies with records of this log are searched. The caller searches the local segments
+ *         if nothing is found here.
  * Units   timestamps are wall milliseconds; offsets count records.
  * Errors  `RemoteFault`.
- * Source  kafka@3.9:core/src/main/java/kafka/log/remote/RemoteLogManager.java#findOffsetByTimestamp; KAFKA-15802
+ * Source  kafka@3.9:core/src/main/java/kafka/log/remote/RemoteLogManager.java#findOffsetByTimestamp;
+ *         KAFKA-15802
  */
 import { leaderEpoch, type Offset, offset } from '../../core/base/ids.ts';
 import { type Compression, DecompressionFailed } from '../../core/ports/codecs.ts';
@@ -53,7 +54,8 @@ export function* findRemoteByTimestamp(
 function nextSpan(tiered: TieredLog, from: Offset, target: Int64): Span | undefined {
   const { localLogStartOffset } = tiered.log;
   if (from >= localLogStartOffset) return undefined;
-  spanAt(tiered, offset(localLogStartOffset - 1)); // TIR-040: metadata arrives in order, so the earlier segments are known.
+  // TIR-040: metadata arrives in order, so the earlier segments are known.
+  spanAt(tiered, offset(localLogStartOffset - 1));
   for (const segment of tiered.segments.finished(from, millisecondsOf(target))) {
     if (segment.startOffset >= localLogStartOffset) break;
     const span = spanOf(tiered, segment);

@@ -3,8 +3,8 @@
  *
  *     const index = yield* getObject(segment, 'index');
  *
- * Shape   a generator yields each read that it needs, and continues in a later turn with the result. The log can
- *         change at every `yield`.
+ * Shape   a generator yields each read that it needs, and continues in a later turn with the result. The log
+ *         can change at every `yield`.
  * Errors  `RemoteFault`, which `partitions/tiered/remote-tasks.ts` turns into an error of the partition.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -1,8 +1,9 @@
 /**
- * The producers at the local start of a log that has lost its snapshot there. No local batch tells which transactions were open.
+ * The producers at the local start of a log that has lost its snapshot there. No local batch tells which
+ * transactions were open.
  *
- * Shape   replicas roll at different offsets, so the snapshot of an earlier remote segment is taken, and the remote batches from its
- *         end to the local start are replayed.
+ * Shape   replicas roll at different offsets, so the snapshot of an earlier remote segment is taken, and the
+ *         remote batches from its end to the local start are replayed.
  * Units   ends are exclusive.
  * Errors  `RemoteFault`. A remote snapshot that is missing or damaged is none: an earlier one is taken.
  * Source  OURS. Apache Kafka 4.3.1 goes on without these producers, and serves their aborted records.
@@ -39,7 +40,8 @@ function* loadLatestSnapshot(
 ): RemoteWork<Offset> {
   for (let end = atMost; end > tiered.log.logStartOffset; ) {
     const [first] = tiered.segments.finished(offset(end - 1));
-    if (first === undefined || first.startOffset >= end) return end; // These records were deleted before their copy.
+    // These records were deleted before their copy.
+    if (first === undefined || first.startOffset >= end) return end;
     const { segment, endOffset } = spanAt(tiered, offset(end - 1));
     const isUsable = endOffset === segment.endOffset && endOffset <= atMost;
     const bytes = isUsable ? yield* findObject(segment, 'snapshot') : undefined;

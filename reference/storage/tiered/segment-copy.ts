@@ -1,10 +1,12 @@
 /**
  * Which local segment is copied next, and what its copy consists of.
  *
- * Shape   functions that change no record. The records are a region of their file, so their size costs no memory.
+ * Shape   functions that change no record. The records are a region of their file, so their size costs no
+ *         memory.
  * Units   ends are exclusive.
  * Errors  KAFKA_STORAGE_ERROR as a value when the log directory fails.
- * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#candidateLogSegments, #copyLogSegment
+ * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#candidateLogSegments,
+ *         #copyLogSegment
  */
 import { type Offset, offset } from '../../core/base/ids.ts';
 import type { FileRegion } from '../../core/ports/network.ts';
@@ -42,8 +44,9 @@ export const firstUncopiedOffset = (log: PartitionLog): Offset =>
   offset(Math.max(log.highestCopiedOffset + 1, log.localLogStartOffset));
 
 /**
- * A replica that was added after a compaction has its first leader epoch from the first batch that was left. The offsets before it have
- * no records, and get the same epoch here. Offsets with records and without an epoch are those of an old format.
+ * A replica that was added after a compaction has its first leader epoch from the first batch that was left.
+ * The offsets before it have no records, and get the same epoch here. Offsets with records and without an
+ * epoch are those of an old format.
  */
 export function extendFirstEpoch(log: PartitionLog, { segment }: ClosedSegment): void {
   const from = firstUncopiedOffset(log);

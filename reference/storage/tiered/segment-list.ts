@@ -1,9 +1,11 @@
 /**
- * Remote segments in the order of their start offsets, searchable by offset and by time. They may overlap, and their timestamps need not rise.
+ * Remote segments in the order of their start offsets, searchable by offset and by time. They may overlap,
+ * and their timestamps need not rise.
  *
- * Shape   each entry has the largest end offset and timestamp up to it. These rise, so a binary search finds the first entry that can match.
- *         After a removal they may be too large, which only makes a search begin earlier. The timestamps are then computed again when they
- *         are needed, because one from the future would make every later search begin at the start.
+ * Shape   each entry has the largest end offset and timestamp up to it. These rise, so a binary search finds
+ *         the first entry that can match. After a removal they may be too large, which only makes a search
+ *         begin earlier. The timestamps are then computed again when they are needed, because one from the
+ *         future would make every later search begin at the start.
  * Units   ends are exclusive.
  * Source  OURS
  */
@@ -15,7 +17,9 @@ export class SegmentList {
   // Arrays of numbers beside the segments: a search then touches few lines of the processor's cache.
   #largestEndOffsets: number[] = [];
   #largestTimestampsMs: number[] = [];
-  /** The entries before it are removed. Retention removes the oldest segment, which must not move all others. */
+  /**
+   * The entries before it are removed. Retention removes the oldest segment, which must not move all others.
+   */
   #first = 0;
   #hasStaleTimestamps = false;
 

@@ -6,7 +6,8 @@
  *
  * Shape   every batch that it returns is whole and checked. The segment ends at the size in its metadata.
  * Units   positions and sizes are bytes.
- * Errors  `RemoteFault` at the first batch that is lost or damaged, after the batches before it were returned.
+ * Errors  `RemoteFault` at the first batch that is lost or damaged, after the batches before it were
+ *         returned.
  * Source  kafka@3.9:core/src/main/java/kafka/log/remote/RemoteLogManager.java#findFirstBatch
  */
 import { LOG_OVERHEAD_BYTES, sizeInBytes } from '../../core/records/batch-header.ts';
@@ -19,7 +20,9 @@ import type { TieredLog } from './tiered-log.ts';
 
 /** One range is no longer than this, unless one batch is. */
 export const LARGEST_RANGE_BYTES = 8 * 1024 * 1024;
-/** Above the default of `socket.request.max.bytes`. A damaged length must not decide how much memory is taken. */
+/**
+ * Above the default of `socket.request.max.bytes`. A damaged length must not decide how much memory is taken.
+ */
 const LARGEST_BATCH_BYTES = 128 * 1024 * 1024;
 
 export class SegmentWalk {
@@ -85,7 +88,8 @@ export class SegmentWalk {
     const bytes = yield* getObject(segment, 'log', { position, length });
     this.#at = soundEnd(bytes, this.#at, segment, this.#from, this.#tiered.digest);
     if (this.#at.position > position) return bytes.subarray(0, this.#at.position - position);
-    if (bytes.length < length) throw this.#fault('log', `is shorter than ${segment.sizeBytes} bytes`); // TIR-035
+    // TIR-035
+    if (bytes.length < length) throw this.#fault('log', `is shorter than ${segment.sizeBytes} bytes`);
     const firstBytes = length < LOG_OVERHEAD_BYTES ? 0 : sizeInBytes(bytes, 0);
     const isPossible = firstBytes <= Math.min(segment.sizeBytes - position, LARGEST_BATCH_BYTES);
     if (firstBytes > wantedBytes && isPossible) return yield* this.#readBatches(firstBytes); // TIR-023

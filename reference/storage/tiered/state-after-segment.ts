@@ -1,7 +1,9 @@
 /**
- * What a replica needs to continue after a remote segment that it never had: the leader epochs and the producers.
+ * What a replica needs to continue after a remote segment that it never had: the leader epochs and the
+ * producers.
  *
- * Shape   both are objects of the segment, in the formats of the files `leader-epoch-checkpoint` and `.snapshot`.
+ * Shape   both are objects of the segment, in the formats of the files `leader-epoch-checkpoint` and
+ *         `.snapshot`.
  * Errors  `RemoteFault` if one is missing or damaged.
  * Source  kafka@3.9:core/src/main/java/kafka/server/TierStateMachine.java#buildRemoteLogAuxState
  */
@@ -22,7 +24,8 @@ export function* stateAfter(segment: RemoteSegment, digest: Digest): RemoteWork<
   const kind = 'leader_epoch_checkpoint';
   const checkpoint = yield* getObject(segment, kind);
   const epochs = hasChecksum({ digest }, segment, kind, checkpoint) ? parseEpochs(checkpoint) : undefined;
-  if (epochs === undefined || !endsLike(epochs, segment)) throw objectFault(segment, kind, 'is damaged'); // TIR-056
+  // TIR-056
+  if (epochs === undefined || !endsLike(epochs, segment)) throw objectFault(segment, kind, 'is damaged');
   const producerSnapshot = yield* getObject(segment, 'snapshot');
   if (decodeSnapshot(producerSnapshot, digest) === undefined)
     throw objectFault(segment, 'snapshot', 'is damaged');

@@ -1,11 +1,11 @@
 /**
  * A log together with its remote segments: what every read from the remote tier works on.
  *
- * Shape   `spanAt` finds the segment that agrees with the leader epochs of the log furthest beyond an offset. The epoch of the offset
- *         alone does not do: in a gap of a compacted log, replicas differ in it.
+ * Shape   `spanAt` finds the segment that agrees with the leader epochs of the log furthest beyond an offset.
+ *         The epoch of the offset alone does not do: in a gap of a compacted log, replicas differ in it.
  * Units   ends are exclusive.
- * Errors  `RemoteFault` with the retriable REPLICA_NOT_AVAILABLE for an offset without a segment: its metadata has not arrived yet, or the log
- *         start offset is about to pass it.
+ * Errors  `RemoteFault` with the retriable REPLICA_NOT_AVAILABLE for an offset without a segment: its
+ *         metadata has not arrived yet, or the log start offset is about to pass it.
  * Source  kafka@3.9:core/src/main/java/kafka/log/remote/RemoteLogManager.java#read, #findNextSegmentMetadata
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

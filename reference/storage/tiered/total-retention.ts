@@ -1,10 +1,13 @@
 /**
  * retention.ms and retention.bytes of a tiered log: how far its log start moves into the remote segments.
  *
- * Shape   one object for each leadership. It keeps the remote segments of the log in a queue with the sum of their sizes, so that a
- *         check looks only at those that were copied or have expired since the last one.
+ * Shape   one object for each leadership. It keeps the remote segments of the log in a queue with the sum of
+ *         their sizes, so that a check looks only at those that were copied or have expired since the last
+ *         one.
  * Units   ends are exclusive; sizes are bytes; timestamps are wall milliseconds.
- * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#cleanupExpiredRemoteLogSegments; KAFKA-15352, KAFKA-15479
+ * Source  kafka 3.9:
+ *         core/src/main/java/kafka/log/remote/RemoteLogManager.java#cleanupExpiredRemoteLogSegments;
+ *         KAFKA-15352, KAFKA-15479
  */
 import { type Offset, offset } from '../../core/base/ids.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
@@ -60,7 +63,8 @@ export class TotalRetention {
     let end = this.#stretches.at(-1)?.endOffset ?? log.logStartOffset;
     for (const segment of segments.finished(end)) {
       const { startOffset, maxTimestampMs } = segment;
-      if (startOffset > Math.max(end, log.localLogStartOffset)) break; // The records before it are still to be copied.
+      // The records before it are still to be copied.
+      if (startOffset > Math.max(end, log.localLogStartOffset)) break;
       const from = offset(Math.max(end, startOffset));
       const endOffset = agreedEndOffset(segment, lineage);
       if (endOffset <= from) continue;

@@ -1,8 +1,8 @@
 /**
  * Property: what goes up into a batch and down again keeps key, value, offset and, in format 1, time; and a
  *           converted region has the same bytes however it is read.
- * Method:   random sets in every format and codec through validation and back; random batches in a region that
- *           is cut anywhere, against a simple model that converts everything at once.
+ * Method:   random sets in every format and codec through validation and back; random batches in a region
+ *           that is cut anywhere, against a simple model that converts everything at once.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

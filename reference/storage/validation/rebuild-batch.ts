@@ -5,8 +5,8 @@
  * Shape   `targetCodec` decides, `rebuildBatch` reads every record and writes them again with consecutive
  *         offsets.
  * Units   timestamps are wall milliseconds; sizes are bytes.
- * Errors  `Rejection` with UNKNOWN_SERVER_ERROR for values that Kafka's batch builder rejects; `DecompressionFailed` from the port.
- *         Corrupt records were rejected earlier, by `walkRecords`.
+ * Errors  `Rejection` with UNKNOWN_SERVER_ERROR for values that Kafka's batch builder rejects;
+ *         `DecompressionFailed` from the port. Corrupt records were rejected earlier, by `walkRecords`.
  * Source
  *         kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogValidator.java#buildRecordsAndAssignOffsets,
  *         kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/MemoryRecordsBuilder.java#validateProducerState

@@ -13,7 +13,10 @@ export interface RecordError {
   readonly message: string | null;
 }
 
-/** A rejected batch. `message` and `recordErrors` are set only for errors of single records; `reason` is for diagnostics. */
+/**
+ * A rejected batch. `message` and `recordErrors` are set only for errors of single records; `reason` is for
+ * diagnostics.
+ */
 export interface Rejection {
   readonly error: number;
   readonly reason: string;

@@ -5,8 +5,8 @@
  *         the stored form differs from the sent one (another codec, gaps in compressed offsets). Nothing is
  *         appended here. The CRC of a good batch is computed once.
  * Units   offsets count records; timestamps are wall milliseconds; sizes are bytes.
- * Errors  `Rejection`: INVALID_RECORD, MESSAGE_TOO_LARGE, CORRUPT_MESSAGE, INVALID_TIMESTAMP, UNKNOWN_SERVER_ERROR for records that
- *         cannot be decompressed.
+ * Errors  `Rejection`: INVALID_RECORD, MESSAGE_TOO_LARGE, CORRUPT_MESSAGE, INVALID_TIMESTAMP,
+ *         UNKNOWN_SERVER_ERROR for records that cannot be decompressed.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#analyzeAndValidateRecords,
  *         kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogValidator.java
  */
@@ -108,7 +108,10 @@ function checkHeader(records: Uint8Array): Rejection | undefined {
   return undefined;
 }
 
-/** Rejects a second batch. `produce/entries.ts` already does so from Produce v3 on; this covers older versions. */
+/**
+ * Rejects a second batch. `produce/entries.ts` already does so from Produce v3 on; this covers older
+ * versions.
+ */
 function checkSecondBatch(records: Uint8Array, size: number): Rejection | undefined {
   return batchSizeAt(records, size) > 0
     ? rejection(errorCodes.INVALID_RECORD, 'only one batch per partition is allowed')
@@ -124,7 +127,8 @@ function storedForm(batch: Uint8Array, context: ValidationContext): ValidBatch |
   const walked = walkRecords(recordCursor, recordRules(batch, context));
   if ('error' in walked) return walked;
   const target = targetCodec(context.config, source);
-  // VAL-019: uncompressed offset deltas are kept. Compressed ones with gaps (from an old librdkafka) are rewritten.
+  // VAL-019: uncompressed offset deltas are kept. Compressed ones with gaps (from an old librdkafka) are
+  // rewritten.
   if (target === source && (source === 'none' || walked.consecutive)) {
     return patchInPlace(batch, walked.greatestTimestamp, context);
   }

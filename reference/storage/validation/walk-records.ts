@@ -4,8 +4,8 @@
  * Shape   `walkRecords(cursor, rules)`; the cursor is open. A good batch allocates one small result, a bad
  *         one its list of errors.
  * Units   timestamps are wall milliseconds; differences wrap around at 64 bits, as in Java.
- * Errors  `Rejection`. A corrupt record takes precedence over record errors, as in Kafka. Otherwise the batch gets
- *         INVALID_TIMESTAMP if any timestamp is invalid, and else INVALID_RECORD.
+ * Errors  `Rejection`. A corrupt record takes precedence over record errors, as in Kafka. Otherwise the batch
+ *         gets INVALID_TIMESTAMP if any timestamp is invalid, and else INVALID_RECORD.
  * Source
  *         kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogValidator.java#validateRecord,
  *         #processRecordErrors

@@ -1,12 +1,13 @@
 /**
- * ZooKeeper as Kafka's code sees it: operations on znodes, their answers, and events of the session and of watches.
+ * ZooKeeper as Kafka's code sees it: operations on znodes, their answers, and events of the session and of
+ * watches.
  *
  *     zookeeper.ask({ op: 'getData', path: '/controller', watch: true }, (answer, now) => {
  *       if (isZkFailure(answer)) …       // a value, never an exception
  *     });
  *
- * Shape   requests are pipelined: they leave in the order of the calls and are answered in this order, in later turns. A watch fires once,
- *         before the answer of any later read shows the change.
+ * Shape   requests are pipelined: they leave in the order of the calls and are answered in this order, in
+ *         later turns. A watch fires once, before the answer of any later read shows the change.
  * Units   times are wall-clock milliseconds; a zxid counts the changes of the tree.
  * Errors  `ZkFailure`. After `connection-loss` a write may have happened or not.
  * Source  zookeeper@release-3.8.4:zookeeper-jute/src/main/resources/zookeeper.jute, KeeperException.Code
@@ -121,14 +122,17 @@ export interface ZooKeeper {
 }
 
 /**
- * Gets the events of a session, in the order in which the server sent them and between the answers. Requests that are lost with a
- * connection or a session fail before `disconnected` or `expired` is called.
+ * Gets the events of a session, in the order in which the server sent them and between the answers. Requests
+ * that are lost with a connection or a session fail before `disconnected` or `expired` is called.
  */
 export interface ZkSessionListener {
   /** `isNew`: the session before it expired, or there was none. */
   connected(isNew: boolean, now: Now): void;
   disconnected(now: Now): void;
-  /** The server has ended the session and removed its ephemeral znodes. The client opens the next one by itself. */
+  /**
+   * The server has ended the session and removed its ephemeral znodes. The client opens the next one by
+   * itself.
+   */
   expired(now: Now): void;
   watched(event: ZkEvent, now: Now): void;
 }
@@ -137,7 +141,10 @@ export interface ZkSessionListener {
 export interface ZkConnection extends ZooKeeper, Actor {
   /** Adds a listener. Listeners are called in the order in which they were added. */
   listen(listener: ZkSessionListener): void;
-  /** Ends the session: the server removes its ephemeral znodes. `closed` is called in a later turn, also if the server is not reached. */
+  /**
+   * Ends the session: the server removes its ephemeral znodes. `closed` is called in a later turn, also if
+   * the server is not reached.
+   */
   close(closed: (now: Now) => void): void;
 }
 

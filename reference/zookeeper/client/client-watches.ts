@@ -1,5 +1,6 @@
 /**
- * The watches that a client has set and that have not fired: after a new connection the server has to be told of them.
+ * The watches that a client has set and that have not fired: after a new connection the server has to be told
+ * of them.
  *
  * Source  zookeeper@release-3.8.4:zookeeper-server/src/main/java/org/apache/zookeeper/ZKWatchManager.java#materialize
  */

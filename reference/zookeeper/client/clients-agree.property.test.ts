@@ -1,6 +1,8 @@
 /**
- * Property: clients of `MemoryZooKeeper` hear what clients of a server hear, so tests with it count for the other.
- * Method:   the same random requests of two clients, in memory and over the network of the simulator. Times are left out.
+ * Property: clients of `MemoryZooKeeper` hear what clients of a server hear, so tests with it count for the
+ * other.
+ * Method:   the same random requests of two clients, in memory and over the network of the simulator. Times
+ *           are left out.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

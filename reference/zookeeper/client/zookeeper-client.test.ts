@@ -1,5 +1,6 @@
 /**
- * Goal:   the client keeps its session, its watches and the order of its answers, whatever happens to connections.
+ * Goal:   the client keeps its session, its watches and the order of its answers, whatever happens to
+ *         connections.
  * Method: clients and server as nodes of the simulator. The last test does the same on sockets.
  */
 import { expect, test } from 'vitest';

@@ -1,12 +1,12 @@
 /**
  * A client of ZooKeeper, of this project's server as well as of Apache's.
  *
- *     const client = new ZooKeeperClient({ name: 'zookeeper', network, random, sessionTimeoutMs: 18_000, ...parseConnectString(text)! });
- *     client.listen(listener);
- *     client.ask({ op: 'getChildren', path: '/brokers/ids', watch: true }, (answer) => …);
+ *     const client = new ZooKeeperClient({ name: 'zookeeper', network, random, sessionTimeoutMs: 18_000,
+ *     ...parseConnectString(text)! }); client.listen(listener); client.ask({ op: 'getChildren', path:
+ *     '/brokers/ids', watch: true }, (answer) => …);
  *
- * Shape   the states below. After a lost connection the client tries the servers in turn, with the same session, and sets its watches again.
- *         The chroot is created when it is missing.
+ * Shape   the states below. After a lost connection the client tries the servers in turn, with the same
+ *         session, and sets its watches again. The chroot is created when it is missing.
  * Units   monotonic milliseconds.
  * Errors  as in the API. Bytes that are no answer end the connection.
  * Source  zookeeper@release-3.8.4:zookeeper-server/src/main/java/org/apache/zookeeper/ClientCnxn.java
@@ -43,8 +43,8 @@ export interface ZooKeeperClientOptions extends ZkServers {
 }
 
 /**
- * `idle`: no connection; the next attempt follows after a wait. `opening`: the host connects. `greeting`: the server is asked for a session.
- * `ending`: the server is asked to end the session.
+ * `idle`: no connection; the next attempt follows after a wait. `opening`: the host connects. `greeting`: the
+ * server is asked for a session. `ending`: the server is asked to end the session.
  */
 type State = 'idle' | 'opening' | 'greeting' | 'connected' | 'ending' | 'closed';
 
@@ -174,7 +174,10 @@ export class ZooKeeperClient implements ZkConnection, PeerListener {
     return this.#state === 'idle' && this.#deadline === undefined;
   }
 
-  /** After so long without a request the client sends a ping; after twice as long without an answer it gives up the connection. */
+  /**
+   * After so long without a request the client sends a ping; after twice as long without an answer it gives
+   * up the connection.
+   */
   get #pingMs(): number {
     return Math.floor(this.#timeoutMs / 3);
   }
@@ -326,7 +329,10 @@ export class ZooKeeperClient implements ZkConnection, PeerListener {
     if (connection !== undefined) this.#options.network.close(connection);
   }
 
-  /** Ends the session when everything is answered. Without a connection the server ends it when its timeout is over. */
+  /**
+   * Ends the session when everything is answered. Without a connection the server ends it when its timeout is
+   * over.
+   */
   #end(now: Now): void {
     if (this.#state === 'ending') return;
     if (this.#state === 'connected') {

@@ -1,8 +1,8 @@
 /**
  * How the server's data is written to disk.
  *
- * Shape   a file header, a snapshot, then the transactions since, each group that was synced together as one record. A record is a marker, its
- *         length, the CRC-32C of its content, and the content.
+ * Shape   a file header, a snapshot, then the transactions since, each group that was synced together as one
+ *         record. A record is a marker, its length, the CRC-32C of its content, and the content.
  * Errors  reading throws `MalformedMessage`.
  */
 import type { DatabaseSnapshot, Transaction, ZkSession } from '../tree/zk-database.ts';

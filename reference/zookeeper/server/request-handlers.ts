@@ -1,7 +1,8 @@
 /**
  * What the server answers to each kind of request within a session.
  *
- * Shape   a table by the code in the request header. An answer is a function that writes its body, or an error.
+ * Shape   a table by the code in the request header. An answer is a function that writes its body, or an
+ *         error.
  * Errors  `MalformedMessage` for a body that cannot be read.
  * Source  zookeeper@release-3.8.4:zookeeper-server/src/main/java/org/apache/zookeeper/server/FinalRequestProcessor.java
  */

@@ -1,5 +1,6 @@
 /**
- * One connection to the ZooKeeper server: it cuts frames out of the bytes that come, and keeps the answers until the data behind them is synced.
+ * One connection to the ZooKeeper server: it cuts frames out of the bytes that come, and keeps the answers
+ * until the data behind them is synced.
  *
  * Shape   the bytes of a connection begin with a frame or with one of the four-letter words.
  * Errors  a frame that is too large is the value `'refused'`.

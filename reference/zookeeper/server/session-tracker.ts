@@ -2,8 +2,8 @@
  * When each session ends if its client is not heard.
  *
  * Units   monotonic milliseconds.
- * Source  zookeeper@release-3.8.4:zookeeper-server/src/main/java/org/apache/zookeeper/server/SessionTrackerImpl.java. OURS: a session ends at
- *         its deadline, not at the next tick.
+ * Source  zookeeper@release-3.8.4:zookeeper-server/src/main/java/org/apache/zookeeper/server/SessionTrackerImpl.java.
+ *         OURS: a session ends at its deadline, not at the next tick.
  */
 import { later, type MonotonicMs } from '../../core/base/ids.ts';
 
@@ -28,7 +28,10 @@ export class SessionTracker {
     this.#sessions.delete(sessionId);
   }
 
-  /** The sessions that end now. A server that stood still may not have read what the clients sent: these sessions go on for a while. */
+  /**
+   * The sessions that end now. A server that stood still may not have read what the clients sent: these
+   * sessions go on for a while.
+   */
   expired(now: MonotonicMs): readonly bigint[] {
     const due = [...this.#sessions].filter(([, { deadline }]) => deadline <= now); // ZKT-006
     if (!due.some(([, { deadline }]) => now - deadline > STANDSTILL_MS)) return due.map(([id]) => id);

@@ -1,5 +1,6 @@
 /**
- * Goal:   what was appended is there after the next start; an unfinished end is cut off, and other damage is refused.
+ * Goal:   what was appended is there after the next start; an unfinished end is cut off, and other damage is
+ *         refused.
  * Method: a log on a simulated disk, whose file is cut or changed at every byte.
  */
 import { beforeEach, expect, test } from 'vitest';

@@ -1,12 +1,15 @@
 /**
  * The data of a ZooKeeper server on disk: one file with a snapshot and the transactions since.
  *
- *     const log = TransactionLog.open({ disk, digest, directory }, database);   // replays into the new database
+ *     const log = TransactionLog.open({ disk, digest, directory }, database); // replays into the new
+ *     database
  *     log.append(transactions, database);                                       // synced when it returns
  *
- * Shape   a file that has grown beyond its snapshot is replaced by one with a new snapshot: written beside it, synced, then renamed.
+ * Shape   a file that has grown beyond its snapshot is replaced by one with a new snapshot: written beside
+ *         it, synced, then renamed.
  * Units   bytes.
- * Errors  `DamagedLog` with a sentence. The end of the last write is allowed to be missing or wrong: it was never answered, and is cut off.
+ * Errors  `DamagedLog` with a sentence. The end of the last write is allowed to be missing or wrong: it was
+ *         never answered, and is cut off.
  */
 import type { Digest } from '../../core/ports/codecs.ts';
 import type { Disk, DiskFile } from '../../core/ports/disk.ts';
@@ -27,7 +30,10 @@ import {
 
 export const LOG_NAME = 'zookeeper.log';
 const NEW_LOG_NAME = 'zookeeper.log.new';
-/** Transactions take at least so much before they are replaced by a snapshot, and more than the snapshot before them. */
+/**
+ * Transactions take at least so much before they are replaced by a snapshot, and more than the snapshot
+ * before them.
+ */
 const LEAST_GROWTH_BYTES = 4 * 1024 * 1024;
 
 /** The directory holds data that this server cannot read, or must not trust. */

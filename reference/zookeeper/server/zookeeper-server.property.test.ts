@@ -1,8 +1,9 @@
 /**
- * Property: whatever bytes a client sends, the server goes on, serves the next client, and keeps nothing of a closed connection. A power failure
+ * Property: whatever bytes a client sends, the server goes on, serves the next client, and keeps nothing of a
+ * closed connection. A power failure
  *           loses nothing that was answered.
- * Method:   valid requests with changed, missing and repeated bytes, in pieces of any size. In the second test the power of the simulated server
- *           fails at a random moment.
+ * Method:   valid requests with changed, missing and repeated bytes, in pieces of any size. In the second
+ *           test the power of the simulated server fails at a random moment.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

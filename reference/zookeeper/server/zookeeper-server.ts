@@ -4,10 +4,12 @@
  *     const server = ZooKeeperServer.start({ ports, directory }, now);
  *     if ('refused' in server) …                      // a sentence
  *
- * Shape   an actor. A turn carries out all requests that have come, syncs what they changed, and then sends their answers and the events.
+ * Shape   an actor. A turn carries out all requests that have come, syncs what they changed, and then sends
+ *         their answers and the events.
  * Units   milliseconds and bytes.
  * Errors  `DiskFault` ends the server, as its log must have every transaction.
- * Source  zookeeper@release-3.8.4:zookeeper-server/src/main/java/org/apache/zookeeper/server/ZooKeeperServer.java, NIOServerCnxn.java
+ * Source  zookeeper@release-3.8.4:zookeeper-server/src/main/java/org/apache/zookeeper/server/ZooKeeperServer.java,
+ *         NIOServerCnxn.java
  */
 import type { Actor, Now } from '../../core/base/actor.ts';
 import { later, type MonotonicMs } from '../../core/base/ids.ts';

@@ -1,7 +1,8 @@
 /**
  * Watches: each reports one change to one watcher and is gone.
  *
- * Shape   `exists` and `getData` watch the data of a path, `getChildren` its list of children. A watcher is known by its identity.
+ * Shape   `exists` and `getData` watch the data of a path, `getChildren` its list of children. A watcher is
+ *         known by its identity.
  * Source  zookeeper@release-3.8.4:zookeeper-server/src/main/java/org/apache/zookeeper/server/watch/WatchManager.java,
  *         DataTree.java#createNode, #deleteNode, #setData
  */

@@ -1,7 +1,8 @@
 /**
  * Which write is allowed, and what it changes.
  *
- * Shape   one pure function for each operation. They check in ZooKeeper's order, which decides the error when several apply.
+ * Shape   one pure function for each operation. They check in ZooKeeper's order, which decides the error when
+ *         several apply.
  * Errors  `ZkErrorName` as the value.
  * Source  zookeeper@release-3.8.4:zookeeper-server/src/main/java/org/apache/zookeeper/server/PrepRequestProcessor.java#pRequest2Txn
  */

@@ -1,7 +1,9 @@
 /**
- * Property: the database answers, reports changes and remembers like a simple model, and a copy made of a snapshot and the transactions after it is
+ * Property: the database answers, reports changes and remembers like a simple model, and a copy made of a
+ * snapshot and the transactions after it is
  *           equal.
- * Method:   random writes, multis and closed sessions on few paths. The model copies all of its state before each step.
+ * Method:   random writes, multis and closed sessions on few paths. The model copies all of its state before
+ *           each step.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

@@ -5,11 +5,13 @@
  *     const session = database.openSession(18_000, password, wallMs);
  *     database.write({ op: 'create', path: '/controller', data, mode: 'ephemeral' }, session.id, wallMs);
  *
- * Shape   a write that succeeds is one transaction with one zxid. `committed` gets it, and `replay` of all transactions in order gives the same
- *         znodes and sessions. Watchers are called within the write, before it returns.
+ * Shape   a write that succeeds is one transaction with one zxid. `committed` gets it, and `replay` of all
+ *         transactions in order gives the same znodes and sessions. Watchers are called within the write,
+ *         before it returns.
  * Units   times are wall-clock milliseconds.
  * Errors  `ZkFailure` as the answer.
- * Source  zookeeper@release-3.8.4:zookeeper-server/src/main/java/org/apache/zookeeper/server/ZKDatabase.java, DataTree.java#processTxn
+ * Source  zookeeper@release-3.8.4:zookeeper-server/src/main/java/org/apache/zookeeper/server/ZKDatabase.java,
+ *         DataTree.java#processTxn
  */
 import { assert } from '../../core/base/assert.ts';
 import {
@@ -72,7 +74,10 @@ export interface LostWatches {
   readonly children: readonly string[];
 }
 
-/** Session ids begin here: the id of the server in the first byte, as ZooKeeper has it, and the zxid behind it. */
+/**
+ * Session ids begin here: the id of the server in the first byte, as ZooKeeper has it, and the zxid behind
+ * it.
+ */
 const FIRST_SESSION_ID = 1n << 56n;
 
 export class ZkDatabase {

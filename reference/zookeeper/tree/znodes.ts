@@ -4,7 +4,8 @@
  * Shape   `apply` changes the znodes in place and returns the function that takes the change back.
  * Units   times are wall-clock milliseconds.
  * Errors  a change that cannot be applied is a broken invariant.
- * Source  zookeeper@release-3.8.4:zookeeper-server/src/main/java/org/apache/zookeeper/server/DataTree.java, DataNode.java
+ * Source  zookeeper@release-3.8.4:zookeeper-server/src/main/java/org/apache/zookeeper/server/DataTree.java,
+ *         DataNode.java
  */
 import { assert } from '../../core/base/assert.ts';
 import type { Stat, ZkData } from '../api/zookeeper.ts';

@@ -2,7 +2,8 @@
  * Cuts whole frames out of the bytes of one connection.
  *
  * Shape   each frame has bytes of its own, as a chunk is valid only while it is delivered.
- * Errors  a frame that is too large, or has a negative size, is the value `'refused'`. Nothing can be read after it.
+ * Errors  a frame that is too large, or has a negative size, is the value `'refused'`. Nothing can be read
+ *         after it.
  */
 import { allocate } from '../../core/protocol/writer.ts';
 import { FramePool, FrameReader } from '../../network/requests/frames.ts';

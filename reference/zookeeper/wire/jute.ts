@@ -7,7 +7,8 @@
  * Shape   big-endian numbers; texts, bytes and lists begin with their length, and −1 stands for null.
  * Units   lengths are bytes, or elements of a list.
  * Errors  reading throws `MalformedMessage`; a value that cannot be written is a broken invariant.
- * Source  zookeeper@release-3.8.4:zookeeper-jute/src/main/java/org/apache/jute/BinaryInputArchive.java, BinaryOutputArchive.java
+ * Source  zookeeper@release-3.8.4:zookeeper-jute/src/main/java/org/apache/jute/BinaryInputArchive.java,
+ *         BinaryOutputArchive.java
  */
 import { type Int64, writeInt32, writeInt64 } from '../../core/protocol/int64.ts';
 import type { Reader } from '../../core/protocol/reader.ts';
@@ -162,7 +163,10 @@ type OneOf<Tag extends string, Kinds extends Readonly<Record<string, Field<objec
   readonly [Kind in keyof Kinds]: ValueOf<Kinds[Kind]> & { readonly [Key in Tag]: Kind };
 }[keyof Kinds];
 
-/** One of several structs, with its position in the declaration before it. `tag` is the field that tells which. */
+/**
+ * One of several structs, with its position in the declaration before it. `tag` is the field that tells
+ * which.
+ */
 export function oneOf<const Tag extends string, Kinds extends Readonly<Record<string, Field<object>>>>(
   tag: Tag,
   kinds: Kinds,

@@ -1,10 +1,11 @@
 /**
  * The messages of ZooKeeper's protocol that Kafka's brokers and this client use.
  *
- * Shape   the first frame of a connection is a ConnectRequest. Every later one is a request header and a body; an answer is a reply header and a
- *         body, unless the header has an error. Frames begin with their size in 4 bytes.
- * Source  zookeeper@release-3.8.4:zookeeper-jute/src/main/resources/zookeeper.jute; zookeeper-server/…/ZooDefs.java#OpCode,
- *         ClientCnxn.java (the xids)
+ * Shape   the first frame of a connection is a ConnectRequest. Every later one is a request header and a
+ *         body; an answer is a reply header and a body, unless the header has an error. Frames begin with
+ *         their size in 4 bytes.
+ * Source  zookeeper@release-3.8.4:zookeeper-jute/src/main/resources/zookeeper.jute;
+ *         zookeeper-server/…/ZooDefs.java#OpCode, ClientCnxn.java (the xids)
  */
 import type { Stat, ZkEvent } from '../api/zookeeper.ts';
 import { bool, buffer, type Field, int, long, Output, sessionId, struct, ustring, vector } from './jute.ts';

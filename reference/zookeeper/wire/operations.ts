@@ -2,9 +2,10 @@
  * Writes, checks and multis between the API and bytes, in both directions.
  *
  * Shape   a client writes operations and reads results; a server reads operations and writes results.
- * Errors  reading throws `MalformedMessage`. An operation that this server does not know how to carry out is read as a refused one.
- * Source  zookeeper@release-3.8.4:zookeeper-server/src/main/java/org/apache/zookeeper/MultiOperationRecord.java, MultiResponse.java,
- *         CreateMode.java
+ * Errors  reading throws `MalformedMessage`. An operation that this server does not know how to carry out is
+ *         read as a refused one.
+ * Source  zookeeper@release-3.8.4:zookeeper-server/src/main/java/org/apache/zookeeper/MultiOperationRecord.java,
+ *         MultiResponse.java, CreateMode.java
  */
 import type { Reader } from '../../core/protocol/reader.ts';
 import {

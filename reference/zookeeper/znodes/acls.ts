@@ -6,7 +6,8 @@
  *     /kafka-acl-changes/acl_changes_0000000007      TOPIC:orders
  *
  * Errors  a malformed znode has no ACLs, and a malformed entry or notification is skipped, as in Kafka.
- * Source  kafka@3.9:core/src/main/scala/kafka/zk/ZkData.scala#ZkAclStore, server/src/main/java/org/apache/kafka/security/authorizer/AclEntry.java
+ * Source  kafka@3.9:core/src/main/scala/kafka/zk/ZkData.scala#ZkAclStore,
+ *         server/src/main/java/org/apache/kafka/security/authorizer/AclEntry.java
  */
 import {
   type Acl,

@@ -1,9 +1,11 @@
 /**
- * `/config/TYPE/NAME`: the settings of a topic, a broker, a client, a user or an address; `/config/changes/…`: whose settings changed.
+ * `/config/TYPE/NAME`: the settings of a topic, a broker, a client, a user or an address;
+ * `/config/changes/…`: whose settings changed.
  *
  * Shape   encodes version 1 of settings and version 2 of notifications; decodes all.
  * Errors  `undefined` for malformed data. Settings without the field `config` are none, as in Kafka.
- * Source  kafka@3.9:core/src/main/scala/kafka/zk/ZkData.scala#ConfigEntityZNode, #ConfigEntityChangeNotificationSequenceZNode;
+ * Source  kafka@3.9:core/src/main/scala/kafka/zk/ZkData.scala#ConfigEntityZNode,
+ *         #ConfigEntityChangeNotificationSequenceZNode;
  *         server/ZkConfigManager.scala#ConfigChangedNotificationHandler
  */
 import { asInt, asMap, asObject, asText, readJson, writeJson } from './json.ts';

@@ -3,7 +3,8 @@
  *
  * Shape   encoders and decoders of the data.
  * Errors  `undefined` for malformed data.
- * Source  kafka@3.9:core/src/main/scala/kafka/zk/ZkData.scala#ControllerZNode, #ControllerEpochZNode, #ClusterIdZNode, #FeatureZNode
+ * Source  kafka@3.9:core/src/main/scala/kafka/zk/ZkData.scala#ControllerZNode, #ControllerEpochZNode,
+ *         #ClusterIdZNode, #FeatureZNode
  */
 import type { WallMs } from '../../core/base/ids.ts';
 import {

@@ -1,5 +1,6 @@
 /**
- * SCRAM credentials as settings in `/config/users/USER`, and delegation tokens in `/delegation_token/tokens/ID`.
+ * SCRAM credentials as settings in `/config/users/USER`, and delegation tokens in
+ * `/delegation_token/tokens/ID`.
  *
  *     SCRAM-SHA-256: "salt=…,stored_key=…,server_key=…,iterations=4096"
  *

@@ -1,7 +1,8 @@
 /**
  * The names of users, client ids and addresses in paths below `/config`.
  *
- * Shape   percent-encoding of UTF-8; only letters, digits and `-_.` stay. The default, `null`, is `<default>`.
+ * Shape   percent-encoding of UTF-8; only letters, digits and `-_.` stay. The default, `null`, is
+ *         `<default>`.
  * Errors  `undefined` for a name that is not encoded correctly.
  * Source  kafka@3.9:clients/src/main/java/org/apache/kafka/common/utils/Sanitizer.java
  */

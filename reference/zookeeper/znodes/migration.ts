@@ -2,7 +2,8 @@
  * `/migration`: how far a migration from ZooKeeper has come, and which KRaft controller has written it.
  *
  * Shape   encoder and decoder of the data.
- * Units   the offset is that of the last metadata record whose effect is in ZooKeeper; −1 before the metadata were copied.
+ * Units   the offset is that of the last metadata record whose effect is in ZooKeeper; −1 before the metadata
+ *         were copied.
  * Errors  `undefined` for malformed data.
  * Source  kafka@3.9:core/src/main/scala/kafka/zk/ZkData.scala#MigrationZNode; KIP-866
  */

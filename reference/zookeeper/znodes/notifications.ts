@@ -1,6 +1,6 @@
 /**
- * Znodes by which others notify the controller: administrators of reassignments and elections, brokers of ISR changes and failed
- * log directories.
+ * Znodes by which others notify the controller: administrators of reassignments and elections, brokers of ISR
+ * changes and failed log directories.
  *
  * Shape   encoders and decoders of the data.
  * Errors  `undefined` for malformed data.

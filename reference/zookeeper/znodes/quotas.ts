@@ -1,9 +1,11 @@
 /**
- * Quotas as settings in `/config/users/USER`, `/config/users/USER/clients/ID`, `/config/clients/ID` and `/config/ips/ADDRESS`.
+ * Quotas as settings in `/config/users/USER`, `/config/users/USER/clients/ID`, `/config/clients/ID` and
+ * `/config/ips/ADDRESS`.
  *
  * Shape   the znode of a user also holds its SCRAM credentials, which these functions leave as they are.
  * Errors  `undefined` for a path of no entity. A value that is no number is left out.
- * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkAdminManager.scala#alterClientQuotas, ConfigHandler.scala
+ * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkAdminManager.scala#alterClientQuotas,
+ *         ConfigHandler.scala
  */
 import { keysOf, LARGEST_WHOLE_VALUE } from '../../security/quotas/alterations.ts';
 import {

@@ -1,5 +1,6 @@
 /**
- * `/brokers/topics/T`: the replicas of a topic's partitions; `…/partitions/P/state`: leader and ISR of one partition.
+ * `/brokers/topics/T`: the replicas of a topic's partitions; `…/partitions/P/state`: leader and ISR of one
+ * partition.
  *
  * Shape   encodes version 3 of a topic and version 1 of a state; decodes all.
  * Units   topic ids are 32 hex digits; the version of the state znode is the partition epoch.

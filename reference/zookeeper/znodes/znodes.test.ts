@@ -1,5 +1,6 @@
 /**
- * Goal:   the data of Kafka's znodes is written byte for byte as Apache Kafka 3.9.2 writes it, read in all versions, and never throws.
+ * Goal:   the data of Kafka's znodes is written byte for byte as Apache Kafka 3.9.2 writes it, read in all
+ *         versions, and never throws.
  * Method: texts that Apache Kafka 3.9.2 wrote; older versions; and drawn damage.
  */
 import fc from 'fast-check';

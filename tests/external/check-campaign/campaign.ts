@@ -1,8 +1,9 @@
 /**
- * One cluster under a seeded workload: in each round its brokers run, are stopped in some way, and `ktck check` looks at what they left.
+ * One cluster under a seeded workload: in each round its brokers run, are stopped in some way, and
+ * `ktck check` looks at what they left.
  *
- * Shape   `runCampaign` gives the findings and counts of one release. Steps, their order and the ends of the brokers come from the seed;
- *         how requests meet in time does not.
+ * Shape   `runCampaign` gives the findings and counts of one release. Steps, their order and the ends of the
+ *         brokers come from the seed; how requests meet in time does not.
  * Errors  a step that fails is a finding, and the run goes on; a broker that does not start or stop ends it.
  */
 import { cpSync, readdirSync, rmSync } from 'node:fs';

@@ -1,7 +1,9 @@
 /**
- * The runner's client on a cluster of several brokers: requests go to the broker that leads a partition or coordinates a group.
+ * The runner's client on a cluster of several brokers: requests go to the broker that leads a partition or
+ * coordinates a group.
  *
- * Shape   `Clients` lives as long as the brokers run. `send` repeats a Produce while the partition has no leader.
+ * Shape   `Clients` lives as long as the brokers run. `send` repeats a Produce while the partition has no
+ *         leader.
  * Units   offsets are bigint, times real milliseconds.
  * Errors  a request that is refused, or a wait that takes too long, is an error with a sentence.
  */
@@ -65,7 +67,10 @@ export class Clients {
     return this.to(await client.leaderOf(topic));
   }
 
-  /** Also aborts what the transactional id has left open. With transactions of version 2 every end raises the epoch (KIP-890). */
+  /**
+   * Also aborts what the transactional id has left open. With transactions of version 2 every end raises the
+   * epoch (KIP-890).
+   */
   async transactionalProducer(transactionalId: string, isVersion2 = false): Promise<TransactionalProducer> {
     const client = this.to();
     const producer = new TransactionalProducer(client, transactionalId, {

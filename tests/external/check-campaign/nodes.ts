@@ -1,11 +1,12 @@
 /**
- * A cluster of Apache Kafka whose nodes leave every kind of log directory: node 1 is broker and controller with two log directories, node 2
- * is a broker, node 3 is a controller.
+ * A cluster of Apache Kafka whose nodes leave every kind of log directory: node 1 is broker and controller
+ * with two log directories, node 2 is a broker, node 3 is a controller.
  *
- * Shape   nodes are started and stopped one by one. The quorum is nodes 1 and 3: both must run before a broker can start, and a broker that
- *         is to stop cleanly needs both.
+ * Shape   nodes are started and stopped one by one. The quorum is nodes 1 and 3: both must run before a
+ *         broker can start, and a broker that is to stop cleanly needs both.
  * Units   times are real milliseconds.
- * Errors  a node that ends before it answers, or does not answer in time, is an error with the end of its log.
+ * Errors  a node that ends before it answers, or does not answer in time, is an error with the end of its
+ *         log.
  */
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';

@@ -1,7 +1,8 @@
 /**
  * Remote storage for Apache Kafka that is a folder on this machine: a small Java class, compiled once.
  *
- * Shape   `remoteStorageJar` gives the jar for the class path; `remoteStorage` gives the settings of a broker.
+ * Shape   `remoteStorageJar` gives the jar for the class path; `remoteStorage` gives the settings of a
+ *         broker.
  * Errors  a class that does not compile is an error with what the compiler said.
  * Source  KIP-405.
  */

@@ -1,9 +1,11 @@
 /**
  * The steps of the workload: each leads to a state that a broker leaves on disk.
  *
- * Shape   a step makes a topic of its own or goes on with one of an earlier round. All steps of a round run side by side.
+ * Shape   a step makes a topic of its own or goes on with one of an earlier round. All steps of a round run
+ *         side by side.
  * Units   offsets are bigint, times milliseconds.
- * Errors  what a broker refuses is an error. What has not happened in time, such as a cleaning, is left to the counts of `states.ts`.
+ * Errors  what a broker refuses is an error. What has not happened in time, such as a cleaning, is left to
+ *         the counts of `states.ts`.
  */
 
 import { existsSync, readFileSync } from 'node:fs';
@@ -194,8 +196,8 @@ async function writeTransactions(scene: Scene): Promise<void> {
 }
 
 /**
- * An open transaction in a compacted topic is ended by the next producer with its id; then its records are cleaned away. Its marker is
- * cleaned too in every second topic. In the others it stays.
+ * An open transaction in a compacted topic is ended by the next producer with its id; then its records are
+ * cleaned away. Its marker is cleaned too in every second topic. In the others it stays.
  */
 async function fence(scene: Scene): Promise<void> {
   const { clients, draw } = scene;

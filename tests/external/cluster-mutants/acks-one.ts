@@ -1,4 +1,7 @@
-/** A plug-in for the example cluster that turns acks=−1 into acks=1, so that records are acknowledged before they are replicated. */
+/**
+ * A plug-in for the example cluster that turns acks=−1 into acks=1, so that records are acknowledged before
+ * they are replicated.
+ */
 import { join } from 'node:path';
 import { adapterOfFile } from '../../../cli/subjects/file-adapter.ts';
 import { defineAdapter } from '../../../conformance/driver/subject/plug-in.ts';

@@ -10,7 +10,9 @@ import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.security.oauthbearer.BrokerJwtValidator;
 import org.apache.kafka.common.utils.Utils;
 
-/** Reads each input of the first file as Kafka does, and writes the results to the second. A refusal is null. */
+/**
+ * Reads each input of the first file as Kafka does, and writes the results to the second. A refusal is null.
+ */
 public class Formats {
   public static void main(String[] files) throws Exception {
     var json = new ObjectMapper();

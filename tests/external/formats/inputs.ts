@@ -1,4 +1,7 @@
-/** The inputs on which `formats.external.ts` compares the readers. Each is its kind, followed by its arguments. */
+/**
+ * The inputs on which `formats.external.ts` compares the readers. Each is its kind, followed by its
+ * arguments.
+ */
 import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync, sign } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -9,7 +9,10 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Writes a record with each file of client settings, then one with a delegation token of that login. Any failure ends the program. */
+/**
+ * Writes a record with each file of client settings, then one with a delegation token of that login. Any
+ * failure ends the program.
+ */
 public class Logins {
   public static void main(String[] files) throws Exception {
     for (String file : files) {

@@ -2,7 +2,10 @@ import java.io.File;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.hdfs.MiniDFSCluster;
 
-/** A name node and a data node on loopback, with their files in the given directory. Prints the port of WebHDFS. */
+/**
+ * A name node and a data node on loopback, with their files in the given directory. Prints the port of
+ * WebHDFS.
+ */
 public class MiniHdfs {
   public static void main(String[] args) throws Exception {
     Configuration settings = new Configuration();

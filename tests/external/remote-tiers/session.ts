@@ -1,6 +1,6 @@
 /**
- * The test of a real server: the contract of remote tiers, the mistakes that stop a start, and a cluster from which
- * kcat reads every record after the local segments are gone and the leader was killed.
+ * The test of a real server: the contract of remote tiers, the mistakes that stop a start, and a cluster from
+ * which kcat reads every record after the local segments are gone and the leader was killed.
  *
  * Errors  an error with a sentence; `SubjectUnavailable` for a missing tool.
  */

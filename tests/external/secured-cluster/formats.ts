@@ -1,4 +1,7 @@
-/** Logs in to Apache Kafka with a client configuration of each kind. The stores are made by keytool and OpenSSL. */
+/**
+ * Logs in to Apache Kafka with a client configuration of each kind. The stores are made by keytool and
+ * OpenSSL.
+ */
 import { execFileSync } from 'node:child_process';
 import { createPrivateKey } from 'node:crypto';
 import { writeFileSync } from 'node:fs';

@@ -1,4 +1,6 @@
-/** Runs the cases over SASL_SSL, as a user does: with an address, a subject file and client configurations. */
+/**
+ * Runs the cases over SASL_SSL, as a user does: with an address, a subject file and client configurations.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';

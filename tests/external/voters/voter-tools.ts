@@ -1,9 +1,9 @@
 /**
- * `kafka-metadata-quorum` and `kafka-features` of Apache Kafka 4.3.1: an administrator makes the voters of a quorum changeable, removes one
- * and adds it again.
+ * `kafka-metadata-quorum` and `kafka-features` of Apache Kafka 4.3.1: an administrator makes the voters of a
+ * quorum changeable, removes one and adds it again.
  *
- * Shape   the commands run one after the other; each result is the text that the tool printed, with names in place of ids, directories and
- *         ports. Of a failure it has the kind of the error.
+ * Shape   the commands run one after the other; each result is the text that the tool printed, with names in
+ *         place of ids, directories and ports. Of a failure it has the kind of the error.
  */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** What the members in JavaScript share: their arguments, their output, and the end of standard input as the request to leave. */
+/**
+ * What the members in JavaScript share: their arguments, their output, and the end of standard input as the
+ * request to leave.
+ */
 const [server, topic, groupId, instanceId] = process.argv.slice(2);
 
 export const member = { servers: [server!], topic: topic!, groupId: groupId!, instanceId };

@@ -1,6 +1,6 @@
 /**
- * Prepares the start of one node, or of ZooKeeper: formats new directories, and writes the configuration and the arguments of the JVM beside
- * KTCK_DATA_DIR. The first start downloads the RELEASE of Apache Kafka.
+ * Prepares the start of one node, or of ZooKeeper: formats new directories, and writes the configuration and
+ * the arguments of the JVM beside KTCK_DATA_DIR. The first start downloads the RELEASE of Apache Kafka.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

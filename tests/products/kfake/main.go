@@ -1,5 +1,5 @@
-// kfake as a process that ktck starts: three brokers, the first on KTCK_LISTEN, with their data in KTCK_DATA_DIR and the broker
-// configurations of KTCK_CONFIG.
+// kfake as a process that ktck starts: three brokers, the first on KTCK_LISTEN, with their data in
+// KTCK_DATA_DIR and the broker configurations of KTCK_CONFIG.
 //
 //go:debug randseednop=0
 package main
@@ -28,8 +28,8 @@ func number(text string) int {
 
 func main() {
 	configs := map[string]string{"num.partitions": "1"}
-	// kfake applies retention and compaction at this one interval; the subject file states it under "waits". kfake stores it, and at a
-	// later start it would replace a value that a client has set.
+	// kfake applies retention and compaction at this one interval; the subject file states it under "waits".
+	// kfake stores it, and at a later start it would replace a value that a client has set.
 	if stored, _ := os.ReadDir(os.Getenv("KTCK_DATA_DIR")); len(stored) == 0 {
 		configs["log.cleaner.backoff.ms"] = "500"
 	}
@@ -52,8 +52,9 @@ func main() {
 		log.Fatal(err)
 	}
 	defer cluster.Close()
-	// kfake ignores assignments and draws each leader at random. With the same draws for each request, verdicts are the same in each run.
-	// This seed puts the first four partitions on one broker, as cases need that name several partitions in one request.
+	// kfake ignores assignments and draws each leader at random. With the same draws for each request, verdicts
+	// are the same in each run. This seed puts the first four partitions on one broker, as cases need that name
+	// several partitions in one request.
 	for _, key := range []kmsg.Key{kmsg.CreateTopics, kmsg.CreatePartitions} {
 		cluster.ControlKey(key.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
 			rand.Seed(34)

@@ -1,4 +1,6 @@
-/** Starts Kroxylicious as docs/guides/test-your-proxy.md describes. The first start downloads and compiles it. */
+/**
+ * Starts Kroxylicious as docs/guides/test-your-proxy.md describes. The first start downloads and compiles it.
+ */
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { cached, runTool } from '../../../cli/real-clients/tool-cache.ts';

@@ -1,9 +1,15 @@
-/** Brokers whose ranges end at the versions that `spec/features` gives as the lowest with which common clients work. */
+/**
+ * Brokers whose ranges end at the versions that `spec/features` gives as the lowest with which common clients
+ * work.
+ */
 import type { ClientFeature } from '../../../conformance/emulated-clients/columns.ts';
 import { recordings } from '../../../conformance/emulated-clients/recorded.ts';
 import { type FeatureId, features } from '../../../spec/features/index.ts';
 
-/** As names of limitations. The other APIs that real clients have sent are hidden. Only transactional applications get the higher versions that transactions need. */
+/**
+ * As names of limitations. The other APIs that real clients have sent are hidden. Only transactional
+ * applications get the higher versions that transactions need.
+ */
 export function lowestVersionsFor(column: ClientFeature): string[] {
   const last: FeatureId = column === 'transactions' ? 'transactions' : 'idempotence';
   const built = features.slice(0, features.findIndex(({ id }) => id === last) + 1);

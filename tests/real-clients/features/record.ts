@@ -1,8 +1,8 @@
 /**
  * Records the real clients on the reference broker: `record.ts [PATTERN]`.
  *
- * Shape   without a pattern it writes spec/fixtures/client-requests.json and recorded/broken-clients.json. With one it records
- *         only where it matches "requests of CLIENT" or "ODDITY of CLIENT".
+ * Shape   without a pattern it writes spec/fixtures/client-requests.json and recorded/broken-clients.json.
+ *         With one it records only where it matches "requests of CLIENT" or "ODDITY of CLIENT".
  */
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';

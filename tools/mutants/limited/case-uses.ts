@@ -1,4 +1,7 @@
-/** What each case uses of a broker without limitations, so that a limitation needs to run only the cases that it touches. */
+/**
+ * What each case uses of a broker without limitations, so that a limitation needs to run only the cases that
+ * it touches.
+ */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { limitationsOf } from '../../../adapters/reference/limited-adapter.ts';

@@ -1,6 +1,7 @@
 /**
  * Checks the verdicts on one limited broker:
- *   no false failure      only a requirement fails that a limitation violates, as one entry, and no case is inconclusive;
+ *   no false failure      only a requirement fails that a limitation violates, as one entry, and no case is
+ *                         inconclusive;
  *   no needless silence   a requirement keeps a verdict, from any case, unless it is listed;
  *   no lost power         a case that still passes a requirement fails on its mutant;
  *   no stale id           a limitation alone has each effect that expected-verdicts.json lists for it.
@@ -193,7 +194,9 @@ async function needlessSilence(trial: Trial, id: RequirementId): Promise<Problem
   return [{ text: `needless silence: ${id} in ${caseId}: ${reason}`, correction: { list: 'silent', id } }];
 }
 
-/** Whether one limitation silences some cases of the requirement and another the rest, so that no list has it. */
+/**
+ * Whether one limitation silences some cases of the requirement and another the rest, so that no list has it.
+ */
 async function isSilencedInParts(trial: Trial, id: RequirementId): Promise<boolean> {
   const { names, brokers } = trial.broker;
   if (names.length === 1 || casesOf(trial, id).length === 1) return false;
@@ -236,7 +239,10 @@ function withoutCluster(error: unknown): CaseResult[] {
   throw error;
 }
 
-/** A mutant counts if its case finds it without the limitations, on the same cluster and under the same profiles. */
+/**
+ * A mutant counts if its case finds it without the limitations, on the same cluster and under the same
+ * profiles.
+ */
 async function lostPower({ broker, all, isExact, listed }: Trial, mutant: Mutant): Promise<Problem[]> {
   const { definition } = all.find((each) => each.definition.id === mutant.killedBy)!;
   const isFound = async (on: LimitedBroker): Promise<boolean> =>

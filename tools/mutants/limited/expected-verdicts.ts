@@ -1,8 +1,13 @@
-/** The ids whose verdicts each limitation changes, from expected-verdicts.json. `npm run limited -- --write` corrects that file. */
+/**
+ * The ids whose verdicts each limitation changes, from expected-verdicts.json. `npm run limited -- --write`
+ * corrects that file.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { jsonLines } from '../../../conformance/wire/json-lines.ts';
 
-/** Requirements that fail, requirements that lose their verdict, and mutants that their case no longer finds. */
+/**
+ * Requirements that fail, requirements that lose their verdict, and mutants that their case no longer finds.
+ */
 export type List = 'violated' | 'silent' | 'survivors';
 export type ExpectedVerdicts = Record<string, Partial<Record<List, readonly string[]>>>;
 
@@ -17,7 +22,10 @@ const file = new URL('expected-verdicts.json', import.meta.url);
 
 export const expectedVerdicts: ExpectedVerdicts = JSON.parse(readFileSync(file, 'utf8'));
 
-/** The row that judges a limitation. A limit of versions without its own may silence what the next stricter one does. */
+/**
+ * The row that judges a limitation. A limit of versions without its own may silence what the next stricter
+ * one does.
+ */
 export function rowNameOf(name: string, expected: ExpectedVerdicts = expectedVerdicts): string {
   const [kind, api, version] = name.split(':');
   if (kind !== 'min' && kind !== 'max') return name;

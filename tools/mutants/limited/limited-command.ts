@@ -1,4 +1,7 @@
-/** `npm run mutants -- --limited`: checks the verdicts on limited brokers. The exit code is 1 if one of them has a problem. */
+/**
+ * `npm run mutants -- --limited`: checks the verdicts on limited brokers. The exit code is 1 if one of them
+ * has a problem.
+ */
 
 import { loadMutants } from '../../../adapters/reference/mutant-adapter.ts';
 import {

@@ -1,8 +1,9 @@
 /**
  * Hides one serious mutant among ten small faults, and checks that a report still shows it.
  *
- * Shape   a draw runs the same cases without and with the mutant: the mutant's own, the quickest for each small fault, so that these compete for
- *         the first entries, and some others. The first run is the baseline of the second.
+ * Shape   a draw runs the same cases without and with the mutant: the mutant's own, the quickest for each
+ *         small fault, so that these compete for the first entries, and some others. The first run is the
+ *         baseline of the second.
  */
 
 import type { CaseDefinition } from '../../../conformance/case.ts';

@@ -1,4 +1,7 @@
-/** Mutants that harm the data of a correct application, and that their cases find without access to files. Model-labelled. */
+/**
+ * Mutants that harm the data of a correct application, and that their cases find without access to files.
+ * Model-labelled.
+ */
 export const seriousMutants: readonly string[] = [
   // Acknowledged records are lost.
   ...['CMP-001-a', 'CMP-001-b', 'CMP-001-c', 'CMP-006-a', 'CMP-010-a', 'RCV-001-a'],

@@ -1,7 +1,8 @@
 /**
  * `npm run mutants -- --bugs`: runs each bug on its recorded case, and searches for the others.
  *
- * Shape   known bugs that three equal nodes do not show are also tried on the other clusters. Each find is written at once.
+ * Shape   known bugs that three equal nodes do not show are also tried on the other clusters. Each find is
+ *         written at once.
  * Errors  the exit code is 1 if a bug with a recorded case is no longer found.
  */
 

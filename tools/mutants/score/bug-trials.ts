@@ -1,7 +1,8 @@
 /**
  * Runs cases on listed bugs, with the means of a subject file.
  *
- * Shape   a bug has no switch, so no run shows which cases reach it. A case therefore runs without bugs only after it has not passed with them.
+ * Shape   a bug has no switch, so no run shows which cases reach it. A case therefore runs without bugs only
+ *         after it has not passed with them.
  */
 import type { CaseDefinition } from '../../../conformance/case.ts';
 import type { Bug, Cluster } from '../../../conformance/mutants/source/format.ts';

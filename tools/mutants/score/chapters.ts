@@ -1,8 +1,8 @@
 /**
  * The chapter to which a place in the reference belongs.
  *
- * Shape   the table in `docs/guides/read-the-reference.md` gives the chapters of a folder. Where it gives several or none, the nearest
- *         requirement in the file decides.
+ * Shape   the table in `docs/guides/read-the-reference.md` gives the chapters of a folder. Where it gives
+ *         several or none, the nearest requirement in the file decides.
  */
 import { readFileSync } from 'node:fs';
 
@@ -26,7 +26,10 @@ const chapters: readonly Chapter[] = [...guide.matchAll(row)].map(([, , name, fo
 export const isOfChapter = ({ areas }: Chapter, requirement: string): boolean =>
   areas.includes(requirement.split('-')[0]!);
 
-/** `requirements` are those of the file, the nearest first. `undefined` for code that only connects the parts of a node. */
+/**
+ * `requirements` are those of the file, the nearest first. `undefined` for code that only connects the parts
+ * of a node.
+ */
 export function chapterOf(file: string, requirements: readonly string[]): Chapter | undefined {
   const ofFolder = chapters.filter(({ folders }) =>
     folders.some((folder) => file.startsWith(`reference/${folder}/`)),

@@ -1,8 +1,10 @@
 /**
- * The simulated reference with only the means of `examples/cluster`: what the maker of another broker has through a subject file.
+ * The simulated reference with only the means of `examples/cluster`: what the maker of another broker has
+ * through a subject file.
  *
- * Shape   nodes, faults and waits come from the example's subject file, and the settings from its start script. In ZooKeeper mode ZooKeeper
- *         takes the place of the controllers. No case reads a file, plays a node, or connects to anything but a broker.
+ * Shape   nodes, faults and waits come from the example's subject file, and the settings from its start
+ *         script. In ZooKeeper mode ZooKeeper takes the place of the controllers. No case reads a file, plays
+ *         a node, or connects to anything but a broker.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,7 +22,10 @@ const options = launchOf(path, file)!;
 const brokers = Math.max(...options.sizes!);
 
 const script = readFileSync(join(folder, 'start-node'), 'utf8');
-/** The settings with a number as their value. The others are addresses and directories, which the simulator chooses. */
+/**
+ * The settings with a number as their value. The others are addresses and directories, which the simulator
+ * chooses.
+ */
 const settings: Record<string, string> = Object.fromEntries(
   [...script.matchAll(/^([a-z.]+)=(\d+)$/gm)].map(([, name, value]) => [name, value]),
 );

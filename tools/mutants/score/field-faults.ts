@@ -1,4 +1,7 @@
-/** Draws faults in the responses that producers, consumers and groups use, and the cases that meet each of them. */
+/**
+ * Draws faults in the responses that producers, consumers and groups use, and the cases that meet each of
+ * them.
+ */
 
 import type { CaseDefinition } from '../../../conformance/case.ts';
 import { errorsIn } from '../../../conformance/checks/exchanges.ts';

@@ -1,4 +1,7 @@
-/** `npm run mutants -- --fields`: changes one field of one kind of response at a time, and looks for a case that notices it. */
+/**
+ * `npm run mutants -- --fields`: changes one field of one kind of response at a time, and looks for a case
+ * that notices it.
+ */
 
 import { digest } from '../../../conformance/driver/chance.ts';
 import { currentCommit } from '../../../conformance/ledger/measured-commit.ts';

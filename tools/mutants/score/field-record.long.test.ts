@@ -1,6 +1,7 @@
 /**
  * Goal    each field of each served response has a case that notices it, or is free.
- * Method  compares the record of `npm run mutants -- --fields` with the APIs that the reference announces now.
+ * Method  compares the record of `npm run mutants -- --fields` with the APIs that the reference announces
+ *         now.
  */
 import { expect, test } from 'vitest';
 import { propertyCases } from '../../../conformance/properties/property-cases.ts';

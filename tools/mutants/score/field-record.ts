@@ -1,4 +1,7 @@
-/** `docs/generated/response-fields.json`: for each field of a response, a case that notices when the field is wrong. */
+/**
+ * `docs/generated/response-fields.json`: for each field of a response, a case that notices when the field is
+ * wrong.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 
 /** A case that fails or, if only a SHOULD is about the field, warns. */

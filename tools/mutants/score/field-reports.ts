@@ -1,4 +1,7 @@
-/** `npm run mutants -- --fields --reports`: runs cases and one emulated client with a drawn fault, and judges the report. */
+/**
+ * `npm run mutants -- --fields --reports`: runs cases and one emulated client with a drawn fault, and judges
+ * the report.
+ */
 
 import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../../conformance/case.ts';

@@ -1,4 +1,7 @@
-/** `npm run mutants -- --generated`: runs the cases on a sample of mechanical changes, and says which share they find. */
+/**
+ * `npm run mutants -- --generated`: runs the cases on a sample of mechanical changes, and says which share
+ * they find.
+ */
 
 import { digest } from '../../../conformance/driver/chance.ts';
 import { currentCommit } from '../../../conformance/ledger/measured-commit.ts';

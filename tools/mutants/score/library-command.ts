@@ -1,7 +1,9 @@
 /**
- * `npm run mutants -- --library` measures which bugs of the reference the cases for libraries find through `builtin:library`.
+ * `npm run mutants -- --library` measures which bugs of the reference the cases for libraries find through
+ * `builtin:library`.
  *
- * Shape   a bug is found if a case fails or hangs with it at seed 1. The fixed examples run first, so their share is known too.
+ * Shape   a bug is found if a case fails or hangs with it at seed 1. The fixed examples run first, so their
+ *         share is known too.
  * Units   milliseconds of processor time.
  */
 

@@ -1,7 +1,9 @@
 /**
- * The mechanical changes of one source file: those of Stryker that change a decision, removed statements, and wrong error codes.
+ * The mechanical changes of one source file: those of Stryker that change a decision, removed statements, and
+ * wrong error codes.
  *
- * Shape   every mutation replaces one expression. Assertions, thrown errors and the texts of messages are left alone.
+ * Shape   every mutation replaces one expression. Assertions, thrown errors and the texts of messages are
+ *         left alone.
  * Units   `start` and `end` are positions in the text of the file; lines count from 1.
  */
 import { Instrumenter } from '@stryker-mutator/instrumenter';

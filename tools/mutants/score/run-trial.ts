@@ -1,4 +1,7 @@
-/** Runs one case on the simulated reference, and judges it as `ktck run` judges a broker that is not the reference. */
+/**
+ * Runs one case on the simulated reference, and judges it as `ktck run` judges a broker that is not the
+ * reference.
+ */
 import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../../conformance/case.ts';
 import type { Claims } from '../../../conformance/claims.ts';

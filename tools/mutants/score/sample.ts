@@ -1,8 +1,9 @@
 /**
- * Draws a sample from all mutations of the reference broker, or of a part of its code. Each mutation has the same chance.
+ * Draws a sample from all mutations of the reference broker, or of a part of its code. Each mutation has the
+ * same chance.
  *
- * Shape   the sample is the mutations with the lowest digest of seed and id, so a seed draws nearly the same ones at the next commit.
- *         The mutations of a file are cached by its text.
+ * Shape   the sample is the mutations with the lowest digest of seed and id, so a seed draws nearly the same
+ *         ones at the next commit. The mutations of a file are cached by its text.
  */
 import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

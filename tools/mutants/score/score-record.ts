@@ -1,7 +1,8 @@
 /**
  * The results of a sample of generated mutants, and the labels of its survivors.
  *
- * Shape   the labels are a file of their own, because no command writes them. A survivor without a label counts as observable.
+ * Shape   the labels are a file of their own, because no command writes them. A survivor without a label
+ *         counts as observable.
  */
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -36,7 +37,10 @@ export interface ScoreRecord {
 }
 
 export interface Label {
-  /** It differs from the reference by more than speed, memory or a free choice. With `--subject-file`, only what a client sees counts. */
+  /**
+   * It differs from the reference by more than speed, memory or a free choice. With `--subject-file`, only
+   * what a client sees counts.
+   */
   readonly observable: boolean;
   readonly reason: string;
 }

@@ -1,5 +1,6 @@
 /**
- * Goal    generated mutants change what they say, and the search counts only a mutant that fails a case alone.
+ * Goal    generated mutants change what they say, and the search counts only a mutant that fails a case
+ *         alone.
  * Method  a small source text; a search over invented trials; one search with a real process.
  */
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -9,7 +9,10 @@ export interface Score {
   readonly flags: string;
   /** Whether a file of the reference is changed. */
   changes(file: string): boolean;
-  /** With the capabilities of `examples/cluster`: the profiles that the subject claims. Each is tried on the survivors of those before it. */
+  /**
+   * With the capabilities of `examples/cluster`: the profiles that the subject claims. Each is tried on the
+   * survivors of those before it.
+   */
   readonly exampleProfiles?: readonly Profile[];
 }
 

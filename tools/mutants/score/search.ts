@@ -1,10 +1,13 @@
 /**
  * Looks for a case that fails on each of many mutants, with few runs.
  *
- * Shape   1. Every case runs without mutants, in both modes, and notes the mutants that would make a difference in it.
+ * Shape   1. Every case runs without mutants, in both modes, and notes the mutants that would make a
+ *         difference in it.
  *         2. Each mutant runs alone on its most promising cases.
- *         3. Every case runs once with all remaining mutants that it reaches. If it does not pass, they are halved until one is left.
- *         A mutant is found only by a run in which no other one is on. Mutants that hide each other in step 3 count as not found.
+ *         3. Every case runs once with all remaining mutants that it reaches. If it does not pass, they are
+ *            halved until one is left.
+ *         A mutant is found only by a run in which no other one is on. Mutants that hide each other in step 3
+ *         count as not found.
  */
 import type { CaseDefinition } from '../../../conformance/case.ts';
 import { tryBugs } from '../try-bugs.ts';
@@ -12,7 +15,10 @@ import type { Target, TrialVerdict } from './trial.ts';
 import { type Baseline, nameOf, type Trials } from './trials.ts';
 
 const casesInRound = 10;
-/** A mutant that has made so many cases warn or inconclusive, and none fail, is tried only on related cases from then on. */
+/**
+ * A mutant that has made so many cases warn or inconclusive, and none fail, is tried only on related cases
+ * from then on.
+ */
 const mostDisturbedCases = 12;
 
 export interface Candidate {
@@ -93,7 +99,9 @@ export class Search {
     }
   }
 
-  /** The groups of a round are chosen before it begins, so that they do not depend on which process is first. */
+  /**
+   * The groups of a round are chosen before it begins, so that they do not depend on which process is first.
+   */
   async #tryRemaining(candidates: readonly Candidate[]): Promise<void> {
     const total = this.baselines.length;
     for (let done = 0; done < total; done += casesInRound) {
@@ -106,7 +114,10 @@ export class Search {
     }
   }
 
-  /** Returns whether the case passes with all of them. `isSuspect`: the other half of their group has passed, which saves one run. */
+  /**
+   * Returns whether the case passes with all of them. `isSuspect`: the other half of their group has passed,
+   * which saves one run.
+   */
   async #tryTogether(baseline: Baseline, ids: readonly string[], isSuspect = false): Promise<boolean> {
     if (ids.length === 0) return true;
     if (ids.length === 1 || !isSuspect) {

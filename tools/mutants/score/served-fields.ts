@@ -1,4 +1,7 @@
-/** The fields of all responses that the reference serves: as broker and as controller, in both releases and both modes. */
+/**
+ * The fields of all responses that the reference serves: as broker and as controller, in both releases and
+ * both modes.
+ */
 import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
 import { fromBase64, perform, toBase64 } from '../../../conformance/driver/subject/perform.ts';
 import { apiNameOf } from '../../../conformance/driver/subject/ranges.ts';
@@ -17,7 +20,10 @@ interface Announced {
   readonly maxVersion: number;
 }
 
-/** Names such as `Fetch.responses.partitions.highWatermark`, sorted. A list is a field; a single struct is only its fields. */
+/**
+ * Names such as `Fetch.responses.partitions.highWatermark`, sorted. A list is a field; a single struct is
+ * only its fields.
+ */
 export async function servedFields(): Promise<string[]> {
   const names = new Set<string>();
   for (const cluster of clusters) {

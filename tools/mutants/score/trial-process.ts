@@ -1,8 +1,9 @@
 /**
  * Starts the process that runs trials, and another one when it has ended.
  *
- * Errors  a process that ends during a trial gives `endless` if the watchdog or the limit of memory ended it, otherwise `inconclusive`.
- *         One that ends while a mutant is on at load gives `crash`: that broker cannot start.
+ * Errors  a process that ends during a trial gives `endless` if the watchdog or the limit of memory ended it,
+ *         otherwise `inconclusive`. One that ends while a mutant is on at load gives `crash`: that broker
+ *         cannot start.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { withCompileCache } from '../../compile-cache.ts';

@@ -1,8 +1,9 @@
 /**
  * The process in which cases run on generated mutants. It loads the runner and the reference once.
  *
- * Shape   it gets a `Setup` and answers with the mutants that loading reached; then it answers each `Trial` with a `TrialResult`.
- *         The assertions of the reference are off: another broker with the same bug does not have them.
+ * Shape   it gets a `Setup` and answers with the mutants that loading reached; then it answers each `Trial`
+ *         with a `TrialResult`. The assertions of the reference are off: another broker with the same bug
+ *         does not have them.
  * Errors  the watchdog ends the process when an operation of the subject does not return.
  */
 import { once } from 'node:events';

@@ -46,7 +46,10 @@ interface Switching {
   readonly endlessAfterMs: number;
 }
 
-/** `endless`: an operation did not return, or the memory ran out. `inconclusive`: every other result that gives no exit code 0 or 1. */
+/**
+ * `endless`: an operation did not return, or the memory ran out. `inconclusive`: every other result that
+ * gives no exit code 0 or 1.
+ */
 export type TrialVerdict = 'pass' | 'inapplicable' | 'fail' | 'crash' | 'endless' | 'warn' | 'inconclusive';
 
 export interface TrialResult {

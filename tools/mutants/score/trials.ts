@@ -1,8 +1,9 @@
 /**
- * Runs trials and writes each result to a journal. A search that is continued asks for the same trials, and gets them from there.
+ * Runs trials and writes each result to a journal. A search that is continued asks for the same trials, and
+ * gets them from there.
  *
- * Shape   the journal has one line of JSON for each trial. A mutant in code that runs once, at load or to fill a cache, needs a process in
- *         which it is on from the start.
+ * Shape   the journal has one line of JSON for each trial. A mutant in code that runs once, at load or to
+ *         fill a cache, needs a process in which it is on from the start.
  */
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -103,7 +104,10 @@ export class Trials {
     for (const { running } of this.#idle) running.stop();
   }
 
-  /** Repeats a trial in a new process if the case does not pass without the mutant either: an earlier one may have left wrong state behind. */
+  /**
+   * Repeats a trial in a new process if the case does not pass without the mutant either: an earlier one may
+   * have left wrong state behind.
+   */
   async #checked(running: TrialProcess, trial: Trial): Promise<TrialResult> {
     const result = await running.run(trial);
     const isOfOneChangeOfCode =

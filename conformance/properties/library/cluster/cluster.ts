@@ -1,4 +1,7 @@
-/** Brokers replicate one partition while they are fenced, restarted and reassigned, and their messages are delayed, repeated and dropped. */
+/**
+ * Brokers replicate one partition while they are fenced, restarted and reassigned, and their messages are
+ * delayed, repeated and dropped.
+ */
 import { between, type Fields, oneOf, recordOf } from '../../scenarios/fields.ts';
 import { type StepKind, stepKind } from '../../scenarios/model.ts';
 import { int32Boundary, int64Boundary, type LibraryModel, renumbering } from '../library-model.ts';
@@ -124,7 +127,10 @@ const meanwhile = {
   },
 };
 
-/** A follower is fenced, returns and catches up. Steps that are drawn one by one rarely meet its AlterPartition. */
+/**
+ * A follower is fenced, returns and catches up. Steps that are drawn one by one rarely meet its
+ * AlterPartition.
+ */
 const rejoin = step(
   12,
   {
@@ -146,7 +152,10 @@ const rejoin = step(
   },
 );
 
-/** Another member of the ISR becomes the preferred leader, and is elected. Quick moves leave logs that differ in several epochs. */
+/**
+ * Another member of the ISR becomes the preferred leader, and is elected. Quick moves leave logs that differ
+ * in several epochs.
+ */
 const moveLeader = step(
   20,
   { to: between(0, 1), writes: oneOf(true, true, false) },
@@ -180,7 +189,10 @@ const elect = step(
   async ({ controller }, { type }) => await controller.elect(type),
 );
 
-/** Begins to replace one replica by a broker that has none. The AlterPartition that adds it to the ISR completes this. */
+/**
+ * Begins to replace one replica by a broker that has none. The AlterPartition that adds it to the ISR
+ * completes this.
+ */
 const reassign = step(4, { replaced: between(0, 2) }, async ({ controller, stage }, { replaced }) => {
   const { replicas, addingReplicas } = controller.partition;
   if (addingReplicas.length > 0 || !stage.offers('controller.alterPartition')) return;

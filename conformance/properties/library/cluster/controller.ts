@@ -1,5 +1,6 @@
 /**
- * The controller of the played cluster. It asks the library for each decision, checks it, and keeps the returned state.
+ * The controller of the played cluster. It asks the library for each decision, checks it, and keeps the
+ * returned state.
  *
  * Shape   a decision that the library does not offer is made by the plainest rule, and is not checked.
  */
@@ -263,7 +264,8 @@ export class Controller {
 
   async elect(electionType: 'PREFERRED' | 'UNCLEAN'): Promise<void> {
     const { check, ask } = this.#stage;
-    // After an unclean election of the new replica any change may end a reassignment, also an election without a candidate.
+    // After an unclean election of the new replica any change may end a reassignment, also an election
+    // without a candidate.
     if (this.partition.addingReplicas.some((id) => this.partition.isr.includes(id))) return;
     const answer = await ask('controller.electLeader', this.#request({ electionType }));
     if (answer === undefined) return;

@@ -1,7 +1,9 @@
 /**
- * One broker as the leader in one epoch. `leader.replicate` keeps no state, so each event is sent with all earlier ones.
+ * One broker as the leader in one epoch. `leader.replicate` keeps no state, so each event is sent with all
+ * earlier ones.
  *
- * Shape   the model notes what the leader has been told, which limits its answers. A library without the operation answers at these limits.
+ * Shape   the model notes what the leader has been told, which limits its answers. A library without the
+ *         operation answers at these limits.
  * Units   milliseconds since the epoch began.
  */
 import { isDeepStrictEqual } from 'node:util';
@@ -23,7 +25,10 @@ interface Follower {
   /** −1 before its first Fetch. */
   offset: number;
   brokerEpoch: string;
-  /** The last time at which the leader knows it to have been caught up, and the last at which it may have been. */
+  /**
+   * The last time at which the leader knows it to have been caught up, and the last at which it may have
+   * been.
+   */
   surelyMs: number;
   possiblyMs: number;
   lastFetch?: { readonly atMs: number; readonly endOffset: number };
@@ -46,7 +51,10 @@ export class Leadership {
   partitionEpoch: number;
   /** The ISR that waits for an answer. */
   proposal: readonly number[] | undefined;
-  /** The proposed replicas that the controller has not refused. They stay after an error that leaves this open. */
+  /**
+   * The proposed replicas that the controller has not refused. They stay after an error that leaves this
+   * open.
+   */
   #joining: readonly number[] = [];
   #hasLostTrack = false;
   readonly #stage: LibraryStage;

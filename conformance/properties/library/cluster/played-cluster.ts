@@ -1,8 +1,9 @@
 /**
  * Four brokers with one partition, and the messages between them and their controller.
  *
- * Shape   a broker acts on the metadata that it has last learned, so a replaced leader goes on until it learns of its successor.
- *         `leader.replicate` has no event for new metadata: a leader that learns any begins a new leader epoch, as in ZooKeeper mode.
+ * Shape   a broker acts on the metadata that it has last learned, so a replaced leader goes on until it
+ *         learns of its successor. `leader.replicate` has no event for new metadata: a leader that learns any
+ *         begins a new leader epoch, as in ZooKeeper mode.
  */
 import { expectCommitted, type LibraryStage } from '../library-model.ts';
 import { type Fate, Network } from '../network.ts';
@@ -43,7 +44,10 @@ export class PlayedCluster {
   readonly network = new Network();
   readonly controller: Controller;
   readonly brokers: readonly Broker[];
-  /** The epochs of the records that were below the high watermark of any replica since the last unclean election. */
+  /**
+   * The epochs of the records that were below the high watermark of any replica since the last unclean
+   * election.
+   */
   #committed: readonly number[] = [];
   #uncleanEpoch = 0;
   #lastLedEpoch = 0;
@@ -216,7 +220,10 @@ export class PlayedCluster {
     if (leader) expectCommitted(stage, 'ELE-033', `the leader ${leader.id}`, leader.epochs, this.#committed);
   }
 
-  /** An unclean election may lose any record. All brokers learn of it at once, so that no earlier leader commits another one. */
+  /**
+   * An unclean election may lose any record. All brokers learn of it at once, so that no earlier leader
+   * commits another one.
+   */
   #forgetCommitted(): void {
     this.#uncleanEpoch = this.controller.uncleanEpoch;
     this.#committed = [];

@@ -1,4 +1,7 @@
-/** The log of a replica in the played cluster, and what a follower does with a Fetch response. Epoch and offset identify a record. */
+/**
+ * The log of a replica in the played cluster, and what a follower does with a Fetch response. Epoch and
+ * offset identify a record.
+ */
 import type { LibraryArgs } from '../../../driver/library/operations.ts';
 import type { LibraryStage } from '../library-model.ts';
 
@@ -33,7 +36,10 @@ export function divergenceOf(
     : null;
 }
 
-/** Truncates the log and moves its high watermark, as the library says or else by the rule. The records are already appended. */
+/**
+ * Truncates the log and moves its high watermark, as the library says or else by the rule. The records are
+ * already appended.
+ */
 export async function applyFetch(
   { ask, check, occurred }: LibraryStage,
   log: ReplicaLog,

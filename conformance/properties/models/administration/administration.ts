@@ -1,8 +1,8 @@
 /**
  * A walk of what operators do: administrative requests in any order, with writes and faults between them.
  *
- * Shape   `administration` has three brokers, `administration-on-one-broker` any number. Changes of brokers and of the whole cluster
- *         count as faults, because they need a cluster of their own.
+ * Shape   `administration` has three brokers, `administration-on-one-broker` any number. Changes of brokers
+ *         and of the whole cluster count as faults, because they need a cluster of their own.
  */
 import { promised } from '../../../driver/waits.ts';
 import { frequentWork } from '../../../situations/table.ts';
@@ -53,7 +53,9 @@ async function addBystander(walk: Walk, label: string, partitions: number, own: 
   return walk.noteCreation(slot, partitions, new Map(Object.entries(configs)));
 }
 
-/** Asks for the values that topics, and with a cluster of its own brokers and groups, have before any change. */
+/**
+ * Asks for the values that topics, and with a cluster of its own brokers and groups, have before any change.
+ */
 async function learnDefaults(walk: Walk): Promise<void> {
   const { brokers, stage, defaults, ofGroup, replicationFactor } = walk;
   const described = async (node: number, ...resources: Resource[]): Promise<Values[]> =>

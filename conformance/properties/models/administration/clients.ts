@@ -73,7 +73,10 @@ export class WalkClients {
     else this.replaceGroup();
   }
 
-  /** Returns whether it has come that far. Transactions that end have one producer id, and each open one has its own. */
+  /**
+   * Returns whether it has come that far. Transactions that end have one producer id, and each open one has
+   * its own.
+   */
   async transact(partition: Partition, value: string, end: 'commit' | 'abort' | 'open'): Promise<boolean> {
     if (!this.#hasTransactions) return false;
     const id = this.#stage.topicName(end === 'open' ? `open${++this.#count}` : 'transactional');

@@ -1,5 +1,6 @@
 /**
- * The requests about quotas, credentials and ACLs, which each set one number, and those that every cluster refuses.
+ * The requests about quotas, credentials and ACLs, which each set one number, and those that every cluster
+ * refuses.
  *
  * Shape   a null removes the entry. They name a client, user or node that does not exist.
  */

@@ -1,7 +1,8 @@
 /**
  * The faults between the steps of a walk.
  *
- * Shape   one at a time, and only after all replicas have caught up with the last one. A lost broker stays away until `repair` or the next fault.
+ * Shape   one at a time, and only after all replicas have caught up with the last one. A lost broker stays
+ *         away until `repair` or the next fault.
  */
 import { isListed, viewOf } from '../../../testkit/cluster/durable-topics.ts';
 import { between, oneOf } from '../../scenarios/fields.ts';
@@ -54,8 +55,8 @@ export const restartSteps: StepKinds<Walk> = {
 };
 
 /**
- * Two replicas lead in turn, if possible without a link between them. Each partition has records in other leader epochs, which only the
- * leader gets.
+ * Two replicas lead in turn, if possible without a link between them. Each partition has records in other
+ * leader epochs, which only the leader gets.
  */
 async function alternateLeaders(walk: Walk, epochs: number, pattern: number): Promise<void> {
   const { brokers, stage } = walk;

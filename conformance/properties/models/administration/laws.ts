@@ -1,8 +1,8 @@
 /**
  * Compares the cluster with the state of the walk.
  *
- * Shape   each comparison returns its first difference, and is repeated until there is none, because brokers apply changes with a delay.
- *         While a broker is away, only what the others describe is compared.
+ * Shape   each comparison returns its first difference, and is repeated until there is none, because brokers
+ *         apply changes with a delay. While a broker is away, only what the others describe is compared.
  */
 
 import { errorName } from '../../../../spec/protocol/errors.ts';
@@ -106,7 +106,10 @@ export async function describe(
   );
 }
 
-/** After a fault Apache Kafka may bring back the settings of a deleted topic (AMB-CFG-6). `config/deleted-topic` is about that. */
+/**
+ * After a fault Apache Kafka may bring back the settings of a deleted topic (AMB-CFG-6).
+ * `config/deleted-topic` is about that.
+ */
 function valueIn(walk: Walk, resource: Resource, name: string): string | null | undefined {
   const ofDeleted = walk.slots.find(({ topic }) => topic?.settings === resource)?.ofDeleted ?? [];
   const mayReturn = walk.hasHadFault && [...ofDeleted].some((entry) => entry.startsWith(`${name}=`));
@@ -208,7 +211,10 @@ async function wrongOffset(walk: Walk): Promise<Difference | undefined> {
   return undefined;
 }
 
-/** The first batch of a partition has the producer id and sequence of the first batch in the deleted topic of its name. */
+/**
+ * The first batch of a partition has the producer id and sequence of the first batch in the deleted topic of
+ * its name.
+ */
 async function write({ brokers, clients, stage }: Walk, topic: Topic, log: Log): Promise<void> {
   const identity = log.acknowledged.length === 0 && log.start === 0n ? clients.producer : undefined;
   const first = identity && (await nextRecord(topic, log));

@@ -1,4 +1,7 @@
-/** A step that sends an administrative request: once, twice, only to validate it, or with a flaw. The next step may begin at once. */
+/**
+ * A step that sends an administrative request: once, twice, only to validate it, or with a flaw. The next
+ * step may begin at once.
+ */
 import type { Api } from '../../../wire/messages.ts';
 import { type Fields, oneOf, type ValuesOf } from '../../scenarios/fields.ts';
 import { type StepKind, stepKind } from '../../scenarios/model.ts';

@@ -1,4 +1,7 @@
-/** A request of the walk as a step of a report: its values without their nesting, and without those that say nothing. */
+/**
+ * A request of the walk as a step of a report: its values without their nesting, and without those that say
+ * nothing.
+ */
 import type { Stage } from '../../scenarios/model.ts';
 
 const omitted: readonly string[] = ['timeoutMs', 'resourceType'];

@@ -1,7 +1,9 @@
 /**
- * The dynamic settings of both releases, and for each of them two values that keep all records and all clients working.
+ * The dynamic settings of both releases, and for each of them two values that keep all records and all
+ * clients working.
  *
- * Shape   values follow from the type and default in spec/protocol/configs.ts. The two tables below are the exceptions.
+ * Shape   values follow from the type and default in spec/protocol/configs.ts. The two tables below are the
+ *         exceptions.
  */
 import { type ConfigDefinition, configDefinitions, parseChoices } from '../../../../spec/protocol/configs.ts';
 
@@ -25,7 +27,10 @@ export const topicSettingOf: ReadonlyMap<string, string> = new Map(
   [...dynamicSettings.topic.values()].flatMap(({ name, server }) => (server ? [[server, name]] : [])),
 );
 
-/** Another value would permit a loss, stop writes, fill the disk, or change other settings. They are set to the value that they have. */
+/**
+ * Another value would permit a loss, stop writes, fill the disk, or change other settings. They are set to
+ * the value that they have.
+ */
 const constant: ReadonlySet<string> = new Set([
   'min.insync.replicas',
   'unclean.leader.election.enable',

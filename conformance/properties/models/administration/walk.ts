@@ -1,8 +1,8 @@
 /**
  * The state of an operator's walk, and the way in which it sends requests.
  *
- * Shape   the walk expects no error code: a request is accepted, refused, or has an unknown result, and the state follows that.
- *         What a request with an unknown result has named is not judged any more.
+ * Shape   the walk expects no error code: a request is accepted, refused, or has an unknown result, and the
+ *         state follows that. What a request with an unknown result has named is not judged any more.
  */
 
 import { errorRow } from '../../../../spec/protocol/errors.ts';
@@ -22,7 +22,10 @@ import { showSent } from './sent-step.ts';
 
 export type Outcome = 'accepted' | 'refused' | 'unknown';
 
-/** `twice`: the request is repeated. `refused`: it has a flaw. An API without `validate_only` gets the flaw in its place. */
+/**
+ * `twice`: the request is repeated. `refused`: it has a flaw. An API without `validate_only` gets the flaw in
+ * its place.
+ */
 export type Manner = 'once' | 'twice' | 'validated' | 'refused';
 
 export const isValid = (manner: Manner): boolean => manner === 'once' || manner === 'twice';
@@ -168,7 +171,10 @@ export class Walk {
       });
   }
 
-  /** Sends the request to this broker or to the controller. A flawed request that is accepted has an unknown result. */
+  /**
+   * Sends the request to this broker or to the controller. A flawed request that is accepted has an unknown
+   * result.
+   */
   async send<Name extends Api>(
     api: Name,
     body: RequestOf<Name>,

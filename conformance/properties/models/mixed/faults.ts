@@ -1,4 +1,7 @@
-/** The situations as steps of the mixed models. One that the subject does not offer becomes a kill, or is left out. */
+/**
+ * The situations as steps of the mixed models. One that the subject does not offer becomes a kill, or is left
+ * out.
+ */
 import { play, throwFirstEnding } from '../../../situations/play.ts';
 import { questions } from '../../../situations/questions.ts';
 import { Scene, type SceneOptions, type Situation } from '../../../situations/scene.ts';

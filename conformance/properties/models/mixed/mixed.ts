@@ -1,5 +1,6 @@
 /**
- * Random steps of all clients on a few states, with situations between them: bugs live where two features meet.
+ * Random steps of all clients on a few states, with situations between them: bugs live where two features
+ * meet.
  *
  * Shape   `mixed` has three replicas, `mixed-on-one-broker` one. Both hold for any way to replicate.
  */

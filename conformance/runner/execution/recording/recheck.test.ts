@@ -1,6 +1,8 @@
 /**
- * Goal    a stored record gives the verdict of today's case, and no verdict where the record does not suffice.
- * Method  a case runs on a small broker; then it is judged again from its record with another expectation, another request, or a damaged record.
+ * Goal    a stored record gives the verdict of today's case, and no verdict where the record does not
+ *         suffice.
+ * Method  a case runs on a small broker; then it is judged again from its record with another expectation,
+ *         another request, or a damaged record.
  */
 import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

@@ -32,7 +32,10 @@ export interface RecordedCase {
 /** A record is played at once, so only a case that waits for an answer that never came takes this long. */
 const limitMs = 5_000;
 
-/** Judges each attempt of the case that has a record, stores its evidence anew, and decides between them again. If the attempt that the result shows cannot be judged, it returns the reason instead. */
+/**
+ * Judges each attempt of the case that has a record, stores its evidence anew, and decides between them
+ * again. If the attempt that the result shows cannot be judged, it returns the reason instead.
+ */
 export const recheck: typeof recheckAttempt = async (recorded, ...rest) => {
   const shown = await recheckAttempt(recorded, ...rest);
   if (typeof shown === 'string') return shown;
@@ -60,7 +63,11 @@ export const recheck: typeof recheckAttempt = async (recorded, ...rest) => {
   };
 };
 
-/** Copies the ending of a crash, the transient marks and the disturbance from the recorded result to the new one. The record of one case shows neither which case has ended the subject, nor what the run has observed beside it. If a crash was blamed on another case, it returns the recorded result. */
+/**
+ * Copies the ending of a crash, the transient marks and the disturbance from the recorded result to the new
+ * one. The record of one case shows neither which case has ended the subject, nor what the run has observed
+ * beside it. If a crash was blamed on another case, it returns the recorded result.
+ */
 function withBlameOf(recorded: CaseResult, again: CaseResult): CaseResult {
   const { ending, disturbance } = recorded;
   if (ending !== undefined && isGone(again))
@@ -200,7 +207,10 @@ const inOrder = (axes: AxisValues, definition: CaseDefinition): AxisValues =>
 const hasRun = ({ verdict, checks }: CaseResult): boolean =>
   checks.length > 0 || (verdict !== 'untestable' && verdict !== 'inapplicable');
 
-/** Marks a result that cannot be judged again as untestable, and drops its checks. That of a case that never ran stays. */
+/**
+ * Marks a result that cannot be judged again as untestable, and drops its checks. That of a case that never
+ * ran stays.
+ */
 export function notRechecked(result: CaseResult, reason: string): CaseResult {
   if (!hasRun(result)) return result;
   const {

@@ -1,9 +1,10 @@
 /**
- * Records everything that a case asks of its subject and gets back, so that it can be judged again without the subject.
+ * Records everything that a case asks of its subject and gets back, so that it can be judged again without
+ * the subject.
  *
  * Shape   a line with the session, then one for each operation, as JSON; stored compressed.
- * Units   at most 8 MiB of arguments and answers for a case; beyond that nothing is kept. Nor is the record of a case that has
- *         sent or received a credential.
+ * Units   at most 8 MiB of arguments and answers for a case; beyond that nothing is kept. Nor is the record
+ *         of a case that has sent or received a credential.
  */
 import { gzipSync } from 'node:zlib';
 import { apisWithCredentials } from '../../../driver/security/credentials.ts';
@@ -35,7 +36,9 @@ export interface RecordedSession {
   readonly tidy: boolean;
 }
 
-/** One operation. `done` is its place in the order of the answers; absent if none came before the case ended. */
+/**
+ * One operation. `done` is its place in the order of the answers; absent if none came before the case ended.
+ */
 export interface RecordedCall {
   readonly operation: OperationName;
   readonly args: object;

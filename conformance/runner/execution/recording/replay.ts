@@ -1,7 +1,8 @@
 /**
  * Plays the subject from a record: each operation gets the recorded answer, in the recorded order of answers.
  *
- * Shape   an operation is found by its arguments. A case that asks for something else than recorded gets no answer, and `missing` says what.
+ * Shape   an operation is found by its arguments. A case that asks for something else than recorded gets no
+ *         answer, and `missing` says what.
  * Errors  `BadRecording` for a record that cannot be read.
  */
 import { gunzipSync } from 'node:zlib';
@@ -21,8 +22,8 @@ export class BadRecording extends Error {
 const patience = 20;
 
 /**
- * The runner looks after a failed case whether the subject is there. A record of a case that passed has no answer to this; the subject was
- * there, or the case would not have passed.
+ * The runner looks after a failed case whether the subject is there. A record of a case that passed has no
+ * answer to this; the subject was there, or the case would not have passed.
  */
 const afterTheCase: Partial<Record<OperationName, object>> = {
   'node.alive': { alive: true },
@@ -81,7 +82,11 @@ export class Replay {
     };
   }
 
-  /** Returns the recorded answer to an operation when its turn has come. It throws a recorded fault, and if the record lacks the operation, except those in `afterTheCase`. A call that was recorded without an answer never returns. */
+  /**
+   * Returns the recorded answer to an operation when its turn has come. It throws a recorded fault, and if
+   * the record lacks the operation, except those in `afterTheCase`. A call that was recorded without an
+   * answer never returns.
+   */
   async #answer(operation: OperationName, args: object): Promise<RecordedCall['answer']> {
     const call = this.#calls.get(keyOf(operation, args))?.shift();
     if (call === undefined && operation in afterTheCase) return { ok: afterTheCase[operation]! };

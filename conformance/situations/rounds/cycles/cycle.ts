@@ -1,8 +1,9 @@
 /**
- * The form of a client that takes one step in each round, and knows after each step what the cluster must answer.
+ * The form of a client that takes one step in each round, and knows after each step what the cluster must
+ * answer.
  *
- * Shape   a step without a clear success may take effect at any later time. Its client then begins a new cycle,
- *         with new names or a new epoch, so a cycle never has to consider a late request.
+ * Shape   a step without a clear success may take effect at any later time. Its client then begins a new
+ *         cycle, with new names or a new epoch, so a cycle never has to consider a late request.
  */
 import { errorName } from '../../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../../spec/requirements/index.ts';
@@ -36,7 +37,9 @@ export interface Question<Name extends Api = Api> {
   readonly what: string;
   readonly at: Role;
   readonly request: Request<Name>;
-  /** Extracts the answer. Unless the question is for each broker, it gets no response with a retriable error. */
+  /**
+   * Extracts the answer. Unless the question is for each broker, it gets no response with a retriable error.
+   */
   read(response: ResponseOf<Name>): unknown;
   readonly expected: unknown;
   /** The cluster may acknowledge the step before this answer is right. */

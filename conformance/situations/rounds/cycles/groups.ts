@@ -22,7 +22,9 @@ function assignmentOf(generation: number): Uint8Array {
   return Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 0, 0, userData.length, ...userData);
 }
 
-/** The only member of a classic group. A coordinator need keep only the generations that have become stable. */
+/**
+ * The only member of a classic group. A coordinator need keep only the generations that have become stable.
+ */
 class Membership implements Cycle {
   readonly steps: readonly Step[];
   readonly expiresAfterMs = sessionTimeoutMs / 2;
@@ -211,7 +213,9 @@ class Offsets implements Cycle {
     return client.version('OffsetCommit', 8) >= 6 && client.version('OffsetFetch', 7) >= 5;
   }
 
-  /** Commits the next offset for the partition, and expects it from now on. Returns the response of a success. */
+  /**
+   * Commits the next offset for the partition, and expects it from now on. Returns the response of a success.
+   */
   #commit(node: number, partitionIndex: number): Promise<unknown> {
     const { judge, secondTopic: name } = this.#session;
     const offset = ++this.#commits;

@@ -55,7 +55,9 @@ function questionsAbout(at: Partition, offset: bigint, { value, timestamp }: Rec
   return [content, lookup];
 }
 
-/** Makes a cycle that appends batches of several sizes, and asks for the last record by offset and by time. */
+/**
+ * Makes a cycle that appends batches of several sizes, and asks for the last record by offset and by time.
+ */
 function mixedBatches(session: RoundSession): Cycle {
   const { partition } = session;
   let questions: Question[] = [];
@@ -80,7 +82,10 @@ function mixedBatches(session: RoundSession): Cycle {
   return { steps, questions: () => questions };
 }
 
-/** Makes a cycle that writes a record, and asks that a batch above max.message.bytes is refused. So it tests a setting without DescribeConfigs. */
+/**
+ * Makes a cycle that writes a record, and asks that a batch above max.message.bytes is refused. So it tests a
+ * setting without DescribeConfigs.
+ */
 function oversizedBatch(session: RoundSession, at: Partition): Cycle {
   let questions: Question[] = [];
   const send = async (node: number): Promise<boolean> => {
@@ -94,7 +99,10 @@ function oversizedBatch(session: RoundSession, at: Partition): Cycle {
   return { steps: [{ at, send }], questions: () => questions };
 }
 
-/** Makes a cycle that deletes all records before a new one, and asks for the log start. A kill may bring deleted records back (DRC-002). */
+/**
+ * Makes a cycle that deletes all records before a new one, and asks for the log start. A kill may bring
+ * deleted records back (DRC-002).
+ */
 function deletedRecords(session: RoundSession, at: Partition): Cycle {
   let offset: bigint | undefined;
   let stopsAtDeletion: number | undefined;

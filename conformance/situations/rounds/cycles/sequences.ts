@@ -44,7 +44,10 @@ class Sequences implements Cycle {
     return this.#producerId !== undefined;
   }
 
-  /** Writes a batch, and returns whether it is acknowledged. Its retry and an invalid batch then become the questions. */
+  /**
+   * Writes a batch, and returns whether it is acknowledged. Its retry and an invalid batch then become the
+   * questions.
+   */
   async #write(node: number, epoch: number, sequence: number): Promise<boolean> {
     const at = this.#session.partition;
     const request = await this.#twoRecords(epoch, sequence);

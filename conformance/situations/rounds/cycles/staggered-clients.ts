@@ -1,8 +1,8 @@
 /**
  * The clients of one kind, each at another step of the cycle, so that every state meets every fault.
  *
- * Shape   one client first goes through a whole cycle without a fault. Steps and answers that are wrong even then
- *         are left out, because other cases report them.
+ * Shape   one client first goes through a whole cycle without a fault. Steps and answers that are wrong even
+ *         then are left out, because other cases report them.
  */
 import { endingOf } from '../../../driver/endings.ts';
 import { thresholds } from '../../../driver/thresholds.ts';
@@ -90,7 +90,10 @@ export class StaggeredClients {
     return client;
   }
 
-  /** Takes the client through one cycle, and returns whether all steps succeed. Questions that get wrong answers are skipped from then on. */
+  /**
+   * Takes the client through one cycle, and returns whether all steps succeed. Questions that get wrong
+   * answers are skipped from then on.
+   */
   async #tryCycle(client: SteppingClient): Promise<boolean> {
     while (client.taken < client.steps.length) {
       client.scheduleStep();

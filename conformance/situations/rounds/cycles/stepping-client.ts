@@ -88,7 +88,10 @@ export class SteppingClient {
     return answers;
   }
 
-  /** Asks each holder of the role, and returns the answers without a passing error, or one entry without a node. */
+  /**
+   * Asks each holder of the role, and returns the answers without a passing error, or one entry without a
+   * node.
+   */
   async #answersTo(question: Question, routes: Routes): Promise<Answer[]> {
     const { at, request, mayLag } = question;
     const { nodes, isAgreed } = await routes.holdersOf(at);

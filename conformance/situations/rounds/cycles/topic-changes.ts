@@ -61,7 +61,8 @@ class TopicChanges implements Cycle {
 
   questions(): Question[] {
     const { partitions, value } = this.#state;
-    const mayMissDeletion = partitions === 0 && this.#session.judge.cluster.zookeeper !== undefined; // AMB-TOP-6
+    // AMB-TOP-6
+    const mayMissDeletion = partitions === 0 && this.#session.judge.cluster.zookeeper !== undefined;
     if (partitions === undefined || mayMissDeletion) return [];
     return [this.#partitionCount(partitions), ...(value === undefined ? [] : [this.#setting(value)])];
   }

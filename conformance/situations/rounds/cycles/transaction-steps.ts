@@ -79,7 +79,10 @@ class TransactionSteps {
     return { steps, questions };
   };
 
-  /** Takes a new epoch, checks that it is new, and keeps the former one for the question about fencing. Returns whether that has succeeded. */
+  /**
+   * Takes a new epoch, checks that it is new, and keeps the former one for the question about fencing.
+   * Returns whether that has succeeded.
+   */
   async #raiseEpoch(node: number): Promise<boolean> {
     const session = this.#session;
     const producer = this.#producer;
@@ -119,7 +122,10 @@ class TransactionSteps {
     return this.#session.succeed(node, this.#producer.commitOffsetsRequest({ groupId, topics }));
   }
 
-  /** Sends EndTxn, and returns whether it has succeeded. Its record must then become stable, and a committed offset visible. */
+  /**
+   * Sends EndTxn, and returns whether it has succeeded. Its record must then become stable, and a committed
+   * offset visible.
+   */
   async #end(node: number, groupId: string, isCommit: boolean): Promise<boolean> {
     const commitsOffset = isCommit && this.#offsets.delete(groupId);
     if (!(await this.#session.succeed(node, this.#producer.endRequest(isCommit)))) return false;

@@ -1,7 +1,8 @@
 /**
  * A counterexample: a scenario that loses a committed record without one rule, and none with it.
  *
- * Shape   the steps are the same with and without the rule. Broker 1 leads at first, and the controller follows the brokers.
+ * Shape   the steps are the same with and without the rule. Broker 1 leads at first, and the controller
+ *         follows the brokers.
  */
 import { isAnswered, leads, type Scenario, type Step, valuesOn } from '../../model/scenario.ts';
 import { type ClusterView, lostValues } from '../../model/view.ts';

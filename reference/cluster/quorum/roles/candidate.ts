@@ -1,4 +1,7 @@
-/** Candidate: the node has voted for itself in a new epoch and asks for votes. If it is rejected, it waits for its timeout. */
+/**
+ * Candidate: the node has voted for itself in a new epoch and asks for votes. If it is rejected, it waits for
+ * its timeout.
+ */
 import type { RoleRules } from './role.ts';
 
 export const candidate: RoleRules = {

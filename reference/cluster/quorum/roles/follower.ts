@@ -1,4 +1,7 @@
-/** Follower: the node fetches from the leader. When it has not heard from it for the fetch timeout, it asks for votes. */
+/**
+ * Follower: the node fetches from the leader. When it has not heard from it for the fetch timeout, it asks
+ * for votes.
+ */
 import type { RoleRules } from './role.ts';
 
 export const follower: RoleRules = {

@@ -1,4 +1,6 @@
-/** Leader: the node appends records and serves them to the others. It resigns if a majority stops fetching. */
+/**
+ * Leader: the node appends records and serves them to the others. It resigns if a majority stops fetching.
+ */
 import type { RoleRules } from './role.ts';
 
 export const leader: RoleRules = {

@@ -1,4 +1,7 @@
-/** Prospective (KIP-996): the node asks for pre-votes. It keeps its epoch, so that a partitioned node cannot disrupt the leader. */
+/**
+ * Prospective (KIP-996): the node asks for pre-votes. It keeps its epoch, so that a partitioned node cannot
+ * disrupt the leader.
+ */
 import type { RoleRules } from './role.ts';
 import { grantsOnce } from './unattached.ts';
 

@@ -1,4 +1,7 @@
-/** Resigned: the node was the leader of this epoch, in this process or the previous one. It asks the others to elect a new leader. */
+/**
+ * Resigned: the node was the leader of this epoch, in this process or the previous one. It asks the others to
+ * elect a new leader.
+ */
 import type { RoleRules } from './role.ts';
 
 export const resigned: RoleRules = {

@@ -1,7 +1,8 @@
 /**
  * A node has one role in an epoch of the metadata quorum. Each role has a file with the rules below.
  *
- * Shape   `RoleRules.after` is a row of the transition table `(role, event) → role`; the chapter has the same table.
+ * Shape   `RoleRules.after` is a row of the transition table `(role, event) → role`; the chapter has the same
+ *         table.
  * Units   monotonic milliseconds.
  * Errors  an event that the table does not have for a role is a broken invariant.
  * Source  KIP-595, KIP-996; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/QuorumState.java

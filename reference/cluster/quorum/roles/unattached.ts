@@ -1,6 +1,6 @@
 /**
- * Unattached: the node knows an epoch, but not its leader or the leader's address. It grants votes, and asks for votes after its
- * timeout.
+ * Unattached: the node knows an epoch, but not its leader or the leader's address. It grants votes, and asks
+ * for votes after its timeout.
  */
 import { ZERO_UUID } from '../../../core/base/ids.ts';
 import type { Ballot, Role, RoleRules } from './role.ts';

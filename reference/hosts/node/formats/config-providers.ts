@@ -1,9 +1,9 @@
 /**
- * Replaces the variables of Kafka's three config providers: `${env:NAME}`, `${file:PATH:KEY}` and `${dir:FOLDER:FILE}`, with the names
- * that `config.providers` gives them.
+ * Replaces the variables of Kafka's three config providers: `${env:NAME}`, `${file:PATH:KEY}` and
+ * `${dir:FOLDER:FILE}`, with the names that `config.providers` gives them.
  *
- * Errors  `InvalidSetting` that shows the variable and no value. OURS: Kafka keeps a variable that it cannot replace as text, which
- *         then is a password, a directory or a super user.
+ * Errors  `InvalidSetting` that shows the variable and no value. OURS: Kafka keeps a variable that it cannot
+ *         replace as text, which then is a password, a directory or a super user.
  * Source  KIP-297, KIP-421, KIP-632, KIP-887, KIP-993;
  *         kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/config/ConfigTransformer.java
  */
@@ -23,7 +23,10 @@ const CLASS = /^org\.apache\.kafka\.common\.config\.provider\.(EnvVar|File|Direc
 export const isProviderSetting = (name: string): boolean =>
   /^config\.providers($|\..+\.(class|param\.allowed\.paths|param\.allowlist\.pattern)$)/.test(name);
 
-/** The settings with their variables replaced, and without those of the providers, so that nothing is replaced twice. */
+/**
+ * The settings with their variables replaced, and without those of the providers, so that nothing is replaced
+ * twice.
+ */
 export function withoutVariables(texts: Readonly<Record<string, string>>): Record<string, string> {
   const settings = new Map(Object.entries(texts));
   const names = [...settings.keys()].filter((name) => !isProviderSetting(name));

@@ -1,7 +1,8 @@
 /**
  * Java's key store format JKS.
  *
- * Shape   jks-js reads the entries and checks the password of the store. Keys are decrypted here, because it knows only RSA, DSA and EC.
+ * Shape   jks-js reads the entries and checks the password of the store. Keys are decrypted here, because it
+ *         knows only RSA, DSA and EC.
  * Errors  throws for a wrong password and for damage.
  * Source  OpenJDK, sun.security.provider.JavaKeyStore and KeyProtector
  */

@@ -1,6 +1,7 @@
 /**
  * Goal    a key store gives its key with the whole chain, and trusts no issuer of this key.
- * Method  stores of OpenSSL 3.0 and of keytool 17 with one Ed25519 key, made for this test. `formats.external.ts` compares more with Java.
+ * Method  stores of OpenSSL 3.0 and of keytool 17 with one Ed25519 key, made for this test.
+ *         `formats.external.ts` compares more with Java.
  */
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';

@@ -1,10 +1,11 @@
 /**
- * Key stores and trust stores as PEM texts for Node.js. The content decides between PEM, JKS and PKCS12, as in Java, where the type JKS
- * also reads PKCS12.
+ * Key stores and trust stores as PEM texts for Node.js. The content decides between PEM, JKS and PKCS12, as
+ * in Java, where the type JKS also reads PKCS12.
  *
  * Shape   the libraries for JKS and PKCS12 are loaded only for such a file.
  * Errors  a reason as text, which follows the name of the store and shows nothing of its content.
- * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/ssl/DefaultSslEngineFactory.java; KIP-651
+ * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/ssl/DefaultSslEngineFactory.java;
+ *         KIP-651
  */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import type { KeyEntry, StoreEntries } from './store-entries.ts';

@@ -1,8 +1,9 @@
 /**
  * PKCS12 as keytool and OpenSSL write it.
  *
- * Shape   node-forge gives ASN.1 and the ciphers, also RC2, which Node.js lacks. Its own reader of PKCS12 is not used: it fails on
- *         passwords beyond ASCII, on keys with a password of their own and on secret keys, and encodes certificates anew.
+ * Shape   node-forge gives ASN.1 and the ciphers, also RC2, which Node.js lacks. Its own reader of PKCS12 is
+ *         not used: it fails on passwords beyond ASCII, on keys with a password of their own and on secret
+ *         keys, and encodes certificates anew.
  * Errors  throws for a wrong password and for damage.
  * Source  RFC 7292; OpenJDK, sun.security.pkcs12.PKCS12KeyStore
  */

@@ -1,8 +1,9 @@
 /**
- * Files that an operator names: `server.properties`, `client.properties`, key stores, and the files of config providers.
+ * Files that an operator names: `server.properties`, `client.properties`, key stores, and the files of config
+ * providers.
  *
- * Shape   a text has the encoding that Kafka assumes for its kind of file. OURS: a byte-order mark counts before that, so that files
- *         of Windows editors and of PowerShell are read.
+ * Shape   a text has the encoding that Kafka assumes for its kind of file. OURS: a byte-order mark counts
+ *         before that, so that files of Windows editors and of PowerShell are read.
  * Errors  `InvalidSetting` that names the file, and shows nothing of its content.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/utils/Utils.java#loadProps
  */

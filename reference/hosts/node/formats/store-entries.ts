@@ -10,6 +10,9 @@ export interface KeyEntry {
 
 export interface StoreEntries {
   readonly keys: readonly KeyEntry[];
-  /** As a trust store in Java: the certificates that are entries of their own, and that of each key without its issuers. */
+  /**
+   * As a trust store in Java: the certificates that are entries of their own, and that of each key without
+   * its issuers.
+   */
   readonly trusted: readonly X509Certificate[];
 }

@@ -1,5 +1,6 @@
 /**
- * One request of the host to one of its brokers, on a connection of its own. The host logs in as another broker would.
+ * One request of the host to one of its brokers, on a connection of its own. The host logs in as another
+ * broker would.
  *
  * Units   milliseconds.
  * Errors  `undefined` if the node refuses or closes the connection, or is silent.

@@ -1,5 +1,6 @@
 /**
- * Waits until a cluster is ready for clients: each broker names a controller and all the others in its Metadata.
+ * Waits until a cluster is ready for clients: each broker names a controller and all the others in its
+ * Metadata.
  *
  * Shape   asks as another broker does, so that it works for nodes of this process and of others.
  * Units   milliseconds.
@@ -15,7 +16,10 @@ interface Broker {
   readonly nodeId: number;
   /** As it is advertised. */
   readonly address: NodeAddress;
-  /** The listener that is asked, if it is another one or has a login. It may be advertised with the address of a proxy. */
+  /**
+   * The listener that is asked, if it is another one or has a login. It may be advertised with the address of
+   * a proxy.
+   */
   readonly peer?: { readonly bound: AskedNode; readonly address: NodeAddress };
 }
 

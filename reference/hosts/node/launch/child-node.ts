@@ -1,8 +1,8 @@
 /**
  * One node of a cluster as a process of its own: `ktck reference` with the arguments of this node.
  *
- * Shape   a process group of its own: Ctrl-C reaches only the parent, which stops one node after the other. A node ends when its parent
- *         ends, since its standard input does.
+ * Shape   a process group of its own: Ctrl-C reaches only the parent, which stops one node after the other. A
+ *         node ends when its parent ends, since its standard input does.
  * Errors  `StartRefused` if the node does not start; it has said why on standard error.
  */
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';

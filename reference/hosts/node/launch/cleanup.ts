@@ -1,9 +1,9 @@
 /**
  * Ends the processes and removes the directories that this process leaves behind, however it ends.
  *
- * Shape   pending cleanups run in reverse order, directories last. An exit runs them at once. For signals a watcher does:
- *         a shell that waits for the end of a pipe, which the system closes even after SIGKILL. A handler for
- *         signals would change how the user's process ends.
+ * Shape   pending cleanups run in reverse order, directories last. An exit runs them at once. For signals a
+ *         watcher does: a shell that waits for the end of a pipe, which the system closes even after SIGKILL.
+ *         A handler for signals would change how the user's process ends.
  * Errors  none. Without a watcher, as in an image without a shell, a signal leaves everything. On Windows the
  *         watcher only removes directories.
  */
@@ -64,7 +64,10 @@ export function signalAtExit(child: ChildProcess, signal: NodeJS.Signals): void 
   if (child.pid !== undefined) child.once('exit', cleanUpAtExit({ pid: child.pid, signal }));
 }
 
-/** For the `stdio` of a child that ends by itself: the watcher keeps the directories until the child has ended. */
+/**
+ * For the `stdio` of a child that ends by itself: the watcher keeps the directories until the child has
+ * ended.
+ */
 export const watcherPipes = (): Socket[] => {
   const pipe = watcher?.child.pid === undefined ? undefined : watcher.child.stdio[isWindows ? 0 : 3];
   return pipe && !pipe.destroyed ? [pipe as Socket] : [];

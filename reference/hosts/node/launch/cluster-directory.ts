@@ -1,7 +1,9 @@
 /**
- * The directory of a whole cluster, with `node-1`, `node-2` … in it: whether it fits the cluster that is to start.
+ * The directory of a whole cluster, with `node-1`, `node-2` … in it: whether it fits the cluster that is to
+ * start.
  *
- * Shape   functions that only read. They run before any node does, because a node that starts changes its files.
+ * Shape   functions that only read. They run before any node does, because a node that starts changes its
+ *         files.
  * Errors  `StartRefused` with a sentence.
  */
 import fs from 'node:fs';
@@ -41,8 +43,8 @@ export function checkZkDirectory(directory: string): void {
 }
 
 /**
- * Refuses a directory that a cluster with these controllers must not open. Returns the ports of the voters that are in the metadata log:
- * nobody looks for them elsewhere.
+ * Refuses a directory that a cluster with these controllers must not open. Returns the ports of the voters
+ * that are in the metadata log: nobody looks for them elsewhere.
  */
 export function checkKRaftDirectory(
   directory: string,

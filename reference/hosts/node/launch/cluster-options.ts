@@ -1,5 +1,6 @@
 /**
- * Checks the options of `startCluster`, which may come from JavaScript without types, and gives each one form.
+ * Checks the options of `startCluster`, which may come from JavaScript without types, and gives each one
+ * form.
  *
  * Errors  `StartRefused` that names the option or the setting.
  */

@@ -1,5 +1,6 @@
 /**
- * Goal    a test can stop, kill and start the brokers of `startCluster`, move a leader, and let time pass without moving one.
+ * Goal    a test can stop, kill and start the brokers of `startCluster`, move a leader, and let time pass
+ *         without moving one.
  * Method  clusters on real sockets; a client writes to the leader that Metadata names.
  */
 import { readdirSync } from 'node:fs';

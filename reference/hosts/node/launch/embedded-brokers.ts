@@ -1,7 +1,8 @@
 /**
  * The brokers of a cluster inside this process. A test can stop, kill and start each of them.
  *
- * Shape   the calls for one broker are carried out one after another. A broker keeps its port and its directory.
+ * Shape   the calls for one broker are carried out one after another. A broker keeps its port and its
+ *         directory.
  * Errors  `RangeError` for an id that is no broker; `StartRefused` if a broker does not start again.
  */
 import { ClusterFaults } from '../../embedded/cluster-faults.ts';
@@ -22,7 +23,10 @@ interface Place {
 }
 
 export class EmbeddedBrokers {
-  /** Controllers of their own have another clock: they would end the sessions of all brokers when the time advances. */
+  /**
+   * Controllers of their own have another clock: they would end the sessions of all brokers when the time
+   * advances.
+   */
   readonly clock = new HostClock();
   readonly faults = new ClusterFaults({
     advance: (ms) => this.#advance(ms),

@@ -1,5 +1,6 @@
 /**
- * A port that nobody listens on at this moment. The brokers of a cluster have to know the port of their controller before it listens.
+ * A port that nobody listens on at this moment. The brokers of a cluster have to know the port of their
+ * controller before it listens.
  *
  * Errors  those of `listen`. Another process can take the port before it is used; the start is then refused.
  */

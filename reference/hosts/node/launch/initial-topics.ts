@@ -1,7 +1,8 @@
 /**
  * The option `topics` of `startCluster`: its check, and the creation of the topics once the brokers run.
  *
- * Errors  `StartRefused` that names the topic. The broker judges names, counts and settings, as for any client.
+ * Errors  `StartRefused` that names the topic. The broker judges names, counts and settings, as for any
+ *         client.
  */
 import { inspect } from 'node:util';
 import { errorCodes, errorName } from '../../../../spec/protocol/errors.ts';
@@ -44,7 +45,10 @@ function checkedTopic(topic: TopicOption): TopicOption {
   return topic;
 }
 
-/** Resolves when every broker knows the topics and their leaders. A topic that the directory has already stays as it is. */
+/**
+ * Resolves when every broker knows the topics and their leaders. A topic that the directory has already stays
+ * as it is.
+ */
 export async function createTopics(
   brokers: readonly AskedNode[],
   topics: readonly TopicOption[],

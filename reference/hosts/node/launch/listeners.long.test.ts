@@ -1,6 +1,8 @@
 /**
- * Goal:   a broker opens all of its listeners, and tells each client the addresses of the one that it has used (META-026).
- * Method: nodes on real sockets inside this process. Advertised hosts are only compared, and nobody connects to them.
+ * Goal:   a broker opens all of its listeners, and tells each client the addresses of the one that it has
+ *         used (META-026).
+ * Method: nodes on real sockets inside this process. Advertised hosts are only compared, and nobody connects
+ *         to them.
  */
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';

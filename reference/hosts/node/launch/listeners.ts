@@ -1,10 +1,13 @@
 /**
- * Where a node listens and what it advertises: `listeners` and `advertised.listeners`, or else one listener at its host and port.
+ * Where a node listens and what it advertises: `listeners` and `advertised.listeners`, or else one listener
+ * at its host and port.
  *
- * Shape   `planListeners` only reads settings; `bindListeners` opens the ports. OURS: a listener without a host listens on the node's host,
- *         by default 127.0.0.1. Apache Kafka listens on all addresses then, which `0.0.0.0` asks for here.
+ * Shape   `planListeners` only reads settings; `bindListeners` opens the ports. OURS: a listener without a
+ *         host listens on the node's host, by default 127.0.0.1. Apache Kafka listens on all addresses then,
+ *         which `0.0.0.0` asks for here.
  * Errors  `StartRefused` with a sentence.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaConfig.scala#validateValues, #effectiveAdvertisedBrokerListeners; KIP-103
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaConfig.scala#validateValues,
+ *         #effectiveAdvertisedBrokerListeners; KIP-103
  */
 import type { BrokerConfig } from '../../../core/config/broker-config.ts';
 import {

@@ -1,5 +1,6 @@
 /**
- * Gives a partition another leader, with the requests of an administrator: a reassignment that puts the broker first, then an election.
+ * Gives a partition another leader, with the requests of an administrator: a reassignment that puts the
+ * broker first, then an election.
  *
  * Errors  `RangeError` for a partition or a broker that is not there; `Error` if the move does not end.
  */

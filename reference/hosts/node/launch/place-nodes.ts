@@ -1,8 +1,9 @@
 /**
- * Gives each node of a layout its directory and its port, and all of them one cluster id and the addresses of the controllers.
+ * Gives each node of a layout its directory and its port, and all of them one cluster id and the addresses of
+ * the controllers.
  *
- * Shape   ports count from that of broker 1, and those of the controllers follow the brokers'. Voters that are in the metadata log keep
- *         theirs.
+ * Shape   ports count from that of broker 1, and those of the controllers follow the brokers'. Voters that
+ *         are in the metadata log keep theirs.
  * Errors  `StartRefused` if the directory belongs to another cluster.
  */
 import { resolve } from 'node:path';

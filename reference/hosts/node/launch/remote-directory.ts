@@ -1,4 +1,6 @@
-/** A log directory holds only partitions: a remote directory in it would stop this start and every later one. */
+/**
+ * A log directory holds only partitions: a remote directory in it would stop this start and every later one.
+ */
 import fs from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import type { BrokerConfig } from '../../../core/config/broker-config.ts';

@@ -1,8 +1,9 @@
 /**
  * Runs the nodes of a layout, each in a child process: `ktck reference --brokers 3`, in either mode.
  *
- * Shape   starts `ktck reference` once for each node, waits until all brokers know each other, and prints one line with all of them. It stays
- *         as long as it is not asked to stop, also when a node was killed: the line has the command that starts it again.
+ * Shape   starts `ktck reference` once for each node, waits until all brokers know each other, and prints one
+ *         line with all of them. It stays as long as it is not asked to stop, also when a node was killed:
+ *         the line has the command that starts it again.
  * Errors  `StartRefused` if a node does not start; the node has said why on standard error.
  */
 import type { ChildProcess } from 'node:child_process';
@@ -86,7 +87,10 @@ function asked({ id, port, listeners }: StartedNode, host: string, secured: Secu
   return { nodeId: id, address: { host, port }, peer: { address, bound: { ...address, secured } } };
 }
 
-/** Brokers ask the controllers before they stop. Nodes that are both stop together, and the other controllers at the end. */
+/**
+ * Brokers ask the controllers before they stop. Nodes that are both stop together, and the other controllers
+ * at the end.
+ */
 async function stopAll(running: readonly Running[], { brokers, controllers }: ClusterLayout): Promise<void> {
   const withRoles = (isBroker: boolean, isController: boolean): ChildProcess[] =>
     running

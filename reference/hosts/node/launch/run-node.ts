@@ -39,7 +39,10 @@ async function stopWithNote(node: HostedNode, { isZk }: HostedNodeOptions): Prom
   await node.stop().finally(() => clearTimeout(note));
 }
 
-/** The controller may be a node that is down, so there is no time limit. False if the node fails or is asked to stop before. */
+/**
+ * The controller may be a node that is down, so there is no time limit. False if the node fails or is asked
+ * to stop before.
+ */
 async function knowsController(node: HostedNode, asked: AbortSignal): Promise<boolean> {
   const failed = new AbortController();
   void node.failed.then(() => failed.abort());

@@ -10,7 +10,9 @@ import { startZooKeeper } from './start-zookeeper.ts';
 import { type End, readyLine, untilAsked } from './until-asked.ts';
 import { askWord } from './zookeeper-word.ts';
 
-/** Shorter than in production, where the server stands on another machine: a session can be as short as 1 s. */
+/**
+ * Shorter than in production, where the server stands on another machine: a session can be as short as 1 s.
+ */
 const TICK_MS = 500;
 export const SESSION_TIMEOUT = 'zookeeper.session.timeout.ms';
 
@@ -34,7 +36,9 @@ export async function runZooKeeper(
   });
 }
 
-/** After a kill of the whole cluster its brokers are still registered, but no longer than their sessions last. */
+/**
+ * After a kill of the whole cluster its brokers are still registered, but no longer than their sessions last.
+ */
 export async function lastSessionsEnded(
   zookeeper: string,
   brokers: readonly number[],

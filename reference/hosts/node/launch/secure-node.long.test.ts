@@ -1,6 +1,6 @@
 /**
- * Goal    key stores and the keys of an issuer are read at the start, and a node that cannot use them says why. A TLS listener closes
- *         connections that send nothing or no TLS.
+ * Goal    key stores and the keys of an issuer are read at the start, and a node that cannot use them says
+ *         why. A TLS listener closes connections that send nothing or no TLS.
  * Method  real sockets; the issuer is an HTTP server of the test.
  */
 import { generateKeyPairSync, sign } from 'node:crypto';
@@ -114,6 +114,7 @@ test('a token counts once the issuer publishes its key', async () => {
     return isServed;
   };
   keys.push({ ...publicKey.export({ format: 'jwk' }), kid: 'new' });
-  expect(await logsIn()).toBe(false); // The broker has the keys of its start, and loads them again for the unknown id.
+  // The broker has the keys of its start, and loads them again for the unknown id.
+  expect(await logsIn()).toBe(false);
   await expect.poll(logsIn, { timeout: 30_000 }).toBe(true);
 });

@@ -2,7 +2,8 @@
  * Gives a node its turns, from its start until it has stopped.
  *
  * Shape   `serveNode` resolves when the node serves. Its list of actors may change between turns.
- * Errors  what a turn throws before the node serves, and the reason of an aborted signal; a later failure is in `failed`.
+ * Errors  what a turn throws before the node serves, and the reason of an aborted signal; a later failure is
+ *         in `failed`.
  */
 import { MetadataFault } from '../../../cluster/metadata/record-framing.ts';
 import type { Actor, Now } from '../../../core/base/actor.ts';

@@ -1,7 +1,9 @@
 /**
- * Hands settings to a child process in a file that only this user can read. All users of a machine can read arguments.
+ * Hands settings to a child process in a file that only this user can read. All users of a machine can read
+ * arguments.
  *
- * Shape   a JSON object of texts. A file, and not the environment, so that the command of a node is enough to start it again.
+ * Shape   a JSON object of texts. A file, and not the environment, so that the command of a node is enough to
+ *         start it again.
  * Errors  `StartRefused` for a file that cannot be read. The message has nothing of its content.
  */
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -23,7 +23,9 @@ const OPTIONS_OF_THEIR_OWN = new Map([
   ['process.roles', 'the mode'],
 ]);
 
-/** OURS: without one of these the broker would be more open than meant, so a misspelling gets no mere warning. */
+/**
+ * OURS: without one of these the broker would be more open than meant, so a misspelling gets no mere warning.
+ */
 const PROTECTING = [
   'authorizer.class.name',
   'listener.security.protocol.map',
@@ -80,7 +82,9 @@ const written = new Set<string>();
 const MOST_LINES = 100;
 let writtenInMinute = 0;
 
-/** Writes a line to standard error, unless this process has written it, or very many others, in this minute. */
+/**
+ * Writes a line to standard error, unless this process has written it, or very many others, in this minute.
+ */
 export function reportOnce(line: string): void {
   const minute = Math.floor(performance.now() / 60_000);
   if (minute !== writtenInMinute) written.clear();

@@ -1,7 +1,8 @@
 /**
- * Goal:   `startCluster({ brokers: 3 })` gives three brokers that replicate, and starts again on its directory. Nodes can be broker and
- *         controller in one.
- * Method: real sockets and files in this process; a client writes with acks=all and reads what Metadata shows.
+ * Goal:   `startCluster({ brokers: 3 })` gives three brokers that replicate, and starts again on its
+ *         directory. Nodes can be broker and controller in one.
+ * Method: real sockets and files in this process; a client writes with acks=all and reads what Metadata
+ *         shows.
  */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -74,7 +75,8 @@ test('nodes that are broker and controller go on without one of them', { timeout
   };
   expect(await create('before')).toBe(0);
   await first!.stop();
-  expect([0, 36]).toContain(await create('after')); // A request that is repeated at the next controller finds the topic.
+  // A request that is repeated at the next controller finds the topic.
+  expect([0, 36]).toContain(await create('after'));
   client.close();
   await Promise.all(others.map((member) => member.stop()));
 });

@@ -1,8 +1,9 @@
 /**
  * Limits V8's young generation to a few megabytes, for the whole process.
  *
- * By default it grows to three times 16 MB, which costs a broker with 5,000 partitions 35 MB more and makes no workload faster. But it must
- * grow again after V8 has shrunk it in an idle process: with 1 MB, about one small request in a hundred waits for a collection.
+ * By default it grows to three times 16 MB, which costs a broker with 5,000 partitions 35 MB more and makes
+ * no workload faster. But it must grow again after V8 has shrunk it in an idle process: with 1 MB, about one
+ * small request in a hundred waits for a collection.
  */
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';

@@ -1,5 +1,6 @@
 /**
- * Goal    a node on real sockets and files serves real clients, remembers across restarts, and refuses what it cannot do in words.
+ * Goal    a node on real sockets and files serves real clients, remembers across restarts, and refuses what
+ *         it cannot do in words.
  * Method  kafkajs as it is, and a client of our own where every field matters; a fresh directory each.
  */
 import fs from 'node:fs';

@@ -5,13 +5,14 @@
  *     cluster.bootstrap;   // ['127.0.0.1:40123']: a free port, and a temporary directory that `stop` removes
  *     await cluster.stop();
  *
- *     await startCluster({ dataDirectory: '/var/lib/kafka', brokers: 3, port: 9092, topics: [{ name: 'orders', partitions: 3 }] });
- *     await startCluster({ users: { ann: 'secret' }, acls: [{ user: 'ann', operations: ['All'], topic: 'orders' }], tls: true });
+ *     await startCluster({ dataDirectory: '/var/lib/kafka', brokers: 3, port: 9092, topics: [{ name:
+ *     'orders', partitions: 3 }] }); await startCluster({ users: { ann: 'secret' }, acls: [{ user: 'ann',
+ *     operations: ['All'], topic: 'orders' }], tls: true });
  *
- * Shape   several nodes talk to each other over sockets, as if each had a process of its own. Their files are in `node-1`, `node-2` … of
- *         one directory.
- * Errors  `StartRefused` with a sentence; nodes that run are stopped first. A node that fails later stops serving, and `failed` resolves
- *         with the reason.
+ * Shape   several nodes talk to each other over sockets, as if each had a process of its own. Their files are
+ *         in `node-1`, `node-2` … of one directory.
+ * Errors  `StartRefused` with a sentence; nodes that run are stopped first. A node that fails later stops
+ *         serving, and `failed` resolves with the reason.
  */
 import { addressText } from '../../../core/config/listeners.ts';
 import { clusterLayout } from '../../cluster-layout.ts';
@@ -32,7 +33,10 @@ import { temporaryDirectory } from './temporary-directory.ts';
 
 export type { ClusterOptions, StartedCluster, StartedNode, TopicOption };
 
-/** Where the symbol is missing, as in the sandbox of an older Jest, compilers use the second one for `await using`. */
+/**
+ * Where the symbol is missing, as in the sandbox of an older Jest, compilers use the second one for
+ * `await using`.
+ */
 const asyncDispose: typeof Symbol.asyncDispose = Symbol.asyncDispose ?? Symbol.for('Symbol.asyncDispose');
 
 /**

@@ -1,13 +1,16 @@
 /**
  * Starts one node on real sockets and files: a broker of either mode, a controller, or both.
  *
- *     await startNode({ nodeId: 1, directories: ['/data'] });                                       // the whole cluster
- *     await startNode({ nodeId: 1, directories, controllers: [{ id: 4, host, port: 9095 }] });      // a broker; with node id 4 the controller
- *     await startNode({ nodeId: 1, directories, isZk: true, zookeeper: '127.0.0.1:2181/kafka' });   // a broker in ZooKeeper mode
+ *     await startNode({ nodeId: 1, directories: ['/data'] }); // the whole cluster await startNode({ nodeId:
+ *     1, directories, controllers: [{ id: 4, host, port: 9095 }] }); // a broker; with node id 4 the
+ *     controller await startNode({ nodeId: 1, directories, isZk: true, zookeeper: '127.0.0.1:2181/kafka' });
+ *     // a broker in ZooKeeper mode
  *
- * Shape   the ports are bound first, so that a free one is known when the broker registers. It resolves when the node serves.
+ * Shape   the ports are bound first, so that a free one is known when the broker registers. It resolves when
+ *         the node serves.
  * Errors  `StartRefused` with a sentence; a later failure is in `failed`.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/Kafka.scala, server/KafkaRaftServer.scala; kafka@3.9:server/KafkaServer.scala
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/Kafka.scala, server/KafkaRaftServer.scala;
+ *         kafka@3.9:server/KafkaServer.scala
  */
 import { resolve } from 'node:path';
 import type { ReleaseName } from '../../../../spec/protocol/api-keys.ts';

@@ -9,7 +9,10 @@ import { MetadataFault } from '../../../cluster/metadata/record-framing.ts';
 import { DiskFault } from '../../../core/ports/disk.ts';
 import { NodeUnavailable } from '../../../node/broker/node.ts';
 
-/** `config`: what was asked makes no sense · `data`: the directory holds what cannot be followed · `unavailable`: the machine says no. */
+/**
+ * `config`: what was asked makes no sense · `data`: the directory holds what cannot be followed ·
+ * `unavailable`: the machine says no.
+ */
 export type RefusalKind = 'config' | 'data' | 'unavailable';
 
 /** `startCluster` throws this if a node cannot start. The message gives the reason. */

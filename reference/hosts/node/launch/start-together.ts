@@ -1,11 +1,15 @@
 /**
- * Starts nodes that wait for each other. If one is refused the others give up, since they might wait for it without end.
+ * Starts nodes that wait for each other. If one is refused the others give up, since they might wait for it
+ * without end.
  *
  * Errors  the first refusal, when no start is under way any more.
  */
 import { setMaxListeners } from 'node:events';
 
-/** Adds each node that has started to `started`, in the order of `starts`; the caller stops them, also after a refusal. */
+/**
+ * Adds each node that has started to `started`, in the order of `starts`; the caller stops them, also after a
+ * refusal.
+ */
 export async function startTogether<Node>(
   starts: readonly ((signal: AbortSignal) => Promise<Node>)[],
   started: Node[],

@@ -3,9 +3,11 @@
  *
  *     const zookeeper = await startZooKeeper({ dataDirectory: '/var/lib/zookeeper', port: 2181 });
  *     zookeeper.address;         // '127.0.0.1:2181', for `zookeeper.connect`
- *     await zookeeper.close();   // brokers keep their sessions if a server starts on the directory before these end
+ *     await zookeeper.close();   // brokers keep their sessions if a server starts on the directory before
+ *                                these end
  *
- * Errors  `StartRefused` with a sentence. A server that fails later stops serving, and `failed` resolves with the reason.
+ * Errors  `StartRefused` with a sentence. A server that fails later stops serving, and `failed` resolves with
+ *         the reason.
  */
 import { resolve } from 'node:path';
 import { ZooKeeperServer } from '../../../zookeeper/server/zookeeper-server.ts';
@@ -30,7 +32,9 @@ export interface ZooKeeperOptions {
   readonly tickMs?: number;
   /** ZooKeeper's `maxSessionTimeout`, in place of 20 ticks. */
   readonly maxSessionTimeoutMs?: number;
-  /** `false` leaves writes to the operating system: faster, but a power failure can lose what was answered. */
+  /**
+   * `false` leaves writes to the operating system: faster, but a power failure can lose what was answered.
+   */
   readonly isSynced?: boolean;
 }
 

@@ -25,8 +25,9 @@ export interface ClusterOptions extends SecurityOptions {
    */
   readonly dataDirectory?: string | readonly string[];
   /**
-   * Turns tiered storage on, with this remote tier for all brokers: a directory, `s3://bucket/prefix` or `webhdfs://host:port/path`.
-   * Topics use it with `remote.storage.enable=true`. `stop` removes nothing from it.
+   * Turns tiered storage on, with this remote tier for all brokers: a directory, `s3://bucket/prefix` or
+   * `webhdfs://host:port/path`. Topics use it with `remote.storage.enable=true`. `stop` removes nothing from
+   * it.
    */
   readonly remote?: string;
   /** The port for clients. 0, the default, takes a free one. */
@@ -34,8 +35,8 @@ export interface ClusterOptions extends SecurityOptions {
   readonly host?: string;
   readonly nodeId?: number;
   /**
-   * The number of brokers, by default 1. With more there is also a controller of its own. The brokers take the ids from 1 and, if
-   * `port` is given, the ports from there on.
+   * The number of brokers, by default 1. With more there is also a controller of its own. The brokers take
+   * the ids from 1 and, if `port` is given, the ports from there on.
    */
   readonly brokers?: number;
   /** With several brokers: the number of controllers, by default 1. One of three can fail. */
@@ -70,7 +71,9 @@ export interface StartedNode {
 export interface BrokerControls {
   /** Stops the broker cleanly, after other replicas have taken over the partitions that it leads. */
   stopBroker(id: number): Promise<void>;
-  /** Ends the broker at once, as SIGKILL does. The controller notices it after `broker.session.timeout.ms`. */
+  /**
+   * Ends the broker at once, as SIGKILL does. The controller notices it after `broker.session.timeout.ms`.
+   */
   killBroker(id: number): Promise<void>;
   /**
    * Starts a stopped broker, and resolves when all running brokers know each other. After a kill the old
@@ -80,8 +83,8 @@ export interface BrokerControls {
   /** `stopBroker`, then `startBroker`. */
   restartBroker(id: number): Promise<void>;
   /**
-   * Makes a broker the leader of a partition, by default any other one, and returns its id when all running brokers show it. A broker
-   * without a replica gets that of the old leader.
+   * Makes a broker the leader of a partition, by default any other one, and returns its id when all running
+   * brokers show it. A broker without a replica gets that of the old leader.
    */
   moveLeader(topic: string, partition: number, to?: number): Promise<number>;
 }
@@ -98,8 +101,8 @@ export interface StartedCluster extends BrokerControls {
   /** All controllers that are nodes of their own. */
   readonly controllers?: readonly StartedNode[];
   /**
-   * What a client needs to connect, with the options `users` and `tls` also its login and the certificate to trust. Without a user it
-   * is a super user. The mechanism is PLAIN unless another one is named.
+   * What a client needs to connect, with the options `users` and `tls` also its login and the certificate to
+   * trust. Without a user it is a super user. The mechanism is PLAIN unless another one is named.
    */
   clientSettings(user?: string, mechanism?: PasswordMechanism): ClientSettings;
   /** Makes requests fail and time pass, for tests of clients. */

@@ -1,5 +1,6 @@
 /**
- * The life of a process that serves: it starts, and stops on SIGTERM, on SIGINT or at the end of its input, also while it starts.
+ * The life of a process that serves: it starts, and stops on SIGTERM, on SIGINT or at the end of its input,
+ * also while it starts.
  *
  * Shape   `untilAsked` resolves with the reason of the end; the command turns it into an exit code.
  * Errors  those of the start; a later failure is the value `{ failed }`.
@@ -48,7 +49,8 @@ export async function untilAsked(start: (signal: AbortSignal) => Promise<Running
     if ('stopped' in end) await running.stop();
     return end;
   } finally {
-    process.stdin.destroy(); // A pipe that stays open would keep the process alive, also after a start that was refused.
+    // A pipe that stays open would keep the process alive, also after a start that was refused.
+    process.stdin.destroy();
   }
 }
 

@@ -1,4 +1,7 @@
-/** Asks a ZooKeeper server on this machine one of its four-letter words, such as `dump`. Without an answer the text is empty. */
+/**
+ * Asks a ZooKeeper server on this machine one of its four-letter words, such as `dump`. Without an answer the
+ * text is empty.
+ */
 import { connect } from 'node:net';
 
 export function askWord(address: string, word: string): Promise<string> {

@@ -1,7 +1,7 @@
 /**
  * LZ4 frames as Kafka's clients write them: version 1, independent blocks of 64 KiB, no checksum but that of
- * the header. Like Kafka, the reader compares the checksums of header and blocks, but neither size nor checksum
- * of the content (KAFKA-20528), and reads one frame only: whatever follows it is ignored.
+ * the header. Like Kafka, the reader compares the checksums of header and blocks, but neither size nor
+ * checksum of the content (KAFKA-20528), and reads one frame only: whatever follows it is ignored.
  *
  * Shape   blocks are packed and frames unpacked by the library; the frame itself is written and inspected
  *         here, because the library has no bound, accepts a frame without its end, and links blocks that

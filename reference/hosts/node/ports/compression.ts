@@ -1,5 +1,6 @@
 /**
- * The `Compression` port: each codec reads every form that Apache Kafka's broker reads, and refuses the others.
+ * The `Compression` port: each codec reads every form that Apache Kafka's broker reads, and refuses the
+ * others.
  *
  * Shape   `nodeCompression()`; one file for each codec. The libraries of snappy and lz4 are loaded when their
  *         codec is first used, because most nodes never see them.

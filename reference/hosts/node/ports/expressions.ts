@@ -2,9 +2,10 @@
  * The `Expressions` port: RE2, as in Apache Kafka.
  *
  * Shape   the library is loaded on first use, because few clients send an expression.
- * Units   a step is an instruction of the compiled expression; a repetition counts as often as it is repeated.
- * Errors  `undefined` for what RE2 refuses, and beyond the limits below. OURS: Apache Kafka has no limits, and other threads that go on
- *         meanwhile; this node does nothing else while it compares.
+ * Units   a step is an instruction of the compiled expression; a repetition counts as often as it is
+ *         repeated.
+ * Errors  `undefined` for what RE2 refuses, and beyond the limits below. OURS: Apache Kafka has no limits,
+ *         and other threads that go on meanwhile; this node does nothing else while it compares.
  */
 import { createRequire } from 'node:module';
 import type { RE2JS } from 're2js';
@@ -18,7 +19,9 @@ const LONGEST = 10_000;
 const MOST_WIDE_CLASSES = 32;
 /** At worst each character of a text meets each step. Every name of a topic is within this limit. */
 const MOST_STEPS_FOR_A_TEXT = 2_500_000;
-/** Most expressions need far fewer steps than at worst, so that all texts together have a limit of CPU time. */
+/**
+ * Most expressions need far fewer steps than at worst, so that all texts together have a limit of CPU time.
+ */
 const MOST_CPU_MS = 1_000;
 
 export const nodeExpressions: Expressions = {

@@ -1,4 +1,7 @@
-/** Goal: one address has one form, and a host name has an address once it was looked up. Method: loopback only. */
+/**
+ * Goal: one address has one form, and a host name has an address once it was looked up. Method: loopback
+ * only.
+ */
 import { expect, test, vi } from 'vitest';
 import { canonicalAddress, HostAddresses } from './host-addresses.ts';
 

@@ -1,8 +1,8 @@
 /**
  * The keys of the issuers of signed tokens, from a file or over HTTP(S).
  *
- * Shape   `load` at the start. Until `close` a set is loaded again at its interval, and when a token names a key that it lacks. The old
- *         keys count until new ones have come.
+ * Shape   `load` at the start. Until `close` a set is loaded again at its interval, and when a token names a
+ *         key that it lacks. The old keys count until new ones have come.
  * Units   milliseconds.
  * Errors  `InvalidSetting` at the start; later a warning.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/oauthbearer/internals/secured/RefreshingHttpsJwks.java

@@ -1,8 +1,8 @@
 /**
  * The disk port on real files: synchronous calls of node:fs.
  *
- * Shape   `nodeDisk(root)` makes a `Disk`; every path is joined to `root`. With `synced: false` nothing is flushed to the
- *         device: the files survive the process, but not a power failure.
+ * Shape   `nodeDisk(root)` makes a `Disk`; every path is joined to `root`. With `synced: false` nothing is
+ *         flushed to the device: the files survive the process, but not a power failure.
  * Units   bytes; wall milliseconds.
  * Errors  whatever node:fs throws leaves as `DiskFault` with the operating system's code.
  * Source  OURS: the port is ours; synchronous reads of cached pages are also the fastest way in Node.

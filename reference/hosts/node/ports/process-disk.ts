@@ -1,6 +1,6 @@
 /**
- * The disk of a node that shares its process with others. A node that is killed closes nothing, so `abandon` does what the operating
- * system does at the end of a process: it closes the files and releases the locks.
+ * The disk of a node that shares its process with others. A node that is killed closes nothing, so `abandon`
+ * does what the operating system does at the end of a process: it closes the files and releases the locks.
  */
 import type { Disk, DiskFile } from '../../../core/ports/disk.ts';
 

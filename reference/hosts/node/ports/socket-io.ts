@@ -1,9 +1,10 @@
 /**
  * Reads and writes of a socket that avoid the cost of Node's streams.
  *
- * Node can read into a buffer of the caller (`onread`), but offers this only for sockets that the caller creates. An accepted socket,
- * with or without TLS, therefore gets the fields that `onread` would have set. Where this Node lacks such an internal detail, `data`
- * events and `socket.write` do the same work more slowly.
+ * Node can read into a buffer of the caller (`onread`), but offers this only for sockets that the caller
+ * creates. An accepted socket, with or without TLS, therefore gets the fields that `onread` would have set.
+ * Where this Node lacks such an internal detail, `data` events and `socket.write` do the same work more
+ * slowly.
  */
 import { writeSync } from 'node:fs';
 import { Socket } from 'node:net';
@@ -24,7 +25,9 @@ interface Handle {
 
 const handleOf = (socket: Socket): Handle | undefined => Reflect.get(socket, '_handle') ?? undefined;
 
-/** The fields in which a socket keeps `onread`: the buffer, the callback, and the source of the next buffer. */
+/**
+ * The fields in which a socket keeps `onread`: the buffer, the callback, and the source of the next buffer.
+ */
 const socketFields = Object.getOwnPropertySymbols(new Socket());
 const [bufferField, callbackField, nextBufferField] = ['kBuffer', 'kBufferCb', 'kBufferGen'].map((name) =>
   socketFields.find(({ description }) => description === name),
@@ -63,8 +66,8 @@ const onread = (reads: Reads) => ({
 });
 
 /**
- * Hands bytes directly to the kernel, and returns how many it took. The caller passes the rest to `socket.write`, which waits for a full
- * socket and reports errors.
+ * Hands bytes directly to the kernel, and returns how many it took. The caller passes the rest to
+ * `socket.write`, which waits for a full socket and reports errors.
  */
 export function writeDirectly(socket: Socket, bytes: Uint8Array): number {
   if ('encrypted' in socket || socket.connecting || !socket.writable || socket.writableLength > 0) return 0;

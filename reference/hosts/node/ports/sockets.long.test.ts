@@ -187,7 +187,8 @@ test('handles small requests of many connections in one run of the core', async 
       expect(frame.readInt32BE(0)).toBe(id);
       expect(frame.toString('latin1')).toContain(`${key}-${id}`.slice(0, 8));
     }
-    if (key === 'second') expect(state.runs - before).toBeLessThan(clients.length); // All are connected by then.
+    // All are connected by then.
+    if (key === 'second') expect(state.runs - before).toBeLessThan(clients.length);
   }
 });
 

@@ -3,8 +3,8 @@
  *
  * Shape   reads land in one buffer that all connections share, or where the core wants the rest of a large
  *         frame. Small reads are collected, so that the core runs once for all connections that were ready
- *         together. What a turn sends is collected too and leaves at the end of the drain, one cork an answer;
- *         file regions go out in slices.
+ *         together. What a turn sends is collected too and leaves at the end of the drain, one cork an
+ *         answer; file regions go out in slices.
  * Units   bytes.
  * Errors  a socket error closes its connection; a disk that fails while a region is sent closes it too. Both
  *         are events, not throws.
@@ -83,8 +83,8 @@ export class NodeNetwork implements PeerNetwork {
   }
 
   /**
-   * Connects the core: the listener for events, and the function that runs its actors afterwards. While `serves` is false
-   * new connections are closed.
+   * Connects the core: the listener for events, and the function that runs its actors afterwards. While
+   * `serves` is false new connections are closed.
    */
   attach(listener: Listener | undefined, wake: () => void, serves: () => boolean = () => true): void {
     this.#listener = listener;
@@ -97,7 +97,10 @@ export class NodeNetwork implements PeerNetwork {
     this.#tls = tls;
   }
 
-  /** Opens one more listener and returns its port, which matters when 0 was asked for. Rejects with Node's error when it cannot. */
+  /**
+   * Opens one more listener and returns its port, which matters when 0 was asked for. Rejects with Node's
+   * error when it cannot.
+   */
   listen(host: string, port: number, name?: string): Promise<number> {
     const server = createServer({ pauseOnConnect: true, noDelay: true, keepAlive: true }, (socket) =>
       this.#accept(socket, name),
@@ -199,7 +202,8 @@ export class NodeNetwork implements PeerNetwork {
       else readAccepted(socket, reads, this.#inPlace);
     };
     const tls = listenerName === undefined ? undefined : this.#tls.get(listenerName);
-    const socket: Socket = tls?.accept(accepted, secured) ?? readAccepted(accepted, reads, this.#inPlace); // AUN-029
+    // AUN-029
+    const socket: Socket = tls?.accept(accepted, secured) ?? readAccepted(accepted, reads, this.#inPlace);
     const line = this.#add(id, socket, listener);
     listener.opened(id, canonicalAddress(socket.remoteAddress ?? ''), listenerName);
     this.#wake();

@@ -1,7 +1,9 @@
 /**
- * TLS for one listener: for the connections that it accepts, and for those that the node opens to the same listener of others.
+ * TLS for one listener: for the connections that it accepts, and for those that the node opens to the same
+ * listener of others.
  *
- * Errors  `InvalidSetting` at the start. A failed handshake closes its socket before any byte of it is delivered.
+ * Errors  `InvalidSetting` at the start. A failed handshake closes its socket before any byte of it is
+ *         delivered.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/ssl/DefaultSslEngineFactory.java#createSslEngine
  */
 import { isIP } from 'node:net';
@@ -96,7 +98,10 @@ function versionsAndCiphers(settings: ListenerSettings): SecureContextOptions {
   };
 }
 
-/** `TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384` → `ECDHE-RSA-AES256-GCM-SHA384`. The suites of TLS 1.3 have one name in both. */
+/**
+ * `TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384` → `ECDHE-RSA-AES256-GCM-SHA384`. The suites of TLS 1.3 have one
+ * name in both.
+ */
 function opensslName(suite: string): string {
   if (!suite.includes('_WITH_')) return suite;
   return suite

@@ -2,7 +2,8 @@
  * A directory as remote tier, in the layout of Kafka's LocalTieredStorage: `DIR/kafka-tiered-storage/<key>`.
  *
  * Shape   an object is written as `<key>.partial`, synced, and renamed. All calls run in Node's thread pool.
- * Errors  those of node:fs. A root that has vanished, for example with its mount, is a failure until the next start makes it again.
+ * Errors  those of node:fs. A root that has vanished, for example with its mount, is a failure until the next
+ *         start makes it again.
  * Source  kafka@3.9:storage/src/test/java/org/apache/kafka/server/log/remote/storage/LocalTieredStorage.java
  */
 import { constants, existsSync } from 'node:fs';

@@ -1,5 +1,6 @@
 /**
- * The port of the remote tier on a real machine: makes calls with results from the promises of an `ObjectStore`.
+ * The port of the remote tier on a real machine: makes calls with results from the promises of an
+ * `ObjectStore`.
  *
  * Shape   after each result `wake` gives the actors their turns. After `close` no result is delivered.
  * Errors  a rejection becomes the result `failed`.

@@ -1,9 +1,10 @@
 /**
  * HTTP for S3 and WebHDFS: one request with a streamed body, and its whole answer.
  *
- * Shape   node:http, because `fetch` fails on the 100 Continue that a data node of HDFS sends unasked. Redirects are
- *         not followed.
- * Errors  rejects if the connection fails or is silent for a minute, and if the answer is cut off or too long.
+ * Shape   node:http, because `fetch` fails on the 100 Continue that a data node of HDFS sends unasked.
+ *         Redirects are not followed.
+ * Errors  rejects if the connection fails or is silent for a minute, and if the answer is cut off or too
+ *         long.
  */
 import http, { type ClientRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import https from 'node:https';

@@ -1,7 +1,8 @@
 /**
  * What a directory, S3 and HDFS have in common. `HostedRemoteStore` makes the port of the core from it.
  *
- * Errors  a call rejects with an error whose message has no secret. An aborted signal ends it as soon as possible.
+ * Errors  a call rejects with an error whose message has no secret. An aborted signal ends it as soon as
+ *         possible.
  */
 import type { ByteRange } from '../../../core/ports/remote-store.ts';
 import type { Content } from './content.ts';

@@ -2,8 +2,8 @@
  * Opens the remote tier of a broker, and tries it once before the broker starts.
  *
  * Shape   the code of S3 and of HDFS is loaded only for a broker that uses it.
- * Errors  `StartRefused` if the settings are wrong, for example the credentials or the bucket. A tier that is down is
- *         only warned of: the broker serves its local segments, and copies later.
+ * Errors  `StartRefused` if the settings are wrong, for example the credentials or the bucket. A tier that is
+ *         down is only warned of: the broker serves its local segments, and copies later.
  */
 import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Where the remote tier is, from the settings `rsm.config.*` and the environment. No other source is asked for an
- * endpoint or for credentials: no file of the AWS tools, and no metadata service.
+ * Where the remote tier is, from the settings `rsm.config.*` and the environment. No other source is asked
+ * for an endpoint or for credentials: no file of the AWS tools, and no metadata service.
  *
  * Errors  `StartRefused`. It never repeats an address or a value, which could have a secret in it.
  */

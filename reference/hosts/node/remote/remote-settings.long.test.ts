@@ -1,6 +1,6 @@
 /**
- * Goal:   the option `remote`, the settings and the environment name one tier; a mistake is named at the start, and no
- *         secret is shown.
+ * Goal:   the option `remote`, the settings and the environment name one tier; a mistake is named at the
+ *         start, and no secret is shown.
  * Method: the pure functions, and `startCluster` with imitations of the servers.
  */
 import { resolve } from 'node:path';

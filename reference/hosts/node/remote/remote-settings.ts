@@ -1,7 +1,9 @@
 /**
- * The settings that name a remote tier. The option `remote` only adds some, so that a `server.properties` can say the same.
+ * The settings that name a remote tier. The option `remote` only adds some, so that a `server.properties` can
+ * say the same.
  *
- * Shape   pure functions of the texts of settings. Kafka gives those with the prefix `rsm.config.` to its plug-in.
+ * Shape   pure functions of the texts of settings. Kafka gives those with the prefix `rsm.config.` to its
+ *         plug-in.
  * Errors  `StartRefused` for an option that is neither a path nor an address.
  */
 import { resolve } from 'node:path';
@@ -40,7 +42,10 @@ function without(texts: Texts, names: readonly string[]): Texts {
 /** For all but the store, so that no answer can have them. */
 export const withoutCredentials = (texts: Texts): Texts => without(texts, Object.keys(CREDENTIALS));
 
-/** Turns tiered storage on, with `remote` in place of the tier that the settings name. `brokers` is absent if it is not known. */
+/**
+ * Turns tiered storage on, with `remote` in place of the tier that the settings name. `brokers` is absent if
+ * it is not known.
+ */
 export function withRemote(texts: Texts, remote: string | undefined, brokers?: number): Texts {
   if (remote === undefined) return texts;
   if (typeof remote !== 'string' || remote.trim() === '')

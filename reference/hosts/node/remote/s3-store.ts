@@ -1,8 +1,8 @@
 /**
  * A bucket of S3, or of a server with its API, as remote tier: `<prefix>/<key>`.
  *
- * Shape   aws4fetch signs the requests. An object above 8 MiB is a multipart upload, whose parts are streamed one
- *         after another. Each request is repeated alone after a transient error.
+ * Shape   aws4fetch signs the requests. An object above 8 MiB is a multipart upload, whose parts are streamed
+ *         one after another. Each request is repeated alone after a transient error.
  * Errors  of an error answer only the status and the code are kept: its text can repeat the credentials.
  * Source  Amazon S3 API Reference: PutObject, GetObject, DeleteObject, CreateMultipartUpload, UploadPart,
  *         CompleteMultipartUpload, AbortMultipartUpload
@@ -31,7 +31,10 @@ type S3Request = Omit<HttpRequest, 'url'> & {
 const PART_BYTES = 8 * 1024 * 1024;
 const ABORT_TIMEOUT_MS = 2_000;
 
-/** Those with a status below 500. A redirect is not followed, since the request is signed for its host; S3 sends it for a new bucket. */
+/**
+ * Those with a status below 500. A redirect is not followed, since the request is signed for its host; S3
+ * sends it for a new bucket.
+ */
 const TRANSIENT_CODES = ['RequestTimeout', 'OperationAborted', 'TemporaryRedirect'];
 
 const WRONG_REGION = 'the bucket is in another region';

@@ -1,8 +1,9 @@
 /**
  * A directory of HDFS as remote tier, through its REST API: `<path>/<key>`.
  *
- * Shape   the name node answers a read or a write with the address of a data node, which has or takes the bytes. The
- *         user is only named (`user.name`): there is no Kerberos. After a transient error a call begins again at the name node.
+ * Shape   the name node answers a read or a write with the address of a data node, which has or takes the
+ *         bytes. The user is only named (`user.name`): there is no Kerberos. After a transient error a call
+ *         begins again at the name node.
  * Errors  the class and the first line of Hadoop's exception.
  * Source  Apache Hadoop 3.4, WebHDFS REST API: CREATE, OPEN, GETFILESTATUS, DELETE
  */

@@ -1,8 +1,10 @@
 /**
- * Authenticates the connections of secured listeners: no frame reaches a handler before its connection has a principal.
+ * Authenticates the connections of secured listeners: no frame reaches a handler before its connection has a
+ * principal.
  *
- * Shape   `loginOf` gives a new connection the function that is asked for each of its frames. As an actor it ends the connections whose login
- *         has failed, after a delay that slows down the guessing of passwords.
+ * Shape   `loginOf` gives a new connection the function that is asked for each of its frames. As an actor it
+ *         ends the connections whose login has failed, after a delay that slows down the guessing of
+ *         passwords.
  * Units   monotonic milliseconds.
  * Errors  a failed login closes its connection, and no other.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/Selector.java#maybeDelayCloseOnAuthenticationFailure,
@@ -57,7 +59,11 @@ export class Authenticator implements Actor {
     this.#options = options;
   }
 
-  /** Returns the function that authenticates a connection and says whether each frame may go to a handler, or `undefined` for a connection of a PLAINTEXT listener. On a SASL listener it also limits the connection to the frame size of a login. */
+  /**
+   * Returns the function that authenticates a connection and says whether each frame may go to a handler, or
+   * `undefined` for a connection of a PLAINTEXT listener. On a SASL listener it also limits the connection to
+   * the frame size of a login.
+   */
   loginOf(connection: Connection): Login | undefined {
     const { listeners, apis, credentials } = this.#options;
     const { listenerName } = connection;
@@ -98,7 +104,11 @@ export class Authenticator implements Actor {
     return isUser;
   }
 
-  /** Passes a frame to the SASL session, and returns true if a handler is to serve it. Otherwise it sends the reply of the login, or closes the connection, which is delayed after a failed login. With a reply it updates the principal and the frame limit of the connection. */
+  /**
+   * Passes a frame to the SASL session, and returns true if a handler is to serve it. Otherwise it sends the
+   * reply of the login, or closes the connection, which is delayed after a failed login. With a reply it
+   * updates the principal and the frame limit of the connection.
+   */
   #receive(connection: Connection, session: SaslSession, frame: Uint8Array, now: Now): boolean {
     const { server, maxRequestBytes, failureDelayMs } = this.#options;
     const outcome = session.receive(frame, now);

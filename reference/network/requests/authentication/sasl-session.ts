@@ -3,8 +3,8 @@
  *
  * Shape   `receive` decides what happens to each frame; it sends nothing itself.
  * Units   monotonic milliseconds.
- * Errors  UNSUPPORTED_SASL_MECHANISM, ILLEGAL_SASL_STATE and SASL_AUTHENTICATION_FAILED, after which the connection is closed. A
- *         frame that is not part of a login closes it without a response.
+ * Errors  UNSUPPORTED_SASL_MECHANISM, ILLEGAL_SASL_STATE and SASL_AUTHENTICATION_FAILED, after which the
+ *         connection is closed. A frame that is not part of a login closes it without a response.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/authenticator/SaslServerAuthenticator.java,
  *         common/network/KafkaChannel.java#maybeBeginServerReauthentication; KIP-43, KIP-152, KIP-368
  */
@@ -29,8 +29,8 @@ import { refusalOf } from '../refusals/refuse.ts';
 import { encodedAnswer } from '../response.ts';
 
 /**
- * `handshake`: SaslHandshake is next. `tokens`: SaslAuthenticate is next. `bare tokens`: after handshake v0, tokens without a header.
- * `refused`: the next frame ends the connection.
+ * `handshake`: SaslHandshake is next. `tokens`: SaslAuthenticate is next. `bare tokens`: after handshake v0,
+ * tokens without a header. `refused`: the next frame ends the connection.
  */
 type State = 'handshake' | 'tokens' | 'bare tokens' | 'logged in' | 'refused';
 
@@ -93,7 +93,8 @@ export class SaslSession {
     if (apiKey === apiKeys.SaslHandshake) return this.#handshake(request);
     if (apiKey !== apiKeys.ApiVersions || this.#hasVersions)
       return { failed: `${request.answers.api} before the login` }; // AUN-001
-    this.#hasVersions = request.body !== undefined; // AUN-043: after a version that is not served the client asks again.
+    // AUN-043: after a version that is not served the client asks again.
+    this.#hasVersions = request.body !== undefined;
     return 'serve';
   }
 
@@ -140,7 +141,8 @@ export class SaslSession {
   #authenticate(request: Parsed, now: Now): Outcome {
     const { header, answers, body } = request;
     if (header.apiKey !== apiKeys.SaslAuthenticate) {
-      const refusal = refusalOf(answers.api, body, header.apiVersion, errorCodes.ILLEGAL_SASL_STATE); // AUN-003
+      // AUN-003
+      const refusal = refusalOf(answers.api, body, header.apiVersion, errorCodes.ILLEGAL_SASL_STATE);
       return failure(request, `${answers.api} during the login`, refusal);
     }
 

@@ -1,9 +1,10 @@
 /**
- * Refuses a request of any API with one error code, as Apache Kafka does: at each topic, partition or group of the request, or else at
- * the top of the response.
+ * Refuses a request of any API with one error code, as Apache Kafka does: at each topic, partition or group
+ * of the request, or else at the top of the response.
  *
  * Errors  DescribeLogDirs has no error field before version 3, and lists no directories instead.
- * Source  `getErrorResponse` of the requests in kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests
+ * Source  `getErrorResponse` of the requests in
+ *         kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests
  */
 
 import type { Handler, Request, Respond } from '../handler.ts';
@@ -32,7 +33,9 @@ export function refusalOf(api: string, body: unknown, version: number, errorCode
   return refusals[api]?.(body as never, { errorCode, errorMessage: null }, version) ?? { errorCode };
 }
 
-/** A handler that refuses every request. A Produce with acks=0 has no response, so its connection is closed. */
+/**
+ * A handler that refuses every request. A Produce with acks=0 has no response, so its connection is closed.
+ */
 export const refusing =
   (api: string, errorCode: number): Handler =>
   ({ body, apiVersion }: Request<{ readonly acks?: number }>, respond: Respond<never>) => {

@@ -1,7 +1,8 @@
 /**
  * DescribeDelegationToken: the tokens that the client may see, with their secrets.
  *
- * Errors  DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, then DELEGATION_TOKEN_AUTH_DISABLED. A token that the client may not see is omitted.
+ * Errors  DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, then DELEGATION_TOKEN_AUTH_DISABLED. A token that the client
+ *         may not see is omitted.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleDescribeTokensRequest,
  *         DelegationTokenManager.scala#filterToken; KIP-48, KIP-373
  */

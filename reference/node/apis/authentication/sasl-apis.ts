@@ -1,8 +1,10 @@
 /**
- * SaslHandshake and SaslAuthenticate outside a login. During one the pipeline answers them (`network/requests/authentication`).
+ * SaslHandshake and SaslAuthenticate outside a login. During one the pipeline answers them
+ * (`network/requests/authentication`).
  *
  * Errors  always ILLEGAL_SASL_STATE; the connection stays usable.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleSaslHandshakeRequest, #handleSaslAuthenticateRequest
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleSaslHandshakeRequest,
+ *         #handleSaslAuthenticateRequest
  */
 import { errorCodes } from '../../../../spec/protocol/errors.ts';
 import { type ApiDefinition, defineApi } from '../../../network/requests/define-api.ts';

@@ -1,9 +1,10 @@
 /**
  * DescribeUserScramCredentials and AlterUserScramCredentials. No answer has a salt or a key.
  *
- * Errors  per user: RESOURCE_NOT_FOUND and DUPLICATE_RESOURCE when it is described; those of `scram-changes.ts` when it is changed, and
- *         UNSUPPORTED_VERSION below metadata.version 3.5-IV2.
- * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/ScramImage.java#describe; KIP-554, KIP-900
+ * Errors  per user: RESOURCE_NOT_FOUND and DUPLICATE_RESOURCE when it is described; those of
+ *         `scram-changes.ts` when it is changed, and UNSUPPORTED_VERSION below metadata.version 3.5-IV2.
+ * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/ScramImage.java#describe; KIP-554,
+ *         KIP-900
  */
 import { errorCodes } from '../../../../spec/protocol/errors.ts';
 import type { Controller } from '../../../cluster/controller/controller.ts';
@@ -55,7 +56,8 @@ export const describeScramApi = (image: () => MetadataImage): ApiDefinition =>
         return credential === undefined ? [] : [{ mechanism: type, iterations: credential.iterations }];
       });
       if (credentialInfos.length > 0) return { user, errorMessage: null, credentialInfos };
-      return { user, errorCode: errorCodes.RESOURCE_NOT_FOUND, errorMessage: 'The user has no credential' }; // AUN-020
+      // AUN-020
+      return { user, errorCode: errorCodes.RESOURCE_NOT_FOUND, errorMessage: 'The user has no credential' };
     });
     respond.answer({ errorMessage: null, results });
   });

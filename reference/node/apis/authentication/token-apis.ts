@@ -1,7 +1,9 @@
 /**
- * The APIs that create, renew and expire delegation tokens. The controller decides them; in ZooKeeper mode any broker does.
+ * The APIs that create, renew and expire delegation tokens. The controller decides them; in ZooKeeper mode
+ * any broker does.
  *
- * Errors  those of `token-changes.ts`; UNSUPPORTED_VERSION below metadata.version 3.6-IV2; UNKNOWN_SERVER_ERROR if the write to ZooKeeper fails.
+ * Errors  those of `token-changes.ts`; UNSUPPORTED_VERSION below metadata.version 3.6-IV2;
+ *         UNKNOWN_SERVER_ERROR if the write to ZooKeeper fails.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#handleCreateDelegationTokenRequest;
  *         kafka@3.9:core/src/main/scala/kafka/server/DelegationTokenManagerZk.scala; KIP-48, KIP-900
  */

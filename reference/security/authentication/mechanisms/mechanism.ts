@@ -1,7 +1,8 @@
 /**
  * What all SASL mechanisms have in common: an exchange of tokens that ends with a principal or a failure.
  *
- * Shape   interfaces. An `Exchange` is the broker's side of one login, a `ClientExchange` that of a node which logs in at another.
+ * Shape   interfaces. An `Exchange` is the broker's side of one login, a `ClientExchange` that of a node
+ *         which logs in at another.
  * Errors  a failure is a value.
  * Source  RFC 4422; KIP-43, KIP-152
  */
@@ -45,7 +46,10 @@ export interface Failure {
 
 export type Step = Challenge | LoggedIn | Failure;
 
-/** Takes the next token of the client, which is valid only during the call. It is not called again after the end. */
+/**
+ * Takes the next token of the client, which is valid only during the call. It is not called again after the
+ * end.
+ */
 export type Exchange = (token: Uint8Array, wallMs: number) => Step;
 
 export type Mechanism = (credentials: Credentials) => Exchange;
@@ -68,13 +72,19 @@ export const authorizationIdFault = (authorizationId: string, user: string): Fai
     ? undefined
     : { failed: 'Authentication failed: the authorization id is not the name of the user' };
 
-/** A name in SCRAM and OAUTHBEARER, where `=2C` is a comma and `=3D` an equals sign. `undefined` unless it is ASCII without NUL. */
+/**
+ * A name in SCRAM and OAUTHBEARER, where `=2C` is a comma and `=3D` an equals sign. `undefined` unless it is
+ * ASCII without NUL.
+ */
 export function unescapedName(text: string): string | undefined {
   if (text === '' || /[\0\u0080-\uffff]|=(?!2C|3D)/.test(text)) return undefined;
   return text.replaceAll('=2C', ',').replaceAll('=3D', '='); // AUN-016
 }
 
-/** The authorization id in the header `n,a=<name>,`; "" without one. `undefined` for any other header: there is no channel binding. */
+/**
+ * The authorization id in the header `n,a=<name>,`; "" without one. `undefined` for any other header: there
+ * is no channel binding.
+ */
 export function authorizationIdIn(
   binding: string | undefined,
   field: string | undefined,

@@ -2,7 +2,8 @@
  * SASL/PLAIN: one token with authorization id, user and password, divided by NUL.
  *
  * Errors  a failure is a value.
- * Source  RFC 4616; kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/plain/internals/PlainSaslServer.java
+ * Source  RFC 4616;
+ *         kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/plain/internals/PlainSaslServer.java
  */
 import { userPrincipal } from '../../../core/base/principal.ts';
 import type { Cryptography } from '../../../core/ports/cryptography.ts';
@@ -20,7 +21,8 @@ export const plainMechanism =
     const parts = textOf(token).split('\0', 4);
     const [authorizationId = '', user = '', password = ''] = parts;
     if (parts.length !== 3 || user === '' || password === '')
-      return { failed: 'Authentication failed: a PLAIN token needs three parts, with a user and a password' }; // AUN-006
+      // AUN-006
+      return { failed: 'Authentication failed: a PLAIN token needs three parts, with a user and a password' };
     // An unknown user takes as long as a wrong password. No token has the empty password.
     const isRight = cryptography.areEqual(bytesOf(passwords.get(user) ?? ''), bytesOf(password));
     if (!isRight) return REFUSED; // AUN-005

@@ -1,6 +1,6 @@
 /**
- * The two SCRAM mechanisms and their keys. A broker stores `storedKey` and `serverKey`, from which neither the password nor a proof
- * can be made.
+ * The two SCRAM mechanisms and their keys. A broker stores `storedKey` and `serverKey`, from which neither
+ * the password nor a proof can be made.
  *
  * Source  RFC 5802 §3, RFC 7677; KIP-84. Kafka takes the password as UTF-8, without SASLprep.
  */

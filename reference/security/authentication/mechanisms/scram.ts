@@ -1,8 +1,11 @@
 /**
- * The broker's side of SCRAM: it sends salt, iterations and a nonce, checks the client's proof, and signs the exchange.
+ * The broker's side of SCRAM: it sends salt, iterations and a nonce, checks the client's proof, and signs the
+ * exchange.
  *
  * Errors  every failure has the same message.
- * Source  RFC 5802; kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/scram/internals/ScramSaslServer.java; KIP-48
+ * Source  RFC 5802;
+ *         kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/scram/internals/ScramSaslServer.java;
+ *         KIP-48
  */
 import { type Principal, userPrincipal } from '../../../core/base/principal.ts';
 import { bytesOf, textOf, toBase64, toBase64Url } from '../encodings.ts';
@@ -55,7 +58,8 @@ export const scramMechanism =
       if (challenged !== undefined) return verify(textOf(token), challenged, options);
       const first = parseClientFirst(textOf(token));
       const account = first && accountOf(first, credentials, options);
-      if (first === undefined || account === undefined) return invalidCredentials(options.kind.name); // AUN-013
+      // AUN-013
+      if (first === undefined || account === undefined) return invalidCredentials(options.kind.name);
       const fault = authorizationIdFault(first.authorizationId, first.user);
       if (fault !== undefined) return fault;
       const { salt, iterations } = account.credential;

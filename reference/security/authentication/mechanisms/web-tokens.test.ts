@@ -1,4 +1,7 @@
-/** Goal: a signed token counts only with the key, issuer, audience and times that the broker expects. @requirement AUN-024 */
+/**
+ * Goal: a signed token counts only with the key, issuer, audience and times that the broker
+ * expects. @requirement AUN-024
+ */
 import { createHmac, generateKeyPairSync, sign } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { nodeCryptography } from '../../../hosts/node/ports/cryptography.ts';

@@ -1,9 +1,11 @@
 /**
- * JSON Web Tokens, as Kafka's two validators accept them: unsigned ones for tests, and signed ones with the keys of an issuer.
+ * JSON Web Tokens, as Kafka's two validators accept them: unsigned ones for tests, and signed ones with the
+ * keys of an issuer.
  *
  * Units   the claims `exp`, `iat` and `nbf` are seconds since 1970.
  * Errors  a refusal is the status that the client gets. It does not say what is wrong.
- * Source  RFC 7519; kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/oauthbearer/internals/unsecured,
+ * Source  RFC 7519;
+ *         kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/oauthbearer/internals/unsecured,
  *         internals/secured/ValidatorAccessTokenValidator.java; KIP-255, KIP-768
  */
 import { type Cryptography, CURVES, type KeySets, type WebKey } from '../../../core/ports/cryptography.ts';
@@ -152,7 +154,10 @@ function isSignedByIssuer({ header, signed, signature }: WebToken, options: Sign
   return key !== undefined && cryptography.verifies(key, alg, signed, signature);
 }
 
-/** OURS: a key that names an algorithm verifies no other (RFC 8725 §3.1). Kafka looks at it only to choose among several keys. */
+/**
+ * OURS: a key that names an algorithm verifies no other (RFC 8725 §3.1). Kafka looks at it only to choose
+ * among several keys.
+ */
 function fits(key: WebKey, header: Claims, alg: string): boolean {
   const agrees = (member: string): boolean =>
     (key[member] ?? header[member]) === (header[member] ?? key[member]);

@@ -1,4 +1,7 @@
-/** Thrown while the security settings are read, and caught in `node-security.ts`. Its message repeats no secret. */
+/**
+ * Thrown while the security settings are read, and caught in `node-security.ts`. Its message repeats no
+ * secret.
+ */
 export class InvalidSetting extends Error {
   override readonly name = 'InvalidSetting';
 }

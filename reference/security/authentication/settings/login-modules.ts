@@ -1,7 +1,8 @@
 /**
  * The options of the login module of each SASL mechanism of a listener.
  *
- * Errors  `InvalidSetting` for a mechanism that this broker does not have, and for a Java class that is not Kafka's own.
+ * Errors  `InvalidSetting` for a mechanism that this broker does not have, and for a Java class that is not
+ *         Kafka's own.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/JaasContext.java#loadServerContext
  */
 import type { ListenerSettings } from '../../../core/config/listener-settings.ts';
@@ -24,7 +25,10 @@ export function checkMechanism(mechanism: string, setting: string): void {
   refuse(`${setting} has ${what}. This broker has only ${[...MODULES.keys()].join(', ')}: set it to these`);
 }
 
-/** `settings` are those of the mechanism. SCRAM needs no module, since its users are in the cluster's metadata. */
+/**
+ * `settings` are those of the mechanism. SCRAM needs no module, since its users are in the cluster's
+ * metadata.
+ */
 export function loginOptions(settings: ListenerSettings, mechanism: string): ReadonlyMap<string, string> {
   const setting = settings.prefix + JAAS;
   const expected = MODULES.get(mechanism)!;

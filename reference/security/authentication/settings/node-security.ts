@@ -1,9 +1,12 @@
 /**
- * All that the settings of a node say about authentication: what each listener asks of its clients, and how the node logs in at others.
+ * All that the settings of a node say about authentication: what each listener asks of its clients, and how
+ * the node logs in at others.
  *
  * Shape   `nodeSecurity` is called once, before the node starts.
- * Errors  a sentence for settings that are invalid, and for those that would restrict access in a way that this broker lacks.
- * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/ChannelBuilders.java#create; KIP-684
+ * Errors  a sentence for settings that are invalid, and for those that would restrict access in a way that
+ *         this broker lacks.
+ * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/ChannelBuilders.java#create;
+ *         KIP-684
  */
 import type { BrokerConfig } from '../../../core/config/broker-config.ts';
 import {

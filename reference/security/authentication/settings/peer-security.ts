@@ -1,6 +1,6 @@
 /**
- * How a node connects to a listener of other nodes: with the protocol, the key store and the login module that it has for this
- * listener itself.
+ * How a node connects to a listener of other nodes: with the protocol, the key store and the login module
+ * that it has for this listener itself.
  *
  * Errors  `InvalidSetting`.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/ChannelBuilders.java#clientChannelBuilder

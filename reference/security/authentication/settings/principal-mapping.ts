@@ -1,10 +1,12 @@
 /**
- * `ssl.principal.mapping.rules`: from the subject of a certificate to the name of a user. The first rule that matches counts.
+ * `ssl.principal.mapping.rules`: from the subject of a certificate to the name of a user. The first rule that
+ * matches counts.
  *
  *     RULE:^CN=([^,]*).*$/$1/L, DEFAULT
  *
  * Errors  `InvalidSetting`, also for an expression that means something else in JavaScript than in Java.
- * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/ssl/SslPrincipalMapper.java; KIP-371
+ * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/ssl/SslPrincipalMapper.java;
+ *         KIP-371
  */
 import { refuse } from './invalid-setting.ts';
 

@@ -1,12 +1,14 @@
 /**
  * Creating, renewing and expiring delegation tokens.
  *
- * Shape   pure decisions for both modes: the answer, the token to store, and the ids of those to remove. OURS: Kafka removes expired
- *         tokens every `delegation.token.expiry.check.interval.ms`. Here a token counts as removed that long after its expiry, and
- *         leaves the store later: each creation examines the next 100 tokens.
+ * Shape   pure decisions for both modes: the answer, the token to store, and the ids of those to remove.
+ *         OURS: Kafka removes expired tokens every `delegation.token.expiry.check.interval.ms`. Here a token
+ *         counts as removed that long after its expiry, and leaves the store later: each creation examines
+ *         the next 100 tokens.
  * Units   milliseconds since 1970, exact in 64 bits.
- * Errors  DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, DELEGATION_TOKEN_AUTHORIZATION_FAILED, INVALID_PRINCIPAL_TYPE, DELEGATION_TOKEN_AUTH_DISABLED,
- *         DELEGATION_TOKEN_NOT_FOUND, DELEGATION_TOKEN_OWNER_MISMATCH and DELEGATION_TOKEN_EXPIRED.
+ * Errors  DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, DELEGATION_TOKEN_AUTHORIZATION_FAILED,
+ *         INVALID_PRINCIPAL_TYPE, DELEGATION_TOKEN_AUTH_DISABLED, DELEGATION_TOKEN_NOT_FOUND,
+ *         DELEGATION_TOKEN_OWNER_MISMATCH and DELEGATION_TOKEN_EXPIRED.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/DelegationTokenControlManager.java,
  *         core/src/main/scala/kafka/server/KafkaApis.scala#handleCreateTokenRequest; KIP-48, KIP-373
  */
@@ -54,7 +56,10 @@ export interface Creation {
 type Created = Draft<Messages['CreateDelegationTokenResponse']>;
 type Changed = TokenDecision<{ readonly errorCode: number; readonly expiryTimestampMs: Int64 }>;
 
-/** OURS: of the owner and the renewers together, and of the requester, so that a token fits a record and a znode. */
+/**
+ * OURS: of the owner and the renewers together, and of the requester, so that a token fits a record and a
+ * znode.
+ */
 const LONGEST_PRINCIPALS_BYTES = 32_000;
 /** With each new token. */
 const EXAMINED_TOKENS = 100;
@@ -70,7 +75,10 @@ export const isRemoved = (
   { config, wallMs }: Pick<TokenStore, 'config' | 'wallMs'>,
 ): boolean => endOf(token) + config.number('delegation.token.expiry.check.interval.ms') < wallMs;
 
-/** A token stands for a real login, so neither an anonymous client nor the holder of a token may manage one. @requirement AUN-032 */
+/**
+ * A token stands for a real login, so neither an anonymous client nor the holder of a token may manage
+ * one. @requirement AUN-032
+ */
 export const mayManageTokens = (principal: Principal): boolean =>
   !principal.tokenAuthenticated && principalText(principal) !== principalText(ANONYMOUS);
 

@@ -1,7 +1,8 @@
 /**
  * The delegation tokens, arranged so that a change of one does not read the others.
  *
- * Shape   a request names a token by its HMAC, which is not stored. It is computed once for each token, at the next lookup.
+ * Shape   a request names a token by its HMAC, which is not stored. It is computed once for each token, at
+ *         the next lookup.
  * Source  OURS
  */
 import { toBase64 } from '../encodings.ts';
@@ -50,7 +51,10 @@ export class TokenIndex {
     return tokenId !== undefined && secrets.isHmacOf(tokenId, hmac) ? this.#tokens.get(tokenId) : undefined;
   }
 
-  /** Up to `count` different tokens. Each call continues where the last one has ended, so that all tokens have their turn. */
+  /**
+   * Up to `count` different tokens. Each call continues where the last one has ended, so that all tokens have
+   * their turn.
+   */
   next(count: number): DelegationToken[] {
     const tokens: DelegationToken[] = [];
     while (tokens.length < Math.min(count, this.#tokens.size)) {

@@ -1,7 +1,9 @@
 /**
- * The secret of a delegation token is not stored: every node computes it from the id of the token and `delegation.token.secret.key`.
+ * The secret of a delegation token is not stored: every node computes it from the id of the token and
+ * `delegation.token.secret.key`.
  *
- * Source  KIP-48; kafka@1eb7644:core/src/main/scala/kafka/server/DelegationTokenManager.scala#createHmac, #prepareScramCredentials
+ * Source  KIP-48; kafka@1eb7644:core/src/main/scala/kafka/server/DelegationTokenManager.scala#createHmac,
+ *         #prepareScramCredentials
  */
 import { type Principal, userPrincipal } from '../../../core/base/principal.ts';
 import { bytesOf, toBase64 } from '../encodings.ts';

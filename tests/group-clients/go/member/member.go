@@ -1,4 +1,5 @@
-// Package member has what the members in Go share: their arguments, their output, and the end of standard input as the request to leave.
+// Package member has what the members in Go share: their arguments, their output, and the end of standard
+// input as the request to leave.
 package member
 
 import (
@@ -13,7 +14,8 @@ import (
 // Arguments of a member. Instance is empty for a dynamic one.
 type Arguments struct{ Server, Topic, Group, Instance string }
 
-// SessionTimeout of a static member is longer than the slowest client needs to start: it keeps its partitions.
+// SessionTimeout of a static member is longer than the slowest client needs to start: it keeps its
+// partitions.
 func (arguments Arguments) SessionTimeout() time.Duration {
 	if arguments.Instance != "" {
 		return 45 * time.Second

@@ -1,4 +1,7 @@
-/** A key and a certificate that it has signed itself, for the brokers of one test. Clients trust this certificate as their authority. */
+/**
+ * A key and a certificate that it has signed itself, for the brokers of one test. Clients trust this
+ * certificate as their authority.
+ */
 import { KeyObject, webcrypto } from 'node:crypto';
 import { isIP } from 'node:net';
 import { runInThisContext } from 'node:vm';
@@ -9,7 +12,10 @@ const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const DAY_MS = 86_400_000;
 const VALID_DAYS = 30;
 
-/** Without a flag Jest refuses `import()`. The library then runs outside of Jest's sandbox, and takes only the `Date` of that context. */
+/**
+ * Without a flag Jest refuses `import()`. The library then runs outside of Jest's sandbox, and takes only the
+ * `Date` of that context.
+ */
 async function library(): Promise<{ readonly x509: typeof X509; readonly ItsDate: DateConstructor }> {
   try {
     await import('reflect-metadata');

@@ -1,5 +1,6 @@
 /**
- * The settings with which a client connects to a cluster of `startCluster`, in the words of each family of clients.
+ * The settings with which a client connects to a cluster of `startCluster`, in the words of each family of
+ * clients.
  *
  * Errors  `RangeError` for a user or a mechanism that the cluster does not have.
  */

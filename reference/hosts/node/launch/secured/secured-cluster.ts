@@ -1,7 +1,9 @@
 /**
- * Turns the options `users`, `acls` and `tls` into Kafka's own settings, and stores the credentials and ACLs once the brokers run.
+ * Turns the options `users`, `acls` and `tls` into Kafka's own settings, and stores the credentials and ACLs
+ * once the brokers run.
  *
- * Shape   all listeners get the same protocol, also that of the controllers. The nodes log in as a super user with a random password.
+ * Shape   all listeners get the same protocol, also that of the controllers. The nodes log in as a super user
+ *         with a random password.
  * Errors  `StartRefused`.
  */
 import { randomBytes } from 'node:crypto';

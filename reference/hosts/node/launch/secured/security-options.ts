@@ -10,7 +10,10 @@ import type { Messages } from '../../../../core/protocol/codec.ts';
 import { CLUSTER, operations, resourceTypes } from '../../../../security/authorization/operations.ts';
 import { StartRefused } from '../start-refused.ts';
 
-/** An ACL for each of its operations. It names one resource: a topic, a group, a transactional id or the cluster. */
+/**
+ * An ACL for each of its operations. It names one resource: a topic, a group, a transactional id or the
+ * cluster.
+ */
 export interface AclOption {
   /** A name in `users`, or `*` for all of them. */
   readonly user: string;
@@ -42,7 +45,9 @@ export interface AclOption {
 
 /** The options of `startCluster` for users, ACLs and TLS. */
 export interface SecurityOptions {
-  /** Passwords by the name of the user. Clients must then log in, with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. */
+  /**
+   * Passwords by the name of the user. Clients must then log in, with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512.
+   */
   readonly users?: Readonly<Record<string, string>>;
   /** With this option, also an empty list, users may do only what an ACL allows. */
   readonly acls?: readonly AclOption[];

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.extension.Extension;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 
 /**
- * Gives each test the reference broker as its cluster. It comes before the class of this name in kafka-test-common-runtime on the class
- * path, which starts Apache Kafka.
+ * Gives each test the reference broker as its cluster. It comes before the class of this name in
+ * kafka-test-common-runtime on the class path, which starts Apache Kafka.
  */
 public class RaftClusterInvocationContext implements TestTemplateInvocationContext {
     private final ClusterConfig config;

@@ -8,8 +8,9 @@ import kafka.server.KafkaBroker;
 import kafka.server.KafkaConfig;
 
 /**
- * One reference broker in the place of Apache Kafka's broker object, as far as tests stop and start it and look for its files. What is inside a
- * broker does not exist in Java: tests that ask for it fail with UnsupportedOperationException.
+ * One reference broker in the place of Apache Kafka's broker object, as far as tests stop and start it and
+ * look for its files. What is inside a broker does not exist in Java: tests that ask for it fail with
+ * UnsupportedOperationException.
  */
 final class ReferenceBroker implements InvocationHandler {
     private final ReferenceCluster cluster;

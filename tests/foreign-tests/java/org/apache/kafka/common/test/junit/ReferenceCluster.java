@@ -30,8 +30,8 @@ import org.apache.kafka.server.common.MetadataVersion;
 import org.apache.kafka.server.fault.FaultHandlerException;
 
 /**
- * A cluster of reference brokers. A process of Node.js, the system property ktck.host, starts and stops them: see
- * tests/foreign-tests/cluster-host.ts.
+ * A cluster of reference brokers. A process of Node.js, the system property ktck.host, starts and stops them:
+ * see tests/foreign-tests/cluster-host.ts.
  */
 final class ReferenceCluster implements ClusterInstance {
     private static final Host HOST = new Host();
@@ -69,7 +69,10 @@ final class ReferenceCluster implements ClusterInstance {
         started = true;
     }
 
-    /** A directory for all nodes. That of the controller has the feature levels that the test wants, up to those of the release. */
+    /**
+     * A directory for all nodes. That of the controller has the feature levels that the test wants, up to
+     * those of the release.
+     */
     private Path formattedDirectory() {
         MetadataVersion version = config.metadataVersion().isProduction() ? config.metadataVersion() : MetadataVersion.latestProduction();
         Map<String, Short> levels = new TreeMap<>();
