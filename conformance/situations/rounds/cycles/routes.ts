@@ -26,18 +26,15 @@ export class Routes {
 
   /** Returns each serving node that one of them names for the role. */
   holdersOf(role: Role): Promise<Holders> {
-    if (!this.#holders.has(role)) this.#holders.set(role, this.#findHolders(role));
-    return this.#holders.get(role)!;
-  }
+    return entryOf(this.#holders, role, async () => {
+      const named = await Promise.all(this.#serving.map((node) => this.#namedBy(node, role)));
+      const votes = named.filter((node) => node === named[0]).length;
 
-  async #findHolders(role: Role): Promise<Holders> {
-    const named = await Promise.all(this.#serving.map((node) => this.#namedBy(node, role)));
-    const votes = named.filter((node) => node === named[0]).length;
-
-    const nodes: number[] = [];
-    for (const node of this.#serving)
-      if (named.includes(node) && (await this.#isReady(node, role))) nodes.push(node);
-    return { nodes, isAgreed: votes === this.#session.judge.cluster.nodes.length };
+      const nodes: number[] = [];
+      for (const node of this.#serving)
+        if (named.includes(node) && (await this.#isReady(node, role))) nodes.push(node);
+      return { nodes, isAgreed: votes === this.#session.judge.cluster.nodes.length };
+    });
   }
 
   /** Returns the holder of the role according to this node, or the node itself where any broker will do. */
@@ -50,12 +47,9 @@ export class Routes {
       return (await session.succeed(node, ['FindCoordinator', version, body], thresholds.stallMs))?.nodeId;
     }
 
-    if (!this.#metadata.has(node))
-      this.#metadata.set(
-        node,
-        session.ask(node, session.metadataRequest(session.durableTopics), thresholds.stallMs),
-      );
-    const metadata = await this.#metadata.get(node);
+    const metadata = await entryOf(this.#metadata, node, () =>
+      session.ask(node, session.metadataRequest(session.durableTopics), thresholds.stallMs),
+    );
     if (role === 'controller') return this.#serving.find((id) => id === metadata?.controllerId) ?? node;
     const rows = metadata && topicNamed(metadata, role.topic)?.partitions;
     return rows?.find(({ partitionIndex }) => partitionIndex === role.index)?.leaderId;
