@@ -26,6 +26,11 @@ test.each([
     '// one two three four five\n// @internal\n',
     '// one two three four\n// five\n// @internal\n',
   ],
+  [
+    'requirement ids',
+    '/** one @requirement PRD-001 PRD-002 */\n',
+    '/**\n * one\n * @requirement PRD-001\n * @requirement PRD-002\n */\n',
+  ],
   ['text with a command', '// one two three `npm run check`\n', '// one two three\n// `npm run check`\n'],
 ])('wraps %s, and then leaves it alone', (_, source, wrapped) => {
   expect(wrap(source)).toBe(wrapped);

@@ -33,6 +33,16 @@ function fill({ lead, nextLead, text }: Prose, width: number): string[] {
   return lines;
 }
 
+/** Fills a paragraph, and begins each line of requirement ids with their tag, which ends with its line. */
+function fillWithTag(prose: Prose, width: number): string[] {
+  const [, text, ids] = /^(.*?) ?@requirement ((?:[A-Z]+-\d+ ?)+)$/.exec(prose.text) ?? [];
+  if (ids === undefined) return fill(prose, width);
+
+  const lead = `${prose.nextLead}@requirement `;
+  const tagLines = fill({ lead, nextLead: lead, text: ids }, width);
+  return text ? [...fill({ ...prose, text }, width), ...tagLines] : tagLines;
+}
+
 /** Gives the text of each wide comment a line of its own: above its code, or between the marks of a block. */
 function separateComments(path: string, source: string, width: number): string {
   const comments = commentLines(path, source);
@@ -75,7 +85,7 @@ function fillParagraphs(path: string, source: string, width: number): string {
       index++;
       next = proseAt(index + 1);
     }
-    filled.push(...fill({ ...first, text }, width));
+    filled.push(...fillWithTag({ ...first, text }, width));
   }
   return filled.join('\n');
 }

@@ -23,8 +23,8 @@ export function late(timeoutMs: number | undefined): TopicFault | undefined {
 }
 
 /**
- * Counts the partitions of a topic against the quota of the client, or refuses the topic. @requirement
- * QTA-017
+ * Counts the partitions of a topic against the quota of the client, or refuses the topic.
+ * @requirement QTA-017
  */
 export const quotaFault = (quota: MutationQuota | undefined, partitions: number): TopicFault | undefined =>
   quota?.admit(partitions) === false ? topicFault(89, 'The throttling quota has been exceeded.') : undefined;

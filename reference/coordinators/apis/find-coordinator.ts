@@ -89,8 +89,8 @@ function refusalOf(key: string, keyType: number, access: Access): number | undef
 }
 
 /**
- * The leader of a key's partition; the topic is created when a first key is looked for. @requirement GRP-001
- * TXN-001
+ * The leader of a key's partition; the topic is created when a first key is looked for.
+ * @requirement GRP-001 TXN-001
  */
 function coordinatorsIn(
   topic: string,

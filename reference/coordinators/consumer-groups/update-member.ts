@@ -61,8 +61,8 @@ export function updateMember(
 }
 
 /**
- * Begins the next epoch if the members read other topics, or if these have other partitions now. @requirement
- * CGP-012 CGP-037 CGP-054
+ * Begins the next epoch if the members read other topics, or if these have other partitions now.
+ * @requirement CGP-012 CGP-037 CGP-054
  */
 export function refreshEpoch(
   changes: Changes,

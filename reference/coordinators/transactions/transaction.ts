@@ -154,8 +154,8 @@ export const ending = (before: Transaction, committed: boolean, nowMs: number): 
 const epochAfter = ({ producerEpoch }: Transaction): number => Math.min(producerEpoch + 1, GREATEST_EPOCH);
 
 /**
- * The same, and the epoch of the transaction is over. Its producer can go on with the next. @requirement
- * TXN-015
+ * The same, and the epoch of the transaction is over. Its producer can go on with the next.
+ * @requirement TXN-015
  */
 export const endingWithEpoch = (
   before: Transaction,

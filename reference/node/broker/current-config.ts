@@ -111,8 +111,8 @@ export class CurrentConfig {
   }
 
   /**
-   * Applies new settings before the replicas see the change, and new topic defaults at once. @requirement
-   * CFG-014
+   * Applies new settings before the replicas see the change, and new topic defaults at once.
+   * @requirement CFG-014
    */
   before(replicas: ReplicaManager): MetadataPublisher {
     replicas.logs.reconfigure(this.#config); // The settings may have changed since the logs were loaded.

@@ -100,8 +100,8 @@ export class SessionCache {
   }
 
   /**
-   * Of the sessions that can be replaced while in use, the one with the lowest rank. @requirement FSN-017
-   * FSN-018
+   * Of the sessions that can be replaced while in use, the one with the lowest rank.
+   * @requirement FSN-017 FSN-018
    */
   #leastValuable(byReplica: boolean): FetchSession | undefined {
     let least: FetchSession | undefined;

@@ -138,8 +138,8 @@ export class ReplicaFetcher {
   }
 
   /**
-   * While the follower quota is exceeded, delays the throttled replicas that are not in sync. @requirement
-   * RAS-007
+   * While the follower quota is exceeded, delays the throttled replicas that are not in sync.
+   * @requirement RAS-007
    */
   #holdBack(now: Now): void {
     const { throttle, config } = this.#options;

@@ -36,8 +36,8 @@ export const MAX_ACLS_PER_REQUEST = 10_000;
 const MAX_COMPARED_ACLS = 2_000_000;
 
 /**
- * What each filter deletes. Filters do not see each other, so two of them may list one ACL. @requirement
- * ACL-023
+ * What each filter deletes. Filters do not see each other, so two of them may list one ACL.
+ * @requirement ACL-023
  */
 export function deletionsOf<Stored extends Acl>(
   filters: readonly AclFilter[],

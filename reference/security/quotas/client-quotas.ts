@@ -71,8 +71,8 @@ export class ClientQuotas {
   }
 
   /**
-   * Includes the request time. A throttled Fetch gets no records, so its bytes are taken back. @requirement
-   * QTA-008
+   * Includes the request time. A throttled Fetch gets no records, so its bytes are taken back.
+   * @requirement QTA-008
    */
   fetched(client: QuotaClient, responseBytes: number, now: Now): number {
     const forBytes = this.#record('consumer_byte_rate', client, responseBytes, now);

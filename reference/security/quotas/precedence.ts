@@ -12,8 +12,8 @@ import { CLIENT_ID, type ClientKey, partKey, type QuotaTable, USER } from './quo
 type Naming = 'name' | 'default' | 'absent';
 
 /**
- * The first entity that has the key applies, also if a later one has a lower value. @requirement QTA-012
- * QTA-013
+ * The first entity that has the key applies, also if a later one has a lower value.
+ * @requirement QTA-012 QTA-013
  */
 const PRECEDENCE: readonly (readonly [user: Naming, clientId: Naming])[] = [
   ['name', 'name'],

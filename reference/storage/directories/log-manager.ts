@@ -230,8 +230,8 @@ export class LogManager {
   }
 
   /**
-   * These logs were truncated: neither checkpoints nor moving copies may contain what went. @requirement
-   * REP-003
+   * These logs were truncated: neither checkpoints nor moving copies may contain what went.
+   * @requirement REP-003
    */
   truncated(logs: readonly PartitionLog[], now: Now): void {
     for (const log of logs) {

@@ -48,8 +48,7 @@ export interface ValidBatch {
 }
 
 /**
- * @requirement VAL-010
- * VAL-014
+ * @requirement VAL-010 VAL-014
  */
 export function validateClientBatch(records: Uint8Array, context: ValidationContext): ValidBatch | Rejection {
   const size = batchSizeAt(records, 0);
