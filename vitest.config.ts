@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
@@ -12,6 +13,9 @@ const long = `${folders}/**/*.long.test.ts`;
 /** They replace a module of Node.js, which only Vite's module runner can do. */
 const withMocks = `${folders}/**/*.mocks.long.test.ts`;
 const allCases = 'tests/subjects/reference.long.test.ts';
+/** The files for which `.ci/run` has no time. */
+const skipped =
+  process.env.KTCK_SKIP_SLOW === '1' ? readFileSync('.ci/slow-tests', 'utf8').trim().split('\n') : [];
 /** `npm test` runs these and the unit tests. */
 const smoke = 'tests/smoke/*.test.ts';
 
@@ -77,7 +81,7 @@ export default defineConfig({
       { extends: true, test: { name: 'cases', include: [allCases], ...native } },
       {
         extends: true,
-        test: { name: 'long', include: [long], exclude: [allCases, withMocks], ...native },
+        test: { name: 'long', include: [long], exclude: [allCases, withMocks, ...skipped], ...native },
       },
       { extends: true, test: { name: 'mocks', include: [withMocks] } },
     ],
