@@ -104,7 +104,7 @@ ${[...lanes, ...this.#times(), ...this.#bars(), ...this.#arrows(), ...notes.line
     });
   }
 
-  /** Where a process stands still, is away, or has a disk that fails. */
+  /** Where a process is paused, is away, or has a disk that fails. */
   #bars(): string[] {
     const { fromMs, untilMs, faults } = this.#scene;
     return faults.flatMap((fault) => {

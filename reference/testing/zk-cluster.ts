@@ -11,7 +11,7 @@
  *
  * Shape   every call returns when nobody has anything to do any more. Events are texts, of which equal ones
  *         for several brokers are one.
- * Units   milliseconds; time stands still until `advance`.
+ * Units   milliseconds; time is frozen until `advance`.
  */
 
 import type { MetadataImage } from '../cluster/metadata/image.ts';
@@ -107,7 +107,7 @@ export class ZkCluster {
     this.#settleUnlessStepped();
   }
 
-  /** A broker stands still until the others have acted on the end of its session. */
+  /** A broker is paused until the others have acted on the end of its session. */
   expire(id: number): void {
     const { client } = this.members.get(id)!;
     client.cut();

@@ -23,7 +23,7 @@ export default defineCase({
   nodes: 3,
   // In ZooKeeper mode a broker is the controller, and would be cut off too.
   needs: ['crash', 'links', 'disk', 'controllers'],
-  // The replica that gets nothing must stay in the ISR, so that the high watermark stands still.
+  // The replica that gets nothing must stay in the ISR, so that the high watermark stalls.
   config: { 'replica.lag.time.max.ms': '300000' },
   destructive: true,
   minEvidence: { belowEpochStart: 1 },

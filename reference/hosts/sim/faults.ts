@@ -22,7 +22,7 @@ export type LinkFault =
   | (Span & { readonly kind: 'slow'; readonly link: LinkName; readonly latencyMs: number });
 
 export type NodeFault =
-  /** The process stands still, as after SIGSTOP. */
+  /** The process is paused, as after SIGSTOP. */
   | (Span & { readonly kind: 'pause'; readonly node: number })
   /** The process ends at once, and a new one starts at the end; `crash` also loses what was not flushed. */
   | (Span & { readonly kind: 'kill' | 'crash'; readonly node: number });

@@ -77,7 +77,7 @@ export class SimNode {
   refusal: string | undefined;
   /** The settings of its last start. */
   config: Readonly<Record<string, string>> = {};
-  /** The process stands still: it takes no turns and hears nothing. */
+  /** The process is paused: it takes no turns and hears nothing. */
   paused = false;
   readonly #readBuffer = new Uint8Array(READ_BUFFER_BYTES);
   /** The actors with something to do, while nothing happens to the node and the clock is before `#nextMs`. */

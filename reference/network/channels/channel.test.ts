@@ -113,7 +113,7 @@ test('an answer that is held back by a cut link ends in a timeout', () => {
   expect(heard.at(-1)).toBe('c 1');
 });
 
-test('a node that stands still answers after it runs again', () => {
+test('a node that is paused answers after it runs again', () => {
   const { cluster, heard, ask } = rig([{ kind: 'pause', node: 2, fromMs: 10, untilMs: 900 }]);
   cluster.advance(10);
   ask('a');

@@ -131,7 +131,7 @@ test('an idle partition keeps its followers', () => {
   expect(proposed()).toEqual([]);
 });
 
-test('with fewer in-sync replicas than min.insync.replicas the high watermark stands still', () => {
+test('with fewer in-sync replicas than min.insync.replicas the high watermark stalls', () => {
   const first = produce('a', -1, 5000);
   rig.broker(2, { fenced: true });
   rig.topic('orders', TOPIC, { ...shape, isr: [1] });

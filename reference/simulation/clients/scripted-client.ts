@@ -1,5 +1,5 @@
 /**
- * A client whose work is one function from top to bottom: a generator that stands still at each request and
+ * A client whose work is one function from top to bottom: a generator that pauses at each request and
  * each pause.
  *
  *     const answer = yield* this.call(broker, 'Heartbeat', 3, body);
