@@ -176,8 +176,11 @@ export interface ProxiedConnection {
 
 /** The links between the nodes of one cluster. */
 export class Links {
-  /** By sender, decides whether a response arrives. Otherwise its connection is closed. */
-  readonly responseFilters = new Map<number | undefined, () => boolean>();
+  /**
+   * By the node that has opened a connection, decides whether a message arrives. Otherwise the connection is
+   * closed.
+   */
+  readonly filters = new Map<number | undefined, (message: 'request' | 'response') => boolean>();
   readonly #open = new Set<ProxiedConnection>();
   readonly #isKafka: boolean;
   /** The first connection that could not be attributed to a sender. */
@@ -336,9 +339,12 @@ export class Links {
       socket.destroy();
       behind.destroy();
     };
-    // In any protocol, the first bytes after a request begin its response.
-    const isLostResponse = (): boolean =>
-      requests.lastUsedMs > responses.lastUsedMs && this.responseFilters.get(sender)?.() === false;
+    // In any protocol, a message begins where the direction of the bytes changes.
+    const isLost = (isRequest: boolean): boolean => {
+      const awaitsResponse = requests.lastUsedMs > responses.lastUsedMs;
+      if (isRequest === awaitsResponse) return false;
+      return this.filters.get(sender)?.(isRequest ? 'request' : 'response') === false;
+    };
 
     const pass = (source: Socket, target: Socket): Stream => {
       const frames = new FrameSplitter();
@@ -354,7 +360,7 @@ export class Links {
           this.#record({ from, to, connection, isRequest }, frame);
         }
       });
-      source.on('data', (bytes: Buffer) => (!isRequest && isLostResponse() ? close() : stream.take(bytes)));
+      source.on('data', (bytes: Buffer) => (isLost(isRequest) ? close() : stream.take(bytes)));
       source.on('end', () => stream.take('end'));
       source.on('close', () => stream.take('close'));
       return stream;

@@ -1,4 +1,5 @@
 /** Faults of single connections that pass through the proxies of the runner. */
+import { chanceOf } from '../../../conformance/driver/chance.ts';
 import type { Links, ProxiedConnection, Stream } from '../../common/links.ts';
 import type { ActiveFault } from './active-fault.ts';
 
@@ -71,20 +72,38 @@ export function holdServiceLink(links: Links, node: number): ActiveFault {
   };
 }
 
-/** Delivers the requests of the node, and closes the connection in place of some responses. */
-export function loseResponses(links: Links, node: number, choice: number): ActiveFault {
-  let responses = choice;
+/** Closes the connection in place of some messages of one kind. `isLost` gets their numbers, from 0. */
+function loseMessages(
+  links: Links,
+  node: number,
+  kind: 'request' | 'response',
+  isLost: (index: number) => boolean,
+): ActiveFault {
+  let seen = 0;
   let lost = 0;
-  links.responseFilters.set(node, () => {
-    const isDelivered = responses++ % responsesPerLoss > 0;
+  links.filters.set(node, (message) => {
+    const isDelivered = message !== kind || !isLost(seen++);
     if (!isDelivered) lost++;
     return isDelivered;
   });
 
   return {
     async end() {
-      links.responseFilters.delete(node);
-      return lost > 0 ? `${lost} of ${responses - choice} responses were lost` : undefined;
+      links.filters.delete(node);
+      return lost > 0 ? `${lost} of ${seen} ${kind}s were lost` : undefined;
     },
   };
+}
+
+/** Delivers the requests of the node, and closes the connection in place of some responses. */
+export const loseResponses = (links: Links, node: number, choice: number): ActiveFault =>
+  loseMessages(links, node, 'response', (index) => (index + choice) % responsesPerLoss === 0);
+
+/**
+ * Closes the connection in place of two of three requests, at random. So one step of an operation can fail
+ * with all its retries while the next step succeeds.
+ */
+export function loseRequests(links: Links, node: number, choice: number): ActiveFault {
+  const random = chanceOf(choice, `requests of node ${node}`);
+  return loseMessages(links, node, 'request', () => random(3) > 0);
 }

@@ -19,6 +19,7 @@ import type { ActiveFault } from './active-fault.ts';
 import {
   holdServiceLink,
   holdStreams,
+  loseRequests,
   loseResponses,
   silenceConnections,
   streamsFrom,
@@ -62,6 +63,7 @@ const mechanisms: Readonly<Partial<Record<BoundaryKind, Mechanism>>> = {
   },
   'held-direction': { offeredBy: 'partition', begin: (target) => holdStreams(peerStreams(target)) },
 
+  'lost-requests': atServiceLink(loseRequests),
   'lost-responses': atServiceLink(loseResponses),
   'silent-connections': atServiceLink(silenceConnections),
   'held-bytes': atServiceLink(holdServiceLink),

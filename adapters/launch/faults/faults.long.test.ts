@@ -12,6 +12,7 @@ import { NodeProcess } from '../node-process.ts';
 import {
   holdServiceLink,
   holdStreams,
+  loseRequests,
   loseResponses,
   serviceEnd,
   silenceConnections,
@@ -59,6 +60,17 @@ test('a request whose response is lost has arrived', async () => {
   expect([await ask('a'), await ask('b'), await ask('c')]).toEqual(['closed', 'b', 'c']);
   expect([await fault.end(), await ask('d')]).toEqual(['1 of 3 responses were lost', 'd']);
   expect(heard).toEqual(['a', 'b', 'c', 'd']);
+});
+
+test('a lost request has not arrived, and the others are answered', async () => {
+  const { links, heard, ask } = await echoService();
+  const fault = loseRequests(links, 1, 0);
+  const answers = [];
+  for (const request of 'abcdefghijkl') answers.push(await ask(request));
+
+  expect(heard).not.toEqual([]);
+  expect(answers.filter((answer) => answer !== 'closed')).toEqual(heard);
+  expect(await fault.end()).toBe(`${12 - heard.length} of 12 requests were lost`);
 });
 
 test('held bytes arrive after those of a new connection, although their sender has gone', async () => {

@@ -15,6 +15,7 @@ export const boundaryFaults = {
     name: 'held direction',
     text: 'has its bytes held back on all open connections with other nodes',
   },
+  'lost-requests': { boundary: 'service link', name: 'lost request', text: 'loses many requests to' },
   'lost-responses': { boundary: 'service link', name: 'lost response', text: 'loses some responses of' },
   'silent-connections': {
     boundary: 'service link',
@@ -53,6 +54,6 @@ export interface OfferedFault {
 /** A fault at one node. A pause or kill of a service affects all nodes. */
 export interface BoundaryFault extends OfferedFault {
   readonly node: number;
-  /** Any natural number. It selects the connection, the responses, or the length of a torn append. */
+  /** Any natural number. It selects the connection, the lost messages, or the length of a torn append. */
   readonly choice: number;
 }

@@ -41,7 +41,7 @@ export class BoundaryRounds {
   async #findPossible(): Promise<BoundaryName[]> {
     const steps = this.#steps;
     const possible: BoundaryName[] = [];
-    for (const name of offeredEntries(steps.session.judge)) {
+    for (const name of offeredEntries(steps.session.judge, steps.progress.hasFailover)) {
       const { kind, losesData } = entryOf(name);
       const isUsable = kind === undefined || (await steps.usableFaults(kind)).length > 0;
       if (isUsable && (!losesData || steps.progress.showsReplicas)) possible.push(name);

@@ -32,6 +32,8 @@ export interface BoundaryEntry {
   readonly losesData?: true;
   /** It comes before the others, so that a short run has it. */
   readonly isEarly?: true;
+  /** It ends with a restart of all nodes, so it also suits the rounds that leave no single node out. */
+  readonly restartsAll?: true;
   play(steps: BoundarySteps, cast: Cast): Promise<unknown>;
 }
 
@@ -122,6 +124,28 @@ const boundaryTable = {
   'silent-connections': atServices('silent-connections', everyLink, longMs),
   'service-pause': atServices('service-pause', oneService, longMs),
   'service-kill': atServices('service-kill', oneService, briefMs),
+
+  'lost-requests': {
+    kind: 'lost-requests',
+    restartsAll: true,
+    async play(steps, { choice }) {
+      const { nodes } = steps.cluster;
+      const usable = await steps.usableFaults('lost-requests');
+
+      // Periodic work may run at any node, and gets to its next step only while the other services work.
+      for (const fault of usable) {
+        const faults = nodes.map((node) => ({ ...fault, node, choice }));
+        await steps.withFailingStorage('service', () =>
+          steps.underLoad(() => steps.withFaults(faults, () => steps.session.sleep(longMs))),
+        );
+      }
+
+      // The cache of any running node could hide what the services lack.
+      await steps.faults.stop(nodes);
+      await steps.settle();
+      await steps.compare();
+    },
+  },
 
   'expired-session': {
     suits: (subject) => hasPeers(subject) && subject.offers('pause') && !subject.cluster.linksCarryMetadata,
@@ -224,10 +248,17 @@ export const boundaryNames = Object.keys(boundaryTable) as BoundaryName[];
 
 export const entryOf = (name: BoundaryName): BoundaryEntry => boundaryTable[name];
 
-/** The entries that a subject offers. */
-export const offeredEntries = (subject: Pick<Judge, 'cluster' | 'offers'>): BoundaryName[] =>
+/**
+ * Lists the entries that a subject offers. With `hasFailover`, single nodes of the cluster can be left out.
+ */
+export const offeredEntries = (
+  subject: Pick<Judge, 'cluster' | 'offers'>,
+  hasFailover: boolean,
+): BoundaryName[] =>
   boundaryNames.filter((name) => {
-    const { kind, suits } = entryOf(name);
+    const { kind, suits, restartsAll } = entryOf(name);
+    if (!hasFailover && hasPeers(subject) && !restartsAll) return false;
+
     const hasKind = !kind || subject.cluster.design.offeredFaults.some((fault) => fault.kind === kind);
     return hasKind && (suits?.(subject) ?? true);
   });

@@ -14,7 +14,7 @@ import type { Judge } from '../workload/judge.ts';
 import type { Clients } from './clients.ts';
 import { StateComparison } from './compare-state.ts';
 import { faultTable, type Roles } from './faults.ts';
-import { afterRestart } from './requirements.ts';
+import { countedAs } from './requirements.ts';
 import type { Round } from './round.ts';
 import type { RoundSession } from './session.ts';
 import { Stalls } from './stalls.ts';
@@ -43,7 +43,8 @@ export class Progress {
   readonly #faults: LastingFaults;
   readonly #findings: () => number;
   #findingsBeforeFaults = Infinity;
-  #hasFailover = false;
+  /** Whether single nodes can be left out. */
+  hasFailover = false;
   /** The longest time that a new leader has taken. */
   #failoverMs = 0;
   /** Metadata has shown three replicas in sync, for the records and for the state of coordinators. */
@@ -75,7 +76,7 @@ export class Progress {
   async begin(leader: number, hasFailover: boolean): Promise<void> {
     this.leader = leader;
     this.#findingsBeforeFaults = this.#findings();
-    this.#hasFailover = hasFailover;
+    this.hasFailover = hasFailover;
     this.showsReplicas =
       hasFailover &&
       (await this.#session.within(thresholds.settleMs, this.allShow(this.#nodes, survivesOneLoss)));
@@ -101,7 +102,7 @@ export class Progress {
   /** Reports the pending checks, unless wrong acknowledged data may explain them. */
   report(): void {
     for (const [ofCluster, ...check] of this.#session.pending.splice(0)) {
-      const requirement = this.#hasFailover ? ofCluster : afterRestart[ofCluster];
+      const requirement = countedAs(ofCluster, this.hasFailover);
       if (requirement && !this.hasWrongData) this.#judge.advise(requirement, ...check);
     }
   }

@@ -8,12 +8,15 @@ const general = [
   'GOF-012',
   'GRP-021',
   'GRP-022',
+  'GRP-034',
+  'GRP-039',
   'GUA-097',
   'IDM-001',
   'IDM-002',
   'IDM-003',
   'LOF-003',
   'TXN-006',
+  'TXN-014',
 ] as const;
 
 export const afterFailover: readonly RequirementId[] = [
@@ -27,6 +30,7 @@ export const afterFailover: readonly RequirementId[] = [
   'GUA-022',
   'GUA-030',
   'GUA-032',
+  'GUA-033',
   'GUA-035',
   'GUA-036',
   'GUA-037',
@@ -46,7 +50,13 @@ export const afterRestart: Readonly<Record<string, RequirementId>> = {
   'GUA-011': 'TOP-024',
   'GUA-030': 'GOF-001',
   'GUA-032': 'GRP-017',
+  'GUA-033': 'CGP-014',
   'GUA-035': 'TXN-011',
   'GUA-036': 'TXN-027',
   'GUA-037': 'TXN-027',
+  'TXN-011': 'TXN-011',
 };
+
+/** Returns the requirement under which a comparison counts, if it counts with these faults. */
+export const countedAs = (compared: string, hasFailover: boolean): RequirementId | undefined =>
+  hasFailover ? afterFailover.find((id) => id === compared) : afterRestart[compared];

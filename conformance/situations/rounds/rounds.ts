@@ -123,7 +123,7 @@ export class Rounds {
 
     const hasTime = this.leftMs() > waitsAtBoundary * this.progress.patienceMs;
     if (hasTime && (await this.#boundaries.play(fault, castFor))) return;
-    await (this.#nodes.length > 1 ? this.play(plain) : this.restartAll(plain));
+    await (this.progress.hasFailover ? this.play(plain) : this.restartAll(plain));
   }
 
   /** Reports the pending checks and stops the clients. It repairs no fault. */

@@ -38,10 +38,10 @@ export function drawSequence(
   hasFailover: boolean,
   random: Random,
 ): (Round | BoundaryRound)[] {
-  const { nodes, design } = subject.cluster;
+  const { design } = subject.cluster;
   const groups = drawRoundGroups(random);
   const hasBoundaries = design.offeredFaults.length > 0 || design.survivesWipedVoter;
-  const names = hasBoundaries && (hasFailover || nodes.length === 1) ? offeredEntries(subject) : [];
+  const names = hasBoundaries ? offeredEntries(subject, hasFailover) : [];
   if (names.length === 0) return groups.flat().slice(0, mostRounds);
 
   // The other rounds are about elections among the nodes, which matter less where services keep the state.
