@@ -462,7 +462,7 @@ export const grp = area('GRP', {
   }),
   'GRP-034': must({
     title: 'The whole state of a group survives a crash of its coordinator',
-    text: `After the coordinator was killed and started again, a stable or empty group MUST have its generation, protocol and leader, and
+    text: `After the coordinator was killed and then restarted or replaced, a stable or empty group MUST have its generation, protocol and leader, and
       each member its instance id, client id, host, metadata and session timeout. A member that was replaced MUST stay fenced, and one
       that stays silent MUST be removed.`,
     why: 'A field that is not stored or not loaded shows only in the first request that needs it.',

@@ -124,12 +124,35 @@ const changing =
 
 test.each([
   ['GRP-022', 'DescribeGroups', 'groups', { members: [] }],
+  ['GRP-034', 'DescribeGroups', 'groups.members', { clientId: '' }],
   ['GOF-004', 'OffsetFetch', 'topics.partitions', { metadata: '' }],
   ['GUA-035', 'Fetch', 'responses.partitions', { lastStableOffset: 0n }],
 ])('%s fails if %s stays wrong after a round', async (requirement, ...change) => {
   const { checks } = await run(playing({}), changing(...change));
   const check = checks.find(({ req, verdict }) => req === requirement && verdict === 'fail');
   expect(check.isTransient).toBeUndefined();
+});
+
+/** Replaces an error code in the responses of an API from the first stop on. */
+const replacing = (api, right, errorCode) => (hasStopped) => ({
+  apis: [api],
+  response: (body) => (hasStopped() && body.errorCode === right ? { ...body, errorCode } : body),
+});
+
+test.each([
+  ['GUA-033', 1, 'ConsumerGroupHeartbeat', 0, 25],
+  ['TXN-014', 1, 'InitProducerId', 90, 0],
+  ['GRP-039', 8, 'Heartbeat', 27, 25],
+])('%s fails within %i rounds if %s has a wrong error code', async (requirement, count, ...change) => {
+  const rounds = Array.from({ length: count }, () => ({ out: 'last', how: 'restart' }));
+  expect((await run(playing(...rounds), replacing(...change))).failed).toContain(requirement);
+});
+
+test('an open transaction may be aborted by a failover, but not by a restart', async () => {
+  const aborted = replacing('AddOffsetsToTxn', 0, 90);
+  const kills = Array.from({ length: 3 }, () => ({ do: 'kill', busy: 0, hasBurst: false }));
+  expect((await run(playing({}, {}), aborted)).failed).toEqual([]);
+  expect((await run(savedCase('own/kills', faultRounds.at(-1), kills), aborted)).failed).toEqual(['TXN-011']);
 });
 
 test('an old state that a node soon corrects passes, and no kind of client is left out', async () => {

@@ -6,9 +6,11 @@ import { thresholds } from '../../driver/thresholds.ts';
 import { type PartitionView, partitionView } from '../../testkit/cluster/durable-topics.ts';
 import { topicNamed } from '../../testkit/cluster/metadata.ts';
 import { Group } from './commits.ts';
+import { classicMembers } from './cycles/classic-members.ts';
+import { consumerMembers } from './cycles/consumer-members.ts';
 import type { CycleKind } from './cycles/cycle.ts';
-import { members, offsets } from './cycles/groups.ts';
 import { batches, logStarts, sizeLimits } from './cycles/logs.ts';
+import { offsets } from './cycles/offsets.ts';
 import { sequences } from './cycles/sequences.ts';
 import { topicChanges } from './cycles/topic-changes.ts';
 import { transactionSteps } from './cycles/transaction-steps.ts';
@@ -199,6 +201,7 @@ export const cycleTable: readonly CycleKind[] = [
   sequences,
   transactionSteps,
   offsets,
-  members,
+  classicMembers,
+  consumerMembers,
   topicChanges,
 ];

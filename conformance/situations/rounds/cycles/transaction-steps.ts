@@ -1,14 +1,21 @@
 /**
  * The cycle of a transactional producer: one transaction in a new epoch, with one record and one offset.
  *
- * Shape   each producer has its own partition, so that the last stable offset shows its markers. A fault may
- *         abort an open transaction (GUA-035), so no step has to succeed. The checker of acknowledged data
+ * Shape   each producer has its own partition, so that the last stable offset shows its markers. A failover
+ *         may abort an open transaction (GUA-035), and a restart may not. The checker of acknowledged data
  *         compares the outcomes in each Fetch.
  */
-import { CONCURRENT_TRANSACTIONS, NONE } from '../../../../spec/protocol/generated/error-codes.ts';
+import {
+  CONCURRENT_TRANSACTIONS,
+  INVALID_PRODUCER_EPOCH,
+  INVALID_TXN_STATE,
+  NONE,
+  PRODUCER_FENCED,
+} from '../../../../spec/protocol/generated/error-codes.ts';
 import { type Partition, producedRow } from '../../../testkit/cluster/partition-requests.ts';
 import { offsetFetchRequest, offsetIn, offsetsOf } from '../../../testkit/groups/commits.ts';
 import { TransactionalProducer } from '../../../testkit/producers/transactional-producer.ts';
+import type { Request } from '../../../wire/messages.ts';
 import type { RoundSession } from '../session.ts';
 import {
   acceptance,
@@ -25,6 +32,8 @@ const versions = { InitProducerId: 4, Produce: 9, TxnOffsetCommit: 3, EndTxn: 3 
 const offsetApis = { AddOffsetsToTxn: 3, TxnOffsetCommit: 3, OffsetFetch: 7 };
 /** The offsets of so many transactions are compared, because a snapshot may be loaded many rounds later. */
 const keptOffsets = 3;
+const timeoutMs = 60_000;
+const errorsAfterAbort: readonly unknown[] = [INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, PRODUCER_FENCED];
 
 class TransactionSteps {
   readonly #session: RoundSession;
@@ -33,7 +42,11 @@ class TransactionSteps {
   readonly #coordinator: Role;
   /** Each transaction has its own group. This is the question about its offset, unless that is unknown. */
   readonly #offsets = new Map<string, Question>();
+  /** The producers with the former epoch, and with the very first one. */
   #fenced: TransactionalProducer | undefined;
+  #firstFenced: TransactionalProducer | undefined;
+  /** When it has got its epoch. */
+  #initializedMs = 0;
   /** The offset after its last record, and after the last one whose transaction has ended. */
   #writtenEnd = 0n;
   #stableEnd = 0n;
@@ -44,7 +57,7 @@ class TransactionSteps {
   constructor(session: RoundSession, key: string) {
     this.#session = session;
     this.#partition = session.newPartition();
-    this.#producer = new TransactionalProducer(session.judge.client, key, { versions });
+    this.#producer = new TransactionalProducer(session.judge.client, key, { versions, timeoutMs });
     this.#coordinator = { keyType: 'transaction', key };
   }
 
@@ -66,11 +79,13 @@ class TransactionSteps {
       { at, send: (node) => this.#raiseEpoch(node) },
       { at, send: (node) => session.succeed(node, producer.addRequest([[topic, index]])) },
       { at: this.#partition, send: (node) => this.#write(node) },
-      { at, send: (node) => session.succeed(node, producer.addOffsetsRequest(key)), apis: offsetApis },
+      { at, send: (node) => this.#continue(node, producer.addOffsetsRequest(key)), apis: offsetApis },
       { at: { keyType: 'group', key }, send: (node) => this.#commitOffset(node, key), apis: offsetApis },
       { at, send: end, growsOld: true },
     ];
+    const canResume = session.judge.client.version('InitProducerId', versions.InitProducerId) >= 3;
     const questions = (): Question[] => [
+      ...(this.#firstFenced && canResume ? [this.#resumption(this.#firstFenced)] : []),
       this.#lastStableOffset(),
       ...[...this.#offsets.values()].slice(-keptOffsets),
       ...(this.#fenced ? [this.#fencing(this.#fenced)] : []),
@@ -81,7 +96,8 @@ class TransactionSteps {
 
   /**
    * Takes a new epoch, checks that it is new, and keeps the former one for the question about fencing.
-   * Returns whether that has succeeded.
+   * The first call takes two, so that this question is tried without a fault. Returns whether that has
+   * succeeded.
    */
   async #raiseEpoch(node: number): Promise<boolean> {
     const session = this.#session;
@@ -94,17 +110,39 @@ class TransactionSteps {
     this.#mayBeFenced ||= identity?.errorCode !== NONE;
     if (identity?.errorCode !== NONE) return false;
 
-    if (producer.producerId >= 0n) {
+    const isFirst = producer.producerId < 0n;
+    if (!isFirst) {
       const isHigher = identity.producerEpoch > producer.producerEpoch;
       const actual = identity.producerId !== producer.producerId || isHigher;
       const what = 'whether a transactional id gets a new producer id or epoch';
       if (session.keepsCoordinatedState)
         session.compare('GUA-036', { node, api: 'InitProducerId', what, actual, expected: true });
       this.#fenced = actual ? producer.claiming({}) : undefined;
+      this.#firstFenced = this.#fenced && (this.#firstFenced ?? this.#fenced);
     }
+
     producer.take(identity);
     this.#stableEnd = this.#writtenEnd;
-    return true;
+    this.#initializedMs = await session.nowMs();
+    return isFirst && identity.producerId >= 0n ? await this.#raiseEpoch(node) : true;
+  }
+
+  /**
+   * Sends a request of the open transaction, checks that this is not aborted, and returns whether it
+   * succeeds.
+   */
+  async #continue(node: number, request: Request<'AddOffsetsToTxn' | 'EndTxn'>): Promise<boolean> {
+    const session = this.#session;
+    const response = await session.ask(node, request);
+    if (!response) return false;
+
+    const mayHaveExpired = (await session.nowMs()) - this.#initializedMs > timeoutMs / 2;
+    if (!mayHaveExpired && !this.#mayBeFenced && session.storageFailures === 0) {
+      const what = `the transaction of ${this.#producer.transactionalId} before its timeout`;
+      const actual = errorsAfterAbort.includes(response.errorCode) ? outcome(response) : 'open';
+      session.compare('TXN-011', { node, api: request[0], what, actual, expected: 'open' });
+    }
+    return response.errorCode === NONE;
   }
 
   async #write(node: number): Promise<boolean> {
@@ -128,7 +166,7 @@ class TransactionSteps {
    */
   async #end(node: number, groupId: string, isCommit: boolean): Promise<boolean> {
     const commitsOffset = isCommit && this.#offsets.delete(groupId);
-    if (!(await this.#session.succeed(node, this.#producer.endRequest(isCommit)))) return false;
+    if (!(await this.#continue(node, this.#producer.endRequest(isCommit)))) return false;
 
     if (commitsOffset) this.#expectOffset(groupId, 1n);
     this.#stableEnd = this.#writtenEnd;
@@ -175,6 +213,21 @@ class TransactionSteps {
       at: this.#coordinator,
       request: fenced.addRequest([[this.#partition.topic, this.#partition.index]]),
       read: acceptance,
+      expected: 'refused',
+    });
+  }
+
+  /** Builds the question that a fenced producer cannot continue with a new epoch. */
+  #resumption(fenced: TransactionalProducer): Question {
+    return question({
+      requirement: 'TXN-014',
+      what: 'InitProducerId with the epoch of a fenced producer',
+      at: this.#coordinator,
+      request: fenced.initRequest(undefined, fenced),
+      read: (response) => {
+        this.#mayBeFenced ||= response.errorCode === NONE;
+        return acceptance(response);
+      },
       expected: 'refused',
     });
   }

@@ -1,0 +1,87 @@
+/** The cycle of a member of a group with the consumer protocol (KIP-848): it joins, and leaves. */
+import { FENCED_MEMBER_EPOCH, NONE } from '../../../../spec/protocol/generated/error-codes.ts';
+import { digest } from '../../../driver/chance.ts';
+import type { Request, RequestOf } from '../../../wire/messages.ts';
+import type { RoundSession } from '../session.ts';
+import { type Cycle, type CycleKind, outcome, type Question, question, type Step } from './cycle.ts';
+
+/** The length of a uuid as Kafka writes it. */
+const memberIdLength = 22;
+
+class ConsumerMembership implements Cycle {
+  readonly steps: readonly Step[];
+  /** Well below the default of group.consumer.session.timeout.ms, which a client cannot choose. */
+  readonly expiresAfterMs = 30_000;
+  readonly #session: RoundSession;
+  readonly #at: { readonly keyType: 'group'; readonly key: string };
+  #memberId: string;
+  /** Positive while it is a member. */
+  #epoch = 0;
+  /** The heartbeats since the last answered one. Each may have raised the epoch. */
+  #openHeartbeats = 0;
+
+  constructor(session: RoundSession, key: string) {
+    const at = { keyType: 'group', key } as const;
+    this.#session = session;
+    this.#at = at;
+    this.#memberId = digest(key).slice(0, memberIdLength);
+
+    const joining = {
+      rebalanceTimeoutMs: 300_000,
+      subscribedTopicNames: [session.partition.topic],
+      topicPartitions: [],
+    };
+    this.steps = [
+      { at, send: (node) => this.#send(node, joining), growsOld: true },
+      { at, send: (node) => this.#send(node, { memberEpoch: -1 }) },
+    ];
+  }
+
+  questions(): Question[] {
+    if (this.#epoch <= 0) return [];
+    const mayHaveMissedEpoch = this.#openHeartbeats++ > 0;
+
+    const heartbeat = question({
+      requirement: 'GUA-033',
+      what: 'the heartbeat of a member with the consumer protocol',
+      at: this.#at,
+      request: this.#request({ topicPartitions: [] }),
+      read: (response) => {
+        this.#openHeartbeats = 0;
+        if (response.errorCode === NONE) this.#epoch = Math.max(this.#epoch, response.memberEpoch);
+        if (response.errorCode !== FENCED_MEMBER_EPOCH || !mayHaveMissedEpoch) return outcome(response);
+
+        this.#epoch = 0;
+        return undefined;
+      },
+      expected: 'accepted',
+    });
+    return [heartbeat];
+  }
+
+  #request(fields: RequestOf<'ConsumerGroupHeartbeat'>): Request<'ConsumerGroupHeartbeat'> {
+    const version = this.#session.judge.client.version('ConsumerGroupHeartbeat', 1);
+    const member = { groupId: this.#at.key, memberId: this.#memberId, memberEpoch: this.#epoch };
+    return ['ConsumerGroupHeartbeat', version, { ...member, ...fields }];
+  }
+
+  /** Sends a heartbeat, adopts the id and the epoch of its response, and returns whether it has succeeded. */
+  async #send(node: number, fields: RequestOf<'ConsumerGroupHeartbeat'>): Promise<boolean> {
+    const response = await this.#session.succeed(node, this.#request(fields));
+    if (!response) return false;
+
+    this.#memberId = response.memberId || this.#memberId;
+    this.#epoch = fields.memberEpoch ?? response.memberEpoch;
+    return true;
+  }
+}
+
+export const consumerMembers: CycleKind = {
+  name: 'members with the consumer protocol',
+  needs: 'commits',
+  apis: { ConsumerGroupHeartbeat: 1 },
+  newClient:
+    ({ session, newName }) =>
+    () =>
+      new ConsumerMembership(session, newName()),
+};
