@@ -40,8 +40,7 @@ test('a failover that never happens fails GUA-013, also in cases about other req
   );
   expect(status, output).toBe(1);
   expect(output).toContain('timed out waiting for a new leader');
-  // This mutant elects nobody even when the former leader is back, and unreadable records come first.
-  expect(output).toMatch(/ 1\) ACK-002 .*named no leader/s);
-  expect(output).toMatch(/ 2\) GUA-013 .* and 1 more test\n/s);
+  expect(output).toMatch(/ 1\) GUA-013 .* and 1 more test\n/s);
+  expect(output).not.toMatch(/^ 2\) |LOST/m);
   expect(output).toMatch(/Tests +2 failed/);
 });

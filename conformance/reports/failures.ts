@@ -51,6 +51,8 @@ export interface Failure {
   readonly isWrongLog?: boolean;
   /** The leader has kept refusing to serve acknowledged records. */
   readonly isUnreadable?: boolean;
+  /** The records are unreadable because their partition has no leader, so no Fetch was sent. */
+  readonly isLeaderless?: boolean;
   /** The key is the error with which a valid request was answered. */
   readonly isRefusal?: boolean;
   /** The baseline of the run has it. */
@@ -229,13 +231,15 @@ function failureOf(result: CaseResult, checks: readonly CheckResult[]): Failure 
   const isRefusalLacking = accepted && (worst!.trigger === 'invalid' || worst!.consequence === 'state');
   const { check, consequence, trigger } = isRefusalLacking ? rated[acceptedAt]! : worst!;
   const { exchange, req, diag, symptom } = check;
+  const isUnreadable = isOfChecker(check) && check.key === unreadableKey;
   return {
     key: symptom ?? keyOf(check, consequence) ?? req,
     symptom,
     heading: check.heading ?? keyOf(check, consequence) ?? asideHeading(check, consequence),
     verdict: check.verdict,
     isWrongResponse: diag === wrongResponse,
-    isUnreadable: isOfChecker(check) && check.key === unreadableKey,
+    isUnreadable,
+    isLeaderless: isUnreadable && exchange === undefined,
     isWrongLog: check.key === wrongLog.key,
     isRefusal: exchange?.error !== undefined && keyOf(check, consequence) === causeTitle('refused', exchange),
     difference: check.difference,

@@ -102,8 +102,11 @@ export function findingsOf({ cases, header, summary }: Findable): Finding[] {
   const decided = new Set(cases.flatMap(({ checks }) => checks.map(({ req }) => req)));
   const broken = brokenFeatures(cases);
   const byCause = groupedByCause(withListed(failures, cases, header?.baseline?.wholeRows));
+  const violatedAlone = new Set(
+    failures.flatMap(({ requirement = [], followUpOf }) => (followUpOf ? [] : requirement)),
+  );
   const findings = [...underFirstTests(byCause, broken)].map(([key, group]) =>
-    findingOf(key, group, decided),
+    findingOf(key, group, decided, violatedAlone),
   );
   return findings.sort(worstFirst(broken)).map((finding, at, all) => {
     const isFirst = all.findIndex(({ requirement }) => requirement === finding.requirement) === at;
@@ -157,7 +160,22 @@ function underOwnRules(failures: readonly Failure[]): Failure[] {
   );
 }
 
-function findingOf(key: string, group: readonly Failure[], decided: ReadonlySet<string>): Unranked {
+const requirementsIn = (failures: readonly Failure[]): string[] => [
+  ...new Set(
+    failures.flatMap(({ requirement = [], alsoViolates = [] }) => [requirement, alsoViolates].flat()),
+  ),
+];
+
+/**
+ * Builds the entry for the failures with one cause. It does not name a follow-up whose requirement is also
+ * violated without an earlier failure, because that violation has its own place in the list.
+ */
+function findingOf(
+  key: string,
+  group: readonly Failure[],
+  decided: ReadonlySet<string>,
+  violatedAlone: ReadonlySet<string>,
+): Unranked {
   const isListed = group.every((failure) => failure.isListed);
   const open = group.filter((failure) => isListed || !failure.isListed);
   const own = open.filter((failure) => failure.key === key && failure.followUpOf === undefined);
@@ -168,12 +186,8 @@ function findingOf(key: string, group: readonly Failure[], decided: ReadonlySet<
     ...new Map(group.flatMap(({ cell }) => (cell ? [[cell.case ?? cell, cell] as const] : []))).values(),
   ];
   const cases = casesOf(group, example);
-  const violated = [
-    ...new Set(
-      group.flatMap(({ requirement, alsoViolates = [] }) => [requirement ?? [], alsoViolates].flat()),
-    ),
-  ];
-  const requirement = example.symptom ? example.requirement : violated.find((id) => id === key);
+  const named = group.filter((each) => !each.followUpOf || !violatedAlone.has(each.requirement ?? ''));
+  const requirement = example.symptom ? example.requirement : requirementsIn(group).find((id) => id === key);
   const lacks = cells.flatMap((cell) => cell.lacks ?? []);
   return {
     verdict,
@@ -182,7 +196,9 @@ function findingOf(key: string, group: readonly Failure[], decided: ReadonlySet<
     failures: cases.reduce((sum, { failures }) => sum + failures, 0),
     cases,
     cells,
-    followers: violated.filter((id) => id !== requirement).sort(),
+    followers: requirementsIn(named)
+      .filter((id) => id !== requirement)
+      .sort(),
     trigger,
     ...(consequence && { consequence }),
     found: new Set(lacks).size > 1 ? 'APIs or versions that clients need are not advertised' : found,

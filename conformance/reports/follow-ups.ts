@@ -8,6 +8,7 @@
  */
 
 import { type Feature, type FeatureId, featureOf, withPrerequisites } from '../../spec/features/index.ts';
+import type { RequirementId } from '../../spec/requirements/index.ts';
 import { changesNothing } from '../checks/dependence.ts';
 import { isAboutData, isHarmless } from '../driver/checks/consequences.ts';
 import { grouped } from '../driver/grouped.ts';
@@ -20,6 +21,9 @@ import { representativesIn } from './same-contradiction.ts';
  * have met it.
  */
 const commonRefusal = 2;
+
+/** Its violation explains records that are unreadable for lack of a leader, although those rank higher. */
+const failover: RequirementId = 'GUA-013';
 
 /** The failures by the key of their entry. */
 export function groupedByCause(failures: readonly Failure[]): Map<string, Failure[]> {
@@ -49,6 +53,7 @@ export function groupedByCause(failures: readonly Failure[]): Map<string, Failur
   };
   const representativeOf = representativesIn(firsts);
   const causesElsewhere = (failure: Failure): Failure[] => [
+    ...((failure.isLeaderless && byKey.get(failover)) || []),
     ...refusalBefore(failure),
     ...(failure.followsFrom ?? []).flatMap(
       (id) => byKey.get(id)?.find((each) => explains(each, failure)) ?? [],

@@ -1,6 +1,7 @@
 /** Tests what an entry shows of many failures on a young broker, and which failures it joins. */
 import { expect, test } from 'vitest';
 import { checked, ended } from '../runner/testing/made-results.ts';
+import { asDataChecks } from '../verdict/data.ts';
 import { linesOf } from './finding-text.ts';
 import { findingsOf } from './findings.ts';
 
@@ -40,6 +41,34 @@ test('an entry that ends cases before their faults says so, and only wrong data 
   expect(lines(...blocked)).toMatchObject({
     Blocks: 'the checks of GUA-016',
   });
+});
+
+test('a follow-up is named only if its requirement has no entry of its own', () => {
+  const both = checked((check) => {
+    for (const req of ['CMP-003', 'CMP-006']) check(req, [1], 'x', 'lost-records').equals([]);
+  });
+  const alone = differs('CMP-006', [1], [], 'lost-records');
+
+  expect(findings(both).map(({ followers }) => followers)).toEqual([['CMP-006']]);
+  expect(findings(both, alone).map(({ followers }) => followers)).toEqual([[], []]);
+});
+
+test.each([
+  ['records without a leader', 'unreadable', undefined, ['GUA-013']],
+  ['records that the leader refuses', 'unreadable', { api: 'Fetch', version: 4 }, ['ACK-002', 'GUA-013']],
+  ['missing records', 'missing', undefined, ['ACK-002', 'GUA-013']],
+])('a missing failover and %s have one entry for each cause', (_, key, exchange, names) => {
+  const noFailover = ended({
+    kind: 'unexpected',
+    diagnosis: 'timed-out',
+    message: 'x',
+    requirement: 'GUA-013',
+  });
+  const read = differs('ACK-002', 0, 1, { key, consequence: 'lost' }, { exchange });
+  const ofChecker = { ...read, checks: asDataChecks({ id: read.caseId }, read.checks) };
+
+  expect(findings(noFailover, ofChecker).map(({ name }) => name)).toEqual(names);
+  expect(findings(ordinary, noFailover, ofChecker)[0].harmsAcknowledged).toBe(true);
 });
 
 test('a panic of a background task comes first, under its own words', () => {
