@@ -73,6 +73,26 @@ test('the first FindCoordinator for each key may get COORDINATOR_NOT_AVAILABLE',
   expect(results.map(({ verdict, attempt }) => [verdict, attempt])).toEqual([['pass', 1]]);
 });
 
+test.each([
+  ['a correct broker passes', [], 'pass'],
+  [
+    'a broker that accepts the late commit fails',
+    [
+      {
+        apis: ['EndTxn'],
+        response: (body) => withNumbers(body, /^errorCode$/, (code) => (code === 90 ? 0 : code)),
+      },
+    ],
+    'fail',
+  ],
+])('if a short transaction expires before its first write, %s', async (_, bugs, expected) => {
+  const inner = await openSimulated(allProfiles);
+  const delayWrites = async (name) => name === 'Produce' && (await inner.call('time.advance', { ms: 2_000 }));
+
+  const result = await runCase('transactions/timeout', inner, bugs, delayWrites);
+  expect(result.verdict, lineOf(result)).toBe(expected);
+});
+
 test('the retry after a retriable error passes a correct broker, and fails a faulty one', async () => {
   const accepts = {
     apis: ['Produce'],

@@ -3,7 +3,11 @@ import { defineCase } from '../../case.ts';
 import { requireRaisedEpochs } from '../../testkit/admin/features.ts';
 import { untilDone } from '../../testkit/cluster/retries.ts';
 import type { Initialized } from '../../testkit/producers/transactional-producer.ts';
-import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
+import {
+  beginExpiringTransaction,
+  openProducer,
+  transactionApis,
+} from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
 const endVersion = 5;
@@ -29,8 +33,7 @@ export default defineCase({
     await requireRaisedEpochs(context);
     const topic = topicName();
     await client.createTopic(topic);
-    const slow = await openProducer(context, { timeoutMs: 1_000 });
-    await slow.write(topic, 'too late ', { version: produceVersion });
+    const slow = await beginExpiringTransaction(context, topic, produceVersion);
     // The record of another producer can be read when the first transaction is aborted.
     const other = await openProducer(context, { name: 'other' });
     await other.write(topic, 'in time ', { version: produceVersion });

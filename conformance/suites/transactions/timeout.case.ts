@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { nonAsciiId } from '../../driver/client/ids.ts';
 import {
+  beginExpiringTransaction,
   endedWith,
   openPatientProducer,
   openProducer,
@@ -23,9 +24,7 @@ export default defineCase({
     await client.createTopic(topicName('patient'));
     const patient = await openPatientProducer(context, 'patient');
     await patient?.add(topicName('patient'));
-    const slow = await openProducer(context, { timeoutMs: 1_000 });
-    await slow.add(topic);
-    await slow.write(topic, 'too late ');
+    const slow = await beginExpiringTransaction(context, topic);
     const other = await openProducer(context, { name: 'other' });
     await other.add(topic);
     await other.write(topic, 'in time ');
@@ -56,7 +55,7 @@ export default defineCase({
         fenced('AddOffsetsToTxn'),
       );
     }
-    const written = await slow.tryWrite(topic, 'later still ');
+    const written = await settled(client, async () => await slow.tryWrite(topic, 'later still '));
     expect('TXN-010.2', written.errorCode, 'error code of a late Produce').isError('INVALID_PRODUCER_EPOCH');
   },
 });

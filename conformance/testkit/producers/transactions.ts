@@ -8,8 +8,8 @@ import { INVALID_TRANSACTION_TIMEOUT, NONE } from '../../../spec/protocol/genera
 import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { transactionErrors } from '../../driver/client/retriable-errors.ts';
-import { untilDone } from '../cluster/retries.ts';
-import { TransactionalProducer } from './transactional-producer.ts';
+import { mustSucceed, untilDone } from '../cluster/retries.ts';
+import { classic, TransactionalProducer } from './transactional-producer.ts';
 
 export const transactionApis = { FindCoordinator: 1, InitProducerId: 0, AddPartitionsToTxn: 0, EndTxn: 0 };
 
@@ -17,6 +17,9 @@ export const transactionApis = { FindCoordinator: 1, InitProducerId: 0, AddParti
  * A transaction timeout that outlasts a case, and is a third of Kafka's default `transaction.max.timeout.ms`.
  */
 const longTransactionMs = 300_000;
+
+/** The timeouts that are tried in turn for a transaction that is meant to expire. */
+const shortTimeoutsMs = [1_000, 4_000, 12_000];
 
 /** The state of transactions has one replica, so that their coordinator stays the same broker. */
 export const fixedCoordinator = {
@@ -79,6 +82,37 @@ export async function openProducer(...asked: Parameters<typeof newProducer>): Pr
   const producer = await newProducer(...asked);
   await producer.init();
   return producer;
+}
+
+/**
+ * Writes one record in a transaction that will soon time out, and returns its producer. If the write is
+ * refused after the timeout has already passed, another producer tries again with a longer timeout.
+ */
+export async function beginExpiringTransaction(
+  context: CaseContext,
+  topic: string,
+  version: number = context.client.version('Produce', classic.Produce),
+): Promise<TransactionalProducer> {
+  const { client } = context;
+  for (let attempt = 0; ; attempt++) {
+    const timeoutMs = shortTimeoutsMs[attempt]!;
+    const producer = await openProducer(context, { name: `expiring${attempt}`, timeoutMs });
+    const expiryMs = (await client.now()).monotonicMs + timeoutMs;
+
+    if (version <= classic.Produce) await producer.add(topic);
+    const { errorCode } = await client.within(
+      30_000,
+      async () => await producer.tryWrite(topic, 'too late ', { version }),
+      (result) => !transactionErrors.has(result.errorCode),
+    );
+
+    const isRefused = errorCode !== NONE && !transactionErrors.has(errorCode);
+    const mayHaveExpired = isRefused && (await client.now()).monotonicMs >= expiryMs;
+    if (mayHaveExpired && attempt + 1 < shortTimeoutsMs.length) continue;
+
+    mustSucceed('Produce', errorCode);
+    return producer;
+  }
 }
 
 /**
