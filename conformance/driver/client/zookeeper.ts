@@ -24,6 +24,8 @@ import type { Client, Connection } from './client.ts';
 /** Longer than any case is silent, also while it restarts brokers on a busy machine. */
 const sessionTimeoutMs = 600_000;
 const answerTimeoutMs = 60_000;
+/** How many new sessions one request may use. */
+const mostReconnects = 3;
 /** The flag with which ZooKeeper appends a number to the name. */
 const sequential = 2;
 
@@ -142,16 +144,16 @@ export class ZooKeeper {
 
   /**
    * Sends a request and returns its reply, skipping watch events. After a closed connection it repeats a read
-   * in a new session, unless this client owns ephemeral znodes.
+   * in a new session, up to `mostReconnects` times, unless this client owns ephemeral znodes.
    */
-  async #exchange(request: ZkRequest): Promise<ZkReply> {
+  async #exchange(request: ZkRequest, reconnects = 0): Promise<ZkReply> {
     await this.#connection.sendFrame(encodeZkRequest(++this.#xid, request));
     for (;;) {
       const answer = await this.#connection.receiveFrame(answerTimeoutMs);
-      const mayRepeat = !this.#ownsZnodes && request.op.startsWith('get');
+      const mayRepeat = !this.#ownsZnodes && request.op.startsWith('get') && reconnects < mostReconnects;
       if (answer.kind === 'closed' && mayRepeat) {
         this.#connection = await openSession(this.#place);
-        return await this.#exchange(request);
+        return await this.#exchange(request, reconnects + 1);
       }
       if (answer.kind !== 'frame') return unexpected('zookeeper', `ZooKeeper did not answer ${request.op}`);
       if (!isZkEvent(answer.frame)) return decodeZkReply(request.op, answer.frame);
