@@ -461,6 +461,7 @@ export class WireConnection implements Connection {
     if (api.endsWith('DelegationToken'))
       for (const { hmac } of [decoded.body, ...rowsOf(decoded.body.tokens)])
         if (hmac instanceof Uint8Array) keepSecret(hmac);
+    this.restrictions?.noteTopics(decoded.body);
     if (this.#hasLoginOfRun) this.#throttleMs = this.restrictions?.afterResponse(waiting, decoded.body) ?? 0;
 
     const trailingBytes = frame.byteLength - decoded.end;

@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
 import { foreignChangeIn, noNode } from './foreign-changes.ts';
+import { Restrictions } from './restrictions.ts';
 
 const own = {
   isOwnName: (name: string) => name.startsWith('ktck-'),
+  topicNameOf: () => undefined,
   isOwnUser: () => false,
   isBroker: () => false,
   maySetScram: () => false,
@@ -31,6 +33,24 @@ test.each([
 ])('%s is sent with %j, and not with %j', (api, harmless, harmful) => {
   expect(foreignChangeIn(api, harmless, own)).toBeUndefined();
   expect(foreignChangeIn(api, harmful, own)).toBeDefined();
+});
+
+test('a foreign topic is not deleted by its id', () => {
+  const restrictions = new Restrictions({ subject: { capabilities: new Set() } });
+  restrictions.noteTopics({
+    topics: [
+      { name: 'orders', topicId: 'foreign' },
+      { name: 'ktck-a', topicId: 'own' },
+    ],
+  });
+  const deletion = (topicId) => () =>
+    restrictions.beforeSend('DeleteTopics', { topics: [{ name: null, topicId }] });
+
+  expect(deletion('foreign')).toThrow(
+    expect.objectContaining({ ending: expect.objectContaining({ cause: 'declined' }) }),
+  );
+  expect(deletion('own')).not.toThrow();
+  expect(deletion('unused')).not.toThrow();
 });
 
 test.each(['orders', 'bestellungen-ü', 'team/orders'])('the group %s is not deleted', (id) => {

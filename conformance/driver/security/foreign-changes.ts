@@ -2,8 +2,9 @@
  * Finds in a request a change to something that the run has not created. Such a request is not sent to a
  * cluster that ktck has not started.
  *
- * Shape   pure functions. A topic name that is invalid belongs to nobody. An API that is neither listed as
- *         harmless nor examined here counts as a foreign change.
+ * Shape   pure functions. A topic name that is invalid belongs to nobody, and so does a topic id that no
+ *         response has named. An API that is neither listed as harmless nor examined here counts as a foreign
+ *         change.
  */
 import type { ApiName } from '../../../spec/protocol/api-keys.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
@@ -12,6 +13,8 @@ import { rowsOf } from '../client/destinations.ts';
 export interface Ownership {
   /** Whether the topic, group or client id belongs to the run. */
   isOwnName(name: string): boolean;
+  /** Returns the name that a response has given for the topic id. */
+  topicNameOf(id: string): string | undefined;
   /** Whether the user name or principal is that of an account of the case. */
   isOwnUser(name: string): boolean;
   /** Whether the name is the id of a broker. The empty name means all brokers. */
@@ -101,7 +104,7 @@ export function foreignChangeIn(api: string, body: Tree, own: Ownership): string
     case 'AlterPartitionReassignments':
       return firstForeign('topic', [
         ...rowsOf(body.topicNames),
-        ...rowsOf(body.topics).map(({ name }) => name),
+        ...rowsOf(body.topics).flatMap(({ name, topicId }) => [name, own.topicNameOf(textIn(topicId))]),
       ]);
     case 'AlterReplicaLogDirs':
     case 'WriteTxnMarkers': {

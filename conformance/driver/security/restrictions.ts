@@ -13,6 +13,7 @@ import { firstErrorOf } from '../responses/wrong-response.ts';
 import { isScram, scramCodes } from '../sasl/scram.ts';
 import { type Account, prefixOf } from '../subject/operations.ts';
 import type { Session } from '../subject/session.ts';
+import { zeroTopicId } from '../topics/topics.ts';
 import { foreignChangeIn, type Ownership } from './foreign-changes.ts';
 import { permissionsOf, refusalIn, type Sent } from './refusals.ts';
 import { SecurityChanges } from './security-changes.ts';
@@ -34,6 +35,8 @@ export class Restrictions {
   readonly #users: { readonly account: Account; readonly isScramSettable: boolean }[] = [];
   /** A permission that a request of the case has used is not missing. */
   readonly #used = new Set<string>();
+  /** The names of the topics that responses have described, by topic id. */
+  readonly #topicNames = new Map<unknown, string>();
   #hidesConfigs = false;
   #isAheadOfReplicas = false;
 
@@ -110,6 +113,12 @@ export class Restrictions {
     };
   }
 
+  /** Remembers the topics of a response, so that a later request cannot change a foreign one by its id. */
+  noteTopics(response: Tree): void {
+    for (const { name, topicId = zeroTopicId } of rowsOf(response.topics))
+      if (typeof name === 'string' && topicId !== zeroTopicId) this.#topicNames.set(topicId, name);
+  }
+
   /**
    * Ends the case if a permission or a policy has refused the request, and returns how many milliseconds of
    * throttling the connection must wait out. Throttling for more than two minutes ends the case too. A
@@ -143,6 +152,7 @@ export class Restrictions {
       this.#users.find(({ account }) => name === account.name || name === account.principal);
     return {
       isOwnName: (name) => name.startsWith(prefixOf(limits)) || name === existingTopic?.name,
+      topicNameOf: (id) => this.#topicNames.get(id),
       isBroker: (name) => name === '' || nodes.some(({ id }) => String(id) === name),
       isOwnUser: (name) => userOf(name) !== undefined,
       maySetScram: (name, code) => {
