@@ -81,6 +81,17 @@ describe('a case that throws', () => {
     expect(reason).toContain(`${unusableAnswers}, the last of them to DescribeLogDirs v1`);
   });
 
+  test('is repeated on a reference with its optional settings', async () => {
+    const needsSetting = caseOf(async (context) => {
+      const topics = [{ name: context.topicName(), numPartitions: -1, replicationFactor: -1 }];
+      const created = await context.client.call('CreateTopics', 5, { topics, timeoutMs: 5_000 });
+      if (created.topics[0].numPartitions !== 3) throw new Error('the setting is not in effect');
+      await readsDirectory(context);
+    });
+    const definition = { ...needsSetting, optionalConfig: { 'num.partitions': '3' } };
+    expect((await resultOf(noDirectories, definition)).verdict).toBe('inconclusive');
+  });
+
   test('fails if a check had failed before', async () => {
     const counts = caseOf(async (context) => {
       context.expect('META-001', (await directories(context)).length).equals(1);

@@ -13,6 +13,7 @@ import type { Ending } from '../../driver/endings.ts';
 import { type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { type Judgement, judge } from '../../verdict/attempt.ts';
+import { configOf } from '../background-work.ts';
 import { type AxisValues, isSecured } from '../plan.ts';
 import { ClusterHost } from './cluster-host.ts';
 import { type Executed, execute } from './execute.ts';
@@ -64,7 +65,7 @@ async function isFaultyOnReference(judged: Judged, openReference: OpenReference)
 
   try {
     await host.start(
-      definition.config ?? {},
+      configOf(definition, subject),
       definition.nodes,
       definition.controllers,
       isSecured(definition),
@@ -75,6 +76,7 @@ async function isFaultyOnReference(judged: Judged, openReference: OpenReference)
       axis,
       session,
       seed,
+      claims,
       prefix: 'ktck-',
       tidy: false,
       limitMs: thresholds.caseMs,
