@@ -107,6 +107,8 @@ export interface CheckResult {
   readonly unsettledError?: string;
   /** Of a first test: this failure does not show that the feature is absent or ignored. */
   readonly isSideIssue?: true;
+  /** Another requirement that describes the same behaviour. After this failure no case can meet it. */
+  readonly disputes?: string;
   /** A successful retry clears this failure; see verdict/rule.ts. */
   readonly isTransient?: true;
   /** Why the check does not count. Its verdict is `untestable` or `inconclusive`. */

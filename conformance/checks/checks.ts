@@ -106,6 +106,7 @@ function failedCheck(checked: Checked, observation: Observation, number: number)
     ...(isAfterFault !== undefined && { isAfterFault }),
     ...(observation.unsettledError && { unsettledError: observation.unsettledError }),
     ...(observation.isSideIssue && { isSideIssue: true }),
+    ...(observation.disputes && { disputes: observation.disputes }),
     consequence: consequenceOfObservation(observation),
     trigger: observation.trigger ?? triggerOfFailure(checked.definition, observation),
     specUrl: specUrlOf(id),

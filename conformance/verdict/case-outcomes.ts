@@ -13,7 +13,7 @@ import { failsFirstTest } from './first-tests.ts';
 export interface CaseOutcome {
   /** The number of its results with each verdict. */
   readonly counts: Readonly<Record<string, number>>;
-  /** The `checkedState` of each of its requirements. */
+  /** The `checkedState` of each of its requirements, and `disputed` for others that its failures dispute. */
   readonly states: Readonly<Record<string, string>>;
   /** It has not run with all parameters that apply, or only in a short form. */
   readonly isPartial?: boolean;
@@ -81,10 +81,14 @@ function outcomeOf(results: readonly CaseResult[], claims?: Claims): CaseOutcome
   };
 
   const failed = results.filter(({ verdict }) => verdict === 'fail');
+  const disputed = failed.flatMap(failedChecks).flatMap(({ disputes }) => disputes ?? []);
   const totals = results.flatMap(({ parameterSets }) => parameterSets ?? []);
   return {
     counts: countBy(results, ({ verdict }) => verdict),
-    states: Object.fromEntries(ids.map((id) => [id, stateOf(id)])),
+    states: Object.fromEntries([
+      ...disputed.map((id) => [id, 'disputed']),
+      ...ids.map((id) => [id, stateOf(id)]),
+    ]),
     isPartial:
       totals.some((total) => total > totals.length) ||
       results.some(

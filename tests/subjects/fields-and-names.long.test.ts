@@ -17,6 +17,7 @@ import {
   variedFields,
   wholeRequestFields,
 } from '../../conformance/testkit/requests/request-fields.ts';
+import { assess } from '../../conformance/verdict/assessment.ts';
 import { defaultOf } from '../../conformance/wire/schema.ts';
 import { allProfiles, everyNth, limits, lineOf, simRun } from '../support/sim-run.ts';
 
@@ -71,6 +72,27 @@ test('each field beside a list of entries is varied, or has a reason', () => {
     .flatMap((api) => wholeRequestFields(api).map(({ key }) => `${api}.${key}`))
     .filter((name) => !covered.includes(name) && !Object.values(notVaried).some((names) => names.test(name)));
   expect(open).toEqual([]);
+});
+
+test.each([
+  ['no request', Infinity, 'covered-pass'],
+  ['a request for several topics', 2, 'undecided'],
+  ['every request', 1, 'covered-fail'],
+])('the state of META-006 shows that %s ignores its flag', limits, async (_, leastTopics, state) => {
+  const request = (sent) =>
+    sent.version >= 4 &&
+    sent.body.topics?.filter(({ name }) => /missing|absent/.test(name)).length >= leastTopics
+      ? { ...sent, body: { ...sent.body, allowAutoTopicCreation: true } }
+      : sent;
+  const subject = withChangedMessages(await openSimulated(allProfiles), [{ apis: ['Metadata'], request }]);
+  const [comparison] = await loadCases(['protocol/whole-request-fields']);
+  const deciding = await loadCases(['metadata/not-created', 'metadata/creation-switched-off']);
+
+  const { results } = await simRun(subject, [
+    ...deciding,
+    { ...comparison, axes: { request: ['Metadata-unknown'] } },
+  ]);
+  expect(assess({ cases: results }).requirements.find(({ id }) => id === 'META-006').state).toBe(state);
 });
 
 const levels = {

@@ -4,6 +4,7 @@
  * Shape   the fourth argument of `expect`: a `Meaning`, or only what it compares.
  */
 import { type Trigger, triggers } from '../../../spec/requirements/define.ts';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { RecentExchanges } from '../client/transcript.ts';
 
 /** What a compared value is. */
@@ -94,6 +95,8 @@ export interface Meaning {
   readonly isVacuous?: boolean;
   /** In the first test of a feature: a failure does not show that the feature is absent or ignored. */
   readonly isSideIssue?: boolean;
+  /** Another requirement that describes the same behaviour. After a failure no case can meet it. */
+  readonly disputes?: RequirementId | undefined;
   /** A stable name of the check, by which a known bug refers to it. */
   readonly key?: string;
   /** What went wrong, as a clause, where the compared values would not say it. */

@@ -69,7 +69,7 @@ async function compareField(
   [field, value]: [string, Value],
 ): Promise<void> {
   const { expect, leaveOut, evidence } = context;
-  const { api } = fieldState;
+  const { api, rules = {} } = fieldState;
   const what = `${api} with ${field}=${value}`;
   const requests = combinedRequests({ ...body, [field]: value });
 
@@ -85,7 +85,12 @@ async function compareField(
 
   for (const [at, request] of requests.entries()) {
     const results = await settledResults(context, fieldState, [request]);
-    const meaning = { api, after: context.recentExchanges(), consequence: 'state' } as const;
+    const meaning = {
+      api,
+      after: context.recentExchanges(),
+      consequence: 'state',
+      disputes: rules[field],
+    } as const;
     const after = await state();
 
     const ofState = `the state after ${what} and several entries`;

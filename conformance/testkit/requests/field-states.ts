@@ -3,6 +3,7 @@
  * with two entries at each level. With the varied values no request changes the state.
  */
 import { UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import { nonAsciiId } from '../../driver/client/ids.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
@@ -38,6 +39,8 @@ export interface FieldState {
   readonly alsoNeeds?: Readonly<Record<string, number>>;
   /** Values for fields that are no flags. */
   readonly values?: Tree;
+  /** By field, the requirement that says what the field does. */
+  readonly rules?: Readonly<Record<string, RequirementId>>;
   /** The fields of the response that depend on them, besides the error codes. */
   readonly shownIn?: readonly string[];
   /** A retriable error that is the final result in this state. */
@@ -109,6 +112,7 @@ const describedResource = (
 const alteration = (api: string, lastVersion: number): FieldState => ({
   api,
   versions: [0, lastVersion],
+  rules: { validateOnly: 'CFG-010' },
   alsoNeeds: { DescribeConfigs: 0 },
   async prepare(context) {
     const names = await twoTopics(context);
@@ -193,6 +197,7 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
   'Metadata-unknown': {
     api: 'Metadata',
     versions: [4, 13],
+    rules: { allowAutoTopicCreation: 'META-006' },
     lastingError: UNKNOWN_TOPIC_OR_PARTITION,
     async prepare(context) {
       const names = twoNames(context, 'missing');
@@ -205,12 +210,14 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
   Metadata: {
     api: 'Metadata',
     versions: [8, 10],
+    rules: { includeTopicAuthorizedOperations: 'META-011', includeClusterAuthorizedOperations: 'META-011' },
     shownIn: ['topicAuthorizedOperations', 'clusterAuthorizedOperations'],
     prepare: async (context) => ({ body: { topics: (await twoTopics(context)).map((name) => ({ name })) } }),
   },
   CreateTopics: {
     api: 'CreateTopics',
     versions: [1, 7],
+    rules: { validateOnly: 'TOP-018' },
     async prepare(context) {
       const names = twoNames(context, 'new');
       const topics = names.map((name) => aTopic(name) as Tree);
@@ -220,6 +227,7 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
   CreatePartitions: {
     api: 'CreatePartitions',
     versions: [0, 3],
+    rules: { validateOnly: 'TOP-033' },
     async prepare(context) {
       const names = await twoTopics(context);
       const topics = names.map((name) => ({ name, count: 3, assignments: null }));
@@ -229,6 +237,7 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
   DescribeConfigs: {
     api: 'DescribeConfigs',
     versions: [1, 4],
+    rules: { includeSynonyms: 'CFG-018', includeDocumentation: 'CFG-019' },
     shownIn: ['synonyms', 'documentation'],
     async prepare(context) {
       const names = twoNames(context, 't');
@@ -242,6 +251,7 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
     api: 'AlterClientQuotas',
     versions: [0, 1],
     alsoNeeds: quotaApis,
+    rules: { validateOnly: 'QTA-025' },
     async prepare(context) {
       const ids = twoNames(context, 'client');
       const entries = ids.map((id) =>
@@ -264,6 +274,7 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
   Produce: {
     api: 'Produce',
     versions: [3, 12],
+    rules: { acks: 'PRD-002' },
     values: { acks: 2 },
     async prepare(context) {
       const { client } = context;
@@ -290,6 +301,7 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
     alsoNeeds: transactionApis,
     values: { isolationLevel: 1 },
     shownIn: ['records'],
+    rules: { isolationLevel: 'MARK-003' },
     prepare: withOpenTransaction({ maxWaitMs: 100, minBytes: 1 }, 'topic', (partition) => ({
       partition,
       fetchOffset: 0n,
@@ -302,6 +314,7 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
     alsoNeeds: transactionApis,
     values: { isolationLevel: 1 },
     shownIn: ['offset'],
+    rules: { isolationLevel: 'LOF-001' },
     prepare: withOpenTransaction({}, 'name', (partitionIndex) => ({ partitionIndex, timestamp: -1n })),
   },
   FindCoordinator: {
@@ -310,18 +323,21 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
     // A group and a transactional id may have the same coordinator, so only an unknown type shows a
     // difference.
     values: { keyType: 99 },
+    rules: { keyType: 'TOP-027' },
     prepare: async (context) => ({ body: { coordinatorKeys: twoNames(context, 'key') } }),
   },
   OffsetCommit: {
     api: 'OffsetCommit',
     versions: [2, 9],
     alsoNeeds: { ...groupApis, ...offsetApis },
+    rules: { generationIdOrMemberEpoch: 'GOF-005', memberId: 'GOF-005' },
     values: { generationIdOrMemberEpoch: 1_000, memberId: 'ktck-nobody', groupInstanceId: 'ktck-nobody' },
     prepare: async (context) => await commitOfMember(context, 'generationIdOrMemberEpoch'),
   },
   TxnOffsetCommit: {
     api: 'TxnOffsetCommit',
     versions: [3, 4],
+    rules: { generationId: 'TXN-013', memberId: 'TXN-013' },
     alsoNeeds: { ...groupApis, ...offsetTransactionApis },
     values: {
       producerEpoch: 0,
@@ -343,12 +359,14 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
   OffsetFetch: {
     api: 'OffsetFetch',
     versions: [7, 7],
+    rules: { requireStable: 'TXN-012' },
     alsoNeeds: offsetTransactionApis,
     prepare: async (context) => ({ body: (await withPendingOffsets(context, ['group']))[0]! }),
   },
   'OffsetFetch-groups': {
     api: 'OffsetFetch',
     versions: [8, 9],
+    rules: { requireStable: 'TXN-012' },
     alsoNeeds: offsetTransactionApis,
     prepare: async (context) => ({
       body: { groups: await withPendingOffsets(context, await twoGroups(context)) },
@@ -357,6 +375,7 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
   DescribeGroups: {
     api: 'DescribeGroups',
     versions: [3, 6],
+    rules: { includeAuthorizedOperations: 'ACL-018' },
     alsoNeeds: offsetApis,
     shownIn: ['authorizedOperations'],
     async prepare(context) {

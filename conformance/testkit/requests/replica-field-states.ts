@@ -52,6 +52,7 @@ export const replicaFieldStates: Readonly<Record<string, FieldState>> = {
   AlterPartitionReassignments: {
     api: 'AlterPartitionReassignments',
     versions: [1, 1],
+    rules: { allowReplicationFactorChange: 'RAS-013' },
     prepare: async (context) => ({
       body: reassignmentOf(await createReplicated(context), context.cluster.nodes.slice(0, 1)),
     }),

@@ -67,6 +67,9 @@ export function requirementStates(
     const violation = violations.find((each) => own.some(({ state }) => state === each));
     if (violation !== undefined || own.length === 0) return { state: violation ?? 'not-selected' };
 
+    const disputing = own.find(({ state }) => state === 'disputed')?.caseId;
+    if (disputing) return { state: 'undecided', reason: `${disputing} has failed on the same behaviour` };
+
     const byMutant = (hasMutants && decidingCases[id]) || [own.map(({ caseId }) => caseId)];
     if (metInQuickRun?.has(id) ?? hasPassed(id, byMutant, outcomes)) {
       const reason = metInQuickRun ? undefined : cancellationOf(id);
