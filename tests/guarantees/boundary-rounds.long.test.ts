@@ -17,6 +17,7 @@ import { scenarioOf } from '../../conformance/properties/scenarios/model.ts';
 import { savedCase } from '../../conformance/properties/scenarios/model-case.ts';
 import { boundaryNames } from '../../conformance/situations/rounds/boundary-table.ts';
 import { drawSequence } from '../../conformance/situations/rounds/sequence.ts';
+import operationSchema from '../../spec/schemas/operation.schema.json' with { type: 'json' };
 import { isrClaims } from '../support/equal-nodes.ts';
 import { seed, simRun } from '../support/sim-run.ts';
 
@@ -50,6 +51,11 @@ test('each entry is drawn once before any is repeated', () => {
     ({ fault }) => fault ?? [],
   );
   expect(drawn.slice(0, boundaryNames.length).sort()).toEqual(boundaryNames.toSorted());
+});
+
+test('the schema of the operations has each kind of fault', () => {
+  const lists = JSON.stringify(operationSchema).match(/\["held-connection".*?]/g);
+  expect(new Set(lists)).toEqual(new Set([JSON.stringify(Object.keys(boundaryFaults))]));
 });
 
 test('a node may exit when it loses a service, and a fault without effect is named', async () =>
