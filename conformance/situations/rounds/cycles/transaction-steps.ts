@@ -140,7 +140,8 @@ class TransactionSteps {
     if (!mayHaveExpired && !this.#mayBeFenced && session.storageFailures === 0) {
       const what = `the transaction of ${this.#producer.transactionalId} before its timeout`;
       const actual = errorsAfterAbort.includes(response.errorCode) ? outcome(response) : 'open';
-      session.compare('TXN-011', { node, api: request[0], what, actual, expected: 'open' });
+      // With the exchange, the rule for retries would take its error for an expired timeout.
+      session.compare('TXN-011', { node, api: request[0], what, actual, expected: 'open', after: [] });
     }
     return response.errorCode === NONE;
   }
