@@ -12,15 +12,16 @@ import { startCluster } from '../../conformance/runner/execution/cluster-host.ts
 import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts';
 import { joinBytes } from '../../conformance/wire/bytes.ts';
 import { errorCodes } from '../../spec/protocol/errors.ts';
-import { openEqualNodes } from '../support/equal-nodes.ts';
+import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import { allProfiles, repeating, seed } from '../support/sim-run.ts';
 
 const command = repeating('tests/guarantees/soak-endings.long.test.ts');
 
-async function soakWith(api, path, change, from = 'kill', { downMs = 0, ...options } = {}) {
+async function soakWith(api, path, change, from = 'kill', { downMs = 0, brokers = 3, ...options } = {}) {
   let isWrong = from === 'start';
   const response = (body) => (isWrong ? withRows(body, path, change) : body);
-  const inner = withLimitations(await openEqualNodes(seed), [{ apis: [api], response }]);
+  const nodes = await (brokers === 1 ? openSimulated(isrClaims, '', seed) : openEqualNodes(seed));
+  const inner = withLimitations(nodes, [{ apis: [api], response }]);
   const call = async (name, args) => {
     isWrong ||= from === 'kill' && name === 'node.stop';
     if (name === 'node.start' && downMs > 0) await inner.call('time.advance', { ms: downMs });
@@ -31,9 +32,11 @@ async function soakWith(api, path, change, from = 'kill', { downMs = 0, ...optio
   const capabilities = new Set(['wire', 'time', 'lifecycle', 'nodes', 'crash']);
   const session = await startCluster(
     { ...inner, capabilities, call },
-    { config: {}, brokers: 3, release: '4.3.1' },
+    { config: { 'group.initial.rebalance.delay.ms': '0' }, brokers, release: '4.3.1' },
   );
-  return await soakCluster(session, {
+  // A limit leaves out the clients of the rounds, which are slow beside the load of three simulated nodes.
+  const limited = brokers === 1 ? session : { ...session, limits: { maxTopics: 1_000 } };
+  return await soakCluster(limited, {
     kills: from === 'end' ? 1 : 2,
     records: 300,
     mostInHistory: 100, // Each fault gets new topics.
@@ -124,6 +127,17 @@ test('a row of the baseline does not cover lost commits', async () => {
     options,
   );
   expect(result.problems, command).toContainEqual(expect.stringMatching(/^ACK-004/));
+}, 300_000);
+
+test('the clients of the rounds find state that a kill under load has changed', async () => {
+  const withoutMetadata = (row) => ({ ...row, memberMetadata: new Uint8Array() });
+  const options = { hasOnlyRecords: false, brokers: 1, kills: 1 };
+  const result = await soakWith('DescribeGroups', 'groups.members', withoutMetadata, 'kill', options);
+  expect(result, command).toMatchObject({
+    rounds: 0,
+    durability: 'kept',
+    problems: [expect.stringMatching(/^GRP-022: the description of a stable group \(soak-load-cycle-/)],
+  });
 }, 300_000);
 
 test('a transaction that times out while a node is down is no loss', async () => {

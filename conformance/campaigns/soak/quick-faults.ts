@@ -20,8 +20,6 @@ interface Surroundings {
 
 export class QuickFaults {
   played = 0;
-  /** Of the current sequence. */
-  readonly topics = new Set<string>();
   readonly #options: LoadOptions;
   readonly #endMs: number;
 
@@ -36,12 +34,7 @@ export class QuickFaults {
 
   async playSequence(judge: Judge, { hasFailover, findings, tell }: Surroundings): Promise<void> {
     const first = this.played;
-    const topicName = (suffix?: string): string => {
-      const name = judge.topicName(`${first}-${suffix}`);
-      this.topics.add(name);
-      return name;
-    };
-    const rounds = new Rounds({ ...judge, topicName }, findings);
+    const rounds = new Rounds(judge, findings);
     let happened = 'kill';
     rounds.onRound = (how, { out, restarted }) => {
       happened = `${how}, node ${out.join(' and ')}${restarted.length > 0 ? `; restarted ${restarted.join(', ')}` : ''}`;

@@ -169,11 +169,12 @@ export class SoakSituations {
     await workload.attempt('situation', () => play(scene, asked, situation));
     this.#played += 1;
     this.audits += Number(!hasOnlyRecords);
-    for (const [part, error] of history.mayHaveLoss ? [] : workload.endings) this.#noteEnding(part, error);
+    for (const [part, error] of history.mayHaveLoss ? [] : workload.endings) this.noteEnding(part, error);
     return scene.victim;
   }
 
-  #noteEnding(part: string, error: CaseEnded): void {
+  /** Notes an ending as a finding or as a part that is left out. It throws if the soak cannot go on. */
+  noteEnding(part: string, error: CaseEnded): void {
     const { history, client } = this.#parts;
     const { ending, message } = error;
     const requirement = ending.kind === 'unexpected' ? ending.requirement : undefined;

@@ -1,8 +1,8 @@
 /**
  * A soak: producers with acks=all, readers, committers of offsets and a transactional producer work while the
  * nodes get the faults that the subject offers. The checker of acknowledged data judges what is kept, and the
- * history checker order and watermarks. The questions of `situations/*` are asked. Where the nodes have
- * Kafka's files, all replicas must have equal logs.
+ * history checker order and watermarks. The questions of `situations/*` are asked, and the clients of the
+ * rounds take part. Where the nodes have Kafka's files, all replicas must have equal logs.
  *
  * Errors  `SubjectUnavailable` if the subject is simulated, lacks an API or does not start; everything later
  *         is part of the result.
@@ -14,6 +14,7 @@ import { Journal } from '../../acknowledged/state/journal.ts';
 import { chanceOf } from '../../driver/chance.ts';
 import type { Subject } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
+import type { Judge } from '../../situations/workload/judge.ts';
 import { faultsByKind } from '../../timeline/fault-counts.ts';
 import { type Timeline, timelineOf } from '../../timeline/timeline.ts';
 import { commitUntil } from './committer.ts';
@@ -26,6 +27,7 @@ import { type Finding, History } from './history.ts';
 import { consume, type NextBatch, produce, readAgain } from './load.ts';
 import type { Target } from './partition-reader.ts';
 import { QuickFaults } from './quick-faults.ts';
+import { RoundClients } from './round-clients.ts';
 import { performScript } from './scripted-faults.ts';
 import { SoakSituations } from './soak-situations.ts';
 import { addEmptyTopic, canFailOver, createTopic, deleteTopics } from './soak-topics.ts';
@@ -82,6 +84,7 @@ class Soak {
   readonly #faults: Faults;
   readonly #quick: QuickFaults;
   #transactor: Transactor | undefined;
+  #roundClients: RoundClients | undefined;
   readonly #driver: SoakSituations;
   #isIdempotent = false;
   readonly #clients: EnduringClient[] = [];
@@ -108,7 +111,7 @@ class Soak {
     const isOfLoad = (name: string): boolean =>
       this.#names.inUse.includes(name) ||
       name.startsWith(this.#names.ofEmpty) ||
-      this.#quick.topics.has(name);
+      this.#names.ofRounds.has(name);
     const parts = { session, journal, history: this.#history, verdict: this.verdict, tell: this.#tell };
     this.#checks = new FinalChecks(parts, this.#names.stem, isOfLoad);
     const common = {
@@ -143,6 +146,7 @@ class Soak {
     while (this.#isHistoryFull && this.verdict.undecided === undefined) {
       this.#history.renew();
       if (this.#history.mayHaveLoss) break;
+      await this.#dropTopicsOfRounds();
       beforeNewTopics(this.#history.findings.filter(this.verdict.counts));
       for (const client of this.#clients.splice(lasting)) await client.close();
       this.#names.renew(this.#faults.done);
@@ -162,12 +166,43 @@ class Soak {
       findings: () => this.#checks.findings.length,
       tell: this.#tell,
     };
-    await this.#quick.playSequence(this.#driver.judge, surroundings).catch(this.verdict.noteUndecided);
+    const judge = this.#judgeOfRounds(`0-${this.#quick.played}`);
+    await this.#quick.playSequence(judge, surroundings).catch(this.verdict.noteUndecided);
     await endFaults(this.#watch, this.#session, this.#driver.judge.cluster.nodes);
     await this.#checks.readAcknowledged();
-    if (this.#history.findings.length === 0 && this.verdict.undecided === undefined)
-      await deleteTopics(this.#newClient(), [...this.#quick.topics]).catch(this.verdict.noteUndecided);
-    this.#quick.topics.clear();
+    await this.#dropTopicsOfRounds();
+  }
+
+  /** Returns the judge for one set of the clients of the rounds, whose names contain the label. */
+  #judgeOfRounds(label: string): Judge {
+    return { ...this.#driver.judge, topicName: (suffix) => this.#names.forRounds(`${label}-${suffix}`) };
+  }
+
+  /** Stops judging the topics of the clients of the rounds, and deletes them unless something has failed. */
+  async #dropTopicsOfRounds(): Promise<void> {
+    const { ofRounds } = this.#names;
+    const hasPassed = this.#history.findings.length === 0 && this.verdict.undecided === undefined;
+    if (hasPassed && ofRounds.size > 0)
+      await deleteTopics(this.#newClient(), [...ofRounds]).catch(this.verdict.noteUndecided);
+    ofRounds.clear();
+  }
+
+  /**
+   * Starts the clients of the rounds for the faults of the load. They must know of each fault, so ktck has to
+   * control the nodes, and they create topics without a limit.
+   */
+  async #beginRoundClients(): Promise<void> {
+    const { subject, limits } = this.#session;
+    const canTakePart = subject.capabilities.has('crash') && limits?.maxTopics === undefined;
+    if (this.#hasOnlyRecords || !canTakePart) return;
+
+    this.#roundClients = new RoundClients({
+      judge: this.#judgeOfRounds('load'),
+      watch: this.#watch,
+      findings: () => this.#checks.findings.length,
+      noteEnding: (part, error) => this.#driver.noteEnding(part, error),
+    });
+    await this.#roundClients.begin(canFailOver(this.#session));
   }
 
   /** The faults until the history is full, and the final read of their topics. */
@@ -180,11 +215,14 @@ class Soak {
     for (const client of this.#clients) client.timeoutMs = recoveryTimeoutMs;
     try {
       await this.#createTopics();
+      await this.#beginRoundClients();
       await this.#loadAndDisturb();
+      if (this.verdict.isHealthy) await this.#roundClients?.end();
     } catch (error) {
       this.verdict.undecided = await this.verdict.explain(error);
       this.#tell(`the soak ends early: ${this.verdict.undecided}`);
     }
+    await this.#roundClients?.close();
     if (this.#history.acknowledged.every((count) => count === 0)) return;
     await this.#checks.readBack((hasRecovered) => [
       ...this.#targets().map((target) => readAgain(target, hasRecovered)),
@@ -343,8 +381,8 @@ class Soak {
   }
 
   async #deleteTopics(): Promise<void> {
-    const { former, inUse } = this.#names;
-    const topics = [...former, ...inUse, ...this.#driver.topics, ...this.#checks.controlTopics];
+    const { former, inUse, ofRounds } = this.#names;
+    const topics = [...former, ...inUse, ...ofRounds, ...this.#driver.topics, ...this.#checks.controlTopics];
     if (await deleteTopics(this.#newClient(), topics)) return;
     this.#tell(`the cluster did not delete the topics that begin with ${this.#names.stem}`);
   }
@@ -369,9 +407,11 @@ class Soak {
       this.#due = Math.ceil((records * (at + 1 - first)) / plan.length / this.#session.nodes.length);
       await this.#faults.untilWritten(this.#due);
       this.#beforeLastFault = this.#history.total;
-      const happened = await this.#faults.inject(fault);
+      const inject = (): Promise<string> => this.#faults.inject(fault);
+      const happened = await (this.#roundClients?.during(inject) ?? inject());
       await this.#faults.recovered();
       await this.#faults.untilWritten();
+      if (!this.#history.mayHaveLoss) await this.#roundClients?.compare();
       this.#tell(`${at + 1}${budgetMs === undefined ? `/${plan.length}` : '.'} ${happened}`);
       if (budgetMs !== undefined && performance.now() - this.#beganMs >= budgetMs) return;
       if (this.#session.zookeeper !== undefined) await this.#chooseController();

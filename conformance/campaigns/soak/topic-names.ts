@@ -14,6 +14,8 @@ export class TopicNames {
   /** That of its transactions, if the cluster serves them. */
   transactional: string | undefined;
   readonly former: string[] = [];
+  /** The names that the current clients of the rounds have taken. */
+  readonly ofRounds = new Set<string>();
 
   constructor({ subject, limits }: Session, wanted = 'soak') {
     this.outliveSoak = subject.keepsTopics ?? !subject.capabilities.has('lifecycle');
@@ -25,6 +27,13 @@ export class TopicNames {
 
   get inUse(): string[] {
     return [this.current, this.transactional ?? []].flat();
+  }
+
+  /** Returns a name for a client of the rounds, and adds it to `ofRounds`. */
+  forRounds(suffix: string): string {
+    const name = `${this.current}-${suffix}`;
+    this.ofRounds.add(name);
+    return name;
   }
 
   /** Takes new names. */
