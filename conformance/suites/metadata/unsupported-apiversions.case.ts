@@ -10,7 +10,7 @@ export default defineCase({
   axes: { version: ['one above', 99, 32_767], body: ['sound', 'empty', 'garbage'] },
   minEvidence: { answered: 1 },
 
-  async run({ client, expect, evidence, axis }) {
+  async run({ client, expect, evidence, axis, recentExchanges }) {
     const plain = await client.call('ApiVersions', 0, {});
     const advertised = plain.apiKeys.find((row) => row.apiKey === 18);
     expect('META-001.1', advertised, 'entry of ApiVersions in its own response').isPresent().orStop();
@@ -34,7 +34,9 @@ export default defineCase({
     // The error code follows the correlation id in every version. Without the error, the rest has another
     // format.
     const errorCode = new Reader(reply.frame, 4).int16();
-    expect('META-001', errorCode, 'errorCode').isError('UNSUPPORTED_VERSION').orStop();
+    // The earlier response has no error either, and a report must not show it in place of this one.
+    const after = recentExchanges().slice(0, 1);
+    expect('META-001', errorCode, 'errorCode', { after }).isError('UNSUPPORTED_VERSION').orStop();
     const answer = decodeResponse('ApiVersions', 0, reply.frame);
     expect('META-001.1', answer.end, 'end of the response when read as version 0').equals(reply.frame.length);
     expect('META-001.1', answer.header.correlationId, 'correlation id').equals(7);
