@@ -27,18 +27,22 @@ import { withEachError } from './retriable-errors.ts';
 
 const again = repeating('tests/guarantees/retriable-errors.long.test.ts');
 const suite = (await briefSuite())
-  .filter((each) => isCheap(each) && !each.isDrawn && (each.needs ?? []).every((need) => need === 'time'))
+  .filter((each) => !each.isDrawn && !each.isOpenEnded && !each.id.startsWith('situations/'))
   .filter(({ checks }) => checks.some((id) => requirements[id].profile === 'protocol'));
+const isSimple = (each) => isCheap(each) && (each.needs ?? []).every((need) => need === 'time');
 
 const refusing = (api, error, isDue) => ({
   apis: [api],
   answer: ({ version, body }) => (isDue(body) ? refusal({ api, version, request: body }, error) : undefined),
 });
 
-test('an attempt with one retriable error passes, or is repeated', limits, async () => {
+test.each([
+  ['on one plain broker', suite.filter(isSimple), 20],
+  ['with faults, settings or several brokers', suite.filter((each) => !isSimple(each)), 4],
+])('an attempt %s passes with one retriable error, or is repeated', limits, async (_, cases, mostErrors) => {
   const results = [];
-  for (const definition of suite.filter((each) => isThorough || lotOf(each, 'retriable', 30) === 0))
-    results.push(...(await withEachError(definition, 20)));
+  for (const definition of cases.filter((each) => isThorough || lotOf(each, 'retriable', 30) === 0))
+    results.push(...(await withEachError(definition, mostErrors)));
 
   const final = results.filter((own) => own.verdict !== 'pass' && !needsRetry([{ own, mayDiffer: true }]));
   expect(results.length).toBeGreaterThan(0);

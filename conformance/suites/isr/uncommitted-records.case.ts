@@ -1,4 +1,8 @@
-import { NONE, REQUEST_TIMED_OUT } from '../../../spec/protocol/generated/error-codes.ts';
+import {
+  NONE,
+  NOT_LEADER_OR_FOLLOWER,
+  REQUEST_TIMED_OUT,
+} from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { fetchBody, readFetch, readProduce } from '../../driver/client/data-requests.ts';
 import { invalidRequest } from '../../driver/endings.ts';
@@ -154,7 +158,12 @@ export default defineCase({
 
     const seen = await whilePaused(context, paused, topic, async () => {
       await sendFetch(client, consuming, { topic, offset: highWatermark, maxWaitMs: longWaitMs });
-      const send = async () => (await client.produce(topic, 0, retried, { timeoutMs })).errorCode;
+      const send = async () =>
+        await client.within(
+          1_000,
+          async () => (await client.produce(topic, 0, retried, { timeoutMs })).errorCode,
+          (errorCode) => errorCode !== NOT_LEADER_OR_FOLLOWER,
+        );
       const attempts = canRetry ? [await send(), await send()] : [await send()];
       if (canRetry) await sendProduce(client, producing, { topic, records: retried, timeoutMs: longWaitMs });
       await producingToTwo.send(

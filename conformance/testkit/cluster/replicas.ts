@@ -7,7 +7,11 @@
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
-import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
+import {
+  LEADER_NOT_AVAILABLE,
+  NONE,
+  UNKNOWN_TOPIC_OR_PARTITION,
+} from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, Connection } from '../../driver/client/client.ts';
@@ -36,6 +40,9 @@ export interface PartitionState {
  */
 export const sorted = (ids: unknown): number[] => [...(ids as readonly number[])].sort((a, b) => a - b);
 
+/** How long Metadata is repeated while the broker cannot describe a topic yet. */
+const undescribedMs = 500;
+
 /** The partition as one broker describes it, by default the one that the client uses. */
 export async function partitionState(
   client: Client,
@@ -43,7 +50,12 @@ export async function partitionState(
   { partition = 0, connection = client as Pick<Connection, 'call' | 'request'> } = {},
 ): Promise<PartitionState> {
   const version = client.version('Metadata', 12);
-  const found = topicNamed(await connection.call('Metadata', version, byName(version, [topic])), topic);
+  const ask = async () =>
+    topicNamed(await connection.call('Metadata', version, byName(version, [topic])), topic);
+  let found = await ask();
+  if (found?.errorCode === LEADER_NOT_AVAILABLE && found.partitions.length === 0)
+    found = await client.within(undescribedMs, ask, (each) => each?.errorCode !== LEADER_NOT_AVAILABLE);
+
   const row = found?.partitions.find(({ partitionIndex }) => partitionIndex === partition);
   if (!row)
     return {
