@@ -25,7 +25,7 @@ import { scenarioOf } from '../../conformance/properties/scenarios/model.ts';
 import { drawnCase } from '../../conformance/properties/scenarios/model-case.ts';
 import { models } from '../../conformance/properties/scenarios/models.ts';
 import { saveFile } from '../../conformance/reports/own-files.ts';
-import { selectCases } from '../../conformance/runner/plan.ts';
+import { selectCases } from '../../conformance/runner/selection.ts';
 import { type Pair, type SubjectFlags, withPair } from '../compare/compared-subjects.ts';
 import { findingLine, findingText, summaryLines } from '../compare/comparison-text.ts';
 import { CommandError, exitCodes } from '../exit.ts';

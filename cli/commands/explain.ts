@@ -18,8 +18,8 @@ import { faultTitle, violatedBy } from '../../conformance/reports/known-faults.t
 import { caseIndex } from '../../conformance/runner/case-index.ts';
 import { asTyped } from '../../conformance/runner/command-line.ts';
 import { mechanismOfRequirement } from '../../conformance/runner/mechanisms.ts';
-import { levelOf } from '../../conformance/runner/plan.ts';
 import { replacedCases } from '../../conformance/runner/replaced-cases.ts';
+import { levelOf } from '../../conformance/runner/selection.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
 import { knownFaults } from '../../conformance/verdict/known-faults.ts';
 import { featureOf, features } from '../../spec/features/index.ts';

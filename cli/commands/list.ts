@@ -5,7 +5,7 @@
 import { Argument, Command } from 'commander';
 import { nameOfCapability } from '../../conformance/driver/subject/capability-names.ts';
 import { caseIndex, type OperationsOutline } from '../../conformance/runner/case-index.ts';
-import { levelOf, selectCases } from '../../conformance/runner/plan.ts';
+import { levelOf, selectCases } from '../../conformance/runner/selection.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
 import { featureOf, featureOfCase, features } from '../../spec/features/index.ts';
 import { type RequirementId, requirementIds, requirements } from '../../spec/requirements/index.ts';

@@ -6,7 +6,7 @@ import { afterAll, expect, test } from 'vitest';
 import { bugEntries, entryMarkdown } from '../../conformance/reports/bug-entries.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
 import { repeatCommand } from '../../conformance/runner/command-line.ts';
-import { selectCases } from '../../conformance/runner/plan.ts';
+import { selectCases } from '../../conformance/runner/selection.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
 import { explanationOf } from '../commands/explain.ts';
 import { bugNamed } from '../explain/known-bug.ts';

@@ -2,13 +2,13 @@
 import type { CaseDefinition, CaseFacts, CaseOutline } from '../../conformance/case.ts';
 import { type Durations, recordedDurations } from '../../conformance/runner/durations.ts';
 import type { Invocation } from '../../conformance/runner/execution/header.ts';
-import { type Selection, selectCases } from '../../conformance/runner/plan.ts';
 import {
   casesOfShard,
   planDigest,
   type Shard,
   shardText,
 } from '../../conformance/runner/scheduling/shards.ts';
+import { type Selection, selectCases } from '../../conformance/runner/selection.ts';
 import { loadCases, outlineSuite } from '../../conformance/runner/suite.ts';
 
 /** What a command line says about the cases. */

@@ -25,7 +25,7 @@ import {
   verdicts,
 } from '../../conformance/result.ts';
 import { caseDigest } from '../../conformance/runner/case-result.ts';
-import { mayLackValues, selectCases } from '../../conformance/runner/plan.ts';
+import { mayLackValues, selectCases } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { resultAcrossRuns } from '../../conformance/verdict/result-of.ts';
 import { CommandError, exitCodes } from '../exit.ts';

@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isViolation } from '../../conformance/checks/checks.ts';
 import { nameOf } from '../../conformance/reports/verification.ts';
-import { BadSelection } from '../../conformance/runner/plan.ts';
+import { BadSelection } from '../../conformance/runner/selection.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
 import { readReport } from '../io/read-report.ts';
 import { apiNamed, requirementsNamed, simplestCases } from './named-requirements.ts';

@@ -23,17 +23,11 @@ import { brokerFacts } from '../../conformance/runner/execution/header.ts';
 import type { Pass, RunListener, RunOptions } from '../../conformance/runner/execution/run-options.ts';
 import { timelineEvidence } from '../../conformance/runner/execution/timeline-evidence.ts';
 import { needsProbe, probingCase, VersionProbe } from '../../conformance/runner/execution/version-probe.ts';
-import {
-  firstOfEachAxis,
-  parsePatterns,
-  selectCases,
-  shortFormOf,
-  wantsAxis,
-  wholeFormOf,
-} from '../../conformance/runner/plan.ts';
+import { firstOfEachAxis, shortFormOf, wholeFormOf } from '../../conformance/runner/plan.ts';
 import { endedInTime } from '../../conformance/runner/scheduling/left-out.ts';
 import { mostRequirementsFirst, passesOf, valuesOf } from '../../conformance/runner/scheduling/passes.ts';
 import { lackingFor, runLibrary } from '../../conformance/runner/scheduling/run-library.ts';
+import { parsePatterns, selectCases, wantsAxis } from '../../conformance/runner/selection.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
 import { provesClaim } from '../../conformance/verdict/first-tests.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';

@@ -1,6 +1,6 @@
 /** The flags that select cases: `--select`, `--skip`, `--req` and `--level`. */
 import { type Command, InvalidArgumentError } from 'commander';
-import type { Selection } from '../../conformance/runner/plan.ts';
+import type { Selection } from '../../conformance/runner/selection.ts';
 import type { Level } from '../../spec/requirements/define.ts';
 import { readPatterns } from '../io/text-input.ts';
 import { requirementsNamed } from './named-requirements.ts';

@@ -12,7 +12,7 @@ import { someOf } from '../../conformance/reports/phrases.ts';
 import { otherSamplesOf, type Verifiable } from '../../conformance/reports/verification.ts';
 import type { CaseResult, Header, Report } from '../../conformance/result.ts';
 import { defaultFolder } from '../../conformance/runner/command-line.ts';
-import { parsePatterns, wantsAxis } from '../../conformance/runner/plan.ts';
+import { parsePatterns, wantsAxis } from '../../conformance/runner/selection.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { readReport, readReportSoFar } from '../io/read-report.ts';
 import { readOpenFailures } from './open-failures.ts';

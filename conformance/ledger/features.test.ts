@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { featureOf, featureOfCase, features } from '../../spec/features/index.ts';
 import { requirementIds } from '../../spec/requirements/index.ts';
 import { specifiedRange } from '../driver/subject/ranges.ts';
-import { parsePatterns, selectCases, selectedAxes } from '../runner/plan.ts';
+import { parsePatterns, selectCases, selectedAxes } from '../runner/selection.ts';
 import { outlineSuite } from '../runner/suite.ts';
 
 const suite = await outlineSuite();

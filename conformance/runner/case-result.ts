@@ -11,7 +11,8 @@ import { attributionOf } from '../verdict/changed-verdict.ts';
 import { knownFaultOf } from '../verdict/known-faults.ts';
 import { originalOf } from './case-needs.ts';
 import { quoted } from './command-line.ts';
-import { type AxisValues, extentOf, levelOf, type Refusal } from './plan.ts';
+import { type AxisValues, extentOf, type Refusal } from './plan.ts';
+import { levelOf } from './selection.ts';
 
 /** Everything that the result of one execution contains. */
 export interface ResultParts {

@@ -7,16 +7,9 @@ import { describe, expect, test } from 'vitest';
 import { type CaseDefinition, defineCase } from '../case.ts';
 import type { Subject } from '../driver/subject/operations.ts';
 import { recordedDurations } from './durations.ts';
-import {
-  BadSelection,
-  groupCases,
-  mayLackValues,
-  parsePattern,
-  refusalOf,
-  selectCases,
-  wantsAxis,
-} from './plan.ts';
+import { groupCases, refusalOf } from './plan.ts';
 import { passesOf } from './scheduling/passes.ts';
+import { BadSelection, mayLackValues, parsePattern, selectCases, wantsAxis } from './selection.ts';
 
 const make = (id: string, extra: Partial<CaseDefinition> = {}): CaseDefinition =>
   defineCase({

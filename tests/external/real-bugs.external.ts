@@ -13,7 +13,7 @@ import { adapterFor } from '../../cli/subjects/subjects.ts';
 import { grouped } from '../../conformance/driver/grouped.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
-import { parsePattern } from '../../conformance/runner/plan.ts';
+import { parsePattern } from '../../conformance/runner/selection.ts';
 import { flagsOf, refuse } from '../../tools/flags.ts';
 import { type RealBug, realBugs } from './real-bugs.ts';
 import { pageOf } from './real-bugs-page.ts';

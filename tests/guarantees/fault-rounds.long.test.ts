@@ -7,7 +7,7 @@ import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { faultRounds, majorities } from '../../conformance/properties/models/fault-rounds.ts';
 import { roundsCase, savedCase } from '../../conformance/properties/scenarios/model-case.ts';
-import { selectCases } from '../../conformance/runner/plan.ts';
+import { selectCases } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { drawRoundGroups, roundValues } from '../../conformance/situations/rounds/round.ts';
 import { faultsText } from '../../conformance/timeline/fault-counts.ts';

@@ -10,7 +10,7 @@ import { isViolation } from '../../conformance/checks/checks.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { readMutants } from '../../conformance/mutants/source/catalogue.ts';
-import { selectCases } from '../../conformance/runner/plan.ts';
+import { selectCases } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { situationNames, situations } from '../../conformance/situations/situations.ts';
 import { PREFERRED_LEADER_NOT_AVAILABLE } from '../../spec/protocol/generated/error-codes.ts';

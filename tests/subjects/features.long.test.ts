@@ -18,7 +18,7 @@ import { renderStatement } from '../../conformance/reports/formats/markdown-stat
 import { openIn } from '../../conformance/reports/open-entries.ts';
 import { countsOf, statementOf } from '../../conformance/reports/statement.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
-import { selectCases } from '../../conformance/runner/plan.ts';
+import { selectCases } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { assess } from '../../conformance/verdict/assessment.ts';
 import { featureOfResult, isFirstTest } from '../../conformance/verdict/first-tests.ts';

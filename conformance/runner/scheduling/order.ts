@@ -10,7 +10,8 @@ import type { CaseDefinition, CaseFacts } from '../../case.ts';
 import { grouped } from '../../driver/grouped.ts';
 import { columnOf } from '../../emulated-clients/columns.ts';
 import { isFirstTest } from '../../verdict/first-tests.ts';
-import { type AxisValues, type Group, parsePatterns, sizeOf, wantsAxis } from '../plan.ts';
+import { type AxisValues, type Group, sizeOf } from '../plan.ts';
+import { parsePatterns, wantsAxis } from '../selection.ts';
 import finds from './finds.json' with { type: 'json' };
 import { isOtherVersion } from './long-waits.ts';
 

@@ -5,7 +5,8 @@
 import { expect, test } from 'vitest';
 import { type CaseDefinition, defineCase } from '../../case.ts';
 import { durationsIn, recordedDurations } from '../durations.ts';
-import { groupCases, parsePattern, wantsAxis } from '../plan.ts';
+import { groupCases } from '../plan.ts';
+import { parsePattern, wantsAxis } from '../selection.ts';
 import { outlineSuite } from '../suite.ts';
 import { crashingSubject } from '../testing/crashing.ts';
 import finds from './finds.json' with { type: 'json' };

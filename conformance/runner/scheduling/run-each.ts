@@ -7,7 +7,8 @@ import { Permits } from '../../driver/permits.ts';
 import type { CaseResult } from '../../result.ts';
 import { type RunFacts, refusedResult } from '../case-result.ts';
 import type { RunOptions } from '../execution/run-options.ts';
-import { type Pattern, parsePattern, type Refusal, wantsAxis, wantsFeature } from '../plan.ts';
+import type { Refusal } from '../plan.ts';
+import { type Pattern, parsePattern, wantsAxis, wantsFeature } from '../selection.ts';
 import type { RunOutcome } from './run.ts';
 import { stopReason } from './run-record.ts';
 

@@ -25,13 +25,11 @@ import {
   expandAxes,
   type Group,
   groupCases,
-  parsePatterns,
   type Refusal,
   refusalOf,
-  selectedAxes,
   sizeOf,
-  wantsAxis,
 } from '../plan.ts';
+import { parsePatterns, selectedAxes, wantsAxis } from '../selection.ts';
 import type { Planned } from './case-attempts.ts';
 import { ClusterPool, type Task } from './cluster-pool.ts';
 import { Jobs } from './jobs.ts';

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { loadMutants, mutantAdapter, openMutant } from '../../../adapters/reference/mutant-adapter.ts';
 import { digest } from '../../../conformance/driver/chance.ts';
 import { type Bug, type Cluster, clusters } from '../../../conformance/mutants/source/format.ts';
-import { selectCases } from '../../../conformance/runner/plan.ts';
+import { selectCases } from '../../../conformance/runner/selection.ts';
 import { loadSuite } from '../../../conformance/runner/suite.ts';
 import { seed } from '../../../tests/support/sim-run.ts';
 import { bugsOfList, clusterOf, faultsOfBugs } from './bug-lists.ts';

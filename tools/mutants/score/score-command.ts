@@ -1,7 +1,7 @@
 /** `npm run mutants -- --generated`, `--fields` and `--bugs`: the searches for a case that fails. */
 
 import type { CaseDefinition } from '../../../conformance/case.ts';
-import { BadSelection, selectCases } from '../../../conformance/runner/plan.ts';
+import { BadSelection, selectCases } from '../../../conformance/runner/selection.ts';
 import { loadSuite } from '../../../conformance/runner/suite.ts';
 import { flags, jobs, numberOf, only, usageError } from '../command-line.ts';
 import { runBugs } from './bug-command.ts';
