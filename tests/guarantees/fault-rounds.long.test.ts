@@ -133,6 +133,15 @@ test.each([
   expect(check.isTransient).toBeUndefined();
 });
 
+test('a group that has become empty must keep a valid state', async () => {
+  const forget = (row) => (row.groupState === 'Stable' ? row : { ...row, groupState: '' });
+  const { failed } = await run(playing({}), (hasStopped) => ({
+    apis: ['DescribeGroups'],
+    response: (body) => (hasStopped() ? withRows(body, 'groups', forget) : body),
+  }));
+  expect(failed).toEqual(['GRP-022']);
+});
+
 /** Replaces an error code in the responses of an API from the first stop on. */
 const replacing = (api, right, errorCode) => (hasStopped) => ({
   apis: [api],

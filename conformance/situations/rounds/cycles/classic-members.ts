@@ -23,6 +23,13 @@ const sessionTimeoutMs = 300_000;
 const rebalanceTimeoutMs = 3_600_000;
 /** The rebalance timeout of a second member, and the time for which it waits for a response. */
 const newcomerMs = 300;
+const groupStates: readonly unknown[] = [
+  'Empty',
+  'PreparingRebalance',
+  'CompletingRebalance',
+  'Stable',
+  'Dead',
+];
 
 /** Returns the client id and the host of each member. */
 const originsIn = ({ groups: [group] }: ResponseOf<'DescribeGroups'>): string[] =>
@@ -61,12 +68,14 @@ class Membership implements Cycle {
       { at, send: (node) => this.#join(node) },
       rebalance,
       { at, send: (node) => this.#addNewcomer(node) },
-      { at, send: (node) => this.#leave(node), apis: { LeaveGroup: 4 } },
+      { at, send: (node) => this.#leave(node), apis: { LeaveGroup: 4 }, growsOld: true },
     ];
   }
 
   questions(): Question[] {
-    if (this.#state !== 'stable') return this.#state === 'awaited' ? [this.#stillMember()] : [];
+    if (this.#state === 'awaited') return [this.#stillMember()];
+    if (this.#state === 'unknown') return this.#origins ? [this.#validState()] : [];
+
     const member = this.#member;
     const { judge, partition } = this.#session;
     const about = { requirement: 'GUA-032', at: this.#at } as const;
@@ -97,6 +106,19 @@ class Membership implements Cycle {
   get #describeRequest(): Request<'DescribeGroups'> {
     const version = this.#session.judge.client.version('DescribeGroups', 5);
     return ['DescribeGroups', version, { groups: [this.#member.groupId] }];
+  }
+
+  /** Builds the question that the group has one of the states. A coordinator may have lost its last change. */
+  #validState(): Question {
+    const expected = 'a state of groups';
+    return question({
+      requirement: 'GRP-022',
+      what: 'the state of a group that is rebalancing or empty',
+      at: this.#at,
+      request: this.#describeRequest,
+      read: ({ groups: [group] }) => (groupStates.includes(group?.groupState) ? expected : group?.groupState),
+      expected,
+    });
   }
 
   /** Builds the question that a rebalance has not removed the member before its rebalance timeout. */
