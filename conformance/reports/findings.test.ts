@@ -159,6 +159,11 @@ test('requests that are not answered are one cause for all requirements and vers
   ]);
 });
 
+test('closed connections of different APIs have their own entries', () => {
+  const closed = ['Fetch', 'DescribeConfigs'].map((api) => cutShort('PIPE-011', 'closed', exchange(api, 4)));
+  expect(findings(...closed).map(({ failures }) => failures)).toEqual([1, 1]);
+});
+
 test('a cause that blocks many cases is shown once, with the message of the broker', () => {
   const seen = exchange('CreateTopics', 7, {
     error: 'INVALID_TOPIC_EXCEPTION',

@@ -4,6 +4,7 @@
 
 import type { Feature } from '../../spec/features/index.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
+import { readableResponse } from '../checks/checks.ts';
 import { isHarmless } from '../driver/checks/consequences.ts';
 import { grouped } from '../driver/grouped.ts';
 import type { CaseResult, ClientCell, Header, Summary } from '../result.ts';
@@ -147,17 +148,19 @@ function worstFirst(broken: readonly Feature[]): (a: Unranked, b: Unranked) => n
 
 /**
  * A refusal or a missing response that only the cases of one requirement have met is a violation of this
- * requirement. An unreadable response is not.
+ * requirement. An unreadable response is not. PIPE-011 holds for every request, so it joins no different
+ * causes.
  */
 function underOwnRules(failures: readonly Failure[]): Failure[] {
   const rules = new Map<string, Set<string | undefined>>();
   for (const { key, requirement } of failures.filter(({ followUpOf }) => !followUpOf))
     rules.set(key, (rules.get(key) ?? new Set()).add(requirement));
-  return failures.map((each) =>
-    rules.get(each.key)?.size === 1 && each.endedBy !== 'undecodable' && each.symptom === undefined
-      ? { ...each, key: each.requirement ?? each.key }
-      : each,
-  );
+
+  const generalCauses = [...rules].filter(([, ids]) => ids.size === 1 && ids.has(readableResponse));
+  const apart = new Set(generalCauses.length > 1 ? generalCauses.map(([key]) => key) : []);
+  const hasOwnRule = ({ key, endedBy, symptom }: Failure): boolean =>
+    rules.get(key)?.size === 1 && !apart.has(key) && endedBy !== 'undecodable' && symptom === undefined;
+  return failures.map((each) => (hasOwnRule(each) ? { ...each, key: each.requirement ?? each.key } : each));
 }
 
 const requirementsIn = (failures: readonly Failure[]): string[] => [

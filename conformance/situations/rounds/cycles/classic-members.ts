@@ -108,7 +108,9 @@ class Membership implements Cycle {
     return ['DescribeGroups', version, { groups: [this.#member.groupId] }];
   }
 
-  /** Builds the question that the group has one of the states. A coordinator may have lost its last change. */
+  /**
+   * Builds the question that the group has one of the states. A coordinator may have lost its last change.
+   */
   #validState(): Question {
     const expected = 'a state of groups';
     return question({
