@@ -33,6 +33,16 @@ test.each([
   expect(findings(...[...followers, requirement].map(accepts))).toMatchObject([{ requirement, followers }]);
 });
 
+test.each(['IDM-001', 'IDM-007', 'GUA-020'])(
+  'a record that is stored twice joins the entry of %s',
+  (requirement) => {
+    const repeated = (req) => differs(req, ['a', 'a'], ['a'], { compares: 'records', trigger: 'node-loss' });
+    expect(findings(repeated('ACK-003'), repeated(requirement))).toMatchObject([
+      { requirement, followers: ['ACK-003'] },
+    ]);
+  },
+);
+
 test('an entry that ends cases before their faults says so, and only wrong data comes before it', () => {
   const wait = { kind: 'unexpected', diagnosis: 'timed-out', message: 'x', requirement: 'GUA-064' };
   const blocked = ['a', 'b', 'c'].map((name) => ended(wait, { id: `a/${name}`, checks: ['GUA-016'] }));

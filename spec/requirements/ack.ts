@@ -38,7 +38,7 @@ export const ack = area('ACK', {
     text: `A partition MUST NOT serve a record at more offsets than the number of times that it was sent. The retries of a batch of an
       idempotent producer count as one, while the partition has the state of this producer.`,
     why: 'Consumers process every copy.',
-    followsFrom: ['IDM-001', 'GUA-020'],
+    followsFrom: ['IDM-001', 'IDM-007', 'GUA-020'],
     ...common,
     source: [design, 'KIP-98'],
   }),
