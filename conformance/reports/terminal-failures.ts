@@ -73,7 +73,8 @@ function bodyOf(finding: Finding, screen: Screen, size: Size): string {
     if (label === 'Rerun' || label === 'Explain') return `${lead}${harmless(text)}\n`;
     const most =
       label === 'Found' ? size.found : label === 'Rule' || label === 'Why' ? size.rule : size.other;
-    return paragraph(harmless(text), screen, lead, most);
+    // The last output of a node comes as indented lines.
+    return paragraph(harmless(text.replace(/\n[ \t]+/g, ' ')), screen, lead, most);
   };
   const { observed, explanation, commands } = linesOf(finding);
   const tests: FindingLine[] = finding.cases.length > 0 ? [{ label: 'Test', text: testsText(finding) }] : [];
