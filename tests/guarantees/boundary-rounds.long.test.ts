@@ -82,12 +82,12 @@ test('the nodes of ktck init shared-storage get faults behind their address', { 
   onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
   const ktck = (words) =>
     spawnSync(process.execPath, [ownCommand, ...words.split(' ')], { cwd, encoding: 'utf8' });
-  const scenario = scenarioOf(faultRounds.at(-1), stepsOf('hidden-kill', 'lost-responses'));
+  const scenario = scenarioOf(faultRounds.at(-1), stepsOf('hidden-kill', 'hidden-pause', 'lost-responses'));
   writeFileSync(join(cwd, 'faults.json'), JSON.stringify(scenario));
 
   ktck('init shared-storage');
   const { status, stdout, stderr } = ktck('run --cases faults.json --select own/faults');
   const output = (stdout + stderr).replace(/\s+/g, ' ');
   expect(status, output).toBe(0);
-  expect(output).toContain('After kill, kill behind the address and lost response');
+  expect(output).toContain('After kill, kill behind the address, lost response and pause behind the address');
 });
