@@ -4,15 +4,18 @@ import { wallClock } from '../../testkit/records/appends.ts';
 import { Table } from '../../testkit/records/compacted-topic.ts';
 import { expectFoundByTime } from './found-by-time.ts';
 
-/** The timestamps of each batch, in tens of milliseconds after the first. They do not always rise. */
+/**
+ * The timestamps of each batch, in tens of milliseconds after the first. They do not always rise: after the
+ * first cleaning, the last batch begins before a remaining record of an earlier one.
+ */
 const batches = [
   [0, 1, 2],
   [5, 3, 4],
   [6, 7, 12],
   [8, 9, 10],
-  [11, 15, 13],
+  [11, 19, 13],
   [14, 16, 17],
-  [18, 20, 19],
+  [18, 20, 15],
 ];
 
 /** First, last and latest records of batches, and a whole batch. */

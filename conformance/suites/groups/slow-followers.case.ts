@@ -24,7 +24,8 @@ export default defineCase({
     const { leader } = await partitionState(client, topic);
     for (const node of cluster.nodes) if (node !== leader) await cluster.cut(leader, node);
 
-    const member = await group.member();
+    // From version 4 on, a member first asks for its id, and would repeat that request after an error.
+    const member = await group.member({ joinVersion: client.version('JoinGroup', 3) });
     const { errorCode, generationId } = await member.join();
     expect('GRP-025', [errorCode, generationId], 'JoinGroup', ['error', 'cluster-state']).equals([0, 1]);
     const committed = await (await other.member()).commit(topicName(), 1n);
