@@ -164,6 +164,17 @@ test('an open transaction may be aborted by a failover, but not by a restart', a
   expect((await run(savedCase('own/kills', faultRounds.at(-1), kills), aborted)).failed).toEqual(['TXN-011']);
 });
 
+test('no question of the rounds aborts a transaction', async () => {
+  const errorCodes = new Set();
+  const response = (body) => {
+    errorCodes.add(body.errorCode);
+    return body;
+  };
+  await run(playing({}), () => ({ apis: ['AddOffsetsToTxn', 'EndTxn'], response }));
+  expect(errorCodes).toContain(0);
+  expect(errorCodes).not.toContain(90);
+});
+
 test('an old state that a node soon corrects passes, and no kind of client is left out', async () => {
   let left = 8;
   const stale = changing('DescribeGroups', 'groups', { members: [] }, () => left-- > 0);

@@ -9,6 +9,7 @@ import { Group } from './commits.ts';
 import { classicMembers } from './cycles/classic-members.ts';
 import { consumerMembers } from './cycles/consumer-members.ts';
 import type { CycleKind } from './cycles/cycle.ts';
+import { fencedProducers } from './cycles/fenced-producers.ts';
 import { batches, logStarts, sizeLimits } from './cycles/logs.ts';
 import { offsets } from './cycles/offsets.ts';
 import { sequences } from './cycles/sequences.ts';
@@ -200,6 +201,7 @@ export const cycleTable: readonly CycleKind[] = [
   logStarts,
   sequences,
   transactionSteps,
+  fencedProducers,
   offsets,
   classicMembers,
   consumerMembers,

@@ -42,9 +42,7 @@ class TransactionSteps {
   readonly #coordinator: Role;
   /** Each transaction has its own group. This is the question about its offset, unless that is unknown. */
   readonly #offsets = new Map<string, Question>();
-  /** The producers with the former epoch, and with the very first one. */
   #fenced: TransactionalProducer | undefined;
-  #firstFenced: TransactionalProducer | undefined;
   /** When it has got its epoch. */
   #initializedMs = 0;
   /** The offset after its last record, and after the last one whose transaction has ended. */
@@ -83,9 +81,7 @@ class TransactionSteps {
       { at: { keyType: 'group', key }, send: (node) => this.#commitOffset(node, key), apis: offsetApis },
       { at, send: end, growsOld: true },
     ];
-    const canResume = session.judge.client.version('InitProducerId', versions.InitProducerId) >= 3;
     const questions = (): Question[] => [
-      ...(this.#firstFenced && canResume ? [this.#resumption(this.#firstFenced)] : []),
       this.#lastStableOffset(),
       ...[...this.#offsets.values()].slice(-keptOffsets),
       ...(this.#fenced ? [this.#fencing(this.#fenced)] : []),
@@ -96,8 +92,7 @@ class TransactionSteps {
 
   /**
    * Takes a new epoch, checks that it is new, and keeps the former one for the question about fencing.
-   * The first call takes two, so that this question is tried without a fault. Returns whether that has
-   * succeeded.
+   * Returns whether that has succeeded.
    */
   async #raiseEpoch(node: number): Promise<boolean> {
     const session = this.#session;
@@ -110,21 +105,19 @@ class TransactionSteps {
     this.#mayBeFenced ||= identity?.errorCode !== NONE;
     if (identity?.errorCode !== NONE) return false;
 
-    const isFirst = producer.producerId < 0n;
-    if (!isFirst) {
+    if (producer.producerId >= 0n) {
       const isHigher = identity.producerEpoch > producer.producerEpoch;
       const actual = identity.producerId !== producer.producerId || isHigher;
       const what = 'whether a transactional id gets a new producer id or epoch';
       if (session.keepsCoordinatedState)
         session.compare('GUA-036', { node, api: 'InitProducerId', what, actual, expected: true });
       this.#fenced = actual ? producer.claiming({}) : undefined;
-      this.#firstFenced = this.#fenced && (this.#firstFenced ?? this.#fenced);
     }
 
     producer.take(identity);
     this.#stableEnd = this.#writtenEnd;
     this.#initializedMs = await session.nowMs();
-    return isFirst && identity.producerId >= 0n ? await this.#raiseEpoch(node) : true;
+    return true;
   }
 
   /**
@@ -214,21 +207,6 @@ class TransactionSteps {
       at: this.#coordinator,
       request: fenced.addRequest([[this.#partition.topic, this.#partition.index]]),
       read: acceptance,
-      expected: 'refused',
-    });
-  }
-
-  /** Builds the question that a fenced producer cannot continue with a new epoch. */
-  #resumption(fenced: TransactionalProducer): Question {
-    return question({
-      requirement: 'TXN-014',
-      what: 'InitProducerId with the epoch of a fenced producer',
-      at: this.#coordinator,
-      request: fenced.initRequest(undefined, fenced),
-      read: (response) => {
-        this.#mayBeFenced ||= response.errorCode === NONE;
-        return acceptance(response);
-      },
       expected: 'refused',
     });
   }
