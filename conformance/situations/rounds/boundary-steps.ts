@@ -157,6 +157,7 @@ export class BoundarySteps {
       const lingerMs = storage === 'service' ? session.partition.brokers.failoverMs : 0;
       session.spawn(() => session.within(lingerMs, () => false).then(() => count(-1)));
     });
+    session.storageRepairedMs = await session.nowMs();
   }
 
   /**

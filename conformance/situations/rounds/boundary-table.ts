@@ -1,7 +1,7 @@
 /**
  * The table of the rounds that disturb the connections, the services or the disk of a node.
  *
- * Shape   each begins on a whole cluster. It ends with a restart of the disturbed node while another one is
+ * Shape   each begins on a whole cluster. Most end with a restart of the disturbed node while another one is
  *         down, because a node that has recovered wrongly does no harm until the cluster depends on it.
  * Units   milliseconds.
  */
@@ -132,17 +132,18 @@ const boundaryTable = {
       const { nodes } = steps.cluster;
       const usable = await steps.usableFaults('lost-requests');
 
-      // Periodic work may run at any node, and gets to its next step only while the other services work.
-      for (const fault of usable) {
-        const faults = nodes.map((node) => ({ ...fault, node, choice }));
-        await steps.withFailingStorage('service', () =>
-          steps.underLoad(() => steps.withFaults(faults, () => steps.session.sleep(longMs))),
-        );
-      }
+      await steps.withFailingStorage('service', async () => {
+        // Periodic work may run at any node, and gets to its next step only while the other services work.
+        for (const fault of usable) {
+          const faults = nodes.map((node) => ({ ...fault, node, choice }));
+          await steps.underLoad(() => steps.withFaults(faults, () => steps.session.sleep(longMs)));
+        }
 
-      // The cache of any running node could hide what the services lack.
-      await steps.faults.stop(nodes);
-      await steps.settle();
+        // The cache of any running node could hide what the services lack.
+        await steps.faults.stop(nodes);
+        await steps.settle();
+      });
+
       await steps.compare();
     },
   },

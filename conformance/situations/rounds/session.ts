@@ -49,6 +49,8 @@ export class RoundSession extends ConcurrentClient {
   phase = 0;
   /** The faults that make a disk or a service fail. While there is one, a node may answer with any error. */
   storageFailures = 0;
+  /** When the last of them has ended. */
+  storageRepairedMs = -Infinity;
   /** The comparisons of this round. They wait, because lost records would explain them. */
   readonly pending: Parameters<Judge['advise']>[] = [];
   readonly #producerIds = new Set<bigint>();

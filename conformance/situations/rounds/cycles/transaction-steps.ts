@@ -130,7 +130,8 @@ class TransactionSteps {
     if (!response) return false;
 
     const mayHaveExpired = (await session.nowMs()) - this.#initializedMs > timeoutMs / 2;
-    if (!mayHaveExpired && !this.#mayBeFenced && session.storageFailures === 0) {
+    const hasMetFailure = session.storageFailures > 0 || session.storageRepairedMs >= this.#initializedMs;
+    if (!mayHaveExpired && !hasMetFailure && !this.#mayBeFenced) {
       const what = `the transaction of ${this.#producer.transactionalId} before its timeout`;
       const actual = errorsAfterAbort.includes(response.errorCode) ? outcome(response) : 'open';
       // With the exchange, the rule for retries would take its error for an expired timeout.
