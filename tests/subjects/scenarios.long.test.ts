@@ -18,6 +18,7 @@ import { hasFaults, kindsOf, scenarioOf, stepKind } from '../../conformance/prop
 import { drawnCase, savedCase } from '../../conformance/properties/scenarios/model-case.ts';
 import { models, scenarioSchema } from '../../conformance/properties/scenarios/models.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
+import { afterRestart } from '../../conformance/situations/rounds/requirements.ts';
 import { allProfiles, lineOf, simRun } from '../support/sim-run.ts';
 
 const isScenario = new Ajv2020().compile(scenarioSchema());
@@ -72,11 +73,9 @@ test('the rounds of faults declare every requirement that they compare', () => {
   const files = globSync('**/*.ts', { cwd, exclude: ['requirements.ts'] });
   const source = files.map((file) => readFileSync(join(cwd, file), 'utf8')).join();
   const compared = [...source.matchAll(/'((?!ACK)[A-Z]+-\d{3})'/g)].map(([, id]) => id);
-  expect(new Set(compared)).toEqual(
-    new Set(
-      [...faultRounds[0].faults.checks, ...faultRounds[0].mayViolate].filter((id) => !id.startsWith('ACK')),
-    ),
-  );
+  const ofRestarts = faultRounds.at(-1).mayViolate.filter((id) => afterRestart[id] === id);
+  const declared = [...faultRounds[0].faults.checks, ...faultRounds[0].mayViolate, ...ofRestarts];
+  expect(new Set(compared)).toEqual(new Set(declared.filter((id) => !id.startsWith('ACK'))));
 });
 
 // The generated requests take only some laws from the file of the administration.
