@@ -1,9 +1,11 @@
 /** The records of a partition as a READ_COMMITTED consumer gets them. */
+import { OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { unexpected } from '../../driver/endings.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { type Content, contents } from './batches.ts';
+import { special } from './list-offsets.ts';
 
 interface Reading {
   readonly from?: bigint;
@@ -11,7 +13,7 @@ interface Reading {
   readonly partitionMaxBytes?: number;
 }
 
-/** Reads to the last stable offset, by default from the beginning. */
+/** Reads to the last stable offset, by default from the log start offset. */
 export async function committedIn(
   client: Client,
   topic: string,
@@ -26,6 +28,11 @@ export async function committedIn(
       isolationLevel: 1,
       maxWaitMs: 0,
     });
+    if (result.errorCode === OFFSET_OUT_OF_RANGE && next === 0n) {
+      next = (await client.listOffset(topic, partition, special.earliest)).offset;
+      if (next > 0n) continue;
+    }
+
     const last = result.batches.at(-1);
     if (last === undefined) return found;
     const listed = (result.partition.abortedTransactions ?? []) as readonly Tree[];
