@@ -17,6 +17,7 @@ import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts'
 import { buildBatch } from '../conformance/wire/batch.ts';
 import { joinBytes } from '../conformance/wire/bytes.ts';
 import { RawClient } from '../conformance/wire/raw-client.ts';
+import { newestRelease } from '../spec/protocol/releases.ts';
 import { flagsOf } from '../tools/flags.ts';
 import { type BenchBroker, startApache, startReference } from './lib/brokers.ts';
 import { curve } from './lib/curve.ts';
@@ -26,7 +27,6 @@ import { median } from './lib/measure.ts';
 import { publish, type Section } from './lib/page.ts';
 import { residentMb } from './lib/process-cost.ts';
 import { table } from './lib/report.ts';
-
 import { copies } from './storage/copies.ts';
 
 const root = join(import.meta.dirname, '..');
@@ -65,7 +65,7 @@ const reference: Side = (...args) =>
 
 /** Compiles the Java program once. */
 function apacheSide(): Side {
-  const { java, classPath } = resolveToolchain('4.3.1', say);
+  const { java, classPath } = resolveToolchain(newestRelease, say);
   const classes = join(folder, 'classes');
   const source = join(root, 'bench/storage/ApacheStorage.java');
   const javac = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, 'bin/javac') : 'javac';

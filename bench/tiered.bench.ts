@@ -10,6 +10,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { storagePlugInSettings } from '../adapters/apache-kafka/storage-plug-in.ts';
+import { newestRelease } from '../spec/protocol/releases.ts';
 import { flagsOf, refuse } from '../tools/flags.ts';
 import { type BenchBroker, startApache, startReference } from './lib/brokers.ts';
 import { buildClients, type Clients } from './lib/clients.ts';
@@ -133,7 +134,7 @@ async function brokerRows(clients: Clients): Promise<Measured[]> {
     ...settings,
     'rsm.config.dir': join(clients.folder, name),
   });
-  const plugIn = await storagePlugInSettings('4.3.1', say);
+  const plugIn = await storagePlugInSettings(newestRelease, say);
   Object.assign(process.env, slowableEnvironment(clients));
   try {
     brokers.push(await startApache({ ...tierOf('apache'), ...plugIn }));

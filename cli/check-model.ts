@@ -21,11 +21,11 @@ import { stepsSchema } from '../conformance/properties/scenarios/steps-schema.ts
 import { performCase } from '../conformance/runner/execution/perform-case.ts';
 import { claimsFor } from '../conformance/runner/scheduling/run-library.ts';
 import { temporaryDirectory } from '../reference/hosts/node/launch/temporary-directory.ts';
+import { newestRelease } from '../spec/protocol/releases.ts';
 import { unknownOption } from '../spec/protocol/similar-name.ts';
 import { profiles } from '../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../spec/requirements/index.ts';
 import { checked } from './io/schema-check.ts';
-import { newestRelease } from './subjects/releases.ts';
 
 /**
  * Says which sequences `checkModel` runs: generated ones, or the given steps.

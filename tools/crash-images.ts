@@ -17,11 +17,12 @@ import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
 import type { Report } from '../conformance/result.ts';
 import { catalogue, imageGroups } from '../conformance/testkit/corruption/catalogue.ts';
 import type { Image } from '../conformance/testkit/corruption/image.ts';
+import { newestRelease } from '../spec/protocol/releases.ts';
 import { flagsOf } from './flags.ts';
 
 const folder = join(fileURLToPath(new URL('..', import.meta.url)), 'docs/generated');
 const [dataPath, pagePath] = [join(folder, 'crash-images.json'), join(folder, 'crash-images.md')];
-const everybody = ['builtin:reference', 'apache-kafka@4.3.1', 'apache-kafka@3.9.2'];
+const everybody = ['builtin:reference', `apache-kafka@${newestRelease}`, 'apache-kafka@3.9.2'];
 
 const help = `Starts brokers on damaged data directories and checks how they recover.
 

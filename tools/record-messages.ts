@@ -21,6 +21,7 @@ import { deleteAtLeader, untilInSync } from '../conformance/testkit/cluster/repl
 import { IdempotentProducer } from '../conformance/testkit/producers/idempotent-producer.ts';
 import { jsonLines } from '../conformance/wire/json-lines.ts';
 import { decodeRequest, decodeResponse } from '../conformance/wire/request.ts';
+import { newestRelease } from '../spec/protocol/releases.ts';
 import { tryOnNewTopic } from '../tests/real-clients/features/real-clients.ts';
 import { flagsOf } from './flags.ts';
 
@@ -136,7 +137,7 @@ async function runCluster(session: Session, recording: Recording): Promise<void>
 
 const earlySnapshots = { 'metadata.log.max.record.bytes.between.snapshots': '1024' };
 const recordings = [
-  { name: 'clients', address: 'apache-kafka@4.3.1', brokers: 1, config: {}, run: runClients },
+  { name: 'clients', address: `apache-kafka@${newestRelease}`, brokers: 1, config: {}, run: runClients },
   {
     name: 'kraft',
     address: 'apache-kafka@4.3.1?controllers=3',

@@ -20,6 +20,7 @@ import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts'
 import { currentCommit } from '../conformance/ledger/measured-commit.ts';
 import { canonical } from '../conformance/runner/canonical.ts';
 import { jsonLines } from '../conformance/wire/json-lines.ts';
+import { newestRelease } from '../spec/protocol/releases.ts';
 import { flagsOf } from './flags.ts';
 
 const help = `Records the requests between the nodes of a cluster, on Apache Kafka and on the reference, and compares them.
@@ -42,7 +43,7 @@ const isZk = asked.mode === 'zk';
 const all = isZk ? zkScenarios : scenarios;
 const folder = join(import.meta.dirname, '..', isZk ? zkRecordingsFolder : recordingsFolder);
 const subjects = {
-  apache: isZk ? 'apache-kafka@3.9.2?mode=zk' : 'apache-kafka@4.3.1',
+  apache: isZk ? 'apache-kafka@3.9.2?mode=zk' : `apache-kafka@${newestRelease}`,
   reference: isZk ? 'reference-process?mode=zk' : 'reference-process',
 } as const;
 const say = (line: string): void => void process.stderr.write(`${line}\n`);

@@ -12,10 +12,11 @@ import type { Adapter } from '../../conformance/driver/subject/operations.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import { Run } from '../../conformance/runner/scheduling/run.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { isCheap, isThorough, limits, lotOf, repeating, seed } from '../../tests/support/sim-run.ts';
 import { referenceProcessAdapter } from './reference-process-adapter.ts';
 
-const claims = { profiles: ['protocol', 'disk', 'apache'] as const, release: '4.3.1' };
+const claims = { profiles: ['protocol', 'disk', 'apache'] as const, release: newestRelease };
 
 const isChosen = (definition: CaseDefinition): boolean =>
   isThorough ||

@@ -8,9 +8,10 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { soak, soakCluster } from '../../conformance/campaigns/soak/soak.ts';
 import { startForSoak } from '../../conformance/campaigns/soak/start-cluster.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { referenceProcessAdapter } from './reference-process-adapter.ts';
 
-const release = '4.3.1';
+const release = newestRelease;
 /** Kills a leader that has unreplicated records, and then the active controller. */
 const seed = 22;
 const address = 'reference-process?controllers=3';

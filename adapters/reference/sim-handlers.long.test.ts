@@ -2,6 +2,7 @@
 import { expect, test, vi } from 'vitest';
 import { soakCluster } from '../../conformance/campaigns/soak/soak.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { allProfiles, repeating, seed } from '../../tests/support/sim-run.ts';
 import { openSimulated } from './reference-adapter.ts';
 
@@ -16,7 +17,7 @@ async function operationsOfSoak(tickMs) {
     return inner.call(name, args);
   };
   const capabilities = new Set(['wire', 'time', 'lifecycle', 'crash']);
-  const cluster = { config: {}, brokers: 1, release: '4.3.1' };
+  const cluster = { config: {}, brokers: 1, release: newestRelease };
   const session = await startCluster({ ...inner, capabilities, call }, cluster);
   const result = await soakCluster(session, {
     kills: 1,
@@ -48,7 +49,7 @@ test('a client that keeps waiting lets timers run', async () => {
 });
 
 test.each(['clean', 'kill'])('a paused node stops (%s) and starts again', async (how) => {
-  const subject = await openSimulated({ release: '4.3.1' });
+  const subject = await openSimulated({ release: newestRelease });
   await subject.call('cluster.start', { nodes: 1, config: {} });
   await subject.call('node.pause', { node: 1 });
 

@@ -3,10 +3,11 @@ import { expect, test } from 'vitest';
 import { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
 import { Transcript } from '../../conformance/driver/client/transcript.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { referenceAdapter } from './reference-adapter.ts';
 
 test.each([
-  ['builtin:reference', '4.3.1'],
+  ['builtin:reference', newestRelease],
   ['builtin:reference?mode=zk', '3.9.2'],
 ])('each broker of %s lists all brokers after the start', async (address, release) => {
   for (let seed = 1; seed <= 20; seed++) {

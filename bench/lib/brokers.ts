@@ -17,6 +17,7 @@ import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
 import { freePorts, ManagedProcess } from '../../adapters/common/processes.ts';
 import { type ListenerPorts, protocolsIn, withListeners } from '../../adapters/common/secured-cluster.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { acknowledged, produceFrame } from './frames.ts';
 
 export interface BenchBroker {
@@ -35,7 +36,7 @@ type Settings = Readonly<Record<string, string>>;
 const root = join(import.meta.dirname, '../..');
 const bundle = join(root, 'dist/ktck.js');
 const config = { 'auto.create.topics.enable': 'false' };
-const release = '4.3.1';
+const release = newestRelease;
 
 /** The program of the reference broker: the bundle if it is up to date, otherwise the sources. */
 export const referenceCommand = isFresh(bundle) ? 'dist/ktck.js' : 'cli/ktck.ts';

@@ -13,6 +13,7 @@ import { join } from 'node:path';
 import { ApacheBroker, freshId } from '../../adapters/apache-kafka/broker.ts';
 import { resolveToolchain, type Toolchain } from '../../adapters/apache-kafka/toolchain.ts';
 import { ManagedProcess } from '../../adapters/common/processes.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { referenceCommand } from './brokers.ts';
 
 export interface BenchCluster {
@@ -28,7 +29,7 @@ export interface BenchCluster {
 
 const root = join(import.meta.dirname, '../..');
 const host = '127.0.0.1';
-const release = '4.3.1';
+const release = newestRelease;
 const brokers = 3;
 const controller = brokers + 1;
 /** How soon a killed broker is missed; the default is 9 s. */

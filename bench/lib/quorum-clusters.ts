@@ -12,6 +12,7 @@ import { join } from 'node:path';
 import { ApacheBroker, freshId } from '../../adapters/apache-kafka/broker.ts';
 import { resolveToolchain, type Toolchain } from '../../adapters/apache-kafka/toolchain.ts';
 import { freePorts, ManagedProcess } from '../../adapters/common/processes.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { referenceCommand } from './brokers.ts';
 
 export interface QuorumCluster {
@@ -27,7 +28,7 @@ export interface QuorumCluster {
 
 const root = join(import.meta.dirname, '../..');
 const host = '127.0.0.1';
-const release = '4.3.1';
+const release = newestRelease;
 const ids = [1, 2, 3];
 const config = { 'broker.session.timeout.ms': '3600000' };
 

@@ -12,6 +12,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { median } from '../lib/measure.ts';
 import { snapshotId, writeSnapshot } from './snapshot-files.ts';
 
@@ -42,7 +43,7 @@ const reference: Side = (directory) => {
 };
 
 function apacheSide(folder: string, say: (line: string) => void): Side {
-  const { java, classPath } = resolveToolchain('4.3.1', say);
+  const { java, classPath } = resolveToolchain(newestRelease, say);
   const classes = join(folder, 'classes');
   const javac = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, 'bin/javac') : 'javac';
   const source = join(import.meta.dirname, 'ApacheMetadata.java');

@@ -10,6 +10,7 @@ import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
 import { runTool } from '../../cli/real-clients/tool-cache.ts';
 import { leaderEpoch, offset } from '../../reference/core/base/ids.ts';
 import { RemoteSegments } from '../../reference/storage/tiered/remote-segments.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 
 export interface LookupCost {
   readonly offset: number;
@@ -24,7 +25,10 @@ const EPOCH = leaderEpoch(0);
 
 /** The program is compiled into `folder`. */
 export function apacheLookups(counts: readonly number[], folder: string): LookupCost[] {
-  const { java, classPath } = resolveToolchain('4.3.1', (line) => void process.stderr.write(`${line}\n`));
+  const { java, classPath } = resolveToolchain(
+    newestRelease,
+    (line) => void process.stderr.write(`${line}\n`),
+  );
   const javac = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, 'bin/javac') : 'javac';
   const source = join(import.meta.dirname, 'ApacheLookups.java');
   runTool(javac, ['-proc:none', '-nowarn', '-cp', classPath, '-d', folder, source], folder);

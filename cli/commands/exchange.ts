@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command, InvalidArgumentError } from 'commander';
 import { withCommit } from '../../conformance/ledger/measured-commit.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { Exchange, type ExchangeOptions } from '../exchange/exchange.ts';
 import type { Stop } from '../exchange/partner.ts';
 import { type Exchanged, exchangePage, findingsOf, tableOf } from '../exchange/report.ts';
@@ -23,7 +24,7 @@ interface ExchangeFlags {
   write?: boolean;
 }
 
-const products = ['reference', 'apache-kafka@4.3.1', 'apache-kafka@3.9.2'];
+const products = ['reference', `apache-kafka@${newestRelease}`, 'apache-kafka@3.9.2'];
 const generated = join(fileURLToPath(new URL('../..', import.meta.url)), 'docs/generated');
 
 const examples = `

@@ -15,6 +15,7 @@ import { makeCluster } from '../../conformance/driver/subject/node-control.ts';
 import type { NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';
 import { perform } from '../../conformance/driver/subject/perform.ts';
 import { openSession, type Session } from '../../conformance/driver/subject/session.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { adapterFor } from '../subjects/subjects.ts';
 
 /** How a node ends. */
@@ -132,7 +133,12 @@ async function session(
   release?: string,
 ): Promise<Session> {
   const named = /@(\d+\.\d+\.\d+)$/.exec(address)?.[1];
-  return await openSession(subject, nodes, deadlinesOf(subject.clock, 2, 0), named ?? release ?? '4.3.1');
+  return await openSession(
+    subject,
+    nodes,
+    deadlinesOf(subject.clock, 2, 0),
+    named ?? release ?? newestRelease,
+  );
 }
 
 /** The name of a product in tables. */

@@ -12,6 +12,7 @@ import type { NodeDisk } from '../../conformance/driver/subject/cluster.ts';
 import { MemoryDisk } from '../../conformance/testkit/corruption/memory-disk.ts';
 import { untilServed } from '../../conformance/testkit/records/list-offsets.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import type { ExchangeOptions } from './exchange.ts';
 import { type Cell, inspect, type Written, writeAll } from './exchanged-topic.ts';
 import { inspectGroups, type LeftMembers, writeGroups } from './groups.ts';
@@ -56,7 +57,7 @@ export async function exchangeWhole({ writers, readers, stops, progress }: Excha
 type Surroundings = { readonly workDirectory: string; readonly progress: (line: string) => void };
 
 const releaseOf = (address: string): number[] =>
-  (/@(.+)$/.exec(address)?.[1] ?? '4.3.1').split('.').map(Number);
+  (/@(.+)$/.exec(address)?.[1] ?? newestRelease).split('.').map(Number);
 
 /** Whether the reader is of an older release than the writer. */
 function isOlder(reader: string, writer: string): boolean {

@@ -3,10 +3,11 @@
  * that name it.
  */
 import { type ConfigDefinition, configDefinitions } from '../../spec/protocol/configs.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { requirementIds, requirements } from '../../spec/requirements/index.ts';
 import { section } from './layout.ts';
 
-const releases = ['4.3.1', '3.9.2'] as const;
+const releases = [newestRelease, '3.9.2'] as const;
 
 export const knownSettings = (): string[] =>
   releases.flatMap((release) =>

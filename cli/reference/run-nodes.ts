@@ -14,10 +14,9 @@ import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-
 import type { End } from '../../reference/hosts/node/launch/until-asked.ts';
 import { remoteLocation } from '../../reference/hosts/node/remote/remote-location.ts';
 import { storeSettings, withRemote } from '../../reference/hosts/node/remote/remote-settings.ts';
-import type { ReleaseName } from '../../spec/protocol/api-keys.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { joins, type ReferenceFlags } from './flags.ts';
 
-const NEWEST: ReleaseName = '4.3.1';
 /**
  * When a whole cluster stops, nobody can take over from the last broker. By Kafka's default it would ask
  * three times in 10 seconds.
@@ -46,7 +45,7 @@ export async function runNodes(asked: ReferenceFlags): Promise<End> {
 
 async function runThisNode(flags: ReferenceFlags, ready: (line: string) => void): Promise<End> {
   const { runNode } = await import('../../reference/hosts/node/launch/run-node.ts');
-  const { nodeId, clusterId, port, peerPort, zookeeper, config, release = NEWEST } = flags;
+  const { nodeId, clusterId, port, peerPort, zookeeper, config, release = newestRelease } = flags;
   const isZk = flags.mode === 'zk';
   const options: HostedNodeOptions = {
     nodeId,
@@ -69,7 +68,16 @@ async function runThisNode(flags: ReferenceFlags, ready: (line: string) => void)
 /** Wrong settings are refused before any node has started. */
 async function runChildren(flags: ReferenceFlags): Promise<End> {
   const { runCluster } = await import('../../reference/hosts/node/launch/run-cluster.ts');
-  const { brokers, controllers, combined, port, clusterId, zookeeper, config, release = NEWEST } = flags;
+  const {
+    brokers,
+    controllers,
+    combined,
+    port,
+    clusterId,
+    zookeeper,
+    config,
+    release = newestRelease,
+  } = flags;
   // An address with a password in it is refused before it is in the arguments of a node.
   if (storeSettings(config).has('url')) remoteLocation(storeSettings(config), process.env);
   const place = { directory: flags.data[0]!, host: '127.0.0.1', port, clusterId, zookeeper };

@@ -1,4 +1,6 @@
 /** Flags of `ktck reference` that do not fit together. Each sentence says what to change. */
+
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { BOOTSTRAP_SERVERS, joins, MIGRATION, migrates, type ReferenceFlags } from './flags.ts';
 
 const MOST_BROKERS = 9;
@@ -58,7 +60,7 @@ function zkUsageFault(flags: ReferenceFlags): string | undefined {
     return `${MIGRATION} needs the address of ZooKeeper and those of the KRaft controllers: use --zookeeper and --controller.`;
   if ((controller !== undefined && !migrates(flags)) || controllers !== 1 || combined === true)
     return 'In ZooKeeper mode the brokers elect their controller: leave out --controller, --controllers and --combined.';
-  if (release === '4.3.1') return 'Release 4.3 has no ZooKeeper mode: use --release 3.9.';
+  if (release === newestRelease) return 'Release 4.3 has no ZooKeeper mode: use --release 3.9.';
   if (brokers > MOST_BROKERS) return `There can be 1 to ${MOST_BROKERS} brokers, not ${brokers}.`;
   if (brokers === 0 && flags.remote !== undefined)
     return 'ZooKeeper alone has no remote tier: leave out --remote.';

@@ -13,6 +13,7 @@ import { appliesTo } from '../../conformance/driver/subject/releases.ts';
 import type { CaseResult } from '../../conformance/result.ts';
 import type { RunOptions } from '../../conformance/runner/execution/run-options.ts';
 import { Run, type RunOutcome } from '../../conformance/runner/scheduling/run.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import type { Mode } from '../../spec/requirements/define.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 
@@ -24,7 +25,7 @@ interface Variant {
 }
 
 const variants: readonly Variant[] = [
-  { address: 'builtin:reference', release: '4.3.1', mode: 'kraft' },
+  { address: 'builtin:reference', release: newestRelease, mode: 'kraft' },
   { address: 'builtin:reference', release: '3.9.2', mode: 'kraft' },
   { address: 'builtin:reference?mode=zk', release: '3.9.2', mode: 'zk' },
 ];

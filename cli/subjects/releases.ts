@@ -5,6 +5,7 @@
  * Errors  a sentence for a release that is not known, `undefined` for one that is.
  * Source  the release notes of Apache Kafka.
  */
+import { kafkaReleases, newestRelease } from '../../spec/protocol/releases.ts';
 
 /** The first and the last minor version of each major version. */
 const minorVersions: readonly (readonly [first: number, last: number])[] = [
@@ -12,28 +13,16 @@ const minorVersions: readonly (readonly [first: number, last: number])[] = [
   [0, 1],
   [0, 8],
   [0, 9],
-  [0, 4],
+  [0, Number(kafkaReleases.at(-1)!.name.split('.')[1])],
 ];
-
-/**
- * The newest release that the specification covers. Subjects are tested as this release unless they name
- * another.
- */
-export const newestRelease = '4.3.1';
-
-/**
- * The last release with ZooKeeper mode. Subjects in that mode are tested as this release unless they name
- * another.
- */
-export const lastZooKeeperRelease = '3.9.2';
 
 /** Why this is not a release of Kafka, with the next step. */
 export function unknownRelease(release: string): string | undefined {
   if (!/^\d+(\.\d+){0,3}$/.test(release))
-    return `"${release}" is not a release of Kafka: write it like 4.3.1.`;
+    return `"${release}" is not a release of Kafka: write it like ${newestRelease}.`;
   const [major, minor] = release.split('.').map(Number);
   const [first, last] = minorVersions[major!] ?? [1, 0];
   if (minor === undefined ? first <= last : minor >= first && minor <= last) return undefined;
   const newest = `${minorVersions.length - 1}.${minorVersions.at(-1)![1]}`;
-  return `Kafka ${release} is not a known release: give one from 0.7 to ${newest}, such as 4.3.1.`;
+  return `Kafka ${release} is not a known release: give one from 0.7 to ${newest}, such as ${newestRelease}.`;
 }

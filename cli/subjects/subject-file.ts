@@ -10,13 +10,13 @@ import { dirname, resolve } from 'node:path';
 import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
 import { type Document, isMap, isNode, isScalar, isSeq, type LineCounter } from 'yaml';
 import { harmless } from '../../conformance/wire/harmless.ts';
+import { lastZooKeeperRelease } from '../../spec/protocol/releases.ts';
 import { didYouMean } from '../../spec/protocol/similar-name.ts';
 import schema from '../../spec/schemas/subject.schema.json' with { type: 'json' };
 import type { CommandError } from '../exit.ts';
 import { readText } from '../io/text-input.ts';
 import { parseYaml, refusalAt } from '../io/yaml-file.ts';
 import { withoutDeprecated } from './deprecated-settings.ts';
-import { lastZooKeeperRelease } from './releases.ts';
 import type { SubjectFile } from './subject-keys.ts';
 import { settingFault, upstreamRelease } from './subject-settings.ts';
 

@@ -1,5 +1,6 @@
 /** What a report says about cases that did not run: how many, why, and how to run them. */
 
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import type { CaseResult, Header, Report, Summary } from '../result.ts';
 import { asTyped, quoted } from '../runner/command-line.ts';
@@ -35,7 +36,7 @@ export function nothingTestedText(results: readonly CaseResult[]): string | unde
   const checked = first.reqs.flatMap((id) => requirements[id as RequirementId] ?? []);
   const isZk = checked.every(({ applies }) => !applies.modes.includes('kraft'));
   const isOld = checked.some(({ applies }) => applies.until !== undefined);
-  const apache = isZk ? "'apache-kafka@3.9.2?mode=zk'" : `apache-kafka@${isOld ? '3.9.2' : '4.3.1'}`;
+  const apache = isZk ? "'apache-kafka@3.9.2?mode=zk'" : `apache-kafka@${isOld ? '3.9.2' : newestRelease}`;
   const why =
     first.reason ?? `its requirements have the profile ${checked[0]?.profile}, or belong to another release`;
   return `Nothing was tested, because no selected case applies: ${why}. Try builtin:reference without --release and --profile, or ${apache}.`;

@@ -12,6 +12,7 @@ import type { Ledger } from '../../conformance/ledger/model.ts';
 import { cell, flowed } from '../../conformance/ledger/render.ts';
 import { type ApiRow, apis } from '../../spec/protocol/api-keys.ts';
 import { type ErrorRow, errorCodes, errorRow, isErrorName } from '../../spec/protocol/errors.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { descriptionOf } from './head.ts';
 import { fieldTable, type Kind, purposeOf, versionsOf } from './message-fields.ts';
 import { indexPage, protocolPage, type SitePage } from './site-page.ts';
@@ -68,14 +69,18 @@ export function protocolPages(root: string, ledger: Ledger): SitePage[] {
   );
   const apiRows = apis.map(
     (api) =>
-      `| ${api.key} | ${apiLink(api.name)} | ${descriptionOf(purposeOf(api.name)!)} | ${versionsIn(api, '4.3.1')} | ${versionsIn(api, '3.9.2')} |`,
+      `| ${api.key} | ${apiLink(api.name)} | ${descriptionOf(purposeOf(api.name)!)} | ${versionsIn(api, newestRelease)} | ${versionsIn(api, '3.9.2')} |`,
   );
   const errorRows = errors.map((error) => `| ${errorLink(error)} | ${error.retriable ? 'yes' : ''} |`);
   return [
     indexPage(
       'apis',
       'APIs',
-      ['| key | API | purpose | versions in 4.3.1 | in 3.9.2 |', '|--:|---|---|---|---|', ...apiRows],
+      [
+        `| key | API | purpose | versions in ${newestRelease} | in 3.9.2 |`,
+        '|--:|---|---|---|---|',
+        ...apiRows,
+      ],
       apiPages,
     ),
     ...apiPages,
@@ -141,13 +146,13 @@ function apiText(api: ApiRow, sources: Sources): string {
   const rules = sources.rules.filter((rule) => rule.apis.includes(api.name));
   const named = witnessesOf(sources).flatMap((each) => (each.apis.includes(api.name) ? each.errors : []));
   const returned = errors.filter(({ name, code }) => code !== 0 && named.includes(name));
-  const listeners = api.listeners['4.3.1'] ?? api.listeners['3.9.2'] ?? [];
+  const listeners = api.listeners[newestRelease] ?? api.listeners['3.9.2'] ?? [];
   const versions = versionsOf(api.name);
-  const current = api.releases['4.3.1'];
+  const current = api.releases[newestRelease];
   const chosen = current === undefined || 'removed' in current ? versions.at(-1) : current.maxStable;
   return [
     purposeOf(api.name),
-    `API key ${api.key}. Versions in Apache Kafka 4.3.1: ${versionsIn(api, '4.3.1')}; in 3.9.2: ${versionsIn(api, '3.9.2')}. Listeners: ${listeners.join(', ') || 'none'}.`,
+    `API key ${api.key}. Versions in Apache Kafka ${newestRelease}: ${versionsIn(api, newestRelease)}; in 3.9.2: ${versionsIn(api, '3.9.2')}. Listeners: ${listeners.join(', ') || 'none'}.`,
     `<div class="version-chooser" data-versions="${versions.join(' ')}" data-chosen="${chosen}"></div>`,
     ...messageText(api.name, 'Request', sources),
     ...messageText(api.name, 'Response', sources),

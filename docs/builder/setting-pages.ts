@@ -11,6 +11,7 @@ import { parse } from 'yaml';
 import type { Ledger } from '../../conformance/ledger/model.ts';
 import { cell, flowed } from '../../conformance/ledger/render.ts';
 import { type ConfigDefinition, configDefinition } from '../../spec/protocol/configs.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { indexPage, protocolPage, type SitePage } from './site-page.ts';
 
 const meanings: Readonly<Record<string, string>> = parse(
@@ -24,7 +25,7 @@ interface Definition extends ConfigDefinition {
 
 /** Of the newest release that has the setting. */
 function definitionsOf(name: string): Definition[] {
-  for (const release of ['4.3.1', '3.9.2'] as const) {
+  for (const release of [newestRelease, '3.9.2'] as const) {
     const server = configDefinition(release, 'topic', name)?.server;
     const found = (['topic', 'broker', 'group', 'producer', 'consumer'] as const).flatMap((scope) => {
       const definition = configDefinition(release, scope, scope === 'broker' ? (server ?? name) : name);

@@ -7,16 +7,17 @@
  */
 import { apiRows } from './generated/api-keys.ts';
 import { advertisedJson } from './generated/api-versions.ts';
+import { type ReleaseName, specifiedReleases } from './releases.ts';
 
 export type ApiName = (typeof apiRows)[number]['name'];
-export type ReleaseName = '3.9.2' | '4.3.1';
-/** Each release by the names that users may write. */
-export const releasesByName: ReadonlyMap<string, ReleaseName> = new Map([
-  ['3.9', '3.9.2'],
-  ['3.9.2', '3.9.2'],
-  ['4.3', '4.3.1'],
-  ['4.3.1', '4.3.1'],
-]);
+export type { ReleaseName };
+/** Each release by the names that users may write: with and without its patch level. */
+export const releasesByName: ReadonlyMap<string, ReleaseName> = new Map(
+  specifiedReleases.flatMap((name) => [
+    [name.replace(/\.\d+$/, ''), name],
+    [name, name],
+  ]),
+);
 
 /** Which real node was asked: `4.3.1-kraft` is a broker, `4.3.1-kraft-controller` a controller. */
 export type AdvertisedBy = keyof typeof advertisedJson;

@@ -12,6 +12,7 @@ import { configDefinition, configDefinitions, parseBounds, parseChoices } from '
 import { errorCodes, errorName, errorRow, isErrorName } from './errors.ts';
 import { generatedFiles } from './generate.ts';
 import { messageNames, messageSchema } from './messages.ts';
+import { newestRelease, specifiedReleases } from './releases.ts';
 
 test('the generated modules are fresh', () => {
   for (const [file, text] of generatedFiles()) {
@@ -50,7 +51,7 @@ describe('APIs', () => {
   });
   test('the tables match the versions that real brokers advertise, except for old Produce versions', () => {
     for (const [key, { name, min, max }] of advertisedVersions('4.3.1-kraft')) {
-      const range = apiRow(name)?.releases['4.3.1'];
+      const range = apiRow(name)?.releases[newestRelease];
       if (range === undefined || 'removed' in range) throw new TypeError(`${name} is advertised but unknown`);
       expect(key).toBe(apiRow(name)?.key);
       expect(max).toBeLessThanOrEqual(range.max);
@@ -62,15 +63,15 @@ describe('APIs', () => {
 
 describe('configurations', () => {
   test('both releases have their scopes', () => {
-    expect(Object.keys(configDefinitions('4.3.1').scopes)).toContain('group');
+    expect(Object.keys(configDefinitions(newestRelease).scopes)).toContain('group');
     expect(Object.keys(configDefinitions('3.9.2').scopes)).not.toContain('group');
-    const definition = configDefinition('4.3.1', 'topic', 'segment.bytes');
+    const definition = configDefinition(newestRelease, 'topic', 'segment.bytes');
     expect(definition).toMatchObject({ type: 'int', default: '1073741824', server: 'log.segment.bytes' });
-    expect(configDefinition('4.3.1', 'broker', 'no.such')).toBeUndefined();
+    expect(configDefinition(newestRelease, 'broker', 'no.such')).toBeUndefined();
   });
   test('every validator is a range, a list of values or free text', () => {
     const freeText = /^(custom|non-(empty|null) (string|list)|\[1,\.\.\.,9\] or -1|\[partitionId\].*)$/;
-    for (const release of ['3.9.2', '4.3.1'] as const) {
+    for (const release of specifiedReleases) {
       for (const definitions of Object.values(configDefinitions(release).scopes)) {
         for (const { name, valid } of definitions.values()) {
           if (valid === undefined || freeText.test(valid)) continue;

@@ -14,6 +14,7 @@ import { planMessage } from '../../reference/core/protocol/schema.ts';
 import { seededRandom } from '../../reference/testing/disk-random.ts';
 import { ask } from '../../reference/testing/sim-client.ts';
 import { type ApiName, apiKeys } from '../../spec/protocol/api-keys.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { hasError } from '../support/has-error.ts';
 import { boundaryValues } from './boundary-values.ts';
 import { ExtremeValues, invalidated, type Vocabulary } from './extreme-values.ts';
@@ -71,7 +72,7 @@ const vocabularyOf = (shape: Shape, { nodes }: UsedCluster): Vocabulary => ({
   samples: SECURITY_SAMPLES,
   // A limit of 0 connections is honoured, and would lock the next requests out.
   settings: (['topic', 'topic', 'topic', 'topic', 'broker'] as const)
-    .flatMap((scope) => boundaryValues(shape.endsWith('zk') ? '3.9.2' : '4.3.1', scope))
+    .flatMap((scope) => boundaryValues(shape.endsWith('zk') ? '3.9.2' : newestRelease, scope))
     .filter(({ name }) => !name.startsWith('max.connections')),
 });
 

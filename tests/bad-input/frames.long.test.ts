@@ -7,13 +7,14 @@ import { expect, test } from 'vitest';
 import type { NodeMaker, RunningNode } from '../../reference/hosts/sim/sim-node.ts';
 import { nodeMaker } from '../../reference/hosts/sim/start-simulated.ts';
 import type { SocketServer } from '../../reference/network/requests/socket-server.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { watched } from '../support/campaign-process.ts';
 import { campaign } from './simulated-broker.ts';
 
 const FRAMES = 1_200;
 const SEED = Number(process.env.KTCK_SEED ?? 1);
 
-test.each(['4.3.1', '3.9.2'])(
+test.each([newestRelease, '3.9.2'])(
   `survives ${FRAMES} damaged requests as %s, seed ${SEED}`,
   { timeout: 180_000 },
   async (release) => {

@@ -19,6 +19,7 @@ import { nodeDigest } from '../../reference/hosts/node/ports/digest.ts';
 import { messageSet } from '../../reference/storage/legacy/write-messages.ts';
 import { seededRandom } from '../../reference/testing/disk-random.ts';
 import { advertisedVersions, type ReleaseName } from '../../spec/protocol/api-keys.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { SECURITY_APIS } from './security-samples.ts';
 
 /** The topic that exists before the requests are sent. */
@@ -87,7 +88,11 @@ export interface Damage {
 }
 
 /** Valid requests of every API and version that the reference serves as that release. */
-export function wellFormed(seed: number, topicId: string, release: ReleaseName = '4.3.1'): WellFormed[] {
+export function wellFormed(
+  seed: number,
+  topicId: string,
+  release: ReleaseName = newestRelease,
+): WellFormed[] {
   const random = seededRandom(seed);
   const draw = (bound: number): number => random.draw('requests', bound);
   const versions = [...advertisedVersions(`${release}-kraft`).values()].flatMap(({ name, min, max }) =>

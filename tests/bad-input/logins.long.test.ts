@@ -10,6 +10,7 @@ import { mechanismOf } from '../../adapters/common/secured-cluster.ts';
 import { oauthBearer, unsecuredToken } from '../../conformance/driver/sasl/oauth-bearer.ts';
 import { plain } from '../../conformance/driver/sasl/plain.ts';
 import { scram } from '../../conformance/driver/sasl/scram.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { damaged, someDamage, wellFormed } from './frames.ts';
 import { SCRAM_PASSWORD, USER } from './security-samples.ts';
 import { askOn, logIn, SASL_LISTENER } from './sim-login.ts';
@@ -128,7 +129,7 @@ test('tokens with claims of any type end no broker', () => {
 });
 
 test('no frame in the place of a login opens the connection', () => {
-  const requests = wellFormed(1, '12'.repeat(16), '4.3.1');
+  const requests = wellFormed(1, '12'.repeat(16), newestRelease);
   const property = fc.property(someDamage, fc.constantFrom(undefined, 0, 1), (damage, handshakeVersion) => {
     const { sim } = cluster;
     const isServed = isServedAfter((line) => {

@@ -7,12 +7,13 @@
  *         shows that the campaign finds the value.
  */
 import { expect, test } from 'vitest';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { watched } from '../support/campaign-process.ts';
 import { settingsCampaign } from './settings.ts';
 
 const SEED = process.env.KTCK_SEED ?? '1';
 
-test.each(['4.3.1', '3.9.2'])(
+test.each([newestRelease, '3.9.2'])(
   `every setting of %s at its boundary values, seed ${SEED}`,
   { timeout: 180_000 },
   async (release) => {
@@ -32,7 +33,7 @@ test('a value that ends the broker is named, with the command that repeats it', 
   const look = (config) => {
     if (config.number('log.segment.delete.delay.ms') === 1) throw new RangeError('no such delay');
   };
-  const found = settingsCampaign({ seed: 3, release: '4.3.1', look }, () => {});
+  const found = settingsCampaign({ seed: 3, release: newestRelease, look }, () => {});
   await expect(found).rejects.toThrow('no such delay');
   await expect(found).rejects.toThrow(
     'With:\n  broker log.segment.delete.delay.ms=1\nRepeat: node tests/bad-input/settings.ts --seed 3 --release 4.3.1',

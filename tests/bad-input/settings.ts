@@ -33,6 +33,7 @@ import { nodeSecurity } from '../../reference/security/authentication/settings/n
 import { batchOf, record } from '../../reference/testing/disk-log.ts';
 import { seededRandom } from '../../reference/testing/disk-random.ts';
 import { type ApiName, apiKeys, type ReleaseName } from '../../spec/protocol/api-keys.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { boundaryValues, type Setting } from './boundary-values.ts';
 
 const NODE = 1;
@@ -288,6 +289,6 @@ if (import.meta.main) {
   const text = { type: 'string' } as const;
   const { seed = '1', release } = parseArgs({ options: { seed: text, release: text } }).values;
   const tell = (line: string): void => void process.stdout.write(`${line}\n`);
-  const as = release === '3.9.2' ? release : '4.3.1';
+  const as = release === '3.9.2' ? release : newestRelease;
   tell(JSON.stringify(await settingsCampaign({ seed: Number(seed), release: as }, tell)));
 }

@@ -20,6 +20,7 @@ import { SimCluster } from '../../reference/hosts/sim/sim-cluster.ts';
 import type { NodeMaker, RunningNode } from '../../reference/hosts/sim/sim-node.ts';
 import { nodeMaker } from '../../reference/hosts/sim/start-simulated.ts';
 import type { ReleaseName } from '../../spec/protocol/api-keys.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { type Damage, damaged, someDamage, TOPIC, type WellFormed, wellFormed } from './frames.ts';
 
 const NODE = 1;
@@ -166,7 +167,7 @@ function failureOf(
  * it.
  */
 export async function campaign(asked: Campaign): Promise<Endings> {
-  const { frames, seed, release = '4.3.1', tell } = asked;
+  const { frames, seed, release = newestRelease, tell } = asked;
   const maker = asked.maker ?? nodeMaker({ brokers: 1 }, { release: release });
   const endings = noEndings();
   const rounds = fc.array(someDamage, { minLength: FRAMES_PER_ROUND, maxLength: FRAMES_PER_ROUND });
@@ -181,7 +182,7 @@ export async function campaign(asked: Campaign): Promise<Endings> {
       failureOf(new Rig(roundSeed, maker), fewer, requests, noEndings());
     const fewest = await shrink(damages, async (fewer) => again(fewer) !== undefined, ATTEMPTS);
     const why = again(fewest) ?? failure;
-    const as = release === '4.3.1' ? '' : ` --release ${release}`;
+    const as = release === newestRelease ? '' : ` --release ${release}`;
     const repeat = `node tests/bad-input/simulated-broker.ts --frames 1 --seed ${roundSeed}${as}`;
     throw new BrokerFailure(`${why}\nAfter: ${JSON.stringify(fewest)}\nRepeat: ${repeat}`);
   }
@@ -198,7 +199,7 @@ if (import.meta.main) {
       await campaign({
         frames: Number(frames),
         seed: Number(seed),
-        release: release === '3.9.2' ? release : '4.3.1',
+        release: release === '3.9.2' ? release : newestRelease,
         tell,
       }),
     ),

@@ -17,6 +17,7 @@ import { Progress, standardScreen } from '../../conformance/reports/terminal.ts'
 import type { CaseResult, Verdict } from '../../conformance/result.ts';
 import { caseName } from '../../conformance/result.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { flagsOf, refuse } from '../../tools/flags.ts';
 import {
   attachedWith,
@@ -50,7 +51,7 @@ The last one has all of them, on a broker to which the run only connects.
 
 const { values: asked } = flagsOf(help, {
   options: {
-    release: { type: 'string', multiple: true, default: ['4.3.1', '3.9.2'] },
+    release: { type: 'string', multiple: true, default: [newestRelease, '3.9.2'] },
     group: { type: 'string', multiple: true, default: groups },
     select: { type: 'string', multiple: true, default: [] },
     brief: { type: 'boolean', default: false },

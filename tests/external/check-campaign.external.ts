@@ -11,13 +11,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { exitCodes } from '../../cli/exit.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { flagsOf, refuse, wholeNumber } from '../../tools/flags.ts';
 import { endAll } from '../support/children.ts';
 import { type CampaignResult, runCampaign } from './check-campaign/campaign.ts';
 import { states } from './check-campaign/states.ts';
 import { steps } from './check-campaign/workload.ts';
 
-const releases = ['4.3.1', '3.9.2'];
+const releases = [newestRelease, '3.9.2'];
 const leastRounds = 6;
 const help = `Runs clusters of Apache Kafka under a random workload, stops or kills their nodes, and checks every directory with \`ktck check\`.
 

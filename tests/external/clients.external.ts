@@ -6,13 +6,14 @@
  *         different, 69 a tool is missing.
  */
 
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { kafkajsScript } from '../real-clients/kafkajs.ts';
 import { hasKcat, kcatScript } from '../real-clients/kcat.ts';
 import type { ClientResult, ClientSubject } from '../real-clients/script.ts';
 import { compareResults, recordsOf, withBroker } from '../support/client-brokers.ts';
 import { conclude } from '../support/external-session.ts';
 
-const release = 'apache-kafka@4.3.1';
+const release = `apache-kafka@${newestRelease}`;
 
 /** Every client there is on this machine, one after the other, on one broker. */
 async function scriptsOn(address: string): Promise<ClientResult[]> {

@@ -11,6 +11,7 @@ import { type NodeAddress, SubjectUnavailable } from '../../conformance/driver/s
 import { buildBatch } from '../../conformance/wire/batch.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { hasKcat } from '../real-clients/kcat.ts';
 import { done, withCluster } from '../support/client-brokers.ts';
 import { conclude } from '../support/external-session.ts';
@@ -67,7 +68,7 @@ async function session(): Promise<string> {
   const reference = await sourcesOn('reference-process');
   const expected = racks.map((rack, index) => `${rack}: broker ${index + 1}`).join(', ');
   if (reference !== expected) throw new Error(`kcat reads from the reference for rack ${reference}`);
-  const apache = await sourcesOn('apache-kafka@4.3.1');
+  const apache = await sourcesOn(`apache-kafka@${newestRelease}`);
   if (apache !== reference) throw new Error(`kcat reads from Apache Kafka 4.3.1 for rack ${apache}`);
   return `kcat reads from the broker in its rack: ${reference}`;
 }

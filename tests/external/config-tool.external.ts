@@ -9,6 +9,7 @@ import { execFile } from 'node:child_process';
 import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
 import type { Partner } from '../../cli/exchange/partner.ts';
 import { rowsOf } from '../../conformance/driver/client/destinations.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { conclude, expectSameTexts } from '../support/external-session.ts';
 import { loggedIn, withSecuredPartner } from '../support/secured-partner.ts';
 
@@ -43,7 +44,10 @@ const script: readonly (readonly [command: string, printed: string] | boolean)[]
  * jars of the broker.
  */
 function kafkaConfigs(server: string, command: string): Promise<string> {
-  const { java, classPath } = resolveToolchain('4.3.1', (line) => void process.stderr.write(`${line}\n`));
+  const { java, classPath } = resolveToolchain(
+    newestRelease,
+    (line) => void process.stderr.write(`${line}\n`),
+  );
   const machine = ['-Xmx64m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-cp', classPath];
   const args = [...machine, 'kafka.admin.ConfigCommand', '--bootstrap-server', server, ...command.split(' ')];
   return new Promise((resolve) => {

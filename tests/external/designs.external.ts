@@ -11,6 +11,7 @@ import { designs } from '../../conformance/mutants/messages/designs.ts';
 import { type Limitation, withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { at } from '../real-clients/features/generated-brokers.ts';
 import { tryAt } from '../real-clients/features/real-clients.ts';
 import { withSubject } from '../real-clients/features/young-brokers.ts';
@@ -46,7 +47,7 @@ async function failuresOn(inner: Subject, names: readonly string[]): Promise<str
   const subject = withLimitedListeners(inner, limitations, 3);
   const failures: string[] = [];
   try {
-    const session = await startCluster(subject, { config: {}, brokers: 3, release: '4.3.1' });
+    const session = await startCluster(subject, { config: {}, brokers: 3, release: newestRelease });
     nodes.push(...session.nodes);
     const server = `${nodes[0]!.host}:${nodes[0]!.port}`;
     for (const facts of playedClients.slice(0, 2))

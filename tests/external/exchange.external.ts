@@ -10,8 +10,9 @@ import { findingsOf } from '../../cli/exchange/report.ts';
 import { exchangeWhole } from '../../cli/exchange/whole.ts';
 import { exitCodes } from '../../cli/exit.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 
-const products = ['reference-process', 'apache-kafka@4.3.1', 'apache-kafka@3.9.2'];
+const products = ['reference-process', `apache-kafka@${newestRelease}`, 'apache-kafka@3.9.2'];
 const options: ExchangeOptions = {
   writers: products,
   readers: products,

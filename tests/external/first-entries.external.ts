@@ -14,6 +14,7 @@ import { readReportSoFar } from '../../cli/io/read-report.ts';
 import { adapterFor } from '../../cli/subjects/subjects.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import type { ExternalSubject } from '../../tools/products/external-subjects.ts';
 import { pythonWithClients } from '../group-clients/clients.ts';
 import { withSubject, youngBrokers } from '../real-clients/features/young-brokers.ts';
@@ -59,7 +60,7 @@ async function failing(
 ): Promise<string[]> {
   const program = join(import.meta.dirname, '../real-clients/features/symptoms.py');
   const { stdout } = await withSubject(broker, async (subject) => {
-    const { nodes } = await startCluster(subject, { config: {}, brokers: 1, release: '4.3.1' });
+    const { nodes } = await startCluster(subject, { config: {}, brokers: 1, release: newestRelease });
     const args = [program, `${nodes[0]!.host}:${nodes[0]!.port}`, ...names];
     return await promisify(execFile)(pythonWithClients(), args, { timeout: 900_000 });
   });

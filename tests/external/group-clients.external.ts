@@ -7,12 +7,13 @@
  */
 
 import { parseArgs } from 'node:util';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { groupClients } from '../group-clients/clients.ts';
 import { compared } from '../group-clients/differences.ts';
 import { type ClientResults, clientsOn } from '../group-clients/session.ts';
 import { conclude } from '../support/external-session.ts';
 
-const apache = 'apache-kafka@4.3.1';
+const apache = `apache-kafka@${newestRelease}`;
 
 const { values } = parseArgs({
   options: {

@@ -22,6 +22,7 @@ import { startCluster } from '../../conformance/runner/execution/cluster-host.ts
 import { buildBatch, parseBatches, specOf } from '../../conformance/wire/batch.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { errorCodes } from '../../spec/protocol/errors.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { at } from '../real-clients/features/generated-brokers.ts';
 import { tryOnNewTopic } from '../real-clients/features/real-clients.ts';
 import { withSubject } from '../real-clients/features/young-brokers.ts';
@@ -88,7 +89,7 @@ function drawBrokers(): Broker[] {
 
 /** The cases are a part of each whole run. */
 async function failsWithoutClients({ fault, senders }: Broker): Promise<boolean> {
-  const claims = { profiles: ['protocol'], release: '4.3.1' } as const;
+  const claims = { profiles: ['protocol'], release: newestRelease } as const;
   for (const { feature, api, version, client } of senders) {
     const cases = [recordedCase(feature), columnCase(feature)];
     const select = [`${cases[0]!.id}[request=${api} v${version}]`, `${cases[1]!.id}[client=${client}]`];
@@ -123,7 +124,7 @@ await conclude(async () => {
   for (const broker of drawn) if (!(await failsWithoutClients(broker))) passing.push(broker);
   const tried = values.all ? drawn : passing;
   const failures = await withSubject(at('reference-process'), async (subject) => {
-    const session = await startCluster(subject, { config: {}, brokers: 1, release: '4.3.1' });
+    const session = await startCluster(subject, { config: {}, brokers: 1, release: newestRelease });
     const permits = new Permits(16);
     return await Promise.all(tried.map((broker) => permits.use(() => realFailure(session, broker))));
   });

@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { exitCodes, exitWhenInterrupted } from '../../cli/exit.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { flagsOf, refuse } from '../../tools/flags.ts';
 import { withApache } from './secured-cluster/apache.ts';
 import { tryFormats } from './secured-cluster/formats.ts';
@@ -37,7 +38,7 @@ const { values: asked } = flagsOf(help, {
 });
 for (const part of asked.part)
   if (!parts.includes(part)) refuse(help, `There is no part '${part}': use ${parts.join(', ')}.`);
-const choice = { release: '4.3.1', select: asked.select, timeoutScale: Number(asked['timeout-scale']) };
+const choice = { release: newestRelease, select: asked.select, timeoutScale: Number(asked['timeout-scale']) };
 if (!(choice.timeoutScale > 0)) refuse(help, '--timeout-scale must be a number above 0.');
 
 exitWhenInterrupted();

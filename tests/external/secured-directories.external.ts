@@ -21,6 +21,7 @@ import {
 } from '../../conformance/testkit/security/quota-traffic.ts';
 import { ofClient, set } from '../../conformance/testkit/security/quotas.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { conclude } from '../support/external-session.ts';
 import { hasError } from '../support/has-error.ts';
 import { type Login, loggedIn, withSecuredPartner } from '../support/secured-partner.ts';
@@ -157,7 +158,7 @@ async function findingsOf(partner: Partner, { files, token }: Written): Promise<
 
 await conclude(() =>
   withSecuredPartner('reference-process', manySnapshots, (reference) =>
-    withSecuredPartner('apache-kafka@4.3.1', manySnapshots, async (apache) => {
+    withSecuredPartner(`apache-kafka@${newestRelease}`, manySnapshots, async (apache) => {
       const [ofReference, ofApache] = [await writeDirectory(reference), await writeDirectory(apache)];
       const findings = [
         ...(await findingsOf(reference, ofApache)),

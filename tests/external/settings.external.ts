@@ -16,6 +16,7 @@ import { exitCodes } from '../../cli/exit.ts';
 import type { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { configDefinitions } from '../../spec/protocol/configs.ts';
+import { newestRelease, type ReleaseName } from '../../spec/protocol/releases.ts';
 import { boundaryValues, type Setting } from '../bad-input/boundary-values.ts';
 
 const [TOPIC, BROKER] = [2, 4];
@@ -60,7 +61,7 @@ async function fileOf(client: KafkaClient, names: readonly string[]): Promise<Re
   return Object.fromEntries(set.map(({ name, value }) => [name, value!]));
 }
 
-async function compare(release: '4.3.1' | '3.9.2', workDirectory: string): Promise<string[]> {
+async function compare(release: ReleaseName, workDirectory: string): Promise<string[]> {
   const broker = configDefinitions(release).scopes.broker!;
   const changing = boundaryValues(release, 'broker').filter(
     ({ name }) => broker.get(name)?.dynamic !== undefined,
@@ -94,7 +95,7 @@ async function compare(release: '4.3.1' | '3.9.2', workDirectory: string): Promi
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-settings-'));
 try {
-  const differences = [...(await compare('4.3.1', folder)), ...(await compare('3.9.2', folder))];
+  const differences = [...(await compare(newestRelease, folder)), ...(await compare('3.9.2', folder))];
   for (const line of differences) say(line);
   say(`${differences.length} settings are decided otherwise than by Apache Kafka`);
   process.exitCode = differences.length === 0 ? 0 : 1;

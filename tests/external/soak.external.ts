@@ -10,10 +10,11 @@ import { exitCodes } from '../../cli/exit.ts';
 import { withSubject } from '../../cli/subjects/own-subject.ts';
 import { soak } from '../../conformance/campaigns/soak/soak.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 
 const runs = [
   { address: 'reference-process', kills: 20, records: 100_000 },
-  { address: 'apache-kafka@4.3.1', kills: 6, records: 20_000 },
+  { address: `apache-kafka@${newestRelease}`, kills: 6, records: 20_000 },
 ];
 const seed = Date.now() % 1_000_000;
 const say = (line: string): void => void process.stderr.write(`${line}\n`);

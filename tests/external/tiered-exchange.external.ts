@@ -15,6 +15,7 @@ import { exitCodes, exitWhenInterrupted } from '../../cli/exit.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { inspectDirectory } from '../../conformance/inspect/check-directory.ts';
 import { memoryTree } from '../../conformance/inspect/source.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { type Files, filesOf, openTiered, startOn, viewsOf } from '../stored-data/tiered-directories.ts';
 import { appendTiered, writeTiered } from '../stored-data/tiered-workload.ts';
 
@@ -77,7 +78,7 @@ exitWhenInterrupted();
 const home = mkdtempSync(join(tmpdir(), 'ktck-exchange-'));
 const brokers: Partner[] = [];
 try {
-  for (const address of ['reference-process', 'apache-kafka@4.3.1'])
+  for (const address of ['reference-process', `apache-kafka@${newestRelease}`])
     brokers.push(await openTiered(address, { workDirectory: join(home, address), progress }));
   await exchange(brokers[0]!, brokers[1]!);
   progress(`2 directions, ${compared} things compared, ${findings.length} differ`);

@@ -22,9 +22,10 @@ import { assess } from '../../conformance/verdict/assessment.ts';
 import { decidingCases } from '../../conformance/verdict/deciding-cases.ts';
 import { parseBatches } from '../../conformance/wire/batch.ts';
 import * as code from '../../spec/protocol/generated/error-codes.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { simRun } from '../support/sim-run.ts';
 
-const claims = { profiles: ['protocol'], release: '4.3.1' };
+const claims = { profiles: ['protocol'], release: newestRelease };
 
 /** As on real processes, the first case of a cluster also reads its defaults. */
 async function runWith(bugs, ...select) {

@@ -11,9 +11,10 @@ import { withChangedMessages } from '../../conformance/mutants/messages/changed-
 import { retriableErrors } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import type { Limitation } from '../../conformance/mutants/messages/limitation.ts';
 import type { CaseResult } from '../../conformance/result.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { seed, simRun } from '../support/sim-run.ts';
 
-const claims: Claims = { profiles: ['protocol'], release: '4.3.1' };
+const claims: Claims = { profiles: ['protocol'], release: newestRelease };
 
 /** The errors of requests that the broker does not carry out. */
 const refusals: Partial<Record<ErrorName, readonly string[]>> = {

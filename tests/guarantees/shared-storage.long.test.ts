@@ -6,6 +6,7 @@ import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { isViolation } from '../../conformance/checks/checks.ts';
 import { withChangedMessages } from '../../conformance/mutants/messages/changed-messages.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { briefly } from '../../tools/mutants/limited/limited-run.ts';
 import { allProfiles, isThorough, limits, lineOf, repeating, seed, simRun } from '../support/sim-run.ts';
 import { onSharedStorage } from './shared-storage.ts';
@@ -37,7 +38,7 @@ test('a correct cluster on shared storage violates no MUST of the guarantees', {
   ]);
 });
 
-const claims = { profiles: ['protocol'], release: '4.3.1' };
+const claims = { profiles: ['protocol'], release: newestRelease };
 const variants = [
   { leaders: 'hash', flushMs: 100 },
   { leaders: 'rotate', flushMs: 250 },

@@ -12,6 +12,7 @@ import { startCluster } from '../../conformance/runner/execution/cluster-host.ts
 import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts';
 import { joinBytes } from '../../conformance/wire/bytes.ts';
 import { errorCodes } from '../../spec/protocol/errors.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import { allProfiles, repeating, seed } from '../support/sim-run.ts';
 
@@ -32,7 +33,7 @@ async function soakWith(api, path, change, from = 'kill', { downMs = 0, brokers 
   const capabilities = new Set(['wire', 'time', 'lifecycle', 'nodes', 'crash']);
   const session = await startCluster(
     { ...inner, capabilities, call },
-    { config: { 'group.initial.rebalance.delay.ms': '0' }, brokers, release: '4.3.1' },
+    { config: { 'group.initial.rebalance.delay.ms': '0' }, brokers, release: newestRelease },
   );
   // A limit leaves out the clients of the rounds, which are slow beside the load of three simulated nodes.
   const limited = brokers === 1 ? session : { ...session, limits: { maxTopics: 1_000 } };
@@ -158,7 +159,7 @@ test('it does not wait for its final read when the only node no longer starts', 
   const capabilities = new Set(['wire', 'time', 'lifecycle', 'crash']);
   const session = await startCluster(
     { ...inner, capabilities, call },
-    { config: {}, brokers: 1, release: '4.3.1' },
+    { config: {}, brokers: 1, release: newestRelease },
   );
   const result = await soakCluster(session, {
     kills: 1,

@@ -12,6 +12,7 @@ import {
 } from '../../conformance/properties/models/administration/administration.ts';
 import { drawnCaseWithFaults } from '../../conformance/properties/scenarios/model-case.ts';
 import table from '../../spec/protocol/api-keys.json' with { type: 'json' };
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { allProfiles, isThorough, lineOf, repeating, seed, simRun } from '../support/sim-run.ts';
 
 test('each administrative API has a step', () => {
@@ -20,7 +21,7 @@ test('each administrative API has a step', () => {
     .map((file) => readFileSync(file, 'utf8'))
     .join('\n');
   const administrative = table.apis
-    .filter(({ clusterAction, listeners }) => !clusterAction && listeners['4.3.1']?.includes('broker'))
+    .filter(({ clusterAction, listeners }) => !clusterAction && listeners[newestRelease]?.includes('broker'))
     .filter(({ name, forwardable }) => forwardable || /^(Alter|Create|Delete)|Delete$/.test(name))
     .map(({ name }) => name)
     .filter((name) => !name.includes('ShareGroup'));

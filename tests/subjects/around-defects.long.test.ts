@@ -31,10 +31,11 @@ import {
   INVALID_RECORD,
   UNSUPPORTED_VERSION,
 } from '../../spec/protocol/generated/error-codes.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { withFaults } from '../support/faulty-broker.ts';
 import { limits, simRun } from '../support/sim-run.ts';
 
-const claims = { profiles: ['protocol'], release: '4.3.1' };
+const claims = { profiles: ['protocol'], release: newestRelease };
 const brokerWith = async (...defects) => withLimitations(await openSimulated(claims), defects);
 
 async function reportOf(subject, ids, options = {}) {

@@ -6,10 +6,11 @@ import { administrationOnOneBroker } from '../../conformance/properties/models/a
 import { savedCase } from '../../conformance/properties/scenarios/model-case.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { faultyBroker } from '../support/faulty-broker.ts';
 import { simRun } from '../support/sim-run.ts';
 
-const claims = { profiles: ['protocol'], release: '4.3.1' };
+const claims = { profiles: ['protocol'], release: newestRelease };
 const code = (api, from, to) => ({
   api,
   response: ({ errorCode }) => errorCode === from && { errorCode: to },

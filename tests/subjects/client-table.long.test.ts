@@ -18,6 +18,7 @@ import { Progress } from '../../conformance/reports/terminal.ts';
 import { buildBatch, parseBatches, specOf } from '../../conformance/wire/batch.ts';
 import { joinBytes } from '../../conformance/wire/bytes.ts';
 import { apiKeys } from '../../spec/protocol/api-keys.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { faultyBroker } from '../support/faulty-broker.ts';
 import { playColumns } from '../support/play-columns.ts';
 
@@ -25,7 +26,7 @@ const folder = mkdtempSync(join(tmpdir(), 'ktck-test-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const screen = { write: () => undefined, isTTY: false, colour: false, columns: 100 };
-const options = { claims: { profiles: ['protocol'], release: '4.3.1' } };
+const options = { claims: { profiles: ['protocol'], release: newestRelease } };
 const limits = { timeout: 120_000 };
 
 /** The states of one column, by the first word of the client. */

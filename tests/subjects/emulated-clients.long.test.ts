@@ -16,6 +16,7 @@ import { prepareTopic } from '../../conformance/emulated-clients/preparation.ts'
 import { decoded, recordings } from '../../conformance/emulated-clients/recorded.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { lowestVersionsFor } from '../real-clients/features/lowest-versions.ts';
 import { oddities } from '../real-clients/features/oddities.ts';
 import broken from '../real-clients/features/recorded/broken-clients.json' with { type: 'json' };
@@ -24,7 +25,7 @@ import { playColumns } from '../support/play-columns.ts';
 import { everyNth } from '../support/sim-run.ts';
 import { tapped } from '../support/tapped.ts';
 
-const release = '4.3.1';
+const release = newestRelease;
 const limits = { timeout: 120_000 };
 
 /** The differences that are intended, as `client form`. */

@@ -15,11 +15,12 @@ import { findingsOf } from '../../conformance/reports/findings.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts';
 import { joinBytes } from '../../conformance/wire/bytes.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { faultyBroker } from '../support/faulty-broker.ts';
 import { decisionsOf, scrambled } from '../support/scrambled-report.ts';
 import { briefSuite, isCheap, isThorough, limits, repeating, seed, simRun } from '../support/sim-run.ts';
 
-const claims = { profiles: ['protocol'], release: '4.3.1' };
+const claims = { profiles: ['protocol'], release: newestRelease };
 const withFewClients = (column) => ({
   ...column,
   axes: { client: column.axes.client.filter((key) => key === 'java' || key === 'kcat') },

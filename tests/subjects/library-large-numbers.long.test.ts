@@ -2,6 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { checkedState } from '../../conformance/verdict/case-outcomes.ts';
 import { buildBatch, parseBatches, specOf } from '../../conformance/wire/batch.ts';
 import { toBase64 } from '../../conformance/wire/bytes.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { briefly, casesNamed, libraryRuns, verdictsOf } from '../support/library-runs.ts';
 import { smallLog } from '../support/small-log.ts';
 
@@ -22,7 +23,9 @@ test.each([
     });
   };
   const results = await run({ ...reference, call }, casesNamed('decisions/leader-and-isr'));
-  expect(checkedState('CTL-010', results, { profiles: ['apache'], release: '4.3.1' })).toBe('covered-fail');
+  expect(checkedState('CTL-010', results, { profiles: ['apache'], release: newestRelease })).toBe(
+    'covered-fail',
+  );
 });
 
 /** The probe of a log start offset measures time. */

@@ -13,8 +13,9 @@ import { ClusterHost } from '../../conformance/runner/execution/cluster-host.ts'
 import { Run } from '../../conformance/runner/scheduling/run.ts';
 import { buildBatch } from '../../conformance/wire/build-batch.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 
-const claims = { profiles: ['protocol'], release: '4.3.1' } as const;
+const claims = { profiles: ['protocol'], release: newestRelease } as const;
 const prefix = 'team.';
 
 /** Runs the cases as `user1`, who may do everything with topics of the prefix. */

@@ -12,13 +12,14 @@ import { startCluster } from '../../conformance/runner/execution/cluster-host.ts
 import { VersionProbe } from '../../conformance/runner/execution/version-probe.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import { loadCases, loadSuite } from '../../conformance/runner/suite.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { briefly, claimsOf, runLimited, runnableCases } from '../../tools/mutants/limited/limited-run.ts';
 import { drawOf, outcomeOf, tryDraw } from '../../tools/mutants/limited/many-faults.ts';
 import { seriousMutants } from '../../tools/mutants/limited/serious-mutants.ts';
 import { everyNth } from '../support/sim-run.ts';
 
 const limits = { timeout: 600_000 };
-const release = '4.3.1';
+const release = newestRelease;
 
 async function resultsOf(text: string, id: string, mutantId?: string): ReturnType<typeof runLimited> {
   const names = text.split(',');

@@ -18,13 +18,14 @@ import { brokenFeatures } from '../../conformance/verdict/first-tests.ts';
 import { buildBatch, parseBatches, specOf } from '../../conformance/wire/batch.ts';
 import { decodeRequest } from '../../conformance/wire/request.ts';
 import { GROUP_ID_NOT_FOUND, REBALANCE_IN_PROGRESS } from '../../spec/protocol/generated/error-codes.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { briefly } from '../../tools/mutants/limited/limited-run.ts';
 import { faultyBroker } from '../support/faulty-broker.ts';
 import { playColumns } from '../support/play-columns.ts';
 import { allProfiles, limits, simRun } from '../support/sim-run.ts';
 import { statedAbout } from '../support/statement.ts';
 
-const claims = { profiles: ['protocol'], release: '4.3.1' };
+const claims = { profiles: ['protocol'], release: newestRelease };
 
 async function runOn(subject, ids) {
   const cases = (await loadCases(ids)).map((each) => briefly(each, []));

@@ -5,10 +5,11 @@ import { clientFeatures } from '../../conformance/emulated-clients/columns.ts';
 import { formsOf } from '../../conformance/emulated-clients/forms.ts';
 import { decoded, recordings } from '../../conformance/emulated-clients/recorded.ts';
 import { recordedCase } from '../../conformance/emulated-clients/recorded-case.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { simRun } from '../support/sim-run.ts';
 import { tapped } from '../support/tapped.ts';
 
-const claims = { profiles: ['protocol'], release: '4.3.1' };
+const claims = { profiles: ['protocol'], release: newestRelease };
 
 test('the cases send every recorded form', { timeout: 120_000 }, async () => {
   const requests = [];

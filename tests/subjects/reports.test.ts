@@ -20,12 +20,13 @@ import { brokerFacts, headerOf } from '../../conformance/runner/execution/header
 import { Run } from '../../conformance/runner/scheduling/run.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { summarise } from '../../conformance/runner/summary.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import challengeSchema from '../../spec/schemas/challenge.schema.json' with { type: 'json' };
 import eventSchema from '../../spec/schemas/event.schema.json' with { type: 'json' };
 import resultSchema from '../../spec/schemas/result.schema.json' with { type: 'json' };
 
 const ajv = new Ajv2020({ strict: true, strictRequired: false }).addSchema([resultSchema, challengeSchema]);
-const claims = { profiles: ['protocol'] as const, release: '4.3.1' };
+const claims = { profiles: ['protocol'] as const, release: newestRelease };
 let path: string;
 let report: Report;
 let html: string;

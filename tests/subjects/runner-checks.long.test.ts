@@ -7,6 +7,7 @@ import { defineLibraryCase } from '../../conformance/library/library-case.ts';
 import type { RecordedExample } from '../../conformance/library/recorded-examples.ts';
 import { performCase } from '../../conformance/runner/execution/perform-case.ts';
 import { judge } from '../../conformance/verdict/attempt.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 
 interface RunnerCheck {
   readonly example: RecordedExample;
@@ -15,7 +16,7 @@ interface RunnerCheck {
 
 const folder = join(import.meta.dirname, '../../spec/runner-checks');
 const verdicts = { pass: 'pass', fail: 'fail', reject: 'harness-fault' } as const;
-const claims = { profiles: ['protocol', 'disk', 'apache'], release: '4.3.1' } as const;
+const claims = { profiles: ['protocol', 'disk', 'apache'], release: newestRelease } as const;
 
 /** Answers hello, and then the line, in which 1 stands for the id of the request. */
 const program = `require('node:readline').createInterface({ input: process.stdin }).on('line', (line) => {

@@ -11,9 +11,10 @@ import { findingsOf } from '../../conformance/reports/findings.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { limits, simRun } from '../support/sim-run.ts';
 
-const claims = { profiles: ['protocol'], release: '4.3.1' };
+const claims = { profiles: ['protocol'], release: newestRelease };
 const ids = [
   'records/codecs',
   'records/deltas',

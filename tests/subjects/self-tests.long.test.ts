@@ -9,9 +9,10 @@ import { SubjectUnavailable } from '../../conformance/driver/subject/operations.
 import type { CaseResult } from '../../conformance/result.ts';
 import { canonicalPretty } from '../../conformance/runner/canonical.ts';
 import { assess } from '../../conformance/verdict/assessment.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { briefSuite, simRun } from '../support/sim-run.ts';
 
-const claims = { profiles: ['protocol'] as const, release: '4.3.1' };
+const claims = { profiles: ['protocol'] as const, release: newestRelease };
 
 async function judged(name: string): Promise<readonly CaseResult[]> {
   const subject = await selfTestAdapter.open(`builtin:self/${name}`, { seed: 1 });

@@ -10,11 +10,12 @@ import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { stepsFor } from '../../cli/subjects/additions.ts';
 import { withStatedFacts } from '../../cli/subjects/stated-facts.ts';
 import { parseSubjectFile } from '../../cli/subjects/subject-file.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { allProfiles, briefSuite, isThorough, limits, lineOf, simRun } from '../support/sim-run.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'ktck-remote-tier-'));
 afterAll(() => rmSync(home, { recursive: true, force: true }));
-const claims = { profiles: ['protocol'], release: '4.3.1' } as const;
+const claims = { profiles: ['protocol'], release: newestRelease } as const;
 
 const tiered = (await briefSuite()).filter(({ needs = [] }) => needs.includes('remote'));
 const some = tiered.filter(

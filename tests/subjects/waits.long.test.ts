@@ -5,10 +5,11 @@ import { defineCase } from '../../conformance/case.ts';
 import { preparation, promised } from '../../conformance/driver/waits.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import killedCoordinator from '../../conformance/suites/guarantees/killed-coordinator.case.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { withFaults } from '../support/faulty-broker.ts';
 import { seed, simRun } from '../support/sim-run.ts';
 
-const protocol = { profiles: ['protocol'], release: '4.3.1' };
+const protocol = { profiles: ['protocol'], release: newestRelease };
 const never = async () => undefined;
 const short = { timeoutMs: 1_000 };
 

@@ -5,8 +5,9 @@
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { Claims } from '../../conformance/claims.ts';
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 
-export const isrClaims: Claims = { profiles: ['protocol', 'isr'], release: '4.3.1' };
+export const isrClaims: Claims = { profiles: ['protocol', 'isr'], release: newestRelease };
 
 const config = {
   'broker.heartbeat.interval.ms': '500',

@@ -6,6 +6,7 @@
  */
 import { exitCodes } from '../../cli/exit.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 
 export async function conclude(session: () => Promise<string>): Promise<void> {
   try {
@@ -16,7 +17,7 @@ export async function conclude(session: () => Promise<string>): Promise<void> {
   }
 }
 
-const release = 'apache-kafka@4.3.1';
+const release = `apache-kafka@${newestRelease}`;
 
 /**
  * Throws if a command of a tool prints something else on the reference than on Apache Kafka; `on` returns the

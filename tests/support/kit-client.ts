@@ -9,11 +9,15 @@ import { Transcript } from '../../conformance/driver/client/transcript.ts';
 import { deadlinesOf } from '../../conformance/driver/deadlines.ts';
 import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
 import { openSession, type Session } from '../../conformance/driver/subject/session.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 
 type LocalBroker = Pick<NodeAddress, 'id' | 'port'>;
 
 /** The first broker must run. `session.subject.stop()` closes the connections of all its clients. */
-export async function sessionOn(brokers: readonly LocalBroker[], release = '4.3.1'): Promise<Session> {
+export async function sessionOn(
+  brokers: readonly LocalBroker[],
+  release: string = newestRelease,
+): Promise<Session> {
   const nodes = brokers.map(({ id, port }) => ({ id, host: '127.0.0.1', port }));
   const sockets = socketOperations((node) => nodes.find(({ id }) => id === node)!);
   const subject = subjectOf({

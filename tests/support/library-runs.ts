@@ -10,6 +10,7 @@ import type { LibraryCase } from '../../conformance/library/library-case.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
 import type { CaseResult } from '../../conformance/result.ts';
 import { runLibrary } from '../../conformance/runner/scheduling/run-library.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import type { Profile } from '../../spec/requirements/define.ts';
 
 type Wrap = (args: object, call: (args: object) => Promise<unknown>) => Promise<unknown>;
@@ -67,7 +68,7 @@ export async function libraryRuns() {
       subject,
       cases,
       select: [],
-      claims: { profiles, release: '4.3.1' },
+      claims: { profiles, release: newestRelease },
       seed: 1,
       failFast: false,
       workDirectory,

@@ -10,8 +10,9 @@ import type { RunListener, RunOptions } from '../../conformance/runner/execution
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import { Run, type RunOutcome } from '../../conformance/runner/scheduling/run.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 
-export const allProfiles: Claims = { profiles: ['protocol', 'disk', 'apache'], release: '4.3.1' };
+export const allProfiles: Claims = { profiles: ['protocol', 'disk', 'apache'], release: newestRelease };
 
 /**
  * `KTCK_SEED` chooses the cases of a short test and what happens in them; with `KTCK_ALL_CASES=1` none is

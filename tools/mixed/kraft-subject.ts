@@ -12,8 +12,9 @@ import { BrokerJvms } from '../../adapters/apache-kafka/broker-jvm.ts';
 import { ApacheCluster, ClusterNode, type Config } from '../../adapters/apache-kafka/cluster.ts';
 import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 
-export const kraftRelease = '4.3.1';
+export const kraftRelease = newestRelease;
 const launcher = join(import.meta.dirname, 'reference-instead-of-kafka.ts');
 
 /** Without this file a cluster has only the features that the reference supports, too. */

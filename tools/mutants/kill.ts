@@ -7,12 +7,12 @@
  * Errors  a mutant that cannot be loaded throws; a bug in ktck is not counted as a kill.
  */
 import { openMutant } from '../../adapters/reference/mutant-adapter.ts';
-import { newestRelease } from '../../cli/subjects/releases.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import { isViolation, readableResponse } from '../../conformance/checks/checks.ts';
 import type { Mutant } from '../../conformance/mutants/source/format.ts';
 import { type CaseResult, caseName } from '../../conformance/result.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { allProfiles, simRun } from '../../tests/support/sim-run.ts';
 import { isKilledByVectors, tryOnVectors } from './kill-by-vectors.ts';
 import { isOfClient, tryOnClient } from './kill-client.ts';

@@ -11,6 +11,7 @@ import { adapterOfFile, fileScheme } from '../../cli/subjects/file-adapter.ts';
 import { readSubjectFile } from '../../cli/subjects/subject-file.ts';
 import { adapterFor } from '../../cli/subjects/subjects.ts';
 import type { Adapter } from '../../conformance/driver/subject/operations.ts';
+import { newestRelease, releasesWith } from '../../spec/protocol/releases.ts';
 
 /** How a run reaches the product. */
 export type Connection = Pick<RunRequest, 'address' | 'name' | 'version' | 'profiles' | 'release'> & {
@@ -36,13 +37,20 @@ const known = (name: string, file: string, more: Partial<ExternalSubject> = {}):
   ...more,
 });
 
+/** Each measured release in each of its modes. The newest specified release is the first. */
+function apacheSubjects(): ExternalSubject[] {
+  const subjects = releasesWith('measured')
+    .reverse()
+    .flatMap(({ name, modes }) => [
+      known(`apache-kafka@${name}`, `apache-kafka-${name}`, { isQuick: name === newestRelease }),
+      ...(modes[1] === 'zk' ? [known(`apache-kafka@${name}?mode=zk`, `apache-kafka-${name}-zookeeper`)] : []),
+    ]);
+  return [...subjects.filter(({ isQuick }) => isQuick), ...subjects.filter(({ isQuick }) => !isQuick)];
+}
+
 /** All of them, Apache Kafka first. */
 export const externalSubjects = (root: string): readonly ExternalSubject[] => [
-  known('apache-kafka@4.3.1', 'apache-kafka-4.3.1', { isQuick: true }),
-  known('apache-kafka@4.4.0', 'apache-kafka-4.4.0'),
-  known('apache-kafka@3.9.2', 'apache-kafka-3.9.2'),
-  known('apache-kafka@3.9.2?mode=zk', 'apache-kafka-3.9.2-zookeeper'),
-  known('apache-kafka@2.8.2', 'apache-kafka-2.8.2'),
+  ...apacheSubjects(),
   known('librdkafka-mock', 'librdkafka-mock', { mayFail: true }),
   known('builtin:reference', 'reference'),
   known('builtin:reference?mode=zk', 'reference-zookeeper'),

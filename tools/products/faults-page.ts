@@ -4,7 +4,6 @@
  *
  * Source  spec/known-faults.json and the committed verdicts.
  */
-import { newestRelease } from '../../cli/subjects/releases.ts';
 import { appliesTo } from '../../conformance/driver/subject/releases.ts';
 import { isApacheKafka, isReference } from '../../conformance/ledger/matrix.ts';
 import type { Ledger, Product } from '../../conformance/ledger/model.ts';
@@ -18,6 +17,7 @@ import {
   statusText,
 } from '../../conformance/reports/bug-entries.ts';
 import { faultTitle, violatedBy } from '../../conformance/reports/known-faults.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 
 /** The headings for current releases by the harm of their bugs, the worst first. */
 const headings: Readonly<Record<string, string>> = {

@@ -9,7 +9,6 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { newestRelease } from '../../cli/subjects/releases.ts';
 import { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
 import { Transcript } from '../../conformance/driver/client/transcript.ts';
 import { CaseEnded, OperationFailed } from '../../conformance/driver/endings.ts';
@@ -22,6 +21,7 @@ import { decodeResponse, encodeRequest } from '../../conformance/wire/request.ts
 import { messageOf, versionsOf } from '../../conformance/wire/schema.ts';
 import { WireError } from '../../conformance/wire/wire-error.ts';
 import { apis } from '../../spec/protocol/api-keys.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import type { Connection } from './external-subjects.ts';
 
 const answerTimeoutMs = 10_000;

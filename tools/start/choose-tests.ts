@@ -7,7 +7,6 @@
  * Errors  a requirement that a case checks, but for which no test can be chosen, throws.
  */
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
-import { newestRelease } from '../../cli/subjects/releases.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import { grouped } from '../../conformance/driver/grouped.ts';
 import type { Mutant } from '../../conformance/mutants/source/format.ts';
@@ -17,6 +16,7 @@ import { valuesOf } from '../../conformance/runner/scheduling/passes.ts';
 import { parsePattern } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { decidingCases } from '../../conformance/verdict/deciding-cases.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { type KillingTests, readKillingTests } from '../mutants/killing-tests.ts';
 
 export interface Sources {

@@ -2,10 +2,10 @@
  * What the main thread of `npm start` and its other threads share: the subject, and the messages between
  * them.
  */
-import { newestRelease } from '../../cli/subjects/releases.ts';
 import type { Claims } from '../../conformance/claims.ts';
 import type { CaseResult } from '../../conformance/result.ts';
 import type { SubjectFacts } from '../../conformance/runner/execution/header.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import type { Batch } from './batches.ts';
 
 export const address = 'builtin:reference';

@@ -18,6 +18,7 @@ import { memoryTree } from '../../conformance/inspect/source.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
 import { runLibrary } from '../../conformance/runner/scheduling/run-library.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { campaign, pointsOf } from '../../tests/crash/crash-points.ts';
 import type { ShortFormName } from './jobs.ts';
 
@@ -105,7 +106,7 @@ const mechanisms: ShortForm = {
           subject,
           cases: [{ ...definition, axes: Object.fromEntries(axes) }],
           select: [],
-          claims: { profiles: ['protocol', 'disk', 'apache'], release: '4.3.1' },
+          claims: { profiles: ['protocol', 'disk', 'apache'], release: newestRelease },
           seed: 1,
           failFast: false,
           workDirectory,

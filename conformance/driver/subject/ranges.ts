@@ -6,6 +6,7 @@
  * Source  spec/protocol/api-keys.ts; OURS: for an unknown release, the versions of `knownRelease` apply.
  */
 import { apis, type ReleaseName } from '../../../spec/protocol/api-keys.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { compareReleases } from './releases.ts';
 
 /** A range of versions, both ends included. */
@@ -25,7 +26,7 @@ export const apiNameOf = (key: number): string | undefined => byKey.get(key)?.na
  * old ones (KIP-896).
  */
 export const knownRelease = (release: string): ReleaseName =>
-  compareReleases(release, '4.0') < 0 ? '3.9.2' : '4.3.1';
+  compareReleases(release, '4.0') < 0 ? '3.9.2' : newestRelease;
 
 /** The versions that the specification defines for this release. */
 export function specifiedRange(api: string, release: string): VersionRange | undefined {

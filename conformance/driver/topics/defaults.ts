@@ -10,6 +10,7 @@
  */
 
 import { configDefinition } from '../../../spec/protocol/configs.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { Requester } from '../client/client.ts';
 import { hasCause } from '../endings.ts';
@@ -94,7 +95,7 @@ async function findChangedDefaults(session: Session, connection: Requester): Pro
   const rows = (result?.configs ?? []) as readonly Tree[];
   const values = new Map(rows.map(({ name, value }) => [name, value]));
   const own = new Set(Object.keys(session.config ?? {}).map(settingWithoutUnit));
-  const release = appliesTo(session.release, '4.0', undefined) ? '4.3.1' : '3.9.2';
+  const release = appliesTo(session.release, '4.0', undefined) ? newestRelease : '3.9.2';
   const differingOf = (names: readonly string[]): Configs => {
     const found: Record<string, string> = {};
     for (const name of names) {

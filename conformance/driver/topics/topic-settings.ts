@@ -1,5 +1,6 @@
 /** Which settings a topic can do without, and which of the accepted ones are not in effect. */
 import { configDefinition } from '../../../spec/protocol/configs.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { Client, TopicOptions } from '../client/client.ts';
 import { rowsOf } from '../client/destinations.ts';
@@ -21,7 +22,7 @@ export const auxiliarySettings: readonly string[] = [
 ];
 
 export const isDefault = (name: string, value: string | undefined): boolean =>
-  configDefinition('4.3.1', 'topic', name)?.default === value;
+  configDefinition(newestRelease, 'topic', name)?.default === value;
 
 /**
  * The settings to try in turn while the subject refuses them: all, without one that is dispensable, and

@@ -7,6 +7,7 @@
 
 import { apis } from '../../../spec/protocol/api-keys.ts';
 import { configDefinition } from '../../../spec/protocol/configs.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { chanceOf } from '../../driver/chance.ts';
 import { specifiedRange } from '../../driver/subject/ranges.ts';
 import { namedDefects } from './defects.ts';
@@ -24,7 +25,7 @@ import {
 import { clampedSetting, ignoredSetting, refusedSetting } from './settings.ts';
 import { wrongResponseForms, wrongResponseNamed } from './wrong-responses.ts';
 
-const release = '4.3.1';
+const release = newestRelease;
 const afterApiVersions = apis.map(({ name }) => name).filter((name) => name !== 'ApiVersions');
 
 const placements: Readonly<Record<string, Limitation>> = {

@@ -6,6 +6,7 @@
  *         subjects.
  */
 import { configDefinition, parseChoices } from '../../../spec/protocol/configs.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { rowsOf } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { step } from './fixtures.ts';
@@ -46,7 +47,7 @@ export async function describedSettings(sender: Sender, topic: string): Promise<
  * current value. Only topics and groups get other choices.
  */
 function valuesNear(kind: Kind, name: string, current: string): readonly string[] {
-  const { type, valid = '' } = configDefinition('4.3.1', kind, name) ?? {};
+  const { type, valid = '' } = configDefinition(newestRelease, kind, name) ?? {};
   if (type === 'double' && kind === 'topic') return ['1', '2.5e-1', '0.75'];
   if (/^\d+$/.test(current) && type !== 'double')
     return BigInt(current) > 100n ? [String(BigInt(current) - 1n), `0${current}`] : [current, `+${current}`];

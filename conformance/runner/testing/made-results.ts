@@ -1,5 +1,6 @@
 /** Results of cases that make only the given checks, as the runner would judge them. */
 
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { requirementIds } from '../../../spec/requirements/index.ts';
 import type { CaseFacts } from '../../case.ts';
 import type { Claims } from '../../claims.ts';
@@ -11,7 +12,7 @@ import type { CaseResult, Exchange } from '../../result.ts';
 import { judge } from '../../verdict/attempt.ts';
 import { caseResult } from '../case-result.ts';
 
-const claims: Claims = { profiles: ['protocol', 'apache'], release: '4.3.1' };
+const claims: Claims = { profiles: ['protocol', 'apache'], release: newestRelease };
 
 interface Circumstances extends Partial<CaseFacts> {
   readonly ending?: Ending;

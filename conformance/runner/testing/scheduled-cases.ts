@@ -1,11 +1,13 @@
 /** Small cases, and a subject that notes its operations, for the tests of the scheduler. */
+
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { type CaseContext, type CaseDefinition, defineCase } from '../../case.ts';
 import type { Subject } from '../../driver/subject/operations.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 import { Run, type RunOutcome } from '../scheduling/run.ts';
 import { crashingSubject } from './crashing.ts';
 
-export const claims = { profiles: ['protocol'], release: '4.3.1' } as const;
+export const claims = { profiles: ['protocol'], release: newestRelease } as const;
 
 /**
  * Creates a fake subject that appends its starts and stops to `log`. Its nodes do not really stop. `gate`

@@ -1,4 +1,5 @@
 import { configDefinitions } from '../../../spec/protocol/configs.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { defineCase } from '../../case.ts';
 import { nonAsciiId } from '../../driver/client/ids.ts';
 import { CaseEnded } from '../../driver/endings.ts';
@@ -24,7 +25,7 @@ const kinds = {
 /** The lowest value that the definition of each setting permits. */
 const lowestOf = (names: RegExp): Record<string, string> =>
   Object.fromEntries(
-    [...configDefinitions('4.3.1').scopes.broker!.values()].flatMap(({ name, valid = '' }) => {
+    [...configDefinitions(newestRelease).scopes.broker!.values()].flatMap(({ name, valid = '' }) => {
       const lowest = /^\[(\d+),/.exec(valid)?.[1];
       return lowest !== undefined && names.test(name) ? [[name, lowest]] : [];
     }),

@@ -9,6 +9,7 @@
  * Units   milliseconds; a round lasts one second.
  */
 import { UNSUPPORTED_VERSION } from '../../../spec/protocol/generated/error-codes.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Connection, Reply } from '../../driver/client/client.ts';
 import type { RecentExchanges } from '../../driver/client/transcript.ts';
@@ -130,7 +131,7 @@ export class VersionTrials {
 
   #versionsOf(api: Api, upTo = Number.POSITIVE_INFINITY): number[] {
     const row = this.#context.client.advertised(api);
-    const known = specifiedRange(api, '4.3.1')!;
+    const known = specifiedRange(api, newestRelease)!;
     const from = Math.max(row?.min ?? 0, known.min, lowestUsedVersion[api] ?? 0);
     const to = Math.min(row?.max ?? -1, known.max, upTo);
     return Array.from({ length: to - from + 1 }, (_, at) => from + at);

@@ -10,6 +10,7 @@
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { FetchRequest } from '../../../spec/protocol/generated/message-types.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, Connection, RequestOptions } from '../../driver/client/client.ts';
 import { unexpected } from '../../driver/endings.ts';
@@ -21,7 +22,7 @@ import type { Tree } from '../../wire/tree.ts';
 type Surroundings = Pick<CaseContext, 'client' | 'cluster' | 'untestable'>;
 
 /** The newest release of the specification; the controller's own versions limit it. */
-const release = '4.3.1';
+const release = newestRelease;
 const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
 
 /** The topic of the metadata log. */

@@ -7,6 +7,7 @@
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ActivationRecordsGenerator.java
  */
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import {
   ELIGIBLE_LEADER_REPLICAS,
@@ -25,7 +26,7 @@ import type { MetadataRecord } from '../metadata/records.ts';
  */
 export function activationRecords(
   image: MetadataImage,
-  release: ReleaseName = '4.3.1',
+  release: ReleaseName = newestRelease,
   keepsEligibleLeaders = false,
   bootstrap: readonly MetadataRecord[] = [],
   migrates = false,

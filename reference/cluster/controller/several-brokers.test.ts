@@ -5,6 +5,7 @@
  */
 import { beforeEach, expect, test } from 'vitest';
 import { errorName } from '../../../spec/protocol/errors.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { type BrokerState, decideHeartbeat, nextState } from '../membership/heartbeat.ts';
 import { decideRegistration, type RegistrationRequest } from '../membership/register-broker.ts';
 import { fenceRecords, unfenceRecords } from '../membership/registration.ts';
@@ -63,7 +64,7 @@ const partition = () => loader.image.topicsById.get(TOPIC_ID)!.partitions.get(0)
 beforeEach(() => {
   loader = new MetadataLoader();
   view = new ClusterView(loader.image, { valueOf: (overrides, name) => overrides.get(name) ?? null });
-  apply(activationRecords(loader.image, '4.3.1', true));
+  apply(activationRecords(loader.image, newestRelease, true));
   for (const id of [1, 2, 3]) {
     register(registration(id));
     apply(unfenceRecords(view, id));

@@ -6,6 +6,8 @@
  *         log was written by a controller that knew the same image.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/MetadataDelta.java#replay
  */
+
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { assert } from '../../core/base/assert.ts';
 import { leaderEpoch, partitionEpoch } from '../../core/base/ids.ts';
 import { changeQuota } from '../../security/quotas/quota-table.ts';
@@ -96,7 +98,7 @@ export function applyRecord(image: MutableImage, record: MetadataRecord, delta: 
 }
 
 function setFeature(image: MutableImage, name: string, level: number): void {
-  const { max } = METADATA_LEVELS['4.3.1'];
+  const { max } = METADATA_LEVELS[newestRelease];
   if (name === METADATA_VERSION && level > max) {
     const what = `metadata.version is ${level}, but this release supports levels up to ${max}`;
     throw new MetadataFault(`${what}. Start the release that wrote the metadata`); // FEA-005

@@ -6,7 +6,7 @@
  * Units   21 is 3.9-IV0, 30 is 4.3-IV0.
  * Source  kafka 4.3.1: server-common/src/main/java/org/apache/kafka/server/common/MetadataVersion.java
  */
-import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
+import { byRelease, newestRelease } from '../../../spec/protocol/releases.ts';
 import type { MetadataImage } from './image.ts';
 
 export const METADATA_VERSION = 'metadata.version';
@@ -17,21 +17,13 @@ export const GROUP_VERSION = 'group.version';
 /** Level 2: each transaction has an epoch of its own (KIP-890). */
 export const TRANSACTION_VERSION = 'transaction.version';
 
-/**
- * What a new cluster begins with beside its metadata version. Apache Kafka 3.9 has these features only for
- * tests.
- */
-export const FIRST_LEVELS: Readonly<Record<ReleaseName, Readonly<Record<string, number>>>> = {
-  '3.9.2': {},
-  '4.3.1': { [GROUP_VERSION]: 1, [TRANSACTION_VERSION]: 2 },
-};
+/** What a new cluster begins with beside its metadata version. */
+export const FIRST_LEVELS = byRelease<Readonly<Record<string, number>>>(({ firstLevels }) => firstLevels);
 
 /** A fresh cluster begins with the highest one. @requirement TOP-041 */
-export const METADATA_LEVELS: Readonly<Record<ReleaseName, { readonly min: number; readonly max: number }>> =
-  {
-    '3.9.2': { min: 1, max: 21 },
-    '4.3.1': { min: 7, max: 30 },
-  };
+export const METADATA_LEVELS = byRelease<{ readonly min: number; readonly max: number }>(
+  ({ metadataLevels }) => metadataLevels,
+);
 
 const CONTROLLED_SHUTDOWN = 7;
 const ZOOKEEPER_MIGRATION = 8;
@@ -41,7 +33,7 @@ const ELIGIBLE_LEADERS = 23;
 const CORDONED_LOG_DIRS = 30;
 
 const levelOf = (image: MetadataImage): number =>
-  image.features.get(METADATA_VERSION) ?? METADATA_LEVELS['4.3.1'].max;
+  image.features.get(METADATA_VERSION) ?? METADATA_LEVELS[newestRelease].max;
 
 /** Whether controllers register (KIP-919). Before the first records of a cluster they do not. */
 export const hasControllerRegistrations = ({ features }: MetadataImage): boolean =>

@@ -9,6 +9,7 @@
  *         the versions as 4.3.1 and 3.9.2 write them
  */
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { codec } from '../../core/protocol/codec.ts';
 import { BODY_AT, storable, timeOf, versioned, versionOf } from '../log/record-keys.ts';
 import type { CommittedOffset } from './committed-offsets.ts';
@@ -34,7 +35,7 @@ export function readOffsetKey(key: Uint8Array): OffsetKey {
 export function offsetValue(
   committed: Omit<CommittedOffset, 'recordOffset'>,
   topicId: string,
-  release: ReleaseName = '4.3.1',
+  release: ReleaseName = newestRelease,
 ): Uint8Array {
   const usual = release === '3.9.2' ? 3 : 4;
   const version = committed.expiresAtMs === -1 ? usual : VERSION_WITH_EXPIRY; // GOF-003

@@ -7,11 +7,12 @@
  */
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
 import { type ConfigDefinition, configDefinitions } from '../../../spec/protocol/configs.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { similarName } from '../../../spec/protocol/similar-name.ts';
 import { assert } from '../base/assert.ts';
 
 /** The default release of the reference broker. */
-export const CONFIG_RELEASE: ReleaseName = '4.3.1';
+export const CONFIG_RELEASE: ReleaseName = newestRelease;
 
 /** Defined, but not listed: they exist only where they are set (KIP-73, KIP-113). */
 const THROTTLED_RATES: ReadonlyMap<string, ConfigDefinition> = new Map(

@@ -2,6 +2,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { parseBrokerConfig } from './broker-config.ts';
 import { brokerConfigNames, topicDefinitions } from './definitions.ts';
 import { isWithoutEffect } from './unserved-settings.ts';
@@ -28,7 +29,7 @@ test('accepts the values that protect nothing, and warns once of all settings wi
     'rlmm.config.remote.log.metadata.topic.num.partitions': '3',
     'rlmm.config.remote.log.metadata.producer.linger.ms': '5',
   };
-  expect(parseBrokerConfig(settings, '4.3.1', (warning) => warnings.push(warning))).not.toHaveProperty(
+  expect(parseBrokerConfig(settings, newestRelease, (warning) => warnings.push(warning))).not.toHaveProperty(
     'error',
   );
   expect(warnings).toEqual([
@@ -50,15 +51,15 @@ function namesIn(pattern) {
 
 test('no setting that a mechanism reads is said to have no effect', () => {
   const named = namesIn('{cluster,coordinators,network,partitions,storage,zookeeper}/**/*.ts');
-  expect([...brokerConfigNames('4.3.1')].filter((name) => named.has(name) && isWithoutEffect(name))).toEqual(
-    [],
-  );
+  expect(
+    [...brokerConfigNames(newestRelease)].filter((name) => named.has(name) && isWithoutEffect(name)),
+  ).toEqual([]);
 });
 
 test('every setting of a broker is read by the code, or is known to have no effect', () => {
   const named = namesIn('**/*.ts');
 
-  for (const release of ['4.3.1', '3.9.2'] as const) {
+  for (const release of [newestRelease, '3.9.2'] as const) {
     for (const { name, server } of topicDefinitions(release).values())
       if (server && named.has(name)) named.add(server);
     const silent = [...brokerConfigNames(release)].filter(

@@ -11,6 +11,7 @@
  * Errors  a node that does not start is a broken invariant here.
  */
 
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { MetadataLoader } from '../../cluster/metadata/loader.ts';
 import type { MetadataSnapshot } from '../../cluster/metadata/snapshot.ts';
 import type { ControlRecord } from '../../cluster/quorum/control-batch.ts';
@@ -135,7 +136,7 @@ const voterMaker =
     });
     const pipeline = requestPipeline({
       network: ports.network,
-      apis: new ApiRegistry(withVersions(served, '4.3.1-kraft-controller')),
+      apis: new ApiRegistry(withVersions(served, `${newestRelease}-kraft-controller`)),
       config: pipelineConfig(current),
     });
     const writer = new Writer(node, nodeId);

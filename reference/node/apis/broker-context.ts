@@ -1,6 +1,7 @@
 /** What the APIs of `broker-apis.ts` need from their node, and the features of a release. */
 
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import type { BrokerToController, ControllerChannel } from '../../cluster/metadata/admin.ts';
 import { type LevelRange, liveBrokers, type MetadataImage } from '../../cluster/metadata/image.ts';
 import {
@@ -68,7 +69,7 @@ const FEATURES_SINCE_4: readonly SupportedFeature[] = [
  * The features that this broker supports. OURS: Apache Kafka 4.3.1 has two more, for share groups and Kafka
  * Streams.
  */
-export function supportedFeatures(release: ReleaseName = '4.3.1'): readonly SupportedFeature[] {
+export function supportedFeatures(release: ReleaseName = newestRelease): readonly SupportedFeature[] {
   const { min, max } = METADATA_LEVELS[release];
   return [
     { name: METADATA_VERSION, minVersion: min, maxVersion: max },

@@ -8,6 +8,7 @@
  */
 
 import { type AdvertisedBy, advertisedVersions, apiKeys } from '../../../spec/protocol/api-keys.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { coordinatorApis } from '../../coordinators/apis/coordinator-apis.ts';
 import type { CoordinatorContext } from '../../coordinators/apis/coordinator-context.ts';
 import { assert } from '../../core/base/assert.ts';
@@ -38,7 +39,7 @@ export function buildRegistry(node: NodeContext, administrative: readonly ApiDef
 }
 
 const advertisedBy = ({ zookeeperMode, config }: NodeContext): AdvertisedBy =>
-  zookeeperMode === undefined ? `${config().layers.release ?? '4.3.1'}-kraft` : '3.9.2-zk';
+  zookeeperMode === undefined ? `${config().layers.release ?? newestRelease}-kraft` : '3.9.2-zk';
 
 /** Each API in the versions that this node of Apache Kafka advertises. */
 export function withVersions(definitions: readonly ApiDefinition[], by: AdvertisedBy): Api[] {

@@ -8,6 +8,7 @@
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { decideAlterPartition } from '../../cluster/controller/alter-partition.ts';
 import type { Controller } from '../../cluster/controller/controller.ts';
 import { decideAssignReplicasToDirs } from '../../cluster/controller/log-directories.ts';
@@ -48,7 +49,7 @@ export interface ControllerContext extends Omit<BrokerContext, 'apis'> {
 
 export function controllerRegistry(node: ControllerContext): ApiRegistry {
   const context = { ...node, apis: () => registry };
-  const release = node.config().layers.release ?? '4.3.1';
+  const release = node.config().layers.release ?? newestRelease;
   const apis = guarded(controllerApis(context).map(node.active.guard), node.authorizer, node.areAclsLoaded);
   const registry: ApiRegistry = new ApiRegistry(withVersions(apis, `${release}-kraft-controller`));
   return registry;

@@ -19,6 +19,7 @@ import { type Recording, recordings } from '../../../conformance/emulated-client
 import type { StructChange } from '../../../conformance/mutants/messages/struct-changes.ts';
 import { startCluster } from '../../../conformance/runner/execution/cluster-host.ts';
 import { jsonLines } from '../../../conformance/wire/json-lines.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { withFaults } from '../../support/faulty-broker.ts';
 import { type TappedRequest, tapped } from '../../support/tapped.ts';
 import { at } from './generated-brokers.ts';
@@ -126,7 +127,7 @@ async function recordOddities(session: Session): Promise<void> {
 }
 
 await withSubject(at('reference-process'), async (subject) => {
-  const session = await startCluster(subject, { config: {}, brokers: 1, release: '4.3.1' });
+  const session = await startCluster(subject, { config: {}, brokers: 1, release: newestRelease });
   await recordRequests(session);
   await recordOddities(session);
 });

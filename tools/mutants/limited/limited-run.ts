@@ -18,9 +18,10 @@ import type { CaseResult } from '../../../conformance/result.ts';
 import type { RunOptions } from '../../../conformance/runner/execution/run-options.ts';
 import { VersionProbe } from '../../../conformance/runner/execution/version-probe.ts';
 import { refusalOf } from '../../../conformance/runner/plan.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { simRun } from '../../../tests/support/sim-run.ts';
 
-const release = '4.3.1';
+const release = newestRelease;
 
 export interface LimitedBroker {
   readonly names: readonly string[];

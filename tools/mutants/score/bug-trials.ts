@@ -8,6 +8,7 @@ import type { CaseDefinition } from '../../../conformance/case.ts';
 import type { Bug, Cluster } from '../../../conformance/mutants/source/format.ts';
 import { recordedDurations } from '../../../conformance/runner/durations.ts';
 import { refusalOf } from '../../../conformance/runner/plan.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { isrClaims, openEqualNodes } from '../../../tests/support/equal-nodes.ts';
 import { sourceText } from '../../case-sources.ts';
 import { chapterOf, isOfChapter } from './chapters.ts';
@@ -19,7 +20,7 @@ import { type Baseline, type TrialOptions, Trials } from './trials.ts';
 
 /** Many, because each halving of a group of bugs starts a process. */
 const casesAlone = 12;
-const releases = { kraft: '4.3.1', zk: '3.9.2' };
+const releases = { kraft: newestRelease, zk: '3.9.2' };
 
 interface Options extends Pick<TrialOptions, 'journal' | 'jobs'> {
   readonly cluster: Cluster;

@@ -4,6 +4,7 @@ import { referenceLibrary } from '../../../adapters/reference-library/reference-
 import type { LibrarySubject } from '../../../conformance/driver/library/subject.ts';
 import { libraryCases } from '../../../conformance/library/library-cases.ts';
 import { runLibrary } from '../../../conformance/runner/scheduling/run-library.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import type { LibraryTrial, TrialResult } from './trial.ts';
 
 const ignore = (): void => undefined;
@@ -26,7 +27,7 @@ export async function runTrial(trial: LibraryTrial): Promise<Omit<TrialResult, '
     subject: { ...library, call },
     cases: [definition],
     select: [],
-    claims: { profiles: ['protocol', 'disk', 'apache'], release: definition.until ? '3.9.2' : '4.3.1' },
+    claims: { profiles: ['protocol', 'disk', 'apache'], release: definition.until ? '3.9.2' : newestRelease },
     seed,
     failFast: true,
     workDirectory,

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { refusalOf } from '../../../conformance/runner/plan.ts';
 import { loadCases } from '../../../conformance/runner/suite.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { openLikeExample } from './example-cluster.ts';
 import { instrument, Switches } from './instrument.ts';
 import { mutationsOf } from './mutations.ts';
@@ -102,7 +103,7 @@ test('a real case fails on a field that it checks, and a continued search runs n
 test.for(['kraft', 'zk'])(
   'the subject like examples/cluster offers only brokers to a case: %s',
   async (mode) => {
-    const release = mode === 'zk' ? '3.9.2' : '4.3.1';
+    const release = mode === 'zk' ? '3.9.2' : newestRelease;
     const subject = await openLikeExample({ profiles: ['protocol'], release, mode });
     const { ok } = await subject.call('cluster.start', { config: {} });
     expect(ok.nodes).toHaveLength(3);
@@ -115,7 +116,7 @@ test.for(['kraft', 'zk'])(
 );
 
 test('it runs the cases that lose one of three controllers', async () => {
-  const claims = { profiles: ['protocol', 'isr'], release: '4.3.1', allowCrash: false };
+  const claims = { profiles: ['protocol', 'isr'], release: newestRelease, allowCrash: false };
   const subject = await openLikeExample(claims);
   const cases = await loadCases(['guarantees/lost-controllers', 'membership/new-controller']);
   expect(cases.map((each) => refusalOf(each, subject, claims))).toEqual([undefined, undefined]);

@@ -10,6 +10,7 @@
  *         count as not found.
  */
 import type { CaseDefinition } from '../../../conformance/case.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { tryBugs } from '../try-bugs.ts';
 import type { Target, TrialVerdict } from './trial.ts';
 import { type Baseline, nameOf, type Trials } from './trials.ts';
@@ -68,7 +69,7 @@ export class Search {
   async #recordBaselines(): Promise<void> {
     await this.#trials.findMutantsAtLoad();
     await this.#forEach('cases without mutants', [...this.#cases.keys()], async (caseId) => {
-      if ((await this.#record({ caseId, release: '4.3.1', mode: 'kraft' })) === 'inapplicable')
+      if ((await this.#record({ caseId, release: newestRelease, mode: 'kraft' })) === 'inapplicable')
         await this.#record({ caseId, release: '3.9.2', mode: 'kraft' });
       await this.#record({ caseId, release: '3.9.2', mode: 'zk' });
     });

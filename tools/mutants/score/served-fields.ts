@@ -7,9 +7,10 @@ import { fromBase64, perform, toBase64 } from '../../../conformance/driver/subje
 import { apiNameOf } from '../../../conformance/driver/subject/ranges.ts';
 import { decodeResponse, encodeRequest } from '../../../conformance/wire/request.ts';
 import { type Field, messageOf } from '../../../conformance/wire/schema.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
 
 const clusters = [
-  { release: '4.3.1', mode: 'kraft' },
+  { release: newestRelease, mode: 'kraft' },
   { release: '3.9.2', mode: 'kraft' },
   { release: '3.9.2', mode: 'zk' },
 ];

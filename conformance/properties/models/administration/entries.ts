@@ -5,6 +5,7 @@
  * Shape   a null removes the entry. They name a client, user or node that does not exist.
  */
 import { configDefinitions } from '../../../../spec/protocol/configs.ts';
+import { newestRelease } from '../../../../spec/protocol/releases.ts';
 import { noNode } from '../../../driver/security/foreign-changes.ts';
 import { allow, filterFor } from '../../../testkit/security/acls.ts';
 import { byName, component, set } from '../../../testkit/security/quotas.ts';
@@ -45,7 +46,10 @@ function quota(key: string, type: 'client-id' | 'ip'): Entry {
 }
 
 const quotasOf = (scope: 'quotaUser' | 'quotaIp', type: 'client-id' | 'ip'): [string, Entry][] =>
-  [...configDefinitions('4.3.1').scopes[scope]!.keys()].map((key) => [`the quota ${key}`, quota(key, type)]);
+  [...configDefinitions(newestRelease).scopes[scope]!.keys()].map((key) => [
+    `the quota ${key}`,
+    quota(key, type),
+  ]);
 
 const credential: Entry = {
   apis: ['AlterUserScramCredentials', 'DescribeUserScramCredentials'],

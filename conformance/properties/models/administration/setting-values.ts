@@ -6,12 +6,13 @@
  *         exceptions.
  */
 import { type ConfigDefinition, configDefinitions, parseChoices } from '../../../../spec/protocol/configs.ts';
+import { specifiedReleases } from '../../../../spec/protocol/releases.ts';
 
 export type Scope = 'topic' | 'broker' | 'group';
 
 const dynamicIn = (scope: Scope): ReadonlyMap<string, ConfigDefinition> =>
   new Map(
-    (['3.9.2', '4.3.1'] as const)
+    specifiedReleases
       .flatMap((release) => [...(configDefinitions(release).scopes[scope] ?? [])])
       .filter(([, { internal, dynamic }]) => !internal && (scope !== 'broker' || dynamic)),
   );

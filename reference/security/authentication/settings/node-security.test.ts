@@ -1,5 +1,6 @@
 /** Goal: no security setting is ignored in silence, and no refusal repeats a password. */
 import { expect, test } from 'vitest';
+import { newestRelease } from '../../../../spec/protocol/releases.ts';
 import { parseBrokerConfig } from '../../../core/config/broker-config.ts';
 import { isConfigError } from '../../../core/config/config-value.ts';
 import { dynamicFault } from '../../../core/config/dynamic-config.ts';
@@ -22,7 +23,7 @@ function read(changes, listeners = ['OUTER'], warnings: string[] = []) {
   const texts = Object.fromEntries(
     Object.entries({ ...base, ...changes }).filter(([, value]) => value !== undefined),
   );
-  const config = parseBrokerConfig(texts as never, '4.3.1', (warning) => warnings.push(warning));
+  const config = parseBrokerConfig(texts as never, newestRelease, (warning) => warnings.push(warning));
   if (isConfigError(config)) return { refused: config.message };
   const roles = { listeners, isController: false, reachesBrokers: true, reachesControllers: true };
   return nodeSecurity(config, roles, { cryptography: nodeCryptography, random: seededRandom(1) });
