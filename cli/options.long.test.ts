@@ -24,6 +24,7 @@ async function parsed(at: number, words: string[]) {
 const samples = {
   '<time>': ['3s', '4m'],
   '<name=file>': ['tap=a', 'junit=b'],
+  '<from:to>': ['a:1:b:2', 'a:2:b:3'],
   '<how>': ['clean', 'kill'],
   '--crashes': ['1', '2'],
   '--level': ['must', 'may'],

@@ -14,6 +14,8 @@ const headings: Readonly<Record<string, readonly string[]>> = {
     'adapter',
     'command-config',
     'second-command-config',
+    'connect-to',
+    'second-connect-to',
     'allow-remote',
     'allow-crash',
     'cluster',

@@ -4,6 +4,8 @@ import type { Login } from '../../conformance/driver/security/access.ts';
 export interface Endpoint extends Login {
   readonly host: string;
   readonly port: number;
+  /** The address to which the socket connects instead. TLS still asks for `host`, and checks it. */
+  readonly via?: { readonly host: string; readonly port: number };
   /**
    * The node accepts the connection, and answers TLS and the login only later. What is sent meanwhile waits.
    */

@@ -131,7 +131,8 @@ export function socketOperations(locate: Locate): SocketOperations {
  * closed.
  */
 async function openLine(endpoint: Endpoint, mayBeRefused: boolean, attempt = 1): Promise<Channel> {
-  const { host, port, tls, sasl, isPaused, attempts } = endpoint;
+  const { tls, sasl, isPaused, attempts } = endpoint;
+  const { host, port } = endpoint.via ?? endpoint;
   const socket = await connected(host, port);
   if (!tls && !sasl) return new Line(socket);
   const line = new LoggedInLine(socket, endpoint);

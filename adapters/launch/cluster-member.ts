@@ -75,7 +75,8 @@ export class ClusterMember {
   }
 
   get description(): NodeDescription {
-    const { node, address, plan } = this;
+    const { node, plan } = this;
+    const address = plan.advertised ? { ...this.address, ...plan.listen } : this.address;
     const state = !node.isRunning ? 'stopped' : this.state === 'paused' ? 'paused' : 'running';
     return { name: basename(plan.dataDir), address, pid: node.pid, state, dataDir: plan.dataDir };
   }

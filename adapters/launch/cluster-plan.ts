@@ -51,6 +51,8 @@ export interface NodePlan {
   readonly nodeName?: string | undefined;
   readonly roles: readonly Role[];
   readonly listen: TcpAddress;
+  /** The address that it advertises to clients in place of `listen`, if the file states one. */
+  readonly advertised?: TcpAddress | undefined;
   readonly dataDir: string;
   readonly ports: Ports;
   /** The ports that it may advertise to other nodes: its own, or those of proxies before them. */
@@ -112,7 +114,7 @@ export async function planCluster(request: PlanRequest, links: Links | undefined
     if (options.control.includes('partition') && host === loopback)
       serviceLinks.set(name, new Links('any protocol'));
 
-  const { nodes, names, server } = await placeNodes(request);
+  const { nodes, statements, server } = await placeNodes(request);
   const advertised = await Promise.all(nodes.map(async (node) => await proxyPorts(links, node)));
   const planned = nodes.map(async (node, at): Promise<NodePlan> => {
     const withProxyPorts = async (peer: Peer): Promise<Peer> => ({
@@ -121,7 +123,8 @@ export async function planCluster(request: PlanRequest, links: Links | undefined
     });
     return {
       ...planWithoutPeers(node, join(directory, `node-${node.nodeId}`), shared),
-      nodeName: names[at],
+      nodeName: statements[at]!.name,
+      advertised: parseStatedAddress(statements[at]!.advertised),
       services: await serviceAddresses(services, serviceLinks, node.nodeId),
       advertisedPorts: advertised[at]!,
       listedPorts: options.kraft ? advertised[at]! : node.ports,
@@ -171,7 +174,8 @@ export function takeFreeId(taken: Set<number>): number {
 
 interface PlacedNodes {
   readonly nodes: readonly Peer[];
-  readonly names: readonly (string | undefined)[];
+  /** What the file states about each node. */
+  readonly statements: readonly StatedNode[];
   /** ZooKeeper. */
   readonly server: Peer | undefined;
 }
@@ -187,18 +191,18 @@ async function placeNodes({ options, size, controllers, addresses }: PlanRequest
 
   const ids = new Set(statedNodes(members).flatMap(({ id }) => id ?? []));
   const nodes: Peer[] = [];
-  const names: (string | undefined)[] = [];
+  const statements: StatedNode[] = [];
   const add = async (own: Role[], stated: StatedNode = {}, given?: TcpAddress): Promise<void> => {
     nodes.push(
       await placeNode(stated.id ?? takeFreeId(ids), own, ports, parseStatedAddress(stated.address) ?? given),
     );
-    names.push(stated.name);
+    statements.push(stated);
   };
 
   for (let at = 0; at < size; at++) await add(roles, members?.brokers?.[at], addresses[at]);
   const server = zookeeper && (await placeService(takeFreeId(ids), 'zookeeper', zookeeper));
   for (let at = 0; at < controllers; at++) await add(['controller'], members?.controllers?.[at]);
-  return { nodes, names, server };
+  return { nodes, statements, server };
 }
 
 /** Gives a service its stated address or a free port, and a free port for each of its port names. */

@@ -7,6 +7,7 @@
  * Errors  `SubjectUnavailable` when the first start fails.
  */
 import type { Adapter } from '../../conformance/driver/subject/operations.ts';
+import { targetOf } from '../tcp/address-mapping.ts';
 import { isListening } from '../tcp/discover.ts';
 import { permittedAddresses, tcpAdapter } from '../tcp/tcp-adapter.ts';
 import { hostAndPort, isLoopback, type TcpAddress } from '../tcp/tcp-address.ts';
@@ -20,7 +21,9 @@ export const launchAdapter = (options: LaunchOptions): Adapter => ({
   scheme: 'tcp',
   open: async (address, adapterOptions) => {
     const { allowRemote, progress } = adapterOptions;
-    const given = address.startsWith('tcp:') ? permittedAddresses(address, allowRemote) : [];
+    const given = address.startsWith('tcp:')
+      ? permittedAddresses(address, adapterOptions).map((each) => targetOf(each, adapterOptions))
+      : [];
     const unused = await reasonNotToLaunch(given, 'launch' in options);
     if (unused !== undefined) {
       const what = 'launch' in options ? 'launch command' : 'start command';
@@ -29,7 +32,7 @@ export const launchAdapter = (options: LaunchOptions): Adapter => ({
     }
 
     const fixed = 'commands' in options ? options.commands.addresses : undefined;
-    const addresses = fixed ? permittedAddresses(`tcp:${fixed.join()}`, allowRemote) : given;
+    const addresses = fixed ? permittedAddresses(`tcp:${fixed.join()}`, { allowRemote }) : given;
     const command = 'launch' in options ? options.launch.argv.join(' ') : options.commands.start;
     await buildOnce(settingsOf(options), adapterOptions);
     progress(`Starting ${command} …`);

@@ -72,6 +72,8 @@ export interface StatedNode {
   readonly id?: number;
   readonly name?: string;
   readonly address?: string;
+  /** The address in Metadata, if the runner reaches the broker at another one. */
+  readonly advertised?: string;
 }
 
 /** The nodes of the largest cluster. A smaller one has the first of them. */

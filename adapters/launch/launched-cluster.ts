@@ -17,6 +17,7 @@ import {
 } from '../../conformance/driver/subject/operations.ts';
 import { Links } from '../common/links.ts';
 import { Refused } from '../common/subject.ts';
+import { type Routing, routed, targetOf } from '../tcp/address-mapping.ts';
 import { isListening, reachAll } from '../tcp/discover.ts';
 import { permittedAddresses } from '../tcp/tcp-adapter.ts';
 import { hostAndPort, isLoopback, type TcpAddress } from '../tcp/tcp-address.ts';
@@ -31,9 +32,8 @@ import { becomesHealthy, untilReady } from './readiness.ts';
 /** When all nodes stop at once, each may time out waiting for another one to take over. */
 const discardMs = 1_000;
 
-export interface ClusterRequest extends PlanRequest, Surroundings {
+export interface ClusterRequest extends PlanRequest, Surroundings, Routing {
   readonly config: Config;
-  readonly allowRemote: readonly string[];
   readonly login: Login;
 }
 
@@ -41,6 +41,8 @@ export class LaunchedCluster {
   readonly request: ClusterRequest;
   readonly members: readonly ClusterMember[];
   readonly backing: BackingMembers;
+  /** The mappings of the run, followed by those from the advertised addresses of members to their ports. */
+  readonly routing: Routing;
   readonly links: Links | undefined;
   readonly serviceLinks: ClusterPlan['serviceLinks'];
   readonly activeFaults = new Map<string, ActiveFault>();
@@ -68,6 +70,12 @@ export class LaunchedCluster {
       .slice(0, request.size)
       .map((own) => new ClusterMember(own, request.options, request));
     this.backing = new BackingMembers(plan, request);
+
+    const { allowRemote, connectTo = [] } = request;
+    const ofMembers = plan.nodes.flatMap(({ advertised, listen }) =>
+      advertised ? [{ from: advertised, to: listen }] : [],
+    );
+    this.routing = { allowRemote, connectTo: [...connectTo, ...ofMembers] };
   }
 
   /**
@@ -77,7 +85,7 @@ export class LaunchedCluster {
   static async start(request: ClusterRequest): Promise<LaunchedCluster> {
     const { options, size, controllers, addresses } = request;
     const stated = statedAddresses(options).flatMap((each) =>
-      permittedAddresses(`tcp:${each}`, request.allowRemote),
+      permittedAddresses(`tcp:${each}`, { allowRemote: request.allowRemote }),
     );
     for (const address of [...addresses, ...stated]) await requireUnused(address);
 
@@ -192,7 +200,8 @@ export class LaunchedCluster {
 
     const outcomes = await Promise.allSettled(healed);
     const areBack = outcomes.every((outcome) => outcome.status === 'fulfilled' && outcome.value);
-    return areBack && (await becomesHealthy(this.#brokers, this.request.login, 2 * this.#startMs));
+    const endpoints = this.#brokers.map((broker) => routed(broker, this.routing));
+    return areBack && (await becomesHealthy(endpoints, this.request.login, 2 * this.#startMs));
   }
 
   /** Ends all nodes and removes their data. */
@@ -242,6 +251,7 @@ export class LaunchedCluster {
       const awaited = {
         node,
         listen: plan.listen,
+        advertised: plan.advertised,
         login: this.request.login,
         timeoutMs: member.readyMs,
         lack,
@@ -279,26 +289,31 @@ export class LaunchedCluster {
       brokers.length === 1 ? '. If clients see all nodes as one broker, set topology.oneAddress' : '';
     if (brokers.length < size) return `names ${brokers.length} of ${size} brokers${hint}`;
 
-    const missing = this.members.find((member) => size > 1 && brokerOf(member, brokers) === undefined);
+    const missing = this.members.find(
+      (member) =>
+        (size > 1 || member.plan.advertised) && brokerOf(member, brokers, this.routing) === undefined,
+    );
     if (missing === undefined) return undefined;
+    const { nodeId, listen, advertised = listen } = missing.plan;
     throw new Refused(
       'START_REFUSED',
-      `Node ${missing.plan.nodeId} should serve clients at ${hostAndPort(missing.plan.listen)}, but Metadata names ` +
-        `${brokers.map(hostAndPort).join(', ')}. Each node must advertise its KTCK_LISTEN to clients.`,
+      `Node ${nodeId} should serve clients at ${hostAndPort(advertised)}, but Metadata names ` +
+        `${brokers.map(hostAndPort).join(', ')}. Each node must advertise its KTCK_LISTEN to clients, ` +
+        'or the address that is stated as "advertised" under topology.members.',
     );
   }
 
   /** Checks that the brokers in Metadata can be reached, and gives the members their ids and addresses. */
   async #recordBrokers(brokers: readonly NodeAddress[]): Promise<void> {
     const { members } = this;
-    await reachAll(brokers, hostAndPort(members[0]!.plan.listen), this.request.allowRemote);
+    await reachAll(brokers, { ...members[0]!.plan.listen, ...this.request.login }, this.routing);
     if (this.request.options.oneAddress) {
       this.shownBroker = brokers[0];
       this.#brokers = members.map(({ address }) => address);
       return;
     }
 
-    for (const member of members) member.address = brokerOf(member, brokers) ?? brokers[0]!;
+    for (const member of members) member.address = brokerOf(member, brokers, this.routing) ?? brokers[0]!;
     this.#avoidIdsOf(brokers);
     this.#brokers =
       members.length === 1 ? brokers : members.map(({ address }) => address).sort((a, b) => a.id - b.id);
@@ -335,7 +350,7 @@ export class LaunchedCluster {
       if (this.shownBroker) return this.#whyIncomplete(brokers);
       if (isAlone) return brokers.length < this.#brokers.length ? 'lacks some of its brokers' : undefined;
       if (brokers.some(({ id }) => id === address.id)) return undefined;
-      if (!brokerOf(member, brokers)) return `lacks broker ${address.id}`;
+      if (!brokerOf(member, brokers, this.routing)) return `lacks broker ${address.id}`;
       this.isSpent = true;
       throw new Refused('OTHER_BROKER_ID', 'a node has another broker id in Metadata after its restart');
     };
@@ -343,6 +358,7 @@ export class LaunchedCluster {
     const brokers = await untilReady({
       node,
       listen: plan.listen,
+      advertised: plan.advertised,
       login: this.request.login,
       timeoutMs,
       lack,
@@ -378,14 +394,20 @@ export class LaunchedCluster {
   }
 }
 
-/** The broker at the address of the member. Names of this machine count as one. */
-function brokerOf({ plan, node }: ClusterMember, brokers: readonly NodeAddress[]): NodeAddress | undefined {
+/** The broker that is reached at the address of the member. Names of this machine count as one. */
+function brokerOf(
+  { plan, node }: ClusterMember,
+  brokers: readonly NodeAddress[],
+  routing: Routing,
+): NodeAddress | undefined {
   const listen = node.announced() ?? plan.listen;
   const ports = [listen.port, plan.advertisedPorts.client];
   const isSameHost = (host: string): boolean =>
     host === listen.host || (isLoopback(host) && isLoopback(listen.host));
-  const found = brokers.filter(({ host, port }) => isSameHost(host) && ports.includes(port));
-  return found.find(({ host }) => host === listen.host) ?? found[0];
+  const found = brokers
+    .map((broker) => ({ broker, ...targetOf(broker, routing) }))
+    .filter(({ host, port }) => isSameHost(host) && ports.includes(port));
+  return (found.find(({ host }) => host === listen.host) ?? found[0])?.broker;
 }
 
 /**

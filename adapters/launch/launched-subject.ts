@@ -21,6 +21,7 @@ import {
 import { withCheckedFaults } from '../common/checked-faults.ts';
 import { StatedAccess } from '../common/stated-security.ts';
 import { Refused, subjectOf, Unsupported } from '../common/subject.ts';
+import { unusedMappings } from '../tcp/discover.ts';
 import { operationsOn } from '../tcp/tcp-adapter.ts';
 import type { TcpAddress } from '../tcp/tcp-address.ts';
 import {
@@ -71,6 +72,8 @@ export async function openLaunched(stated: Launch, adapterOptions: AdapterOption
   const first = await clusters.startFirst().catch((error: unknown) => {
     throw error instanceof Refused ? new SubjectUnavailable(error.message) : error;
   });
+  const advertised = first.shownBroker ? [first.shownBroker] : first.brokers;
+  for (const note of unusedMappings(advertised, adapterOptions)) adapterOptions.progress(note);
   return subjectOn(clusters, first, launch, adapterOptions);
 }
 
@@ -130,7 +133,7 @@ function subjectOn(
   const { name, address, options } = launch;
   const access = new StatedAccess(adapterOptions.access);
   const sockets = operationsOn(
-    () => clusters.current.brokers,
+    () => clusters.current,
     access,
     (node) => {
       const member = clusters.current.members.find((each) => each.address.id === node);
@@ -227,12 +230,13 @@ let startedClusters = 0;
 export function surroundingsOfNext(
   adapterOptions: AdapterOptions,
 ): Omit<ClusterRequest, 'options' | 'size' | 'controllers' | 'config' | 'addresses'> {
-  const { workDirectory, allowRemote, access, timeoutScale = 1, outputFile } = adapterOptions;
+  const { workDirectory, allowRemote, connectTo = [], access, timeoutScale = 1, outputFile } = adapterOptions;
   const number = ++startedClusters;
   return {
     directory: mkdtempSync(join(workDirectory, 'cluster-')),
     runId: `${process.pid}-${number}`,
     allowRemote,
+    connectTo,
     login: access?.login ?? {},
     timeoutScale,
     ...(outputFile && { outputFile: (name) => outputFile(`cluster-${number}-${name}`) }),

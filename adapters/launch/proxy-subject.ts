@@ -48,7 +48,7 @@ function subjectOn(clusters: Clusters, first: ProxiedCluster): Subject {
   const { name, address, options, addresses } = launch;
   const access = new StatedAccess(adapterOptions.access);
   const sockets = operationsOn(
-    () => clusters.current.proxy.brokers,
+    () => clusters.current.proxy,
     access,
     (node) => {
       const { plan, state } = clusters.current.proxy.member(node);

@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Login } from '../../conformance/driver/security/access.ts';
 import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
+import type { Endpoint } from '../common/endpoint.ts';
 import { Refused } from '../common/subject.ts';
 import { brokersIn, metadataAt, NoMetadata, securityFault, Unreadable } from '../tcp/discover.ts';
 import { hostAndPort, type TcpAddress } from '../tcp/tcp-address.ts';
@@ -21,6 +22,8 @@ const withoutMetadataMs = 1_000;
 export interface AwaitedNode {
   readonly node: OwnNode;
   readonly listen: TcpAddress;
+  /** The address for which its certificate is made, if that is not `listen`. */
+  readonly advertised?: TcpAddress | undefined;
   readonly login: Login;
   readonly timeoutMs: number;
   /** What the brokers in its Metadata lack, as the end of a sentence; `undefined` if the node is ready. */
@@ -34,13 +37,14 @@ export interface AwaitedNode {
  * sentence that says why the node was not ready. Throws if the node ends, or does not offer Metadata.
  */
 export async function untilReady(awaited: AwaitedNode): Promise<NodeAddress[] | string> {
-  const { node, listen, login, timeoutMs, lack, signal } = awaited;
+  const { node, listen, advertised, login, timeoutMs, lack, signal } = awaited;
   const deadline = performance.now() + timeoutMs;
   const where = hostAndPort(listen);
   let withoutMetadataSince: number | undefined;
 
   for (;;) {
-    const endpoint = { ...(node.announced() ?? listen), ...login };
+    const address = node.announced() ?? listen;
+    const endpoint = { ...(advertised ? { ...advertised, via: address } : address), ...login };
     const answer = await metadataAt(endpoint, answerTimeoutMs).catch((error: Error) => error);
     const brokers = answer instanceof Error ? undefined : brokersIn(answer);
     await requireRunning(node, where);
@@ -106,7 +110,7 @@ export async function untilServing(
  * in sync.
  */
 export async function becomesHealthy(
-  nodes: readonly TcpAddress[],
+  nodes: readonly Endpoint[],
   login: Login,
   withinMs: number,
 ): Promise<boolean> {

@@ -17,6 +17,14 @@ import { nextStageText, stages } from '../../spec/features/stages.ts';
 import type { Endpoint } from '../common/endpoint.ts';
 import { connected, socketOperations } from '../common/sockets.ts';
 import { Refused } from '../common/subject.ts';
+import {
+  endpointText,
+  mappingOf,
+  mappingText,
+  type Routing,
+  routed,
+  whyAmbiguous,
+} from './address-mapping.ts';
 import { securityHint } from './secured-listener.ts';
 import { hostAndPort, isPermitted, type TcpAddress } from './tcp-address.ts';
 
@@ -28,7 +36,7 @@ const hintTimeoutMs = 2_000;
 /** Returns the nodes that the first answering address of the list names, sorted by id. */
 export async function discoverNodes(
   bootstrap: readonly Endpoint[],
-  allowRemote: readonly string[],
+  routing: Routing,
 ): Promise<NodeAddress[]> {
   const faults: Error[] = [];
   for (const address of bootstrap) {
@@ -39,7 +47,7 @@ export async function discoverNodes(
     });
     if (metadata === undefined) continue;
     const nodes = brokersIn(metadata);
-    await reachAll(nodes, hostAndPort(address), allowRemote);
+    await reachAll(nodes, address, routing);
     return nodes;
   }
   throw faults.length === 1
@@ -105,15 +113,36 @@ export function brokersIn(metadata: Tree): NodeAddress[] {
   return nodes.sort((a, b) => a.id - b.id);
 }
 
-/** Checks that clients can connect to the nodes that the broker at `where` has named. */
+/** Checks that the runner may and can connect to each node that the broker at `bootstrap` has named. */
 export async function reachAll(
   nodes: readonly NodeAddress[],
-  where: string,
-  allowRemote: readonly string[],
+  bootstrap: Endpoint,
+  routing: Routing,
 ): Promise<void> {
+  const where = hostAndPort(bootstrap);
   if (nodes.length === 0) throw new SubjectUnavailable(`${where} answers, but its Metadata names no broker.`);
-  for (const node of nodes) await reach(node, where, allowRemote);
+
+  // With TLS one port can serve several brokers, which it tells apart by the requested name.
+  const ambiguity = bootstrap.tls ? undefined : whyAmbiguous(nodes, routing);
+  if (ambiguity !== undefined)
+    throw new SubjectUnavailable(`${ambiguity}: give each broker its own address with --connect-to.`);
+
+  const likelyTarget = nodes.length === 1 ? hostAndPort(bootstrap.via ?? bootstrap) : '127.0.0.1:PORT';
+  for (const node of nodes) {
+    const endpoint = routed(node, routing);
+    const fault = await whyUnreachable(endpoint, routing, likelyTarget);
+    if (fault !== undefined)
+      throw new SubjectUnavailable(
+        `${where} answers, but advertises node ${node.id} as ${endpointText(endpoint)}, which ${fault}`,
+      );
+  }
 }
+
+/** Returns a note for each mapping that applies to none of the addresses. */
+export const unusedMappings = (addresses: readonly TcpAddress[], routing: Routing): string[] =>
+  (routing.connectTo ?? [])
+    .filter((mapping) => !addresses.some((address) => mappingOf(address, routing) === mapping))
+    .map((mapping) => `--connect-to ${mappingText(mapping)} applies to no broker in Metadata.`);
 
 export async function isListening({ host, port }: TcpAddress): Promise<boolean> {
   const socket = await connected(host, port).catch(() => undefined);
@@ -121,21 +150,29 @@ export async function isListening({ host, port }: TcpAddress): Promise<boolean> 
   return socket !== undefined;
 }
 
-async function reach(node: NodeAddress, where: string, allowRemote: readonly string[]): Promise<void> {
-  const advertised = `${node.host}:${node.port}`;
-  if (!isPermitted(node.host, allowRemote)) {
-    throw new SubjectUnavailable(
-      `${where} answers, but advertises node ${node.id} as ${advertised}, which is not on this machine. ` +
-        `Set advertised.listeners to a loopback address, or add --allow-remote ${node.host}.`,
-    );
+/** Connects to the endpoint if that is permitted. Returns the end of a sentence about a failure, with advice. */
+async function whyUnreachable(
+  endpoint: Endpoint,
+  { allowRemote }: Routing,
+  likelyTarget: string,
+): Promise<string | undefined> {
+  const { host, port } = endpoint.via ?? endpoint;
+  const offer = `For a container or a forwarded port, add --connect-to ${hostAndPort(endpoint)}:${likelyTarget}.`;
+  if (!isPermitted(host, allowRemote)) {
+    const next = endpoint.via
+      ? `To allow it, add --allow-remote ${host}.`
+      : `Set advertised.listeners to a loopback address, or add --allow-remote ${host}. ${offer}`;
+    return `is not on this machine. ${next}`;
   }
+
   try {
-    (await connected(node.host, node.port)).destroy();
+    (await connected(host, port)).destroy();
+    return undefined;
   } catch (error) {
-    throw new SubjectUnavailable(
-      `${where} answers, but advertises node ${node.id} as ${advertised}, which cannot be reached from here ` +
-        `(${(error as Error).message}). Clients would fail as well: set advertised.listeners.`,
-    );
+    const next = endpoint.via
+      ? 'Correct the mapping, or publish that port.'
+      : `Clients would fail as well: set advertised.listeners. ${offer}`;
+    return `cannot be reached from here (${(error as Error).message}). ${next}`;
   }
 }
 
@@ -150,7 +187,7 @@ async function askOnce(
   timeoutMs: number,
   { api, version, body }: Question,
 ): Promise<Tree> {
-  const where = hostAndPort(endpoint);
+  const where = endpointText(endpoint);
   const { handlers } = socketOperations(() => endpoint);
   let connection: number | undefined;
   try {

@@ -33,8 +33,8 @@ export async function securityHint(endpoint: Endpoint, ask: Ask): Promise<string
   return `${where} closes the connection after the TLS handshake: it ${certificate} of the client (ssl.keystore.location).`;
 }
 
-async function hasTls({ host, port }: Endpoint): Promise<boolean> {
-  const socket = await connected(host, port).catch(() => undefined);
+async function hasTls({ host, port, via = { host, port } }: Endpoint): Promise<boolean> {
+  const socket = await connected(via.host, via.port).catch(() => undefined);
   if (!socket) return false;
   try {
     (await withTls(socket, { host, port, tls: { rejectUnauthorized: false } }, timeoutMs)).destroy();

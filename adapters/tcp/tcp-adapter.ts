@@ -15,8 +15,9 @@ import {
 import type { Endpoint } from '../common/endpoint.ts';
 import { type SocketOperations, socketOperations } from '../common/sockets.ts';
 import { type PlacedNode, StatedAccess } from '../common/stated-security.ts';
-import { Refused, subjectOf } from '../common/subject.ts';
-import { discoverNodes } from './discover.ts';
+import { Refused, subjectOf, Unsupported } from '../common/subject.ts';
+import { type Routing, routed, targetOf } from './address-mapping.ts';
+import { discoverNodes, unusedMappings } from './discover.ts';
 import {
   hostAndPort,
   isPermitted,
@@ -28,12 +29,14 @@ import {
 /** A service may limit the new connections per second. */
 const connectionAttempts = 8;
 
-/** Reads the bootstrap list and checks that the run may talk to its hosts. */
-export function permittedAddresses(address: string, allowRemote: readonly string[]): TcpAddress[] {
+/** Reads the bootstrap list and checks that the run may talk to the hosts at which it is reached. */
+export function permittedAddresses(address: string, routing: Routing): TcpAddress[] {
   const fault = tcpAddressFault(address);
   if (fault !== undefined) throw new SubjectUnavailable(fault);
   const addresses = parseTcpAddresses(address);
-  const remote = addresses.find(({ host }) => !isPermitted(host, allowRemote))?.host;
+  const remote = addresses
+    .map((each) => targetOf(each, routing).host)
+    .find((host) => !isPermitted(host, routing.allowRemote));
   if (remote === undefined) return addresses;
   throw new SubjectUnavailable(
     `${remote} is not on this machine. The run creates and deletes topics; to allow that, add --allow-remote ${remote}.`,
@@ -45,7 +48,7 @@ export function permittedAddresses(address: string, allowRemote: readonly string
  * no brokers, and have no login.
  */
 export const operationsOn = (
-  nodes: () => readonly NodeAddress[],
+  cluster: () => { readonly brokers: readonly NodeAddress[]; readonly routing: Routing },
   access: StatedAccess,
   detailsOf: (node: number) => Pick<PlacedNode, 'namedPorts'> & Pick<Endpoint, 'isPaused' | 'attempts'>,
   otherNode?: (node: number) => NodeAddress | undefined,
@@ -53,22 +56,33 @@ export const operationsOn = (
   socketOperations(async (node, opening) => {
     const other = otherNode?.(node);
     if (other) return other;
-    const position = nodes().findIndex((each) => each.id === node);
+
+    const { brokers, routing } = cluster();
+    const position = brokers.findIndex((each) => each.id === node);
     if (position < 0) throw new Refused('NO_SUCH_NODE', `there is no node ${node}`);
     const { namedPorts = {}, ...patience } = detailsOf(node);
-    const endpoint = await access.endpoint({ ...nodes()[position]!, namedPorts, position }, opening);
-    return { ...endpoint, ...patience };
+    const endpoint = await access.endpoint({ ...brokers[position]!, namedPorts, position }, opening);
+
+    // The mapping of a node need not cover the ports of its other listeners.
+    const { host } = targetOf(endpoint, routing);
+    if (!isPermitted(host, routing.allowRemote)) {
+      const next = `map it with --connect-to, or add --allow-remote ${host}`;
+      throw new Unsupported('security', `the case needs the listener ${hostAndPort(endpoint)}: ${next}`);
+    }
+    return routed({ ...endpoint, ...patience }, routing);
   });
 
 export const tcpAdapter: Adapter = {
   scheme: 'tcp',
   open: async (address: string, options: AdapterOptions): Promise<Subject> => {
-    const bootstrap = permittedAddresses(address, options.allowRemote);
+    const bootstrap = permittedAddresses(address, options);
     const access = new StatedAccess(options.access);
-    const endpoints = bootstrap.map((each) => ({ ...each, ...options.access?.login }));
-    const nodes = await discoverNodes(endpoints, options.allowRemote);
+    const endpoints = bootstrap.map((each) => routed({ ...each, ...options.access?.login }, options));
+    const nodes = await discoverNodes(endpoints, options);
+    for (const note of unusedMappings([...bootstrap, ...nodes], options)) options.progress(note);
+
     const sockets = operationsOn(
-      () => nodes,
+      () => ({ brokers: nodes, routing: options }),
       access,
       () => ({ attempts: connectionAttempts }),
     );

@@ -36,6 +36,7 @@ import { requirementsNamed } from '../run/named-requirements.ts';
 import { makeDirectories } from '../run/report-folder.ts';
 import { addSelection, type SelectionFlags, selectionOf } from '../run/selection-flags.ts';
 import { whileInterruptible } from '../run/stop-signal.ts';
+import { connectToOption } from '../subjects/connect-to.ts';
 import { positiveInteger, positiveNumber } from './run.ts';
 
 interface CompareFlags extends SelectionFlags, Omit<SubjectFlags, 'seed' | 'progress'> {
@@ -118,6 +119,10 @@ export const compareCommand = (): Command =>
     .option('--out <dir>', 'folder for the steps of each difference', '.ktck/compare')
     .option('--command-config <file>', 'TLS and SASL settings for the first subject (client.properties)')
     .option('--second-command-config <file>', 'the same for the second subject')
+    .addOption(
+      connectToOption('--connect-to', 'reach an advertised address of the first subject at another one'),
+    )
+    .addOption(connectToOption('--second-connect-to', 'the same for the second subject'))
     .option(
       '--allow-remote <host>',
       'allow a host other than this machine (repeatable)',

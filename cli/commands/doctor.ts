@@ -41,6 +41,7 @@ import { claimsOf } from '../run/run-subject.ts';
 import { reachLines } from '../subjects/additions.ts';
 import { chosenAdapter } from '../subjects/chosen-adapter.ts';
 import { clientCommand, isClientAddress } from '../subjects/client-address.ts';
+import { refuseMappingsFor } from '../subjects/connect-to.ts';
 import { faultAdvice, seemsToShareStorage } from '../subjects/storage-advice.ts';
 import { addSubject, choiceOf, type SubjectFlags } from '../subjects/subject-flags.ts';
 
@@ -66,6 +67,7 @@ async function examine(named: string | undefined, flags: SubjectFlags): Promise<
   if (named?.startsWith('dir:'))
     throw new CommandError(exitCodes.usage, 'A directory needs no connection: use ktck run.');
   if (flags.adapter === undefined) refuseLoginFor(named, flags.commandConfig);
+  refuseMappingsFor(named, flags);
   if (isClientAddress(named)) return await examineClient(named!);
   const choice = choiceOf(named, flags);
   const { address, adapter } = await chosenAdapter(choice);

@@ -54,6 +54,7 @@ interface RunFlags extends DebugFlags, SelectionFlags, ClaimFlags {
   subject?: string;
   adapter?: string;
   commandConfig?: string;
+  connectTo?: Choice['connectTo'];
   format: FormatTarget[];
   baseline?: string;
   shard?: Shard;
@@ -81,6 +82,7 @@ Examples:
   ktck run 'client:python3 client_adapter.py'
   ktck run --adapter ./my-adapter.ts
   ktck run tcp:127.0.0.1:9093 --command-config client.properties
+  ktck run tcp:127.0.0.1:19092 --connect-to kafka:9092:127.0.0.1:19092
   ktck run tcp:127.0.0.1:9092 --subject ktck.subject.yaml
   ktck run tcp:127.0.0.1:9092 --skip @known-slow.txt --level must
   ktck run apache-kafka@4.3.1 --select 'produce/*' --jobs 2
@@ -198,11 +200,11 @@ function selectionIn(report: string): Pick<Selection, 'select' | 'skip'> {
 /** Some flags are only for brokers, and one is only for clients. */
 export function refuseUnused(
   flags: Partial<
-    Pick<RunFlags, 'subject' | 'adapter' | 'commandConfig' | 'topic' | 'allowCrash' | 'cluster'>
+    Pick<RunFlags, 'subject' | 'adapter' | 'commandConfig' | 'connectTo' | 'topic' | 'allowCrash' | 'cluster'>
   >,
   isClient: boolean,
 ): void {
-  const { subject, adapter, commandConfig, topic, allowCrash, cluster } = flags;
+  const { subject, adapter, commandConfig, connectTo, topic, allowCrash, cluster } = flags;
   const given = isClient
     ? {
         subject,
@@ -210,6 +212,7 @@ export function refuseUnused(
         topic: topic?.[0],
         'allow-crash': allowCrash,
         'command-config': commandConfig,
+        'connect-to': connectTo,
       }
     : { cluster };
   const [name] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
@@ -237,6 +240,7 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
     continue: continued,
     adapter: file,
     commandConfig,
+    connectTo,
     verbose,
     ...rest
   } = flags;
@@ -250,6 +254,7 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
         ...(file && { adapter: file }),
         ...(subject && { subject }),
         ...(commandConfig !== undefined && { commandConfig }),
+        connectTo,
       });
   const described = choice.described?.file;
   const claims = described?.claims;

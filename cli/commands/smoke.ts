@@ -98,11 +98,16 @@ async function withRealClients(
   choice: Choice,
   adapter: Adapter<AnySubject>,
 ): Promise<Pick<RunRequest, 'adapter' | 'moreCases' | 'jobs'>> {
-  const { commandConfig, security } = choice.described?.file ?? {};
+  const { commandConfig, security, topology } = choice.described?.file ?? {};
   if (choice.commandConfig ?? commandConfig ?? security)
     throw new CommandError(
       exitCodes.usage,
       'The real clients do not log in: leave out --real-clients, or use a listener without TLS and SASL.',
+    );
+  if (choice.connectTo || topology?.members?.brokers?.some(({ advertised }) => advertised))
+    throw new CommandError(
+      exitCodes.usage,
+      'The real clients do not map addresses: leave out --real-clients, or let the brokers advertise reachable addresses.',
     );
   const { installLibraries, realCases } = await import('../real-clients/real-cases.ts');
   const commands = new Map<ClientKey, readonly string[]>();

@@ -7,6 +7,7 @@ import { mkdirSync, openSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
 import { mostNodes } from '../../adapters/launch/launch-options.ts';
+import { mappingText } from '../../adapters/tcp/address-mapping.ts';
 import { soak } from '../../conformance/campaigns/soak/soak.ts';
 import { fewestForFailover } from '../../conformance/campaigns/soak/soak-topics.ts';
 import type { SoakResult } from '../../conformance/campaigns/soak/soak-types.ts';
@@ -273,6 +274,7 @@ function commandOf(address: string | undefined, flags: SoakFlags): string {
     ...(flags.release === undefined ? [] : ['--release', flags.release]),
     ...(flags.budget === undefined ? [] : [`--budget ${flags.budget / 1000}s`]),
     ...(flags.rounds === undefined ? [] : [`--rounds ${flags.rounds}`]),
+    ...(flags.connectTo ?? []).flatMap((mapping) => ['--connect-to', quoted(mappingText(mapping))]),
     ...allowRemote.flatMap((host) => ['--allow-remote', quoted(host)]),
     ...(timeoutScale === 1 ? [] : [`--timeout-scale ${timeoutScale}`]),
   ];

@@ -6,7 +6,7 @@ import { startCluster } from '../../conformance/runner/execution/cluster-host.ts
 import { needsProbe, VersionProbe } from '../../conformance/runner/execution/version-probe.ts';
 import type { MachineWatch } from '../run/machine-watch.ts';
 import { claimsOf } from '../run/run-subject.ts';
-import { chosenAdapter, ofBroker } from '../subjects/chosen-adapter.ts';
+import { type Choice, chosenAdapter, ofBroker } from '../subjects/chosen-adapter.ts';
 import { withSubject } from '../subjects/own-subject.ts';
 import { choiceOf } from '../subjects/subject-flags.ts';
 
@@ -16,6 +16,8 @@ export interface SubjectFlags {
   readonly timeoutScale?: number;
   readonly commandConfig?: string;
   readonly secondCommandConfig?: string;
+  readonly connectTo?: Choice['connectTo'];
+  readonly secondConnectTo?: Choice['connectTo'];
   readonly allowRemote: string[];
   progress(line: string): void;
 }
@@ -52,7 +54,7 @@ export async function withPair(
     await withSession(
       named,
       flags.secondCommandConfig,
-      { ...flags, ...likeFirst },
+      { ...flags, ...likeFirst, connectTo: flags.secondConnectTo },
       async (other, ofOther) => {
         await work({ sessions: [one, other], names: [first, named], machines: [ofOne, ofOther] });
       },
@@ -68,12 +70,13 @@ async function withSession(
     brokers = 1,
     timeoutScale = 1,
     allowRemote,
+    connectTo,
     progress,
     ...wanted
   }: SubjectFlags & { readonly release?: string },
   work: (session: Session, machine: MachineWatch) => Promise<void>,
 ): Promise<void> {
-  const choice = choiceOf(named, commandConfig === undefined ? {} : { commandConfig });
+  const choice = choiceOf(named, { connectTo, ...(commandConfig !== undefined && { commandConfig }) });
   const { address, adapter } = await chosenAdapter(choice);
   const { release = claimsOf({ address, ...choice.described?.file.claims }).release } = wanted;
   const found = (line: string): void => progress(`${named}: ${line}`);

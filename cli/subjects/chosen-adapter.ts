@@ -8,9 +8,10 @@
 import { execAdapter } from '../../adapters/exec/exec-adapter.ts';
 import { launchAdapter } from '../../adapters/launch/launch-adapter.ts';
 import { loadAdapter } from '../../adapters/plug-in/load-adapter.ts';
-import type { Adapter } from '../../conformance/driver/subject/operations.ts';
+import type { Adapter, AddressMapping } from '../../conformance/driver/subject/operations.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { withAccess } from '../login/with-access.ts';
+import { withMappings } from './connect-to.ts';
 import { fileScheme, startingAdapter } from './file-adapter.ts';
 import { withStatedFacts } from './stated-facts.ts';
 import type { SubjectFile } from './subject-keys.ts';
@@ -33,6 +34,7 @@ export interface Choice {
   readonly described?: Described | undefined;
   /** The file of `--command-config`. */
   readonly commandConfig?: string | undefined;
+  readonly connectTo?: readonly AddressMapping[] | undefined;
 }
 
 interface Chosen {
@@ -47,7 +49,7 @@ interface Chosen {
 export async function chosenAdapter(choice: Choice): Promise<Chosen> {
   const { described } = choice;
   const { address, adapter: plain, unused } = await plainAdapter(choice);
-  const adapter = withAccess(plain, choice);
+  const adapter = withAccess(withMappings(plain, choice.connectTo), choice);
   if (described === undefined) return { address, adapter };
   const { path, file, isFound } = described;
   const without = unused.filter((key) => file[key] !== undefined);

@@ -5,9 +5,11 @@
 import { statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { Command } from 'commander';
+import type { AddressMapping } from '../../conformance/driver/subject/operations.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { commandConfigOption, refuseLoginFor } from '../login/with-access.ts';
 import type { Choice } from './chosen-adapter.ts';
+import { connectToOption, refuseMappingsFor } from './connect-to.ts';
 import { fileScheme } from './file-adapter.ts';
 import { readSubjectFile } from './subject-file.ts';
 
@@ -15,6 +17,7 @@ export interface SubjectFlags {
   readonly adapter?: string;
   readonly subject?: string;
   readonly commandConfig?: string;
+  readonly connectTo?: readonly AddressMapping[] | undefined;
   readonly allowRemote: string[];
 }
 
@@ -26,6 +29,7 @@ export const addSubjectFlags = (command: Command): Command =>
     .option('--adapter <file>', 'JavaScript or TypeScript file that connects ktck to the subject')
     .option('--subject <file>', 'file that describes the broker (ktck.subject.yaml)')
     .addOption(commandConfigOption())
+    .addOption(connectToOption())
     .option(
       '--allow-remote <host>',
       'allow a host other than this machine (repeatable)',
@@ -41,19 +45,21 @@ export const usualName = 'ktck.subject.yaml';
  */
 export function choiceOf(
   address: string | undefined,
-  { adapter, subject, commandConfig }: Pick<SubjectFlags, 'adapter' | 'subject' | 'commandConfig'>,
+  { adapter, subject, commandConfig, connectTo }: Omit<SubjectFlags, 'allowRemote'>,
 ): Choice {
   if (adapter === undefined) refuseLoginFor(address, commandConfig);
+  refuseMappingsFor(address, { adapter, connectTo });
   const inAddress = address?.startsWith(fileScheme) ? address.slice(fileScheme.length) : undefined;
   if (inAddress !== undefined && subject !== undefined && resolve(subject) !== resolve(inAddress))
     throw new CommandError(exitCodes.usage, `${address} names another subject file: leave out --subject.`);
   const named = subject ?? inAddress;
   const path = named ?? (adapter === undefined ? usualPlaces(address).find(isFile) : undefined);
-  if (path === undefined) return { address, adapter, commandConfig };
+  if (path === undefined) return { address, adapter, commandConfig, connectTo };
   return {
     address,
     adapter,
     commandConfig,
+    connectTo,
     described: { path, file: readSubjectFile(path), isFound: named === undefined },
   };
 }

@@ -129,8 +129,10 @@ function membersFault({ topology, commands }: SubjectFile): SettingFault | undef
         reason: `the largest cluster has ${largest} ${role}: list each once, or change topology.${key}`,
       };
   }
+  if (members.controllers?.some(({ advertised }) => advertised !== undefined))
+    return { place: [...place, 'controllers'], reason: 'only a broker has "advertised": delete it' };
   const nodes = statedNodes(members);
-  for (const key of ['id', 'name', 'address'] as const) {
+  for (const key of ['id', 'name', 'address', 'advertised'] as const) {
     const repeated = nodes
       .flatMap((node) => node[key] ?? [])
       .find((value, at, all) => all.indexOf(value) < at);
@@ -144,7 +146,7 @@ function membersFault({ topology, commands }: SubjectFile): SettingFault | undef
     return { place, reason: 'commands.addresses has the addresses of the brokers too: delete it' };
   return addressFault(
     place,
-    nodes.flatMap(({ address }) => address ?? []),
+    nodes.flatMap(({ address, advertised }) => [address ?? [], advertised ?? []].flat()),
   );
 }
 

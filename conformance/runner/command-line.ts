@@ -46,6 +46,7 @@ const carried = [
   '--subject',
   '--cases',
   '--command-config',
+  '--connect-to',
   '--allow-remote',
   '--timeout-scale',
 ];

@@ -253,3 +253,12 @@ test('no output has a password, token or key, also not as hex or base64', async 
   expect(made.map(({ length }) => length > 30)).toEqual([true, true, true, true, true]);
   expect(secrets.flatMap(formsOf).filter((form) => outputs.some((text) => text.includes(form)))).toEqual([]);
 }, 120_000);
+
+test('with --connect-to, the certificate must be made for the original name', async () => {
+  const access = await readCommandConfig(written('client.properties', loginOf('admin')), options);
+  const connectTo = [{ from: {}, to: { host: '127.0.0.1' } }];
+  const address = `tcp:${listeners.SASL_SSL.replace('127.0.0.1', 'kafka.invalid')}`;
+  await expect(tcpAdapter.open(address, { ...options, access, connectTo })).rejects.toThrow(
+    'for another host',
+  );
+});

@@ -458,12 +458,22 @@ export interface Adapter<Opened = Subject> {
   open(address: string, options: AdapterOptions): Promise<Opened>;
 }
 
+/** Sends the connections for an advertised address to another address. */
+export interface AddressMapping {
+  /** A missing part matches every host or port. */
+  readonly from: { readonly host?: string; readonly port?: number };
+  /** A missing part stays as it is advertised. */
+  readonly to: { readonly host?: string; readonly port?: number };
+}
+
 /** The settings of a run that an adapter gets when it opens its subject. */
 export interface AdapterOptions {
   readonly seed: number;
   /** The Kafka release to test against, for subjects that support several. */
   readonly release?: string | undefined;
   readonly allowRemote: readonly string[];
+  /** The mappings of `--connect-to`. The first one that matches applies. */
+  readonly connectTo?: readonly AddressMapping[];
   /** The login of `--command-config` or of the subject file. */
   readonly access?: Access;
   /** Multiplies the time limits of the adapter. */
