@@ -15,7 +15,7 @@ import type { Ambiguity, CaseEntry, Ledger, Product, VerdictEntry } from './mode
 import { productName } from './product-page.ts';
 import { reassessed } from './renewed-verdicts.ts';
 import { readChapters, readMarks } from './sources.ts';
-import type { CommittedVerdicts } from './verdict-file.ts';
+import { fromStored } from './stored-verdicts.ts';
 
 export const lockPath = 'spec/requirements/lock.json';
 export const verdictsPath = 'docs/generated/verdicts';
@@ -56,7 +56,7 @@ async function readCases(root: string): Promise<CaseEntry[]> {
 function readProducts(root: string, folder: string): Product[] {
   return files(root, `${folder}/*.json`).map((path) => ({
     file: basename(path, '.json'),
-    verdicts: reassessed(JSON.parse(readFileSync(join(root, path), 'utf8')) as CommittedVerdicts),
+    verdicts: reassessed(fromStored(JSON.parse(readFileSync(join(root, path), 'utf8')))),
   }));
 }
 

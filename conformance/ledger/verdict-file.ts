@@ -53,7 +53,7 @@ export interface ApiFacts {
   readonly onlyServed?: string;
 }
 
-/** The content of a file. */
+/** The content of a file, as stored-verdicts.ts reads it. */
 export interface CommittedVerdicts {
   readonly subject: { readonly name: string; readonly version: string; readonly address: string };
   readonly claims: {

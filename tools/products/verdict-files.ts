@@ -2,6 +2,7 @@
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fromStored, toStored } from '../../conformance/ledger/stored-verdicts.ts';
 import { type CommittedVerdicts, withKnownFacts } from '../../conformance/ledger/verdict-file.ts';
 import { canonical } from '../../conformance/runner/canonical.ts';
 import { jsonLines } from '../../conformance/wire/json-lines.ts';
@@ -11,7 +12,7 @@ export const verdictsFolder = (root: string): string => join(root, 'docs/generat
 
 export function readVerdicts(folder: string, file: string): CommittedVerdicts | undefined {
   const path = join(folder, `${file}.json`);
-  return existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as CommittedVerdicts) : undefined;
+  return existsSync(path) ? fromStored(JSON.parse(readFileSync(path, 'utf8'))) : undefined;
 }
 
 /** Keeps the examples of failures that are still the same, and what repeated runs have shown. */
@@ -19,5 +20,5 @@ export function writeVerdicts(folder: string, file: string, found: CommittedVerd
   const committed = readVerdicts(folder, file);
   mkdirSync(folder, { recursive: true });
   const content = committed ? withKnownFacts(found, committed) : found;
-  writeFileSync(join(folder, `${file}.json`), jsonLines(JSON.parse(canonical(content)), 2));
+  writeFileSync(join(folder, `${file}.json`), jsonLines(JSON.parse(canonical(toStored(content))), 2));
 }
