@@ -27,7 +27,8 @@ test.each([
   ['wrong-response', 'builtin:mutant/PRD-002-a --select produce/invalid-acks'],
 ])('prints the snapshot %s to standard output', async (name, line) => {
   const { stdout, stderr } = run(line);
-  await expect(stdout).toMatchFileSnapshot(`snapshots/${name}.txt`);
+  // A new case must not change a snapshot.
+  await expect(stdout.replace(/ of \d+ cases/g, ' of N cases')).toMatchFileSnapshot(`snapshots/${name}.txt`);
   expect(stderr).toBe('');
 });
 

@@ -1,16 +1,14 @@
 /**
- * Goal: the runner reports exactly the expected failures. Method: the brokers of `builtin:self` run through
- * the whole suite, and the table of verdicts by case is compared with the committed one (`self-tests/`;
- * `vitest -u` after a change that can be explained).
+ * Goal    a broker that does next to nothing passes next to nothing, and causes no fault of the kit.
+ * Method  the brokers of `builtin:self` run through the whole suite.
  */
 import { describe, expect, test } from 'vitest';
 import { selfTestAdapter } from '../../adapters/reference/limited-adapter.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import type { CaseResult } from '../../conformance/result.ts';
-import { canonicalPretty } from '../../conformance/runner/canonical.ts';
 import { assess } from '../../conformance/verdict/assessment.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
-import { briefSuite, simRun } from '../support/sim-run.ts';
+import { briefSuite, lineOf, simRun } from '../support/sim-run.ts';
 
 const claims = { profiles: ['protocol'] as const, release: newestRelease };
 
@@ -24,13 +22,8 @@ async function judged(name: string): Promise<readonly CaseResult[]> {
     .results;
 }
 
-/** The verdict of each case that ran. */
-const tableOf = (results: readonly CaseResult[]): Record<string, string> =>
-  Object.fromEntries(
-    results
-      .filter(({ verdict }) => verdict !== 'untestable' && verdict !== 'inapplicable')
-      .map(({ caseId, verdict }) => [caseId, verdict]),
-  );
+const idsWith = (results: readonly CaseResult[], wanted: string): string[] =>
+  results.filter(({ verdict }) => verdict === wanted).map(({ caseId }) => caseId);
 
 describe('a subject that does not start is unavailable, not failed', () => {
   test.each([
@@ -42,13 +35,41 @@ describe('a subject that does not start is unavailable, not failed', () => {
   });
 });
 
-describe('faulty brokers get the expected verdicts', () => {
-  test.each(['null', 'echo', 'lying-apiversions', 'out-of-order'])('%s', async (name) => {
-    const results = await judged(name);
-    expect(results.filter((result) => result.verdict === 'kit-fault').map((result) => result.reason)).toEqual(
-      [],
-    );
-    expect(assess({ cases: results }).exitCode).toBe(1);
-    await expect(canonicalPretty(tableOf(results))).toMatchFileSnapshot(`./self-tests/${name}.json`);
-  });
+/** These cases need nothing but responses to ApiVersions. */
+const mayPass = ['metadata/versions-of-common-clients', 'protocol/joined-frames'];
+const mustFail = [
+  'metadata/advertised-is-served',
+  'metadata/describe-cluster',
+  'metadata/usable-versions',
+  'produce/known-clients',
+  'protocol/correlation-ids',
+  'protocol/request-headers',
+];
+
+test.each([
+  ['null', mayPass],
+  ['echo', [...mayPass, 'metadata/unsupported-apiversions']],
+  ['lying-apiversions', mayPass],
+])('the broker %s passes only the cases of ApiVersions', async (name, passing) => {
+  const results = await judged(name);
+  expect(results.filter(({ verdict }) => verdict === 'kit-fault').map(lineOf)).toEqual([]);
+  expect(new Set(idsWith(results, 'pass'))).toEqual(new Set(passing));
+  expect(idsWith(results, 'fail')).toEqual(expect.arrayContaining(mustFail));
+  expect(assess({ cases: results }).exitCode).toBe(1);
+});
+
+test('a broker that answers out of order fails only the cases that send several requests at once', async () => {
+  const results = await judged('out-of-order');
+  const others = results.filter(
+    ({ verdict }) => !['pass', 'fail', 'untestable', 'inapplicable'].includes(verdict),
+  );
+  expect(others.map(lineOf)).toEqual([]);
+  expect(idsWith(results, 'fail').sort()).toEqual([
+    'protocol/answers-in-order',
+    'protocol/joined-frames',
+    'requests/does-not-read',
+    'requests/one-at-a-time',
+    'requests/pipelined-sequences',
+  ]);
+  expect(assess({ cases: results }).exitCode).toBe(1);
 });
