@@ -29,10 +29,11 @@ export function sourceCode(path: string): string {
   return codes.get(path)!;
 }
 
+/** The path of the file that defines a case. */
+export const caseFile = (id: string): string =>
+  id.startsWith('properties/')
+    ? 'conformance/properties/property-cases.ts'
+    : `conformance/suites/${id}.case.ts`;
+
 /** The code in the file of a case. */
-export const caseCode = (id: string): string =>
-  sourceCode(
-    id.startsWith('properties/')
-      ? 'conformance/properties/property-cases.ts'
-      : `conformance/suites/${id}.case.ts`,
-  );
+export const caseCode = (id: string): string => sourceCode(caseFile(id));

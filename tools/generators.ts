@@ -11,6 +11,7 @@ import { readRecordings, withDiagrams, zkRecordingsFolder } from '../conformance
 import { chapterPages } from '../conformance/ledger/chapter-text.ts';
 import { collectLedger, lockPath } from '../conformance/ledger/collect.ts';
 import { renewLock } from '../conformance/ledger/lock.ts';
+import type { Ledger } from '../conformance/ledger/model.ts';
 import { chapterIndex } from '../conformance/ledger/parts.ts';
 import { toursPath } from '../conformance/ledger/tours.ts';
 import { scenarioSchema } from '../conformance/properties/scenarios/models.ts';
@@ -28,14 +29,14 @@ export interface Generator {
   readonly name: string;
   generate(
     root: string,
-    options: { readonly relock: readonly string[] },
+    options: { readonly relock: readonly string[]; readonly ledger?: Ledger },
   ): Promise<ReadonlyMap<string, string>>;
 }
 
 const ledger: Generator = {
   name: 'ledger',
-  async generate(root, { relock }) {
-    const collected = await collectLedger(root);
+  async generate(root, { relock, ledger: given }) {
+    const collected = given ?? (await collectLedger(root));
     const lock = renewLock(collected.requirements, collected.lock, relock);
     const pages = [
       ...chapterPages(collected),

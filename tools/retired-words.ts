@@ -2,9 +2,11 @@
  * Finds words that only this project would understand, in pages, schemas and the sentences of programs. Names
  * in code may use them.
  */
-import { globSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import ts from 'typescript';
+import type TypeScript from 'typescript';
+import { matchingFiles } from './matching-files.ts';
 
 /** Where a word also has an ordinary meaning, only its typical phrases are listed. */
 const replacements: Readonly<Record<string, string>> = {
@@ -32,10 +34,14 @@ const patterns = Object.entries(replacements).map(([words, replacement]) => ({
   replacement,
 }));
 
+const anyWord = new RegExp(Object.keys(replacements).join('|'), 'i');
+
 /** String literals with a space or an initial capital. The others are names. */
 function sentencesIn(source: string): string {
+  // The parser is slow to load, and most changes do not need it.
+  const ts: typeof TypeScript = createRequire(import.meta.url)('typescript');
   const found: string[] = [];
-  const visit = (node: ts.Node): void => {
+  const visit = (node: TypeScript.Node): void => {
     if (ts.isStringLiteral(node) || ts.isTemplateLiteralToken(node)) found.push(node.text);
     ts.forEachChild(node, visit);
   };
@@ -44,6 +50,7 @@ function sentencesIn(source: string): string {
 }
 
 export function retiredWordsIn(path: string, text: string): string[] {
+  if (!anyWord.test(text)) return [];
   const prose = (path.endsWith('.ts') ? sentencesIn(text) : text).replace(/```.*?```|`[^`\n]*`/gs, '…');
   return patterns.flatMap(({ pattern, replacement }) => {
     const [found] = pattern.exec(prose) ?? [];
@@ -66,7 +73,7 @@ const exclude = [
   '**/{former-wording,retired-words}.ts',
 ];
 
-export const retiredWords = (root: string): string[] =>
-  globSync(checked, { cwd: root, exclude }).flatMap((path) =>
+export const retiredWords = (root: string, only?: readonly string[]): string[] =>
+  matchingFiles(root, { include: checked, exclude }, only).flatMap((path) =>
     retiredWordsIn(path, readFileSync(join(root, path), 'utf8')),
   );

@@ -2,12 +2,11 @@
  * `npm run update` writes the generated files. `--check` only lists those that are out of date;
  * `--relock ID…` accepts a changed requirement after its code and cases were reviewed.
  */
-import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { enableCompileCache } from 'node:module';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { resolveSourcesQuickly } from '../adapters/common/resolve-sources.ts';
 import { flagsOf, refuse } from './flags.ts';
+import { renewFiles } from './generated-files.ts';
 
 const root = join(import.meta.dirname, '..');
 const help = `Writes the generated files of the project, and wraps comments that are wider than the code.
@@ -36,33 +35,7 @@ const relock = positionals;
 enableCompileCache();
 resolveSourcesQuickly();
 
-const stale: string[] = [];
-
-function write(files: ReadonlyMap<string, string>): void {
-  for (const [path, text] of files) {
-    const at = join(root, path);
-    if (existsSync(at) && readFileSync(at, 'utf8') === text) continue;
-    stale.push(path);
-    if (check) continue;
-    mkdirSync(dirname(at), { recursive: true });
-    writeFileSync(at, text);
-  }
-}
-
-// The index of cases has digests of the wrapped files.
-write((await import('./comments/wrapped-files.ts')).wrappedFiles(root));
-// The other generators import this table.
-write(await (await import('./mutants/deciding-cases.ts')).decidingCasesFile());
-write(await (await import('./start/choose-tests.ts')).startTestsFile());
-const { generatorPrograms, generators } = await import('./generators.ts');
-for (const program of generatorPrograms) {
-  const run = spawnSync(process.execPath, [program, ...(check ? ['--check'] : [])], {
-    cwd: root,
-    encoding: 'utf8',
-  });
-  if (run.status !== 0) stale.push(`${program}: ${`${run.stdout}${run.stderr}`.trim()}`);
-}
-for (const generator of generators) write(await generator.generate(root, { relock }));
+const stale = await renewFiles(root, { check, relock });
 for (const path of stale) process.stdout.write(`${check ? 'out of date' : 'wrote'}: ${path}\n`);
 if (check && stale.length > 0) process.stdout.write('Run npm run update.\n');
 if (stale.length === 0) process.stdout.write('All generated files are up to date.\n');

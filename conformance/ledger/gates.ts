@@ -94,6 +94,12 @@ export function evidenceOf(ledger: Ledger, id: string): Record<Evidence, boolean
   };
 }
 
+const howToAdd: Readonly<Record<Evidence, string>> = {
+  code: 'name the id in a comment at the deciding line in reference/',
+  case: 'check it in a case in conformance/suites',
+  mutant: 'add one in conformance/mutants/source/chapters',
+};
+
 /** A MUST has code, a case and a mutant, or an exemption for what it lacks. */
 const mustHasEvidence: Gate = (ledger) => {
   const findings: Finding[] = [];
@@ -106,7 +112,7 @@ const mustHasEvidence: Gate = (ledger) => {
       findings.push({
         gate: `must-without-${kind}`,
         id,
-        message: `${id} is a MUST without ${kind}; add it, or an exemption in spec/requirements/exemptions.ts`,
+        message: `${id} is a MUST without ${kind}: ${howToAdd[kind]}, or add an exemption in spec/requirements/exemptions.ts`,
       });
     }
   }
@@ -186,12 +192,13 @@ const soundMutants: Gate = (ledger) => {
     const text = ledger.source(mutant.file);
     const fits = text === undefined ? 0 : text.split(mutant.from).length - 1;
     const say = (message: string) => findings.push({ gate: 'mutant', id: mutant.id, message });
-    if (fits !== 1) say(`"from" occurs ${fits} times in ${mutant.file}: it must occur once`);
-    if (mutant.from === mutant.to) say('"from" and "to" are the same');
+    if (fits !== 1)
+      say(`"from" occurs ${fits} times in ${mutant.file}: change it to a text that occurs there once`);
+    if (mutant.from === mutant.to) say('"from" and "to" are the same: write the mistake in "to"');
     const checks = killers.get(mutant.killedBy);
-    if (checks === undefined) say(`its case ${mutant.killedBy} does not exist`);
+    if (checks === undefined) say(`its case ${mutant.killedBy} does not exist: correct "killedBy"`);
     else if (!checks.includes(mutant.requirement))
-      say(`${mutant.killedBy} does not check ${mutant.requirement}`);
+      say(`${mutant.killedBy} does not check ${mutant.requirement}: add the id to the "checks" of that case`);
   }
   return findings;
 };

@@ -8,16 +8,19 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
-import { caseCode } from '../../tools/case-sources.ts';
-import { digestsOf, selectChanged } from '../../tools/mutants/mutant-selection.ts';
+import { caseCode, sourceText } from '../../tools/case-sources.ts';
+import { changesIn } from '../../tools/changed-files.ts';
+import { selectChanged } from '../../tools/mutants/mutant-selection.ts';
 import { seed } from '../support/sim-run.ts';
 
-const command = join(import.meta.dirname, '../../tools/mutants.ts');
+const root = join(import.meta.dirname, '../..');
+const command = join(root, 'tools/mutants.ts');
+const changed = (...paths) => ({ paths: new Set(paths), textBefore: sourceText });
 
 test('15 mutants, new and changed ones first, fail their own case', {
   timeout: 540_000,
 }, async () => {
-  const { selected } = selectChanged(await loadMutants(), undefined, String(seed));
+  const { selected } = selectChanged(await loadMutants(), changesIn(root) ?? changed(), String(seed));
   const ids = selected.slice(0, 15).flatMap(({ id }) => ['--id', id]);
   const child = spawn(process.execPath, [command, '--own', ...ids], {
     stdio: ['ignore', 'pipe', 'ignore'],
@@ -32,19 +35,28 @@ test('15 mutants, new and changed ones first, fail their own case', {
   process.stdout.write(output);
 });
 
-test('selects new mutants, then changed ones, then a sample', async () => {
+test('without a change, the seed selects a sample', async () => {
   const mutants = await loadMutants();
-  const record = digestsOf(mutants);
-  const [first, ...others] = mutants;
-  const sample = selectChanged(mutants, record, 'a commit');
+  const sample = selectChanged(mutants, changed('README.md'), 'a commit');
   expect(sample).toMatchObject({ changed: 0, leftOut: mutants.length - 15 });
-  expect(selectChanged(mutants, record, 'a commit')).toEqual(sample);
-  expect(selectChanged(mutants, record, 'another')).not.toEqual(sample);
-  const changed = { ...first, to: `${first.to} ` };
-  const added = { ...first, id: 'new' };
-  const selection = selectChanged([...others, changed, added], record, 'a commit');
-  expect(selection.changed).toBe(2);
-  expect(selection.selected.slice(0, 2)).toEqual([added, changed]);
+  expect(selectChanged(mutants, changed(), 'a commit')).toEqual(sample);
+  expect(selectChanged(mutants, changed(), 'another')).not.toEqual(sample);
+});
+
+test.each([
+  'reference/partitions/produce/produce.ts',
+  'conformance/suites/produce/invalid-acks.case.ts',
+  'spec/requirements/prd.ts',
+])('selects a new mutant, and then those of %s', async (path) => {
+  const changes = {
+    ...changed(path, 'conformance/mutants/source/chapters/isr.json'),
+    textBefore: (list) => sourceText(list).replace('"ISR-005-a"', '"another"'),
+  };
+  const selection = selectChanged(await loadMutants(), changes, 'a commit');
+  const [first, ...others] = selection.selected.slice(0, selection.changed).map(({ id }) => id);
+  expect(first).toBe('ISR-005-a');
+  expect(others).toContain('PRD-002-a');
+  expect(others).not.toContain('ISR-021-a');
 });
 
 test('the code of a case has no helpers, imports or comments', () => {

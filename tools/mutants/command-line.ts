@@ -9,8 +9,10 @@ Mutants have changed source, and a case that must fail on them:
 
   npm run mutants                         the whole kill matrix (about three quarters of an hour)
   npm run mutants -- --own                each mutant against its own case only (some minutes)
-  npm run mutants -- --own --write        also records which of them are killed, and by which test (for npm start)
-  npm run mutants -- --own --changed      only what changed since that record, and a sample of the rest; also with --write
+  npm run mutants -- --own --write        also records the parameters with which each fails; without that record,
+                                          npm start runs its whole case
+  npm run mutants -- --own --changed      those whose entry, source file, case file or file of requirements differs
+                                          from the branch main, and 15 others; also with --write
   npm run mutants -- --only PRD-002       mutants whose id contains PRD-002
   npm run mutants -- --own --id PRD-002-a exactly this mutant; may be repeated
   npm run mutants -- --jobs 4             four processes side by side instead of two

@@ -9,12 +9,14 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import type { Mutant } from '../../conformance/mutants/source/format.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
+import { changedNeedsGit, changesIn } from '../changed-files.ts';
 import { withCompileCache } from '../compile-cache.ts';
 import { flags, jobs, only, usageError } from './command-line.ts';
 import { tryMutant } from './kill.ts';
@@ -22,7 +24,7 @@ import { isKilledByVectors } from './kill-by-vectors.ts';
 import { type Outcome, summary } from './kill-matrix.ts';
 import type { KillResult } from './kill-result.ts';
 import { recordKillingTests } from './killing-tests.ts';
-import { recordKilled, selectChanged } from './mutant-selection.ts';
+import { selectChanged } from './mutant-selection.ts';
 import { tryBugs } from './try-bugs.ts';
 
 const isPart = flags.changed || flags.only !== undefined || flags.id !== undefined;
@@ -141,10 +143,11 @@ function repeating(mutant: Mutant): string {
 /** With `--changed` only those that must run again; prints how many are left out. */
 function selected(mutants: readonly Mutant[]): readonly Mutant[] {
   if (!flags.changed) return mutants;
-  const selection = selectChanged(mutants);
+  const changes = changesIn(join(import.meta.dirname, '../..')) ?? usageError(changedNeedsGit);
+  const selection = selectChanged(mutants, changes);
   if (flags.share === undefined)
     process.stdout.write(
-      `${selection.changed} mutants changed since they were last seen killed; ${selection.leftOut} others are left out (npm run mutants -- --own runs all).\n`,
+      `The changes since the branch main concern ${selection.changed} mutants; ${selection.leftOut} others are left out (npm run mutants -- --own runs all).\n`,
     );
   return selection.selected;
 }
@@ -164,10 +167,6 @@ export async function runMutants(): Promise<number> {
   if (outcomes === null) return 1;
   if (!flags.ndjson) say(outcomes);
   const survived = outcomes.some(({ result }) => !result.killed);
-  const killed = outcomes.filter(({ result }) => result.killed).map(({ mutant }) => mutant);
-  if (flags.write) {
-    recordKilled(killed, all);
-    recordKillingTests(outcomes, all);
-  }
+  if (flags.write) recordKillingTests(outcomes, all);
   return survived ? 1 : 0;
 }

@@ -1,24 +1,15 @@
 /**
- * Which mutants to run first: new ones, those whose file, case file or level changed since they were last
- * seen killed, and a sample of the others. The commit decides the order within each of these groups.
- *
- * Shape   the record `docs/generated/killed-mutants.json` maps the id of a mutant to its digest.
+ * Selects the mutants of `--changed`: new and edited ones, then those whose source file, case file or file of
+ * requirements has changed, then a sample of the others. The seed decides the order within each group.
  */
-
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { clientCases } from '../../conformance/client/client-cases.ts';
 import { digest } from '../../conformance/driver/chance.ts';
 import { currentCommit } from '../../conformance/ledger/measured-commit.ts';
 import type { Mutant } from '../../conformance/mutants/source/format.ts';
-import { caseDigest } from '../../conformance/runner/case-result.ts';
-import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import { caseCode, sourceCode, sourceText } from '../case-sources.ts';
+import { caseFile, sourceText } from '../case-sources.ts';
+import type { Changes } from '../changed-files.ts';
 import { isKilledByVectors } from './kill-by-vectors.ts';
 import { isOfClient } from './kill-client.ts';
 
-const root = join(import.meta.dirname, '../..');
-const recordPath = join(root, 'docs/generated/killed-mutants.json');
 const sampleSize = 15;
 
 /** The selected mutants, the most urgent first, and how many were left out. */
@@ -28,51 +19,52 @@ export interface Selection {
   readonly leftOut: number;
 }
 
-const hasCaseFile = (mutant: Mutant): boolean => !isKilledByVectors(mutant) && !isOfClient(mutant);
-
-function killerOf(mutant: Mutant): unknown {
-  if (hasCaseFile(mutant)) return caseCode(mutant.killedBy);
-  if (isKilledByVectors(mutant)) return sourceText(mutant.killedBy);
-  return clientCases.filter(({ id }) => id === mutant.killedBy).map(caseDigest);
+/** Returns the files or folders of the tests that must fail on the mutant. */
+function killersOf(mutant: Mutant): string[] {
+  if (isKilledByVectors(mutant)) return [mutant.killedBy];
+  if (isOfClient(mutant)) return ['conformance/client/'];
+  return [mutant.killedBy, mutant.secondCase ?? []].flat().map(caseFile);
 }
 
-/** By the id of each mutant. */
-export function digestsOf(mutants: readonly Mutant[]): Record<string, string> {
-  const digestOf = ({ symptom: _symptom, note: _note, ...mutant }: Mutant): string => {
-    const { level } = requirements[mutant.requirement as RequirementId];
-    const parts = [mutant, level, sourceCode(mutant.file), killerOf(mutant)];
-    return digest(JSON.stringify(parts)).slice(0, 16);
-  };
-  return Object.fromEntries(mutants.map((mutant) => [mutant.id, digestOf(mutant)]));
+function hasChangedFile(mutant: Mutant, { paths }: Changes): boolean {
+  const area = mutant.requirement.split('-')[0]!.toLowerCase();
+  const own = [mutant.file, `spec/requirements/${area}.ts`, ...killersOf(mutant)];
+  return [...paths].some((path) => own.some((each) => path.startsWith(each)));
 }
 
-const readRecord = (): Readonly<Record<string, string>> =>
-  existsSync(recordPath) ? JSON.parse(readFileSync(recordPath, 'utf8')) : {};
-
-/**
- * Notes that these mutants of `all` are killed as everything stands now. The others keep what was noted
- * before.
- */
-export function recordKilled(killed: readonly Mutant[], all: readonly Mutant[]): void {
-  const digests = { ...readRecord(), ...digestsOf(killed) };
-  const rows = all.filter(({ id }) => id in digests).map(({ id }) => [id, digests[id]]);
-  writeFileSync(recordPath, `${JSON.stringify(Object.fromEntries(rows.sort()), null, 1)}\n`);
+/** Returns the ids of the entries that are new or edited. */
+function editedIds({ paths, textBefore }: Changes): Set<string> {
+  const lists = [...paths].filter((path) => /^conformance\/mutants\/source\/.*\.json$/.test(path));
+  const entriesOf = (text: string | undefined): Mutant[] => (text ? JSON.parse(text).mutants : []);
+  const before = new Set(
+    lists
+      .map(textBefore)
+      .flatMap(entriesOf)
+      .map((entry) => JSON.stringify(entry)),
+  );
+  const edited = lists
+    .map(sourceText)
+    .flatMap(entriesOf)
+    .filter((entry) => !before.has(JSON.stringify(entry)));
+  return new Set(edited.map(({ id }) => id));
 }
 
-/** Everything that changed since the record was written, and a sample of the rest. */
+/** Selects the mutants that the changes concern, and a sample of the rest. */
 export function selectChanged(
   mutants: readonly Mutant[],
-  record = readRecord(),
+  changes: Changes,
   seed: string = currentCommit(),
 ): Selection {
-  const digests = digestsOf(mutants);
   const shuffled = mutants
     .map((mutant) => ({ mutant, key: digest(seed + mutant.id) }))
     .sort((a, b) => (a.key < b.key ? -1 : 1))
     .map(({ mutant }) => mutant);
-  const added = shuffled.filter(({ id }) => !(id in record));
-  const edited = shuffled.filter(({ id }) => id in record && record[id] !== digests[id]);
-  const sample = shuffled.filter(({ id }) => record[id] === digests[id]).slice(0, sampleSize);
-  const selected = [...added, ...edited, ...sample];
-  return { selected, changed: added.length + edited.length, leftOut: mutants.length - selected.length };
+  const edited = editedIds(changes);
+  const changed = new Set([
+    ...shuffled.filter(({ id }) => edited.has(id)),
+    ...shuffled.filter((mutant) => hasChangedFile(mutant, changes)),
+  ]);
+
+  const selected = [...changed, ...shuffled.filter((mutant) => !changed.has(mutant)).slice(0, sampleSize)];
+  return { selected, changed: changed.size, leftOut: mutants.length - selected.length };
 }

@@ -127,7 +127,9 @@ function faultOfFile(ajv: Ajv2020, root: string, path: string): string | undefin
   return undefined;
 }
 
-export function faultsOfDataFiles(root: string): string[] {
+export function faultsOfDataFiles(root: string, only?: readonly string[]): string[] {
   const ajv = loadSchemas(root);
-  return dataFiles(root).flatMap((path) => faultOfFile(ajv, root, path) ?? []);
+  return dataFiles(root)
+    .filter((path) => only?.includes(path) ?? true)
+    .flatMap((path) => faultOfFile(ajv, root, path) ?? []);
 }

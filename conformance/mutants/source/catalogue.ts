@@ -34,9 +34,15 @@ export function readBugs(...origins: readonly Origin[]): Bug[] {
 
 export const readMutants = (): Mutant[] => readBugs('requirement') as Mutant[];
 
+const listPathOf = (id: string): string =>
+  listPaths().find((each) => readList(each).mutants.some((bug) => bug.id === id))!;
+
+/** Returns the path in the clone of the file that has this entry. */
+export const fileOfBug = (id: string): string => `conformance/mutants/source/${listPathOf(id)}`;
+
 /** Records the result of a search. A case replaces the reason why there was none. */
 export function writeFoundBy({ id }: Bug, cluster: Cluster, caseId: string | null): void {
-  const path = listPaths().find((each) => readList(each).mutants.some((bug) => bug.id === id))!;
+  const path = listPathOf(id);
   const list = readList(path);
   const reasons = caseId === null ? {} : { invisible: undefined, gap: undefined };
   const mutants = list.mutants.map((bug) =>

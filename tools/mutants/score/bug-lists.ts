@@ -1,5 +1,5 @@
 /** The bugs that were written without a case, by the names that `--bugs` takes. */
-import { readBugs } from '../../../conformance/mutants/source/catalogue.ts';
+import { fileOfBug, readBugs } from '../../../conformance/mutants/source/catalogue.ts';
 import { type Bug, type Cluster, clusters } from '../../../conformance/mutants/source/format.ts';
 import { changesOf, replaceOnce } from '../../../conformance/mutants/source/replace-when-loaded.ts';
 import { sourceText } from '../../case-sources.ts';
@@ -22,7 +22,7 @@ export function faultsOfBugs(
       for (const change of changesOf(bug)) replaceOnce(sourceText(change.file), change);
       return [];
     } catch (error) {
-      return `${bug.id}: ${(error as Error).message}. Update it in conformance/mutants/source/bugs`;
+      return `${bug.id}: ${(error as Error).message}. Update it in ${fileOfBug(bug.id)}`;
     }
   });
 }
