@@ -73,14 +73,16 @@ const tickMs = 0.0001;
 export class ClusterWatch {
   readonly subject: Subject;
   readonly #inner: Subject;
-  #calls: ControlCall[] = [];
+  #calls: ControlCall[];
   readonly #underWay = new Set<Promise<unknown>>();
   readonly #turns = new Permits(1);
   #lastMs = 0;
   /** The time of a virtual clock that cannot be read. */
   #advancedMs = 0;
 
-  constructor(subject: Subject) {
+  /** `calls` are those of a stored journal. */
+  constructor(subject: Subject, calls: readonly ControlCall[] = []) {
+    this.#calls = [...calls];
     this.#inner = subject;
     const call: Subject['call'] = (operation, args) => {
       if (operation === 'time.advance') this.#advancedMs += (args as { readonly ms: number }).ms;

@@ -9,6 +9,7 @@ import type { ExchangeObserver, TranscriptFrame } from '../../driver/client/tran
 import type { Session } from '../../driver/subject/session.ts';
 import { isZkWrite } from '../../wire/zookeeper.ts';
 import type { ClusterWatch, ControlCall } from './cluster-watch.ts';
+import type { FrameArchive } from './frame-archive.ts';
 import type { Reading } from './scope.ts';
 import { Scopes } from './scopes.ts';
 
@@ -29,6 +30,8 @@ export class Journal implements ExchangeObserver {
   hasChangedZooKeeper = false;
   /** Without a write or a fault, no exchange needs to be decoded for a verdict. */
   hasWritten = false;
+  /** Gets every exchange, if the journal is to be stored. */
+  archive: FrameArchive | undefined;
   readonly #zookeeper: number | undefined;
   #scopes = new Scopes();
   /** Requests, and requests with their responses, in the order of time. */
@@ -37,10 +40,10 @@ export class Journal implements ExchangeObserver {
   readonly #readings = new Map<TranscriptFrame | undefined, Reading>();
   #pendingBytes = 0;
 
-  constructor(watch: ClusterWatch, { config = {}, zookeeper }: Pick<Session, 'config' | 'zookeeper'> = {}) {
+  constructor(watch: ClusterWatch, { config = {}, zookeeper }: Pick<Session, 'config' | 'zookeeper'> = {}, beganMs: number = watch.nowMs()) {
     this.#zookeeper = zookeeper;
     this.watch = watch;
-    this.beganMs = watch.nowMs();
+    this.beganMs = beganMs;
     for (const [name, value] of Object.entries(config)) this.#scopes.topics.defaults.note(name, value);
   }
 
@@ -112,6 +115,7 @@ export class Journal implements ExchangeObserver {
    * freed.
    */
   #add(frames: Frames): void {
+    this.archive?.add(frames);
     this.#pending.push(frames);
     this.#pendingBytes += sizeOf(frames);
     while (this.#pendingBytes > budgetBytes && this.#pending.length > 1)
