@@ -54,6 +54,7 @@ describe('exit codes', () => {
     [69, ['run', 'builtin:self/mute', '--out', out], 'did not answer ApiVersions'],
     [64, ['run', 'apache-kafka@four'], 'apache-kafka@4.3.1'],
     [64, ['run', 'apache-kafka@9.9.9'], 'not a known release'],
+    [64, ['run', 'builtin:reference', '--derived-from', '4.3'], 'three numbers'],
     [64, ['run', 'tcp:127.0.0.1'], 'has no port: write it like tcp:127.0.0.1:9092'],
     [64, ['run', '127.0.0.1:9092'], 'write it like tcp:127.0.0.1:9092'],
     [64, ['run', 'builtin:self/null', '--release', '5.0'], 'not a known release'],

@@ -14,6 +14,7 @@ import type { Difference } from './driver/checks/difference.ts';
 import type { Consequence, Excuse } from './driver/checks/meaning.ts';
 import type { Cause } from './driver/endings.ts';
 import type { LogContradiction } from './driver/responses/contradictions.ts';
+import type { Derivation } from './driver/subject/apache-release.ts';
 import { type ClientFeature, clientFeatures } from './emulated-clients/columns.ts';
 import type { Account } from './timeline/account.ts';
 
@@ -335,6 +336,8 @@ export interface Header {
       readonly features?: readonly FeatureId[];
       readonly capabilities: readonly string[];
     };
+    /** The release of Apache Kafka whose known bugs do not fail the run. */
+    readonly derivedFrom?: Derivation;
     /** By feature, what the subject lacks for its first test. */
     readonly untestableFeatures?: Readonly<Record<string, string>>;
     readonly identity: {

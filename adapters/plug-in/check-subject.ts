@@ -38,6 +38,7 @@ export const optionalProperties = Object.keys({
   keepsTopics: true,
   discardsStorage: true,
   waits: true,
+  excessiveWaits: true,
   limits: true,
   remoteTier: true,
   reusesClusters: true,

@@ -39,6 +39,7 @@ import { watchingMachine } from '../run/machine-watch.ts';
 import { outputFilesIn } from '../run/node-outputs.ts';
 import { claimsOf } from '../run/run-subject.ts';
 import { reachLines } from '../subjects/additions.ts';
+import { completedBroker } from '../subjects/broker-facts.ts';
 import { chosenAdapter } from '../subjects/chosen-adapter.ts';
 import { clientCommand, isClientAddress } from '../subjects/client-address.ts';
 import { refuseMappingsFor } from '../subjects/connect-to.ts';
@@ -88,9 +89,15 @@ async function examine(named: string | undefined, flags: SubjectFlags): Promise<
     try {
       const isSound = await ('operations' in subject
         ? examineLibrary(subject)
-        : watchingMachine(subject, tell, () =>
-            examineBroker(subject, { claims: claimsOf(claimed, subject), isSingle }),
-          ));
+        : watchingMachine(subject, tell, async () => {
+            const { subject: broker, release } = await completedBroker(
+              subject,
+              {},
+              { ...options, needsWaits: true },
+            );
+            const claims = claimsOf({ ...(release && { release }), ...claimed }, broker);
+            return await examineBroker(broker, { claims, isSingle });
+          }));
       sayNext(isSound, 'operations' in subject ? [] : ['--budget', '2m']);
     } finally {
       await subject.stop();
@@ -201,9 +208,11 @@ async function examineBroker(subject: Subject, stated: Stated): Promise<boolean>
 async function describeStage(subject: Subject, session: Session, claims: Claims): Promise<void> {
   const folder = defaultFolder(subject.address);
   const cases = resultsIn(folder);
-  const { apiVersions = {} } = brokerFacts(session, 0);
+  const { apiVersions = {}, derivedFrom } = brokerFacts(session, 0);
   const untestableFeatures = untestableFeaturesOf(await loadSuite(), subject);
-  const header = { subject: { claims, identity: { apiVersions }, untestableFeatures } };
+  const header = {
+    subject: { claims, identity: { apiVersions }, untestableFeatures, ...(derivedFrom && { derivedFrom }) },
+  };
   const { nextStage } = assess({ header, cases });
   const basis =
     cases.length > 0

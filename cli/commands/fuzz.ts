@@ -11,6 +11,7 @@ import { fuzzRounds } from '../run/fuzz-rounds.ts';
 import type { RunRequest } from '../run/run-request.ts';
 import { addSelection, type SelectionFlags, selectionOf } from '../run/selection-flags.ts';
 import { whileInterruptible } from '../run/stop-signal.ts';
+import { addBrokerFlags, type BrokerFlags } from '../subjects/broker-facts.ts';
 import { chosenAdapter } from '../subjects/chosen-adapter.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
 import { addSubject, choiceOf, type SubjectFlags } from '../subjects/subject-flags.ts';
@@ -24,7 +25,7 @@ import {
   shard,
 } from './run.ts';
 
-interface FuzzFlags extends SubjectFlags, DebugFlags, SelectionFlags, ClaimFlags {
+interface FuzzFlags extends BrokerFlags, SubjectFlags, DebugFlags, SelectionFlags, ClaimFlags {
   readonly budget?: number;
   readonly jobs?: number;
   readonly seed?: number;
@@ -57,7 +58,7 @@ Exit codes are those of ktck run; 2 also if no selected case can run.`;
 
 /** The command. */
 export const fuzzCommand = (): Command =>
-  addDebugFlags(addClaims(addSelection(addSubject(new Command('fuzz')))))
+  addDebugFlags(addClaims(addSelection(addBrokerFlags(addSubject(new Command('fuzz'))))))
     .description('send random requests, with new seeds until the time is up, and check the responses')
     .option('--time, --budget <time>', 'how long to run (default: 1m)', duration)
     .option('--seed <n>', 'seed of the first round (default: a new one)', positiveInteger)
@@ -105,6 +106,8 @@ async function fuzzAction(named: string | undefined, flags: FuzzFlags): Promise<
     failFast: baseline === undefined,
     keepData: flags.keepData,
     hold: flags.hold,
+    derivedFrom: flags.derivedFrom,
+    maxWait: flags.maxWait,
     allowRemote,
     out,
     argv: process.argv.slice(2),

@@ -29,6 +29,7 @@ import { addDebugFlags, type DebugFlags } from '../run/debug-flags.ts';
 import { reproChoice } from '../run/repro-choice.ts';
 import { totalLines } from '../run/run-ending.ts';
 import { runSubject } from '../run/run-subject.ts';
+import { addBrokerFlags, type BrokerFlags } from '../subjects/broker-facts.ts';
 import { describedRequest } from '../subjects/described-request.ts';
 import { addSubjectFlags, isFile, type SubjectFlags, usualName } from '../subjects/subject-flags.ts';
 import { addClaims, type ClaimFlags, claimsIn, integer, positiveNumber } from './run.ts';
@@ -46,7 +47,7 @@ Examples:
   ktck repro produce/invalid-acks --frames
   ktck repro 'produce/invalid-acks[version=9]' apache-kafka@4.3.1 --seed 7`;
 
-interface ReproFlags extends SubjectFlags, DebugFlags, ClaimFlags {
+interface ReproFlags extends BrokerFlags, SubjectFlags, DebugFlags, ClaimFlags {
   timeoutScale?: number;
   seed?: number;
   allowCrash?: boolean;
@@ -55,7 +56,7 @@ interface ReproFlags extends SubjectFlags, DebugFlags, ClaimFlags {
 
 /** The command. */
 export function reproCommand(): Command {
-  return addDebugFlags(addClaims(addSubjectFlags(withOwnCases(new Command('repro')))))
+  return addDebugFlags(addClaims(addBrokerFlags(addSubjectFlags(withOwnCases(new Command('repro'))))))
     .description('run one case and show what it sent, received and checked')
     .argument(
       '<case>',

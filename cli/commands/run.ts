@@ -33,6 +33,7 @@ import { endingText } from '../run/run-ending.ts';
 import { type RunRequest, runSubject } from '../run/run-subject.ts';
 import { addSelection, oneOf, patterns, type SelectionFlags, selectionOf } from '../run/selection-flags.ts';
 import { whileInterruptible } from '../run/stop-signal.ts';
+import { addBrokerFlags, type BrokerFlags } from '../subjects/broker-facts.ts';
 import { type Choice, chosenAdapter, type Described } from '../subjects/chosen-adapter.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
 import { requireOwnCasesOf } from '../subjects/own-case-kinds.ts';
@@ -40,7 +41,7 @@ import { unknownRelease } from '../subjects/releases.ts';
 import { addSubject, choiceOf } from '../subjects/subject-flags.ts';
 import { addressHelp } from '../subjects/subjects.ts';
 
-interface RunFlags extends DebugFlags, SelectionFlags, ClaimFlags {
+interface RunFlags extends BrokerFlags, DebugFlags, SelectionFlags, ClaimFlags {
   jobs?: number;
   seed?: number;
   out?: string;
@@ -92,6 +93,7 @@ Examples:
   ktck run tcp:127.0.0.1:9092 --shard 1/3 --out shard-1
   ktck run tcp:127.0.0.1:9092 --cases our-cases.mjs --select 'own/*'
   ktck run tcp:127.0.0.1:9092 --budget 60s
+  ktck run tcp:127.0.0.1:9092 --derived-from 3.9.1 --max-wait 5m
   ktck run tcp:127.0.0.1:9092 --rerun-failed report
   ktck run tcp:127.0.0.1:9092 --continue report --out report --budget 20m
   ktck run tcp:127.0.0.1:9092 --format junit=ktck.xml --format markdown=summary.md
@@ -171,7 +173,7 @@ export function runCommand(): Command {
     .addOption(formatOption())
     .addHelpText('after', helpText(examples))
     .action(runAction);
-  return addDebugFlags(command);
+  return addDebugFlags(addBrokerFlags(command));
 }
 
 export interface ClaimFlags {

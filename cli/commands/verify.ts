@@ -31,12 +31,13 @@ import { verifyingRun } from '../run/repeated-run.ts';
 import type { RunRequest } from '../run/run-request.ts';
 import { whileInterruptible } from '../run/stop-signal.ts';
 import { type Entry, entriesNamed, isEntryName, sourcesIn, sourcesOf } from '../run/verified-entries.ts';
+import { addBrokerFlags, type BrokerFlags } from '../subjects/broker-facts.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
 import { describedRequest } from '../subjects/described-request.ts';
 import { addSubjectFlags, choiceOf, isFile, type SubjectFlags } from '../subjects/subject-flags.ts';
 import { positiveNumber, refuseUnused } from './run.ts';
 
-interface VerifyFlags extends SubjectFlags, DebugFlags {
+interface VerifyFlags extends BrokerFlags, SubjectFlags, DebugFlags {
   readonly report?: string;
   readonly out?: string;
   readonly budget?: number;
@@ -64,7 +65,7 @@ Exit codes:
 
 /** The command. */
 export const verifyCommand = (): Command =>
-  addDebugFlags(addSubjectFlags(withOwnCases(new Command('verify'))))
+  addDebugFlags(addBrokerFlags(addSubjectFlags(withOwnCases(new Command('verify')))))
     .description('check quickly whether failures of a report are fixed')
     .argument(
       '[failures...]',

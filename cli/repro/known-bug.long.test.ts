@@ -53,7 +53,7 @@ test('an entry says what is not known', () => {
 
 test.each([
   [mutant, 'apache-kafka@4.3.1', 1, 'FAULT-8 was reproduced'],
-  [mutant, undefined, 1, 'is not recorded as FAULT-8'],
+  [mutant, undefined, 1, 'has the signature of FAULT-8'],
   ['builtin:reference', 'apache-kafka@4.3.1', 0, 'did not show FAULT-8'],
 ])('repro on %s, known as %s, exits with %i', async (address, knownAs, exitCode, result) => {
   const run = await repro('FAULT-8', address, knownAs);

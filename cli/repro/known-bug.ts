@@ -3,6 +3,7 @@
  *
  * Shape   unlike in `ktck run`, the bug counts for the exit code. The stored report marks it as known.
  */
+
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { apacheKafkaWith } from '../../adapters/apache-kafka/apache-kafka-adapter.ts';
@@ -16,6 +17,7 @@ import {
 } from '../../conformance/reports/known-faults.ts';
 import { paragraph, type Screen } from '../../conformance/reports/terminal.ts';
 import { findingsText } from '../../conformance/reports/terminal-failures.ts';
+import { faultsMatching } from '../../conformance/verdict/known-faults.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { claimReportFolder } from '../run/report-folder.ts';
 import { totalLines } from '../run/run-ending.ts';
@@ -87,8 +89,9 @@ function resultText(bug: BugEntry, { report }: SubjectRun): string {
   if (showing?.shownFaults)
     return `${bug.id} was reproduced: see ${violatedBy(bug).join(', ')}. The test has other failures too.`;
   if (showing) return `${bug.id} was reproduced.`;
-  if (failed.length > 0)
-    return `The test failed, but this failure on this subject is not recorded as ${bug.id}.`;
+  if (failed.flatMap(faultsMatching).some(({ id }) => id === bug.id))
+    return `The failure has the signature of ${bug.id}, although the subject is no release that is known for it.`;
+  if (failed.length > 0) return `The test failed, but this failure is not recorded as ${bug.id}.`;
   return `This run did not show ${bug.id}. ${rateText(bug)}`;
 }
 

@@ -3,7 +3,12 @@
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { featureTable } from '../../conformance/reports/feature-table.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
-import { faultsIn, faultsShownBy, withoutKnownFault } from '../../conformance/reports/known-faults.ts';
+import {
+  derivationText,
+  faultsIn,
+  faultsShownBy,
+  withoutKnownFault,
+} from '../../conformance/reports/known-faults.ts';
 import {
   leftOutText,
   nothingTestedText,
@@ -20,7 +25,7 @@ import { caseName, type Report, type Summary } from '../../conformance/result.ts
 import { runCommand, withoutFlags } from '../../conformance/runner/command-line.ts';
 import { faultsText } from '../../conformance/timeline/fault-counts.ts';
 import { assess } from '../../conformance/verdict/assessment.ts';
-import { faultBehind } from '../../conformance/verdict/known-faults.ts';
+import { faultBehind, faultsMatching } from '../../conformance/verdict/known-faults.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import type { SubjectRun } from './run-report.ts';
 
@@ -119,6 +124,7 @@ function remarksOn(report: Report): Rows {
     Rounds: roundsText(cases),
     Clients: clientTotals(summary.clients),
     Flaky: someOf(flaky.map(({ caseId, axes }) => caseName(caseId, axes))),
+    Release: derivationText(header.subject) ?? derivationAdvice(report),
     Expected: bugs.length > 0 && `Known bugs of this release do not fail the run: ${someOf(bugs, 5)}.`,
     Cleanup:
       summary.leftovers.length > 0 && `Topics that could not be deleted: ${someOf(summary.leftovers, 1)}`,
@@ -131,6 +137,13 @@ function remarksOn(report: Report): Rows {
 
 /** The user does not build these subjects. `builtin:limited/stage:N` plays a broker that is being built. */
 const readyMade = /^(builtin:(?!limited\/stage:)|reference-process|apache-kafka@)/;
+
+/** Names the flag for forks of Apache Kafka, if a failure of another broker looks like a known bug. */
+function derivationAdvice({ header: { subject }, cases }: Report): string | undefined {
+  if (readyMade.test(subject.address) || !cases.some((each) => faultsMatching(each).length > 0))
+    return undefined;
+  return 'If the broker derives from Apache Kafka, --derived-from RELEASE keeps its known bugs from failing the run.';
+}
 
 /** Advises the next stage of the guide "Build a broker", if this run has passed the earlier ones. */
 function stageAdvice(report: Report): string | undefined {

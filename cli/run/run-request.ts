@@ -5,12 +5,13 @@ import type { FrameStore } from '../../conformance/runner/execution/evidence.ts'
 import type { JudgedRun, RunOptions } from '../../conformance/runner/execution/run-options.ts';
 import type { FeatureId } from '../../spec/features/index.ts';
 import type { Profile } from '../../spec/requirements/define.ts';
+import type { BrokerFlags } from '../subjects/broker-facts.ts';
 import type { AnySubject } from '../subjects/subjects.ts';
 import type { DebugFlags } from './debug-flags.ts';
 import type { ReportRequest } from './run-report.ts';
 
 /** Everything a run is asked for. */
-export interface RunRequest extends ReportRequest, DebugFlags {
+export interface RunRequest extends ReportRequest, DebugFlags, BrokerFlags {
   /** For a run that is one of several with one report. By default the files are beside its own report. */
   readonly outputFile?: NonNullable<AdapterOptions['outputFile']>;
   /** Opens the subject in place of the adapter that belongs to the address. */

@@ -15,6 +15,7 @@ import type { LibrarySubject } from '../../conformance/driver/library/subject.ts
 import type { AdapterOptions, Subject } from '../../conformance/driver/subject/operations.ts';
 import { recordingEvidence } from '../../conformance/reports/evidence-recording.ts';
 import { caseName } from '../../conformance/result.ts';
+import { withSlowWork } from '../../conformance/runner/background-work.ts';
 import { caseIndex } from '../../conformance/runner/case-index.ts';
 import { untestableFeaturesOf } from '../../conformance/runner/case-needs.ts';
 import { plannedMs, recordedDurations } from '../../conformance/runner/durations.ts';
@@ -34,6 +35,7 @@ import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-
 import { withPrerequisites } from '../../spec/features/index.ts';
 import { lastZooKeeperRelease, newestRelease } from '../../spec/protocol/releases.ts';
 import { CommandError, exitCodes } from '../exit.ts';
+import { completedBroker, refuseBrokerFlags } from '../subjects/broker-facts.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
 import { requireOwnCasesOf } from '../subjects/own-case-kinds.ts';
 import { anyAdapterFor, referenceFor } from '../subjects/subjects.ts';
@@ -79,7 +81,10 @@ export function claimsOf(
 export async function runSubject(request: RunRequest): Promise<SubjectRun> {
   if (request.hold && (request.jobs ?? 1) > 1)
     throw new CommandError(exitCodes.usage, '--hold runs one case at a time: leave out --jobs.');
-  if (request.address.startsWith('dir:') || isClientAddress(request.address)) prepareDebugging(request);
+  if (request.address.startsWith('dir:') || isClientAddress(request.address)) {
+    refuseBrokerFlags(request);
+    prepareDebugging(request);
+  }
   if (request.address.startsWith('dir:'))
     return runOnDirectory(request, claimsOf(request), request.seed ?? 1);
   // Reports a wrong pattern before anything starts.
@@ -124,14 +129,19 @@ export async function runSubject(request: RunRequest): Promise<SubjectRun> {
 
 async function runOnBroker(
   request: WatchedRequest,
-  subject: Subject,
+  opened: Subject,
   opening: AdapterOptions,
 ): Promise<SubjectRun> {
-  const { selection, budget, durations = recordedDurations } = request;
+  const { selection, budget } = request;
   const { seed } = opening;
   const stop = stopSignal(request.signal, budget);
-  const claims = claimsOf(request, subject);
   const { suite, cases: selected, facts } = await loadChosenCases(request);
+  const needsWaits = selected.some(({ waitsFor }) => waitsFor !== undefined);
+  const { subject, release } = await unlessStartHangs(
+    completedBroker(opened, request, { ...opening, needsWaits }),
+    budget,
+  );
+  const claims = claimsOf({ ...(release && { release }), ...request }, subject);
   const shortened = (all: readonly CaseDefinition[], release: string): readonly CaseDefinition[] =>
     (request.hasShortForms ? all.map(shortFormOf) : request.hasWholeForms ? all.map(wholeFormOf) : all).map(
       (each) =>
@@ -140,6 +150,7 @@ async function runOnBroker(
           : each,
     );
   const cases = shortened(selected, claims.release);
+  const durations = request.durations ?? withSlowWork(recordedDurations, cases, subject);
   const report = new RunReport(request);
   const { tally } = request.progress;
   for (const each of cases) {
@@ -172,7 +183,9 @@ async function runOnBroker(
     isShard: request.shard !== undefined,
     troubleBetween: (fromMs, toMs) => request.machine.troubleBetween(fromMs, toMs),
     listener,
-    ...((budget || request.postponed) && { plan: (runnable) => planOf(runnable, request, claims) }),
+    ...((budget || request.postponed) && {
+      plan: (runnable) => planOf(runnable, { ...request, durations }, claims),
+    }),
     leastRounds: request.leastRounds,
     endMs: budget && endOfBudget(budget),
     signal: stop.signal,
@@ -266,6 +279,7 @@ async function runOnLibrary(
   { seed, workDirectory }: AdapterOptions,
 ): Promise<SubjectRun> {
   const { selection, progress, budget, failFast = false, durations = recordedDurations } = request;
+  refuseBrokerFlags(request);
   requireTemporarySpace();
   const { libraryCases } = await import('../../conformance/library/library-cases.ts');
   // A library claims the requirements of the operations that it offers.

@@ -77,7 +77,7 @@ const ofStartedNodes = [
   'control',
   'config',
 ] as const;
-const ofBrokers = [...ofStartedNodes, 'topology', 'limits', 'waits'] as const;
+const ofBrokers = [...ofStartedNodes, 'topology', 'limits', 'waits', 'derivedFrom'] as const;
 
 async function plainAdapter(choice: Choice): Promise<Chosen & { unused: readonly (keyof SubjectFile)[] }> {
   const { adapter: plugIn, described } = choice;

@@ -26,3 +26,13 @@ export function unknownRelease(release: string): string | undefined {
   const newest = `${minorVersions.length - 1}.${minorVersions.at(-1)![1]}`;
   return `Kafka ${release} is not a known release: give one from 0.7 to ${newest}, such as ${newestRelease}.`;
 }
+
+/** Why this is no value for `--derived-from` or `derivedFrom`, with the next step. */
+export function derivationFault(value: string): string | undefined {
+  if (value === 'none') return undefined;
+  if (/^\d+\.\d+\.\d+$/.test(value)) return unknownRelease(value);
+  return 'Write a release with three numbers, such as 4.3.1, or none.';
+}
+
+/** Turns a value of `--derived-from` or `derivedFrom` into `knownAs` of a subject. */
+export const knownAsOf = (value: string): string => (value === 'none' ? value : `apache-kafka@${value}`);

@@ -2,11 +2,13 @@
  * Adds what a subject file states about a broker to the subject, whichever adapter opens it: waiting times,
  * limits, cluster sizes and its remote tier.
  */
+
 import { withLimits } from '../../adapters/common/limits.ts';
 import { withRemoteTier } from '../../adapters/common/stated-remote-tier.ts';
 import { sizeFor } from '../../adapters/launch/launch-options.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import type { Adapter, Subject } from '../../conformance/driver/subject/operations.ts';
+import { knownAsOf } from './releases.ts';
 import type { SubjectFile } from './subject-keys.ts';
 
 const apacheSource = 'https://github.com/apache/kafka';
@@ -30,10 +32,11 @@ export const withStatedFacts = <Opened extends Subject | LibrarySubject>(
 export function described(subject: Subject, file: SubjectFile): Subject {
   const { topology, limits, waits, remoteTier, claims } = file;
   const sized = topology ? withSizes(subject, topology.nodes) : subject;
+  const derivedFrom = file.derivedFrom ?? (file.source === apacheSource ? file.version : undefined);
   const { openAnother } = subject;
   const stated = {
     ...(limits ? withLimits(sized, limits) : sized),
-    ...(file.source === apacheSource && { knownAs: `apache-kafka@${file.version}` }),
+    ...(derivedFrom && { knownAs: knownAsOf(derivedFrom) }),
     ...(waits && { waits: { ...subject.waits, ...waits } }),
     ...(topology?.sharedStorage !== undefined && { hasSharedStorage: topology.sharedStorage }),
     ...(claims?.survivesWipedVoter && { survivesWipedVoter: true }),

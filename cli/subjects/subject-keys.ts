@@ -17,6 +17,7 @@ export interface SubjectFile {
   readonly name: string;
   readonly version: string;
   readonly source?: string;
+  readonly derivedFrom?: string;
   readonly kind: 'broker' | 'engine' | 'datadir' | 'codec';
   readonly claims?: {
     readonly profiles?: readonly Profile[];

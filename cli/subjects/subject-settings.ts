@@ -16,7 +16,7 @@ import {
 import { upstreamBrokers } from '../../adapters/launch/upstream.ts';
 import { providedZooKeeper } from '../../adapters/launch/zookeeper-server.ts';
 import { tcpAddressFault } from '../../adapters/tcp/tcp-address.ts';
-import { unknownRelease } from './releases.ts';
+import { derivationFault, unknownRelease } from './releases.ts';
 import type { ServiceKeys, SubjectFile } from './subject-keys.ts';
 
 /** A setting that cannot be honoured: its place in the file, and the reason with the next step. */
@@ -203,13 +203,16 @@ function commandsFault({ commands, launch, control = [], topology }: SubjectFile
   return at(`the largest cluster has ${largest} nodes: name one address for each`, 'addresses');
 }
 
-function claimsFault({ claims, commands, control = [] }: SubjectFile): SettingFault | undefined {
+function claimsFault({ claims, derivedFrom, commands, control = [] }: SubjectFile): SettingFault | undefined {
   const offersWipe = control.includes('wipe') || commands?.wipe !== undefined;
   if (claims?.survivesWipedVoter && !offersWipe)
     return {
       place: ['claims', 'survivesWipedVoter'],
       reason: 'its test wipes a node: add wipe under control',
     };
+
+  const wrong = derivedFrom && derivationFault(derivedFrom);
+  if (wrong) return { place: ['derivedFrom'], reason: wrong.slice(0, -1) };
 
   const unknown = claims?.release === undefined ? undefined : unknownRelease(claims.release);
   return unknown === undefined ? undefined : { place: ['claims', 'release'], reason: unknown.slice(0, -1) };

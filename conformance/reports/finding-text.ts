@@ -39,6 +39,7 @@ export function linesOf(finding: Finding): FindingLines {
       Rule: finding.rule,
       Why: finding.rule && requirements[requirement as RequirementId]?.why.replace(/\s+/g, ' '),
       Hint: finding.hint,
+      Known: finding.knownBugs.join(' '),
       Breaks: cellsText(cells),
       Also: followers.length > 0 && `${someOf(followers, shownRequirements)} failed with it`,
       Blocks: unchecked.length > 0 && `the checks of ${someOf(unchecked, shownRequirements)}`,

@@ -22,6 +22,7 @@ import {
   severityOf,
 } from './failures.ts';
 import { groupedByCause, underFirstTests } from './follow-ups.ts';
+import { signatureLines } from './known-faults.ts';
 import { withListed } from './listed-failures.ts';
 import { unreadKey, withOpenWaits } from './open-waits.ts';
 
@@ -64,6 +65,8 @@ export interface Finding
   readonly showsWrongData: boolean;
   /** Whether acknowledged data is lost or wrong, or was still unread when the time ended. */
   readonly harmsAcknowledged: boolean;
+  /** A sentence for each known bug of Apache Kafka whose signature it has. */
+  readonly knownBugs: readonly string[];
   /** Whether the baseline has all its failures. */
   readonly isListed: boolean;
   /** Its requirement, or else its number in the list. */
@@ -215,6 +218,13 @@ function findingOf(
     unchecked: [...new Set(group.flatMap(({ unchecked = [] }) => unchecked))].filter(
       (id) => !decided.has(id),
     ),
+    knownBugs: [
+      ...new Set(
+        group.flatMap((each) =>
+          each.result && each.requirement ? signatureLines(each.result, each.requirement) : [],
+        ),
+      ),
+    ],
     isListed,
     showsWrongData: own.some(isWrongData),
     harmsAcknowledged: key === unreadKey || open.some(harmsAcknowledged),

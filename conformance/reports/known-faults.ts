@@ -1,5 +1,6 @@
 /** What reports say about the recorded faults of Apache Kafka. */
-import type { CaseResult, KnownFault } from '../result.ts';
+import type { CaseResult, Header, KnownFault } from '../result.ts';
+import { faultsMatching } from '../verdict/known-faults.ts';
 
 /** The requirements that the fault violates. */
 export const violatedBy = ({ failures }: KnownFault): string[] => [
@@ -42,4 +43,31 @@ export const evidenceLines = ({ steps, evidence, cause, reproducedOn }: KnownFau
 /** Returns the result as an ordinary failure if a known bug explains it, so that it is printed like one. */
 export function withoutKnownFault({ knownFault, ...result }: CaseResult): CaseResult {
   return knownFault ? { ...result, expectation: 'unexpected' } : result;
+}
+
+/**
+ * Returns a sentence for each known bug whose signature a result has, on any subject. With `requirement`,
+ * only the checks of this requirement count.
+ */
+export function signatureLines({ caseId, checks }: CaseResult, requirement?: string): string[] {
+  const own = checks.filter(({ req }) => req === (requirement ?? req));
+  return faultsMatching({ caseId, checks: own }).map(
+    ({ id, title, since, until }) =>
+      `${id} of Apache Kafka, from ${since} to before ${until}, has the same signature: ${title}.`,
+  );
+}
+
+/** Says for which release of Apache Kafka the broker was taken, unless its address names that release. */
+export function derivationText({ address, derivedFrom, claims }: Header['subject']): string | undefined {
+  if (derivedFrom === undefined || address.startsWith('apache-kafka@')) return undefined;
+  const { release, basis } = derivedFrom;
+  if (basis === 'stated') return `The known bugs of Apache Kafka ${release} do not fail this run.`;
+
+  return [
+    `The broker is taken for Apache Kafka ${release}, because it advertises the same APIs and versions.`,
+    'The known bugs of that release count only with --derived-from none.',
+    ...(claims.release === release
+      ? []
+      : [`It was tested by the rules of ${claims.release}; --release changes that.`]),
+  ].join(' ');
 }

@@ -8,9 +8,10 @@
 import type { BackgroundWork, CaseOutline } from '../case.ts';
 import { remoteTierSetting, type Subject, type Waits } from '../driver/subject/operations.ts';
 import { thresholds } from '../driver/thresholds.ts';
+import type { Durations } from './durations.ts';
 
 type Config = Readonly<Record<string, string>>;
-type Offers = Pick<Subject, 'capabilities' | 'waits' | 'configFault' | 'remoteTier'>;
+type Offers = Pick<Subject, 'capabilities' | 'waits' | 'excessiveWaits' | 'configFault' | 'remoteTier'>;
 
 // A broker that does not know the second setting keeps its own initial delay.
 const frequentRetention = { 'log.retention.check.interval.ms': '200', 'log.initial.task.delay.ms': '200' };
@@ -56,6 +57,35 @@ export const missingWaits = (definition: CaseOutline, subject: Offers): string[]
       (work) => isUnseen(work, subject) || !acceptsSetting(subject, Object.keys(kinds[work].config)[0]!),
     )
     .map((work) => `waits.${kinds[work].wait}`);
+
+/** Returns the `--max-wait` that the case needs, such as `5m`, if that flag alone would let it run. */
+export function neededMaxWait(definition: CaseOutline, subject: Offers): string | undefined {
+  const waitsMs = workWithoutStatedWait(definition, subject).map(
+    (work) => subject.excessiveWaits?.[kinds[work].wait],
+  );
+  if (waitsMs.length === 0 || !waitsMs.every((ms) => ms !== undefined)) return undefined;
+  const seconds = Math.ceil(Math.max(...waitsMs) / 1_000);
+  return seconds < 60 ? `${seconds}s` : `${Math.ceil(seconds / 60)}m`;
+}
+
+/** A case that waits so long for each pass of the work is idle nearly all the time. */
+const slowWorkMs = 10_000;
+
+/** Whether the case waits for work that the subject does only rarely. */
+export const waitsForSlowWork = ({ waitsFor = [] }: CaseOutline, { waits = {} }: Offers): boolean =>
+  waitsFor.some((work) => (waits[kinds[work].wait] ?? 0) > slowWorkMs);
+
+/** Adds the waits for slow work to the recorded durations, which were measured with frequent work. */
+export function withSlowWork(
+  durations: Durations,
+  cases: readonly CaseOutline[],
+  subject: Offers,
+): Durations {
+  const slow = cases.filter((each) => waitsForSlowWork(each, subject));
+  // An average case waits half as often as the longest one.
+  const addedMs = new Map(slow.map((each) => [each.id, waitingMsOf(each, subject) / 2]));
+  return { ...durations, of: (caseId) => durations.of(caseId) + (addedMs.get(caseId) ?? 0) };
+}
 
 /** Whether no request shows that the work is done, so that a case must wait for the whole time. */
 const isUnseen = (work: BackgroundWork, { remoteTier }: Offers): boolean =>

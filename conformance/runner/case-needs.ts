@@ -9,7 +9,7 @@ import { features } from '../../spec/features/index.ts';
 import type { CaseDefinition, CaseFacts, CaseOutline } from '../case.ts';
 import { nameOfCapability } from '../driver/subject/capability-names.ts';
 import type { Capability, Subject } from '../driver/subject/operations.ts';
-import { missingWaits, workOf } from './background-work.ts';
+import { missingWaits, neededMaxWait, workOf } from './background-work.ts';
 
 /** Returns why the subject cannot run the case in one respect, or `undefined` if it can. */
 type Lack = (definition: CaseOutline, subject: Subject) => string | undefined;
@@ -87,11 +87,17 @@ const lackOfLinks: Lack = ({ needs = [] }, { linksCarryMetadata }) =>
 const lackOfSettings: Lack = ({ config = {} }, { configFault }) =>
   Object.keys(config).flatMap((name) => configFault?.(name) ?? [])[0];
 
-/** Names the waiting times that the case needs, and that the subject file does not state. */
+/** Names the waiting times that the case needs, and that are unknown or longer than the run allows. */
 const lackOfWaits: Lack = (definition, subject) => {
   const unstated = missingWaits(definition, subject);
   if (unstated.length === 0) return undefined;
-  return `the case waits for ${workOf(definition).join(' and ')}; add ${unstated.join(' and ')} to the subject file`;
+
+  const waiting = `the case waits for ${workOf(definition).join(' and ')}`;
+  const maxWait = neededMaxWait(definition, subject);
+  if (maxWait)
+    return `${waiting}, which takes up to ${maxWait} by the broker's settings; add --max-wait ${maxWait}`;
+  const file = subject.capabilities.has('lifecycle') ? 'the subject file' : 'a subject file (--subject FILE)';
+  return `${waiting}; add ${unstated.join(' and ')} to ${file}`;
 };
 
 /** Refuses a case that may stop nodes if ktck has not started the subject. */

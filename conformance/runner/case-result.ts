@@ -5,6 +5,7 @@ import { isOwnCase } from '../case.ts';
 import type { Claims } from '../claims.ts';
 import { digest } from '../driver/chance.ts';
 import { withoutSecrets } from '../driver/security/secrets.ts';
+import { addressOfKnownBugs, type Identifiable } from '../driver/subject/apache-release.ts';
 import { type CaseResult, type CheckResult, caseName, type Evidence } from '../result.ts';
 import type { Judgement } from '../verdict/attempt.ts';
 import { attributionOf } from '../verdict/changed-verdict.ts';
@@ -27,10 +28,9 @@ export interface ResultParts {
 }
 
 /** What the command that repeats a case contains. */
-export interface RunFacts {
+export interface RunFacts extends Identifiable {
   readonly seed: number;
   readonly claims: Claims;
-  readonly subject: { readonly address: string; readonly knownAs?: string };
 }
 
 /**
@@ -48,8 +48,7 @@ export function caseResult({
   run,
 }: ResultParts): CaseResult {
   const { verdict, checks, reason, claimedNotExercised, exchange, ending, held } = judgement;
-  const { address, knownAs = address } = run.subject;
-  const faults = recognisedFaults({ caseId: definition.id, verdict, checks }, knownAs);
+  const faults = recognisedFaults({ caseId: definition.id, verdict, checks }, addressOfKnownBugs(run));
   const fine = verdict === 'pass' || verdict === 'inapplicable' || faults.knownFault !== undefined;
 
   return {

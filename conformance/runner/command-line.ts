@@ -49,6 +49,8 @@ const carried = [
   '--connect-to',
   '--allow-remote',
   '--timeout-scale',
+  '--derived-from',
+  '--max-wait',
 ];
 
 /** The commands in which these flags mean the same. */

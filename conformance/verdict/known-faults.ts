@@ -2,7 +2,7 @@
  * Recorded faults of releases of Apache Kafka. A failure that such a fault explains keeps its verdict, but
  * does not count for the exit code.
  *
- * Shape   pure functions. Only Apache Kafka itself has known bugs, whatever release another subject claims.
+ * Shape   pure functions. Only Apache Kafka and brokers that derive from it have known bugs.
  * Source  spec/known-faults.json
  */
 import { isDeepStrictEqual } from 'node:util';
@@ -14,6 +14,19 @@ import type { CaseResult, CheckResult, KnownFault } from '../result.ts';
 export const knownFaults: readonly KnownFault[] = recorded;
 
 type Faults = Pick<CaseResult, 'knownFault' | 'shownFaults'>;
+
+/** Returns the known bugs, of any release, whose signature is among the failed checks of a case. */
+export function faultsMatching({ caseId, checks }: Pick<CaseResult, 'caseId' | 'checks'>): KnownFault[] {
+  // Any bug can harm acknowledged data, so those findings identify none.
+  const identifying = checks.filter(
+    ({ req, verdict }) => verdict === 'fail' && !ofAcknowledgedData.some((id) => id === req),
+  );
+  return knownFaults.filter(
+    (fault) =>
+      [fault.case, ...(fault.alsoIn ?? [])].includes(caseId) &&
+      identifying.some((check) => causes(fault, check)),
+  );
+}
 
 /**
  * Returns the fields of a result that name the known bugs of the subject at this address. A failure is known
@@ -27,13 +40,8 @@ export function recognisedFaults(
   if (verdict !== 'fail' || release === undefined) return {};
 
   const failed = checks.filter((check) => check.verdict === 'fail');
-  // Any bug can harm acknowledged data, so those findings identify none.
-  const identifying = failed.filter(({ req }) => !ofAcknowledgedData.some((id) => id === req));
-  const shownFaults = knownFaults.filter(
-    (fault) =>
-      [fault.case, ...(fault.alsoIn ?? [])].includes(caseId) &&
-      appliesTo(release, fault.since, fault.until) &&
-      identifying.some((check) => causes(fault, check)),
+  const shownFaults = faultsMatching({ caseId, checks }).filter(({ since, until }) =>
+    appliesTo(release, since, until),
   );
   const [knownFault] = shownFaults;
   if (knownFault === undefined) return {};

@@ -105,7 +105,7 @@ export class WireConnection implements Connection {
     opening: Opening,
   ) {
     this.#opening = opening;
-    this.#stuck = hasKnownBug(session.subject, 'FAULT-30') ? new StuckCoordinator() : undefined;
+    this.#stuck = hasKnownBug(session, 'FAULT-30') ? new StuckCoordinator() : undefined;
     this.#session = session;
     this.#transcript = transcript;
     this.#node = node;

@@ -9,9 +9,9 @@ test.for([
   [{ address: 'builtin:reference' }, false],
   [{ address: 'tcp:127.0.0.1:9092' }, false],
 ] as const)('%j has FAULT-14: %s', ([subject, expected]) => {
-  expect(hasKnownBug(subject, 'FAULT-14')).toBe(expected);
+  expect(hasKnownBug({ subject }, 'FAULT-14')).toBe(expected);
 });
 
 test('an id that is not recorded throws on every subject', () => {
-  expect(() => hasKnownBug({ address: 'builtin:reference' }, 'FAULT-0')).toThrow('no known bug');
+  expect(() => hasKnownBug({ subject: { address: 'builtin:reference' } }, 'FAULT-0')).toThrow('no known bug');
 });

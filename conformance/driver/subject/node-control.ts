@@ -62,7 +62,7 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
     burst: session.limits?.burst,
     ...(remoteTier && { remoteTier }),
     remote: remoteObjects(session),
-    hasKnownBug: (id) => hasKnownBug(subject, id),
+    hasKnownBug: (id) => hasKnownBug(session, id),
     stop,
     start,
     restart: async (node, how, between) => {

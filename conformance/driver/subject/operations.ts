@@ -386,13 +386,18 @@ export interface Subject {
   readonly capabilities: ReadonlySet<Capability>;
   /** `virtual`: simulated, waiting takes no real time. */
   readonly clock: 'virtual' | 'real';
-  /** The address whose known bugs it has, if a subject file says that it is a release of Apache Kafka. */
+  /**
+   * The address whose known bugs it has, such as `apache-kafka@4.3.1`, or `none`. By default a broker has
+   * those of the release whose APIs and versions it advertises.
+   */
   readonly knownAs?: string;
   /** Topics outlive a cluster that the runner stops, so each case deletes its own. */
   readonly keepsTopics?: boolean;
   /** The stores of a cluster are discarded with it, so no topic is left over. `openAnother` implies this. */
   readonly discardsStorage?: boolean;
   readonly waits?: Waits;
+  /** The waits that follow from the broker's settings, but are longer than the run allows. */
+  readonly excessiveWaits?: Waits;
   readonly limits?: Limits;
   readonly remoteTier?: RemoteTier;
   /**

@@ -14,7 +14,7 @@ import { mechanismOf } from '../../runner/mechanisms.ts';
 import { isKnownFailure } from '../../verdict/exit-code.ts';
 import { accountLines } from '../account-text.ts';
 import { otherAttemptLines } from '../attempts-text.ts';
-import { evidenceLines, faultTitle } from '../known-faults.ts';
+import { evidenceLines, faultTitle, signatureLines } from '../known-faults.ts';
 import { leftOutText } from '../not-run.ts';
 
 /** `failed` and `error` count as failures; an `error` did not come from a violated requirement. */
@@ -104,7 +104,7 @@ function entryOf(result: CaseResult, argv: readonly string[], challenges: readon
   const disputes = challenges
     .filter((challenge) => broken.some((check) => isAbout(challenge, caseId, check)))
     .map(challengeText);
-  const evidence = result.knownFault ? evidenceLines(result.knownFault) : [];
+  const evidence = result.knownFault ? evidenceLines(result.knownFault) : signatureLines(result);
   const calm = verdict === 'pass' || verdict === 'inapplicable' || verdict === 'untestable';
   const isKnown = isKnownFailure(result);
   const prefix = prefixOf(result);

@@ -13,7 +13,7 @@ import { clientTable, clientTableTitle } from '../client-table.ts';
 import { durabilityOf } from '../durability.ts';
 import { linesOf, testsText } from '../finding-text.ts';
 import { type Finding, findingsOf } from '../findings.ts';
-import { evidenceLines, faultsIn, faultTitle, violatedBy } from '../known-faults.ts';
+import { derivationText, evidenceLines, faultsIn, faultTitle, violatedBy } from '../known-faults.ts';
 import { leftOutText, selectionText } from '../not-run.ts';
 import { statementOf } from '../statement.ts';
 import { verdictText } from '../verdict-words.ts';
@@ -33,9 +33,12 @@ export function renderMarkdown(report: Report): string {
   return [
     `## kafka-tck: ${subject}`,
     '',
-    ...[durabilityOf(report)?.alarm, selectionText(report), leftOutText(summary)].flatMap((text) =>
-      text === undefined ? [] : [text, ''],
-    ),
+    ...[
+      durabilityOf(report)?.alarm,
+      selectionText(report),
+      leftOutText(summary),
+      derivationText(header.subject),
+    ].flatMap((text) => (text === undefined ? [] : [text, ''])),
     `Tested as Kafka ${header.subject.claims.release} (${header.subject.claims.profiles.join(', ')}): ${verdictOf(report)}.`,
     '',
     ...(header.baseline

@@ -12,7 +12,7 @@ import { clientTable, clientTableTitle } from '../client-table.ts';
 import { durabilityOf } from '../durability.ts';
 import { type FindingLine, linesOf } from '../finding-text.ts';
 import { type Finding, findingsOf } from '../findings.ts';
-import { faultsIn } from '../known-faults.ts';
+import { derivationText, faultsIn } from '../known-faults.ts';
 import { leftOutText, notRunNotice, selectionText } from '../not-run.ts';
 import { counted } from '../phrases.ts';
 import { statementOf } from '../statement.ts';
@@ -48,7 +48,7 @@ export function overview(report: Report): VNode {
     h('p', { class: 'muted' }, [
       `Tested as Kafka ${claims.release} with the ${profiles} ${claims.profiles.join(', ')}. `,
       'Only a violated MUST within this scope counts as a failure. ',
-      selectionText(report),
+      [derivationText(report.header.subject), selectionText(report)].filter(Boolean).join(' '),
     ]),
     ...wrongs(report),
     ...knownFaults(report),

@@ -2,12 +2,14 @@
  * Builds the header of a report: versions of runner and cases, the subject, the environment and the options
  * of the run.
  */
+
 import { arch, cpus, platform } from 'node:os';
 import { requirements } from '../../../spec/requirements/index.ts';
 import { ownRequirements } from '../../../spec/requirements/own.ts';
 import type { CaseOutline } from '../../case.ts';
 import type { Claims } from '../../claims.ts';
 import { digest } from '../../driver/chance.ts';
+import { type Derivation, derivationOf } from '../../driver/subject/apache-release.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import type { Header } from '../../result.ts';
 import { canonical } from '../canonical.ts';
@@ -41,6 +43,7 @@ export interface SubjectFacts {
   readonly capabilities: readonly string[];
   readonly apiVersions?: Readonly<Record<string, string>>;
   readonly untestableFeatures?: Readonly<Record<string, string>>;
+  readonly derivedFrom?: Derivation | undefined;
   readonly measuredRttMs?: number;
 }
 
@@ -54,6 +57,7 @@ export function brokerFacts({ subject, advertised }: Session, measuredRttMs: num
     kind: capabilities.has('lifecycle') ? 'started' : 'attached',
     capabilities: [...capabilities],
     apiVersions: Object.fromEntries([...advertised].map(([api, { min, max }]) => [api, `${min}-${max}`])),
+    derivedFrom: derivationOf({ subject, advertised }),
     measuredRttMs,
   };
 }
@@ -79,7 +83,7 @@ export function headerOf(
   invocation: Invocation,
   tool: ToolFacts,
 ): Header {
-  const { apiVersions = {}, untestableFeatures, measuredRttMs = 0 } = subject;
+  const { apiVersions = {}, untestableFeatures, derivedFrom, measuredRttMs = 0 } = subject;
   const startedAt = new Date().toISOString();
   return {
     schemaVersion: 1,
@@ -94,6 +98,7 @@ export function headerOf(
       address: subject.address,
       claims: { ...claims, capabilities: [...subject.capabilities].sort() },
       ...(untestableFeatures && { untestableFeatures }),
+      ...(derivedFrom && { derivedFrom }),
       identity: { apiVersionsDigest: digest(canonical(apiVersions)), apiVersions },
     },
     environment: { os: platform(), arch: arch(), cpus: cpus().length, ci: Boolean(process.env.CI) },

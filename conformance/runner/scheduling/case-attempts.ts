@@ -143,7 +143,7 @@ export class CaseAttempts {
       timing,
       counters,
       leftOut,
-      run: options,
+      run: { ...options, advertised: recorder.session.advertised },
     });
 
     const before = this.#lastRequests.note(host.session, definition.id, executed.frames).join(', ') || 'none';

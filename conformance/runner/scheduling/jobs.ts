@@ -43,13 +43,14 @@ export class Jobs {
 
   /**
    * Starts `work` with each job that gets free while `hasMore`, and waits for all. At most `most` calls are
-   * under way, or `mostWithRoom` while the machine has room.
+   * under way, or `mostWithRoom` while the machine has room. `idle` counts the calls that need no room.
    */
   async repeat(
     hasMore: () => boolean,
     most: number,
     work: (job: Job) => Promise<void>,
     mostWithRoom = most,
+    idle: () => number = () => 0,
   ): Promise<void> {
     const running = new Set<Promise<void>>();
 
@@ -62,7 +63,7 @@ export class Jobs {
       started.catch(() => undefined);
       running.add(started);
       while (running.size >= mostWithRoom) await Promise.race(running);
-      while (running.size >= most && hasMore() && !this.#hasRoom())
+      while (running.size - idle() >= most && hasMore() && !this.#hasRoom())
         await Promise.race([...running, sleep(sampleMs)]);
     }
     await Promise.all(running);

@@ -15,6 +15,7 @@ import type { Session } from '../../driver/subject/session.ts';
 import type { CaseResult } from '../../result.ts';
 import { caseName } from '../../result.ts';
 import { mostLikely, suspicionOf } from '../../verdict/crashes.ts';
+import { waitsForSlowWork } from '../background-work.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';
 import { isWorkload } from '../execution/restarts.ts';
 import {
@@ -205,12 +206,15 @@ export class CaseRunner {
     const { host, queue, width, handOver } = work;
     const { record, jobs } = this.#parts;
     const suspects: FinishedAttempt[] = [];
+    const idle = new Set<Planned>();
     let isSpoiled = false;
     const hasNext = (): boolean =>
       queue.length > 0 && suspects.length === 0 && !isSpoiled && record.mayGoOn();
 
     const run = async (planned: Planned, job: Job): Promise<FinishedAttempt> => {
+      if (waitsForSlowWork(planned.definition, host.subject)) idle.add(planned);
       const found = await this.#attempt(work, planned, job);
+      idle.delete(planned);
       if (isGone(found.result)) suspects.push(found);
       else this.#completeOrRequeue(work, found);
       if ((suspects.length > 0 && width > 1) || host.leftovers >= mostLeftovers) handOver?.(queue.splice(0));
@@ -224,7 +228,7 @@ export class CaseRunner {
       isSpoiled ||= spoilsCluster(found);
     };
 
-    await jobs.repeat(hasNext, width, runNext, width === 1 ? 1 : casesPerJob * width);
+    await jobs.repeat(hasNext, width, runNext, width === 1 ? 1 : casesPerJob * width, () => idle.size);
     return { suspects, isSpoiled };
   }
 

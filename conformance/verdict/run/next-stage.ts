@@ -22,15 +22,17 @@ export interface NextStage {
 
 /**
  * Advises the stage that the broker's author should build next. Returns `undefined` for a broker that has all
- * stages and passes their first tests.
+ * stages and passes their first tests, or that derives from Apache Kafka.
  */
-export const nextStage = (run: RunFacts): NextStage | undefined =>
-  firstOpenStage({ ...run, cases: run.cases.filter(({ caseId }) => isFirstTest(caseId)) }) &&
-  firstOpenStage(run);
+export function nextStage(run: RunFacts): NextStage | undefined {
+  if (run.header?.subject.derivedFrom) return undefined;
+  const firstTests = run.cases.filter(({ caseId }) => isFirstTest(caseId));
+  return firstOpenStage({ ...run, cases: firstTests }) && firstOpenStage(run);
+}
 
 /**
  * Finds the first stage with work left, and describes that work: APIs to implement, cases to fix, features to
- * make testable or to claim.
+ * make testable or to claim. Returns `undefined` if that work is a single bug in a stage that is built.
  */
 function firstOpenStage(run: RunFacts): NextStage | undefined {
   const advertised = advertisedBy(run);
@@ -51,6 +53,7 @@ function firstOpenStage(run: RunFacts): NextStage | undefined {
       unclaimed[0] && `add ${unclaimed.join(', ')} to claims.features`,
     ].filter((task) => task !== undefined);
     if (tasks.length === 0) continue;
+    if (tasks.length === 1 && failed && more.length === 0 && !isFirstTest(failed)) return undefined;
 
     const further = lackingVersions(begun, advertised).filter((api) => !apis.includes(api));
     const rest = further.length > 0 ? ` Later stages also lack ${further.join(', ')}.` : '';

@@ -4,7 +4,7 @@ import type { CaseResult, Footer, Header, Summary } from '../../result.ts';
 
 export type Advertised = Readonly<Record<string, string>>;
 
-interface Described extends Pick<Header['subject'], 'untestableFeatures'> {
+interface Described extends Pick<Header['subject'], 'untestableFeatures' | 'derivedFrom'> {
   readonly claims: Claims;
   readonly identity?: { readonly apiVersions: Advertised };
 }

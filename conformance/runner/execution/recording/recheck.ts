@@ -181,7 +181,8 @@ function replayedResult(
   const { subject, invocation } = header;
   const { claims } = subject;
   const { startedAt, durationMs, attempt } = result;
-  const known = (result.knownFault ?? result.shownFaults) && { knownAs: `apache-kafka@${subject.version}` };
+  const release = subject.derivedFrom?.release ?? subject.version;
+  const known = (result.knownFault ?? result.shownFaults) && { knownAs: `apache-kafka@${release}` };
   return caseResult({
     definition,
     axis: inOrder(result.axes, definition),

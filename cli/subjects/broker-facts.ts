@@ -1,0 +1,125 @@
+/**
+ * Completes an opened broker before a run is planned: with the release of Apache Kafka from which it derives,
+ * and, if it already runs, with the waits that follow from its settings.
+ *
+ * Errors  `CommandError` 64 for a flag that has no effect on the subject.
+ */
+
+import { type Command, InvalidArgumentError } from 'commander';
+import { deadlinesOf } from '../../conformance/driver/deadlines.ts';
+import { derivationOf } from '../../conformance/driver/subject/apache-release.ts';
+import type { AdapterOptions, Subject } from '../../conformance/driver/subject/operations.ts';
+import { perform } from '../../conformance/driver/subject/perform.ts';
+import { openSession, type Session } from '../../conformance/driver/subject/session.ts';
+import { describedWaits } from '../../conformance/runner/described-waits.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
+import { duration } from '../duration.ts';
+import { CommandError, exitCodes } from '../exit.ts';
+import { derivationFault, knownAsOf } from './releases.ts';
+
+export interface BrokerFlags {
+  /** The release of Apache Kafka whose known bugs do not count, or `none`. */
+  readonly derivedFrom?: string | undefined;
+  /** The longest wait, in milliseconds, that is taken from the settings of a running broker. */
+  readonly maxWait?: number | undefined;
+}
+
+interface CompletedBroker {
+  readonly subject: Subject;
+  /** The release of Apache Kafka that it is, if that is known before a node is started. */
+  readonly release: string | undefined;
+}
+
+/** It covers the cleaner of Apache Kafka, but not its retention, which runs every five minutes. */
+const defaultMaxWaitMs = 30_000;
+
+export const addBrokerFlags = (command: Command): Command =>
+  command
+    .option(
+      '--derived-from <release>',
+      'release of Apache Kafka whose known bugs do not count, or none (default: the release whose APIs and versions the broker advertises)',
+      checkedDerivation,
+    )
+    .option(
+      '--max-wait <time>',
+      `for a running broker: test compaction and retention if its settings make them run this often (default: ${defaultMaxWaitMs / 1000}s)`,
+      duration,
+    );
+
+function checkedDerivation(value: string): string {
+  const fault = derivationFault(value);
+  if (fault !== undefined) throw new InvalidArgumentError(fault);
+  return value;
+}
+
+/** Refuses the flags for a library, a client or a directory. */
+export function refuseBrokerFlags({ derivedFrom, maxWait }: BrokerFlags): void {
+  if (derivedFrom !== undefined)
+    throw new CommandError(exitCodes.usage, '--derived-from is only for a broker: leave it out.');
+  if (maxWait !== undefined)
+    throw new CommandError(
+      exitCodes.usage,
+      '--max-wait is only for a broker that already runs at tcp:HOST:PORT: leave it out. For other brokers, state waits in the subject file.',
+    );
+}
+
+/**
+ * Applies the flags, and asks a running broker about itself. It asks for settings only with `needsWaits`,
+ * because that request may end an unfinished broker.
+ */
+export async function completedBroker(
+  opened: Subject,
+  { derivedFrom, maxWait }: BrokerFlags,
+  options: AdapterOptions & { readonly needsWaits: boolean },
+): Promise<CompletedBroker> {
+  const subject = derivedFrom === undefined ? opened : withKnownAs(opened, knownAsOf(derivedFrom));
+  const stated = derivationOf({ subject });
+  if (!subject.address.startsWith('tcp:') || subject.capabilities.has('lifecycle')) {
+    refuseBrokerFlags({ maxWait });
+    return { subject, release: stated?.release };
+  }
+
+  const { timeoutScale = 1, release = newestRelease, needsWaits, progress } = options;
+  const { nodes } = await perform(subject, 'cluster.start', { config: {} });
+  const session = await openSession(subject, nodes, deadlinesOf(subject.clock, timeoutScale, 0), release);
+  // A broker that denies the bugs of a release still follows its rules.
+  const advertised = derivationOf({ ...session, subject: { address: subject.address } });
+  return {
+    subject: needsWaits ? await withDescribedWaits(session, maxWait ?? defaultMaxWaitMs, progress) : subject,
+    release: (stated ?? advertised)?.release,
+  };
+}
+
+function withKnownAs(subject: Subject, knownAs: string): Subject {
+  const { openAnother } = subject;
+  return {
+    ...subject,
+    knownAs,
+    ...(openAnother && { openAnother: async () => withKnownAs(await openAnother(), knownAs) }),
+  };
+}
+
+/** Adds the waits that follow from the brokers' settings. Those of a subject file take precedence. */
+async function withDescribedWaits(
+  session: Session,
+  maxWaitMs: number,
+  note: (line: string) => void,
+): Promise<Subject> {
+  const { subject } = session;
+  if (subject.waits?.compactionMs !== undefined && subject.waits.retentionMs !== undefined) return subject;
+
+  const described = await describedWaits(session);
+  if (described === undefined) {
+    note(
+      'A broker gave no readable response to DescribeConfigs for its own settings. To avoid this request, state waits.compactionMs and waits.retentionMs in a subject file.',
+    );
+    return subject;
+  }
+
+  const entries = Object.entries(described);
+  return {
+    ...subject,
+    waits: { ...Object.fromEntries(entries.filter(([, ms]) => ms <= maxWaitMs)), ...subject.waits },
+    excessiveWaits: Object.fromEntries(entries.filter(([, ms]) => ms > maxWaitMs)),
+  };
+}
