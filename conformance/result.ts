@@ -507,9 +507,25 @@ export interface Summary {
   readonly knownFaults?: number;
   /** The results of the cases `known-clients`, as a table. Absent if none of them has run. */
   readonly clients?: readonly ClientCell[];
+  /** The entries that suggest a mechanism, by their names for `ktck verify`. Absent if there are none. */
+  readonly suggestions?: readonly (Suggestion & {
+    readonly entry: string;
+    readonly facts: readonly string[];
+  })[];
   readonly exitCode: number;
   /** Why it is not 0. Reports of earlier releases lack it. */
   readonly exitReason?: string;
+}
+
+/** The core mechanism that the facts of a failure point to. It may be wrong. */
+export interface Suggestion {
+  /** The id of a feature. */
+  readonly mechanism: string;
+  /** Continues a sentence that begins with "Check". */
+  readonly check: string;
+  /** Paths in the package. */
+  readonly chapter: string;
+  readonly file: string;
 }
 
 /** The last object of the stream. Without it the stream is incomplete. */

@@ -14,7 +14,9 @@ export type Routing = Pick<AdapterOptions, 'allowRemote' | 'connectTo'>;
 const side = String.raw`(\[[^\]\s]+\]|[\w.-]*):(\d*)`;
 const mappingForm = new RegExp(`^${side}:${side}$`);
 
-/** Parses `HOST1:PORT1:HOST2:PORT2`, in which each part may be empty. Returns `undefined` if it is malformed. */
+/**
+ * Parses `HOST1:PORT1:HOST2:PORT2`, in which each part may be empty. Returns `undefined` if it is malformed.
+ */
 export function parseMapping(text: string): AddressMapping | undefined {
   const parts = mappingForm.exec(text);
   const from = parts && parseSide(parts[1]!, parts[2]!);

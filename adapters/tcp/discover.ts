@@ -150,7 +150,9 @@ export async function isListening({ host, port }: TcpAddress): Promise<boolean> 
   return socket !== undefined;
 }
 
-/** Connects to the endpoint if that is permitted. Returns the end of a sentence about a failure, with advice. */
+/**
+ * Connects to the endpoint if that is permitted. Returns the end of a sentence about a failure, with advice.
+ */
 async function whyUnreachable(
   endpoint: Endpoint,
   { allowRemote }: Routing,

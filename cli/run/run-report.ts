@@ -14,6 +14,8 @@ import { ofDroppedVersions } from '../../conformance/reports/baseline/dropped-ve
 import { withoutKnownWaits } from '../../conformance/reports/baseline/known-waits.ts';
 import { cellsOf } from '../../conformance/reports/client-cells.ts';
 import type { EarlyFailures } from '../../conformance/reports/early-failures.ts';
+import { factSentences } from '../../conformance/reports/finding-text.ts';
+import { findingsOf } from '../../conformance/reports/findings.ts';
 import { renderHtml } from '../../conformance/reports/html/html.ts';
 import type { ReportFolder } from '../../conformance/reports/report-folder.ts';
 import type { Progress } from '../../conformance/reports/terminal.ts';
@@ -66,12 +68,18 @@ function closed(folder: ReportFolder, outcome: RunOutcome, strict: boolean, head
   const { results, leftovers, notRun, leftOut, stoppedEarly } = outcome;
   const clients = cellsOf(results) ?? outcome.clients;
   const run = { header, summary: { notRun, leftOut }, footer: { stoppedEarly } };
-  const summary = {
+  const counted = {
     ...summarise(results, leftovers, strict, run),
     ...(clients && { clients }),
     ...(outcome.faults && { faults: outcome.faults }),
     ...(outcome.faultLimits?.length ? { faultLimits: outcome.faultLimits } : {}),
   };
+  const findings = findingsOf({ cases: results, summary: counted, ...(header && { header }) });
+  const suggestions = findings.flatMap((each) =>
+    each.suggestion ? { ...each.suggestion, entry: each.name, facts: factSentences(each) } : [],
+  );
+  const summary = { ...counted, ...(suggestions.length > 0 && { suggestions }) };
+
   const report = folder.finish(summary, stoppedEarly);
   const { path, frames, scenarios } = folder;
   if (report) folder.html(renderHtml(report, frames));

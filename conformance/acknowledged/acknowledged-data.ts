@@ -99,7 +99,7 @@ export function acknowledgedData(
 }
 
 /** Collects the faults, settings and unusual requests of the case that may permit a loss. */
-const treatmentOf = (journal: Journal, { nodes, config = {} }: Cluster): Treatment => ({
+export const treatmentOf = (journal: Journal, { nodes, config = {} }: Cluster): Treatment => ({
   calls: journal.calls,
   brokers: nodes.map(({ id }) => id),
   settings: Object.keys(config),

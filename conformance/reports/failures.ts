@@ -76,6 +76,9 @@ export interface Failure {
   readonly account?: readonly string[] | undefined;
   /** The account, where it shows the failure better than one exchange does. */
   readonly timeline?: Account | undefined;
+  readonly facts?: Account['facts'] | undefined;
+  /** Of a wait that was open when the time ended: the requirement that promises the state. */
+  readonly awaited?: string | undefined;
   /** The violated sentences of the requirement. */
   readonly rule?: string | undefined;
   /** What to do, where no rule says it. */
@@ -171,6 +174,7 @@ function endingOf(result: CaseResult): Failure[] {
     found: reason,
     hint: remedy(result),
     timeline: accountOf(result),
+    facts: accountOf(result)?.facts,
     endedBy: cause,
     account: accountLines(result),
   };
@@ -263,6 +267,7 @@ function failureOf(result: CaseResult, checks: readonly CheckResult[]): Failure 
     call: check.call,
     exchange,
     timeline: timelineOf(result, check),
+    facts: accountOf(result, req, symptom)?.facts,
     ...adviceFor(check),
     alsoViolates: result.checks
       .filter((each) => isViolation(each) && checks.includes(ownCheckFor(each, result)!))

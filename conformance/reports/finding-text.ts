@@ -3,10 +3,12 @@
  * says.
  */
 
+import { featureNamed } from '../../spec/features/index.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { topicPrefix } from '../checks/check-names.ts';
 import { type ClientCell, caseName, type Exchange } from '../result.ts';
 import { asTyped } from '../runner/command-line.ts';
+import { factNames } from '../timeline/facts.ts';
 import type { Finding } from './findings.ts';
 import { counted, listed, someOf } from './phrases.ts';
 
@@ -26,6 +28,7 @@ const labelled = (texts: Readonly<Record<string, string | false | undefined>>): 
 export function linesOf(finding: Finding): FindingLines {
   const { requirement, title, found, frequency, exchange, call, timeline, cells, followers, unchecked } =
     finding;
+  const { suggestion } = finding;
   const lackingApi = cells.find(({ lacks }) => lacks)?.lacks?.[0]?.split(' ')[0];
   const observed = [
     ...labelled({ Found: found !== title && found, Seen: frequency && `in ${frequency}` }),
@@ -36,6 +39,9 @@ export function linesOf(finding: Finding): FindingLines {
   return {
     observed: observed.map(({ label, text }) => ({ label, text: text.replace(topicPrefix, '…') })),
     explanation: labelled({
+      Facts: factSentences(finding).join(' '),
+      Suggested: suggestion && `${featureNamed(suggestion.mechanism)!.title}: check ${suggestion.check}.`,
+      Read: suggestion && `${suggestion.chapter}, ${suggestion.file}`,
       Rule: finding.rule,
       Why: finding.rule && requirements[requirement as RequirementId]?.why.replace(/\s+/g, ' '),
       Hint: finding.hint,
@@ -49,6 +55,11 @@ export function linesOf(finding: Finding): FindingLines {
       Rerun: finding.command,
     }),
   };
+}
+
+/** Returns the facts of an entry, the most telling first. One that a single exchange explains needs none. */
+export function factSentences({ facts = {}, timeline, suggestion }: Finding): string[] {
+  return timeline || suggestion || facts.exited ? factNames.flatMap((name) => facts[name] ?? []) : [];
 }
 
 export const exchangeLines = ({

@@ -7,7 +7,7 @@ import { type RequirementId, requirements } from '../../spec/requirements/index.
 import { readableResponse } from '../checks/checks.ts';
 import { isHarmless } from '../driver/checks/consequences.ts';
 import { grouped } from '../driver/grouped.ts';
-import type { CaseResult, ClientCell, Header, Summary } from '../result.ts';
+import type { CaseResult, ClientCell, Header, Suggestion, Summary } from '../result.ts';
 import { verifyCommandOf } from '../runner/command-line.ts';
 import { isKnownFailure } from '../verdict/exit-code.ts';
 import { brokenFeatures } from '../verdict/first-tests.ts';
@@ -25,6 +25,7 @@ import { groupedByCause, underFirstTests } from './follow-ups.ts';
 import { signatureLines } from './known-faults.ts';
 import { withListed } from './listed-failures.ts';
 import { unreadKey, withOpenWaits } from './open-waits.ts';
+import { suggestionFor } from './suggestions/suggestion.ts';
 
 /** Failures with one cause, and the simplest of them as the example. */
 export interface Finding
@@ -39,12 +40,14 @@ export interface Finding
     | 'call'
     | 'account'
     | 'timeline'
+    | 'facts'
     | 'rule'
     | 'hint'
   > {
   /** The broken requirement; absent where a case ended without a check, or where several have this cause. */
   readonly requirement?: string;
   readonly title: string;
+  readonly suggestion: Suggestion | undefined;
   /** The number of failed tests. */
   readonly failures: number;
   /**
@@ -83,7 +86,8 @@ type Unranked = Omit<Finding, 'name' | 'command'>;
 export interface Findable {
   readonly cases: readonly CaseResult[];
   readonly header?: {
-    readonly subject: Pick<Header['subject'], 'identity'> & { readonly address?: string };
+    readonly subject: Pick<Header['subject'], 'identity'> &
+      Partial<Pick<Header['subject'], 'address' | 'claims'>>;
     readonly invocation?: Header['invocation'];
     readonly baseline?: Header['baseline'];
   };
@@ -110,7 +114,7 @@ export function findingsOf({ cases, header, summary }: Findable): Finding[] {
     failures.flatMap(({ requirement = [], followUpOf }) => (followUpOf ? [] : requirement)),
   );
   const findings = [...underFirstTests(byCause, broken)].map(([key, group]) =>
-    findingOf(key, group, decided, violatedAlone),
+    findingOf(key, group, decided, violatedAlone, header?.subject.claims),
   );
   return findings.sort(worstFirst(broken)).map((finding, at, all) => {
     const isFirst = all.findIndex(({ requirement }) => requirement === finding.requirement) === at;
@@ -181,6 +185,7 @@ function findingOf(
   group: readonly Failure[],
   decided: ReadonlySet<string>,
   violatedAlone: ReadonlySet<string>,
+  claims: Header['subject']['claims'] | undefined,
 ): Unranked {
   const isListed = group.every((failure) => failure.isListed);
   const open = group.filter((failure) => isListed || !failure.isListed);
@@ -213,6 +218,8 @@ function findingOf(
     call: example.call,
     account,
     timeline: example.timeline,
+    facts: example.facts,
+    suggestion: suggestionFor({ ...example, requirement: requirement ?? example.awaited }, claims),
     rule: example.rule,
     hint: lacks.length > 0 ? `Advertise and serve ${lacksText(lacks)}.` : example.hint,
     unchecked: [...new Set(group.flatMap(({ unchecked = [] }) => unchecked))].filter(

@@ -31,6 +31,7 @@ export function withOpenWaits(failures: readonly Failure[], waits: readonly Open
       title: `the time ended before ${awaited} (${someOf(wait.requirements)})`,
       verdict: 'inconclusive',
       trigger: 'fault',
+      awaited: wait.requirements.length === 1 ? wait.requirements[0] : undefined,
       found: `${wait.test} ${wait.text}`,
       hint: `Decide it with --select '${wait.test}' and without --budget.`,
     };

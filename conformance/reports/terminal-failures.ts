@@ -13,12 +13,15 @@ const listed = 10;
 /** The lines that the detailed failures share, so that a whole run fits in 120. */
 const sharedLines = 60;
 
-/** How many lines a text may take, and how many events a timeline. The first size that fits is used. */
+/**
+ * How many lines a text may take, how many events a timeline has, and which texts are left out. The first
+ * size that fits is used.
+ */
 const sizes = [
-  { found: 16, rule: 5, other: 3, events: 13 },
-  { found: 4, rule: 3, other: 2, events: 7 },
-  { found: 2, rule: 3, other: 1, events: 5 },
-  { found: 2, rule: 2, other: 1, events: 3 },
+  { found: 16, rule: 5, other: 3, events: 13, without: [] },
+  { found: 4, rule: 3, other: 2, events: 7, without: ['Blocks'] },
+  { found: 2, rule: 3, other: 1, events: 5, without: ['Blocks'] },
+  { found: 2, rule: 2, other: 1, events: 3, without: ['Blocks', 'Facts', 'Read'] },
 ] as const;
 type Size = (typeof sizes)[number];
 
@@ -69,10 +72,10 @@ export function headOf(
 function bodyOf(finding: Finding, screen: Screen, size: Size): string {
   const textOf = ({ label, text }: FindingLine): string => {
     const lead = `    ${label.padEnd(10)}`;
-    // A wrapped command cannot be pasted.
-    if (label === 'Rerun' || label === 'Explain') return `${lead}${harmless(text)}\n`;
+    // A wrapped command or path cannot be pasted.
+    if (['Rerun', 'Explain', 'Read'].includes(label)) return `${lead}${harmless(text)}\n`;
     const most =
-      label === 'Found' ? size.found : label === 'Rule' || label === 'Why' ? size.rule : size.other;
+      label === 'Found' ? size.found : ['Rule', 'Why', 'Facts'].includes(label) ? size.rule : size.other;
     // The last output of a node comes as indented lines.
     return paragraph(harmless(text.replace(/\n[ \t]+/g, ' ')), screen, lead, most);
   };
@@ -83,7 +86,7 @@ function bodyOf(finding: Finding, screen: Screen, size: Size): string {
     ...observed.map(textOf),
     indentedAccount(timeline.map(harmless)),
     ...[
-      ...explanation.filter(({ label }) => label !== 'Blocks' || size === sizes[0]),
+      ...explanation.filter(({ label }) => !size.without.some((each) => each === label)),
       ...tests,
       ...commands,
     ].map(textOf),

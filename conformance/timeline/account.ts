@@ -6,6 +6,7 @@
  */
 import { byTime, condensed, type EventKind, type TimelineEvent } from '../acknowledged/state/events.ts';
 import type { FaultEvent } from '../acknowledged/state/faults.ts';
+import type { Facts } from './facts.ts';
 import type { Focus } from './focus.ts';
 
 export type Mark = 'contradicted' | 'contradiction' | 'noticed';
@@ -29,6 +30,8 @@ export interface Account {
   readonly about: string;
   readonly lines: readonly AccountLine[];
   readonly note?: string;
+  /** Reports of earlier releases, and the accounts of clients, lack them. */
+  readonly facts?: Facts;
 }
 
 export interface MarkedEvent extends FaultEvent {

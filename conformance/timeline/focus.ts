@@ -4,8 +4,10 @@
  * Shape   by the exchange that was checked and by the typed difference; labels and messages are not read.
  */
 
+import type { Treatment } from '../acknowledged/permitted-losses.ts';
 import type { Contradiction, TimelineEvent } from '../acknowledged/state/events.ts';
 import type { Journal } from '../acknowledged/state/journal.ts';
+import { PartitionScope } from '../acknowledged/state/partition-scope.ts';
 import { outcomeEventOf, type Reading, type Scope } from '../acknowledged/state/scope.ts';
 import { firstError } from '../acknowledged/state/scopes.ts';
 import { isAboutData } from '../driver/checks/consequences.ts';
@@ -14,6 +16,9 @@ import type { Consequence } from '../driver/checks/meaning.ts';
 import { rowsOf } from '../driver/client/destinations.ts';
 import type { TranscriptFrame } from '../driver/client/transcript.ts';
 import type { Tree } from '../wire/tree.ts';
+import { stallFacts } from './facts.ts';
+import { firstContradictionIn } from './first-contradiction.ts';
+import type { NodeStates } from './node-states.ts';
 
 /** What is known of a failure. A case that has passed has none of it. */
 export interface Suspicion {
@@ -35,8 +40,13 @@ export interface Focus {
   readonly checked: TimelineEvent | undefined;
 }
 
-export function focusOf(journal: Journal, suspicion: Suspicion): Focus {
-  const { exchanges = [], consequence, difference } = suspicion;
+export function focusOf(
+  journal: Journal,
+  suspicion: Suspicion,
+  treatment: Treatment,
+  nodes: NodeStates,
+): Focus {
+  const { requirement, exchanges = [], consequence, difference } = suspicion;
   const readings = exchanges.map((frames) => journal.readingOf(frames));
   const isOfData = consequence !== undefined && isAboutData(consequence);
   const partition = suspicion.partition ?? (isOfData ? undefined : awaitedPartition(journal, readings));
@@ -53,34 +63,30 @@ export function focusOf(journal: Journal, suspicion: Suspicion): Focus {
     difference,
   );
   const names = new Set(named.map(({ scope }) => scope.name));
+  const search = { requirement, isOfData, expected: difference?.expected, reading, treatment };
   const candidates = all.flatMap((scope) => {
-    const earlier = scope.contradictions.filter(
-      ({ about, event }) =>
-        event.atMs < (reading?.atMs ?? Infinity) && (about === 'data' ? isOfData : about === reading?.api),
-    );
-    const own = names.has(scope.name) || partition !== undefined ? contradictionsIn(reading, scope) : [];
-    const fitting = [...earlier, ...own].filter(
-      ({ onlyFor }) => !onlyFor || onlyFor === suspicion.requirement,
-    );
-    const hasValue = fitting.some(({ value }) => value && difference?.expected.includes(value));
-    const score = 2 * Number(hasValue) + Number(names.has(scope.name));
+    const found = firstContradictionIn(scope, search);
+    const score = 2 * Number(found?.hasValue) + Number(names.has(scope.name));
     // A case may compare a log long after it has read it.
-    return fitting.length > 0 && (score > 0 || partition !== undefined || consequence === 'lost')
-      ? [{ scope, contradiction: fitting[0]!, fitting, score }]
+    return found && (score > 0 || partition !== undefined || consequence === 'lost')
+      ? [{ ...found, scope, score }]
       : [];
   });
   const [best] = candidates.sort(
     (a, b) => b.score - a.score || a.contradiction.event.atMs - b.contradiction.event.atMs,
   );
+  // The last exchange of a case whose time has ended need not be the one that it waited for.
+  const mayBeStall = !isOfData && (reading === undefined || requirement === undefined);
   const scope =
     best?.scope ??
+    (mayBeStall ? stalledPartition(all, nodes) : undefined) ??
     (exchanges.length === 0 || partition
       ? busiest(all)
       : all.find(({ name }) => name === named[0]?.scope.name));
   return {
     scope,
     contradiction: best?.contradiction,
-    confirmation: best && confirmationOf(best.fitting),
+    confirmation: best?.confirmation,
     checked: reading && checkedEvent(reading, named, scope),
   };
 }
@@ -115,20 +121,18 @@ function awaitedPartition(journal: Journal, readings: readonly (Reading | undefi
   return (newest.find(({ isLed }) => !isLed) ?? newest.find(({ isInSync }) => !isInSync))?.name;
 }
 
-/** An exchange that was read again has new events, and is found by its time. */
-const contradictionsIn = (reading: Reading | undefined, scope: Scope): Contradiction[] => [
-  ...scope.contradictions.filter(({ event }) => event.atMs === reading?.atMs),
-  ...(reading?.events ?? []).flatMap(({ event }) => scope.contradictionIn(event) ?? []),
-];
-
-/** Another record in its place, or else its absence at another node, or else its last absence. */
-function confirmationOf([first, ...others]: readonly Contradiction[]): Contradiction | undefined {
-  const later = others.filter(({ offset }) => first!.isAbsence && offset === first!.offset);
-  return (
-    later.find(({ isAbsence }) => !isAbsence) ??
-    later.find(({ event }) => event.node !== first!.event.node) ??
-    later.at(-1)
-  );
+/**
+ * Returns a partition with writes that lacks a leader or a replica at the end: the one with the most facts.
+ */
+function stalledPartition(scopes: readonly Scope[], nodes: NodeStates): Scope | undefined {
+  const counted = scopes
+    .filter((scope) => scope instanceof PartitionScope)
+    .filter(({ log, topic }) => log.sent.bytes > 0 && !topic.mayBeDeleted)
+    .map((scope) => ({
+      scope,
+      count: Object.values(stallFacts(scope, Number.MAX_VALUE, nodes)).filter(Boolean).length,
+    }));
+  return counted.filter(({ count }) => count > 0).sort((a, b) => b.count - a.count)[0]?.scope;
 }
 
 /** Of the parts of a response, those with an error come first if the check has found an error. */

@@ -1,68 +1,14 @@
 import { expect, test } from 'vitest';
-import { ClusterWatch } from '../acknowledged/state/cluster-watch.ts';
-import { Journal } from '../acknowledged/state/journal.ts';
-import type { TranscriptFrame } from '../driver/client/transcript.ts';
+import { ScriptedCluster } from '../../tests/support/scripted-cluster.ts';
 import { keepSecret } from '../driver/security/secrets.ts';
-import type { Subject } from '../driver/subject/operations.ts';
-import { buildBatch } from '../wire/batch.ts';
-import { encodeRequest, encodeResponse } from '../wire/request.ts';
-import type { Tree } from '../wire/tree.ts';
 import { accountText } from './account.ts';
 import type { Suspicion } from './focus.ts';
 import { exitEvents, outputText } from './node-output.ts';
 import { timelineOf } from './timeline.ts';
 
-const batch = (offset: number, value: string): Uint8Array =>
-  buildBatch({ baseOffset: BigInt(offset), records: [{ value: new TextEncoder().encode(value) }] });
-
-/** Exchanges with a cluster whose responses the test states. */
-class Script {
-  readonly #watch = new ClusterWatch({
-    clock: 'virtual',
-    call: async () => ({ ok: {} }),
-  } as unknown as Subject);
-  readonly #journal = new Journal(this.#watch);
-  readonly call = this.#watch.subject.call;
-
-  exchange(node: number, api: string, request: Tree, response: Tree): TranscriptFrame[] {
-    const [version, header] = [api === 'DeleteTopics' ? 6 : 7, { correlationId: 1, clientId: null }];
-    const common = { ordinal: 0, connection: 1, what: 'frame', api, version, node } as const;
-    const frame = (direction: 'sent' | 'received', bytes: Uint8Array): TranscriptFrame => ({
-      ...common,
-      direction,
-      bytes,
-      atMs: this.#journal.nowMs(),
-    });
-    const sent = frame('sent', encodeRequest(api, version, request, header));
-    const received = frame('received', encodeResponse(api, version, response, header));
-    this.#journal.sent(sent);
-    this.#journal.exchanged(sent, received);
-    return [sent, received];
-  }
-
-  leads(leaderId: number, name: string): TranscriptFrame[] {
-    const partitions = [{ leaderId, leaderEpoch: 0, isrNodes: [1, 2] }];
-    return this.exchange(leaderId, 'Metadata', {}, { topics: [{ name, partitions }] });
-  }
-
-  acknowledges(node: number, name: string, offset: number, value: string, acks = -1): TranscriptFrame[] {
-    const topicData = [{ name, partitionData: [{ records: batch(0, value) }] }];
-    const responses = [{ name, partitionResponses: [{ baseOffset: BigInt(offset) }] }];
-    return this.exchange(node, 'Produce', { acks, topicData }, { responses });
-  }
-
-  /** One record, or none at the end of the log. */
-  serves(node: number, topic: string, offset: number, value?: string): TranscriptFrame[] {
-    const row = value
-      ? { highWatermark: BigInt(offset + 1), records: batch(offset, value) }
-      : { highWatermark: BigInt(offset) };
-    const request = { replicaId: -1, topics: [{ topic, partitions: [{ fetchOffset: 0n }] }] };
-    return this.exchange(node, 'Fetch', request, { responses: [{ topic, partitions: [row] }] });
-  }
-
+class Script extends ScriptedCluster {
   account(suspicion: Suspicion = {}): string[] {
-    const observed = { journal: this.#journal, session: { nodes: [] } };
-    const { accounts } = timelineOf(observed, [{ consequence: 'lost', ...suspicion }], true);
+    const { accounts } = timelineOf(this, [{ consequence: 'lost', ...suspicion }], true);
     return accountText(accounts[0]!.account).map((line) => line.replace('0.00 s  ', ''));
   }
 }
@@ -147,6 +93,27 @@ test('a stale read on which a check fails is a contradiction, although the repli
   expect(script.account({ exchanges }).at(-1)).toContain('offset 0 is missing  <- first contradiction');
 });
 
+test('follows the replaced record, and not the earlier read of a lagging follower', () => {
+  const script = new Script();
+  script.acknowledges(1, 't', 0, 'a');
+  script.acknowledges(1, 't', 1, 'b');
+  script.serves(3, 't', 1);
+  const exchanges = [script.acknowledges(2, 't', 0, 'c')];
+  expect(script.account({ exchanges }).at(-1)).toContain('"c" replaces "a"  <- first contradiction');
+});
+
+test('a permitted loss is not the first contradiction', async () => {
+  const script = new Script();
+  script.acknowledges(1, 't', 0, 'unflushed');
+  await script.call('node.stop', { node: 1, how: 'kill', powerLoss: 'cut' });
+  await script.call('node.start', { node: 1 });
+  script.acknowledges(1, 't', 0, 'a');
+  expect(script.account().join()).not.toContain('contradiction');
+
+  script.acknowledges(1, 't', 0, 'b');
+  expect(script.account().at(-1)).toContain('"b" replaces "a"  <- first contradiction');
+});
+
 test('names the settings of the topic on which the failure depends', () => {
   const script = new Script();
   const configs = ['flush.messages', 'segment.ms'].map((name) => ({ name, value: '1' }));
@@ -166,7 +133,9 @@ test('a process that the runner has stopped with a node has not crashed', () => 
 const compaction = { topics: [{ name: 't', configs: [{ name: 'cleanup.policy', value: 'compact' }] }] };
 
 test.each<[string, boolean, (script: Script) => unknown]>([
-  ['an empty log', true, (s) => s.serves(2, 't', 0)],
+  ['an empty log at a replica', false, (s) => s.serves(2, 't', 0)],
+  ['a lower latest offset at a new leader', true, (s) => [s.leads(2, 't'), s.lists(2, 't', 0)]],
+  ['a lower latest offset at a former leader', false, (s) => [s.leads(1, 't'), s.lists(2, 't', 0)]],
   ['a gap', true, (s) => s.serves(2, 't', 1, 'b')],
   ['another record', true, (s) => s.serves(2, 't', 0, 'b')],
   ['a replica that catches up', false, (s) => [s.serves(2, 't', 0), s.serves(2, 't', 0, 'a')]],

@@ -5,6 +5,7 @@
  */
 
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
+import { treatmentOf } from '../acknowledged/acknowledged-data.ts';
 import type { TimelineEvent } from '../acknowledged/state/events.ts';
 import { faultEvents } from '../acknowledged/state/faults.ts';
 import type { Journal } from '../acknowledged/state/journal.ts';
@@ -13,8 +14,10 @@ import { withoutSecrets } from '../driver/security/secrets.ts';
 import type { NodeOutput } from '../driver/subject/operations.ts';
 import type { Session } from '../driver/subject/session.ts';
 import { type Account, chosenEvents, eventText, type MarkedEvent, markedEvents } from './account.ts';
+import { factNames, factsOf } from './facts.ts';
 import { type Focus, focusOf, type Suspicion } from './focus.ts';
 import { exitEvents, outputsOf, outputText, recoveryQuote } from './node-output.ts';
+import { NodeStates } from './node-states.ts';
 import { type Drawn, type Picture, pictureOf } from './picture.ts';
 
 export interface Timeline {
@@ -44,13 +47,18 @@ export function timelineOf(
   const exits = outputs.flatMap((output) => exitEvents(output, faults));
   const brokers = session.nodes.map(({ id }) => id).sort((a, b) => a - b);
   const nameOf = (node: TimelineEvent['node']): string => nodeName(session, node);
-  const focuses = distinctFocuses(journal, suspicions);
+  const nodes = new NodeStates(journal.calls, exits, brokers);
+  const treatment = treatmentOf(journal, session);
+  const focuses = distinctFocuses(suspicions, (each) => focusOf(journal, each, treatment, nodes));
+
   const accounts = focuses.flatMap(({ focus, reqs }) => {
     const events = markedEvents(focus, [...faults, ...exits]);
     const chosen = chosenEvents(events);
     if (chosen.length === 0 || !(everything || isTelling(chosen))) return [];
     const drawn = { focus, events, chosen, brokers, nameOf };
-    return [{ account: accountOf(drawn, reqs, outputs), picture: pictureOf(drawn) }];
+    const wrong = focus.confirmation ?? focus.contradiction;
+    const facts = factsOf(focus.scope, wrong, focus.checked, { scopes: journal.scopes(), nodes, nameOf });
+    return [{ account: { ...accountOf(drawn, reqs, outputs), facts }, picture: pictureOf(drawn) }];
   });
   const anchors = [
     ...accounts.flatMap(({ account }) => account.lines),
@@ -67,17 +75,17 @@ export function timelineOf(
 
 /** Hides secrets in texts, and shortens names. `about` stays whole, to be searched for in the output. */
 function presentable(key: string, value: unknown): unknown {
-  if (typeof value !== 'string' || !['about', 'text', 'key'].includes(key)) return value;
+  if (typeof value !== 'string' || !['about', 'text', 'key', ...factNames].includes(key)) return value;
   return withoutSecrets(key === 'about' ? value : value.replace(runPrefix, '…')).slice(0, 300);
 }
 
 function distinctFocuses(
-  journal: Journal,
   suspicions: readonly Suspicion[],
+  focusFor: (suspicion: Suspicion) => Focus,
 ): { focus: Focus; reqs: string[] }[] {
   const found = new Map<unknown, { focus: Focus; reqs: string[] }>();
   for (const suspicion of suspicions) {
-    const focus = focusOf(journal, suspicion);
+    const focus = focusFor(suspicion);
     const key = focus.contradiction ?? focus.checked?.atMs;
     if (!found.has(key)) found.set(key, { focus, reqs: [] });
     if (suspicion.requirement) found.get(key)!.reqs.push(suspicion.requirement);

@@ -64,6 +64,12 @@ export interface Contradiction {
   readonly value?: string | undefined;
   /** A record is only absent, as on a replica that lags. It is withdrawn when the record is served. */
   readonly isAbsence?: boolean;
+  /** The response has records after the absent one. No replica that lags does that. */
+  readonly isSkipped?: boolean;
+  /** The skipped record is the one that the Fetch has asked for. */
+  readonly isAtFetchOffset?: boolean;
+  /** The value of the record in its place. */
+  readonly replacement?: string;
   /** The record in its place is a second copy of an earlier one. */
   readonly isCopy?: boolean;
   /** A read of the whole log has found the record at no offset. */

@@ -111,7 +111,7 @@ export class PartitionLog {
     const before = slot.required ?? slot.settled;
     if (before && before.value !== value) {
       const text = `acknowledges offset ${offset} again: ${value} replaces ${before.value}`;
-      this.#reportReplaced(slot, { event, offset, text }, isRequired);
+      this.#reportReplaced(slot, { event, offset, text, replacement: value }, isRequired);
     }
     if (isRequired) slot.required ??= record;
   }
@@ -132,7 +132,7 @@ export class PartitionLog {
     if (change !== undefined) {
       const wasRequiredBeforeFetch = required !== undefined && required.event.atMs < sentMs;
       const text = isCopy ? `${change}: it is stored twice, and shifts or replaces the rest` : change;
-      this.#reportReplaced(slot, { event, offset, text, isCopy }, wasRequiredBeforeFetch);
+      this.#reportReplaced(slot, { event, offset, text, isCopy, replacement: value }, wasRequiredBeforeFetch);
     } else if (required) {
       required.readAtMs = sentMs;
       this.wasReadBack = true;
@@ -142,12 +142,21 @@ export class PartitionLog {
 
   /**
    * Reports the absence of the first records in a range that a response lacks, if they were settled before
-   * its request and not aborted. This is no violation yet, because a replica may lag.
+   * its request and not aborted. This is no violation yet, because a replica may lag. `fetchOffset` is given
+   * if the response has later records.
    */
-  lacks({ sentMs }: Reading, event: TimelineEvent, from: number, endOffset = Infinity): void {
+  lacks(
+    { sentMs }: Reading,
+    event: TimelineEvent,
+    from: number,
+    endOffset = Infinity,
+    fetchOffset?: number,
+  ): void {
     for (let at = 0; at < Math.min(endOffset - from, shownRows); at++) {
       const offset = from + at;
-      const { settled, required } = this.#slots.get(offset) ?? {};
+      const { settled: first, required } = this.#slots.get(offset) ?? {};
+      // After a loss, the offset belongs to the record that was acknowledged next.
+      const settled = required && required.value !== first?.value ? required : first;
       if (!settled || settled.event.atMs > sentMs || required?.transaction?.end?.isCommit === false) continue;
       this.#addSighting(offset, { value: undefined, event });
       this.#contradict(settled, {
@@ -155,6 +164,7 @@ export class PartitionLog {
         offset,
         text: `${event.text}: offset ${offset} is missing`,
         isAbsence: true,
+        ...(fetchOffset !== undefined && { isSkipped: true, isAtFetchOffset: offset === fetchOffset }),
       });
     }
   }
@@ -419,7 +429,7 @@ export class PartitionLog {
   }
 }
 
-type Mismatch = Pick<Contradiction, 'event' | 'text' | 'isAbsence' | 'isCopy' | 'violates'> & {
+type Mismatch = Omit<Contradiction, 'earlier' | 'value' | 'about'> & {
   readonly offset: number;
 };
 

@@ -1,11 +1,12 @@
 /**
  * One partition: its leaders, and the events of its writes and reads. partition-log.ts compares the records.
  */
-import { OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
+import { NOT_LEADER_OR_FOLLOWER, OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { acknowledgement, type Contradiction, offsetsText, rangeText, type TimelineEvent } from './events.ts';
 import { PartitionLog } from './partition-log.ts';
+import { PartitionRoles } from './partition-roles.ts';
 import { batchesOf, isValidBatch, servedRecords, shortRecord } from './records.ts';
 import { type Comparison, outcomeEventOf, type Reading, type Request, Scope } from './scope.ts';
 import { sequenceOf } from './sent-records.ts';
@@ -22,6 +23,8 @@ export class PartitionScope extends Scope {
   readonly topic: TopicState;
   readonly index: number;
   log: PartitionLog;
+  /** They outlive the topic, because a model deletes its topics before its failure is explained. */
+  readonly roles = new PartitionRoles();
   lastRead: TimelineEvent | undefined;
   /** As Metadata has named them last. */
   replicas: readonly number[] | undefined;
@@ -95,9 +98,11 @@ export class PartitionScope extends Scope {
 
     const leader = Number(leaderId);
     const epoch = Number(leaderEpoch ?? -1);
-    const isr = (isrNodes as number[]).toSorted((a, b) => a - b).join(', ');
+    const isr = (isrNodes as number[]).toSorted((a, b) => a - b);
+    this.roles.described({ atMs: reading.atMs, askedNode: reading.node, leader, epoch, isr });
+
     const inEpoch = epoch < 0 ? '' : `, epoch ${epoch}`;
-    const state = `${inEpoch}, ISR [${isr}]`;
+    const state = `${inEpoch}, ISR [${isr.join(', ')}]`;
     const view = `names ${leader < 0 ? 'no leader' : `node ${leader} as the leader`}${state}`;
     const named = {
       kind: 'other',
@@ -132,7 +137,8 @@ export class PartitionScope extends Scope {
   }
 
   /** Records the batches of a Produce request, or the offset of a DeleteRecords request, when it is sent. */
-  sending({ api, sentMs }: Request, asked: Tree): void {
+  sending(sent: Request, asked: Tree): void {
+    const { api, sentMs } = sent;
     if (api === 'DeleteRecords')
       this.log.deletedBelow = Math.max(
         this.log.deletedBelow,
@@ -140,7 +146,8 @@ export class PartitionScope extends Scope {
       );
     const batches = batchesOf(asked.records);
     this.#sent.set(asked, batches);
-    for (const batch of batches) this.log.sent.add(batch, sentMs);
+    const values = batches.flatMap((batch) => this.log.sent.add(batch, sentMs));
+    if (api === 'Produce') this.roles.sending(sent, values);
   }
 
   /**
@@ -156,6 +163,7 @@ export class PartitionScope extends Scope {
     this.hasInvalidBatch ||= !batches.every(isValidBatch) || (reading.version >= 3 && batches.length !== 1);
     if (records.length === 0 || first < 0) return void this.add(reading, outcomeEventOf(reading, 0));
 
+    this.roles.acknowledged(reading);
     const batch = batches[0]!;
     const transaction = batch.transactional
       ? (writer?.of(reading, producerOf(batch)) ?? unknownTransaction())
@@ -208,7 +216,7 @@ export class PartitionScope extends Scope {
     let next = from;
     for (const record of records.filter(({ offset }) => offset >= from)) {
       if (record.offset > next && !log.mayHaveGaps) {
-        log.lacks(reading, event, next, record.offset);
+        log.lacks(reading, event, next, record.offset, from);
         this.hasSkippedRecords ||= this.contradictionIn(event) !== undefined;
       }
       next = Math.max(next, record.offset + 1);
@@ -257,6 +265,7 @@ export class PartitionScope extends Scope {
    */
   refused(reading: Reading, { fetchOffset }: Tree, errorCode: number): void {
     const event = this.add(reading, outcomeEventOf(reading, errorCode));
+    if (errorCode === NOT_LEADER_OR_FOLLOWER) this.roles.refusedRole(reading);
     if (errorCode === OFFSET_OUT_OF_RANGE && fetchOffset !== undefined && !this.log.mayHaveGaps)
       this.log.lacks(reading, event, Number(fetchOffset), Number(fetchOffset) + 1);
   }

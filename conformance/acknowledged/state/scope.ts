@@ -12,13 +12,13 @@ import { byTime, type Contradiction, condensed, type TimelineEvent } from './eve
 export interface Request {
   readonly api: string;
   readonly version: number;
+  readonly node: number;
   readonly sentMs: number;
   readonly request: Tree;
 }
 
 /** A request and what came back. */
 export interface Reading extends Request {
-  readonly node: number;
   readonly atMs: number;
   /** Of the last fault or repair before the response. */
   readonly lastFaultMs: number | undefined;

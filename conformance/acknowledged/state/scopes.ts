@@ -49,6 +49,8 @@ const apisOfNodes: ReadonlySet<string> = new Set([
 export class Scopes {
   readonly topics = new Topics();
   readonly disturbances = new Disturbances();
+  /** Each change of the active controller that DescribeQuorum has shown. Metadata may name any broker. */
+  readonly controllers: { readonly atMs: number; readonly node: number }[] = [];
   hasPlayedNode = false;
   readonly #coordinated = new Map<string, CoordinatedScope>();
   readonly #requests = new WeakMap<TranscriptFrame, Request>();
@@ -97,6 +99,7 @@ export class Scopes {
     this.topics.read(reading);
     this.disturbances.read(reading);
     if (reading.response) for (const group of this.#groupsDeletedBy(sent)) group.deleted();
+    if (api === 'DescribeQuorum') this.#readController(reading);
 
     if (api === 'Metadata' || api === 'DescribeTopicPartitions') this.#readLeaders(reading);
     else if (api === 'FindCoordinator') this.#readCoordinators(reading);
@@ -200,6 +203,12 @@ export class Scopes {
       else if (api === 'ListOffsets') scope.listed(reading, asked.row, row);
       else scope.add(reading, { ...outcomeEventOf(reading, 0), text: `answers ${api}${resultText(row)}` });
     }
+  }
+
+  #readController({ response, atMs }: Reading): void {
+    const [row] = rowsOf(rowsOf(response?.topics)[0]?.partitions);
+    const node = row?.errorCode === 0 ? Number(row.leaderId) : -1;
+    if (node >= 0 && node !== this.controllers.at(-1)?.node) this.controllers.push({ atMs, node });
   }
 
   /** Passes each result of FindCoordinator to its group or transactional id, and to the disturbances. */
@@ -323,10 +332,10 @@ export function firstError(message: Tree = {}): Value | undefined {
 }
 
 /** Decodes a request frame. Returns `undefined` if it is unreadable, has no time or carries credentials. */
-function decodedRequest({ api, version = 0, atMs, bytes }: TranscriptFrame): Request | undefined {
+function decodedRequest({ api, version = 0, node, atMs, bytes }: TranscriptFrame): Request | undefined {
   if (atMs === undefined || api === undefined || apisWithCredentials.has(api)) return undefined;
   const request = bodyIfDecodable(() => decodeRequest(bytes));
-  return request && { api, version, sentMs: atMs, request };
+  return request && { api, version, node: node!, sentMs: atMs, request };
 }
 
 /** Combines a request with its decoded response and the faults before it. */

@@ -27,12 +27,15 @@ export class SentRecords {
     this.#mostEntries = mostEntries;
   }
 
-  /** Records the size, keys and values of a sent batch. Beyond `mostEntries` it records only the size. */
-  add(batch: ParsedBatch, sentMs: number): void {
+  /**
+   * Records the size, keys and values of a sent batch. Beyond `mostEntries` it records only the size. Returns
+   * the values that it has recorded.
+   */
+  add(batch: ParsedBatch, sentMs: number): string[] {
     this.bytes += batch.bytes.length;
     this.#isFull ||=
       Math.max(this.#counts.size, this.#lastSentMs.size, this.#batches.size) > this.#mostEntries;
-    if (this.#isFull) return;
+    if (this.#isFull) return [];
     const values = batch.records.map(({ value }) => valueText(value));
     const isRetry = this.#isRetry(sequenceOf(batch), values);
     for (const { key } of batch.records) this.#lastSentMs.set(valueText(key), sentMs);
@@ -40,6 +43,7 @@ export class SentRecords {
       const { all = 0, first = 0 } = this.#counts.get(value) ?? {};
       this.#counts.set(value, { all: all + 1, first: first + Number(!isRetry) });
     }
+    return values;
   }
 
   /**

@@ -1,0 +1,250 @@
+/** The parts of the core mechanisms that an entry can suggest, each with its chapter and its code. */
+import type { FeatureId } from '../../../spec/features/index.ts';
+
+/** A chapter is a file in `spec/text`, and the code a file in `reference`. */
+type Part = readonly [mechanism: FeatureId, check: string, chapter: string, code: string];
+
+export const parts = {
+  sessions: [
+    'membership',
+    'how lost and returning brokers are noticed',
+    '20-membership.md',
+    'cluster/membership/membership.ts',
+  ],
+  registration: [
+    'membership',
+    'the registration of a broker that may have lost data',
+    '20-membership.md',
+    'cluster/membership/register-broker.ts',
+  ],
+  zkRegistration: [
+    'membership',
+    'the registration of brokers in ZooKeeper',
+    '29-zookeeper-membership.md',
+    'node/zookeeper/registration.ts',
+  ],
+  zkBrokerLoss: [
+    'membership',
+    'how the controller handles a broker that leaves',
+    '33-broker-failure.md',
+    'cluster/zk-controller/brokers.ts',
+  ],
+
+  quorum: [
+    'controllers',
+    'the election of a controller, and the log that it takes over',
+    '34-quorum.md',
+    'cluster/quorum/election.ts',
+  ],
+  controllerState: [
+    'controllers',
+    'the metadata from which a new controller elects leaders',
+    '34-quorum.md',
+    'cluster/quorum/election.ts',
+  ],
+  metadataLog: [
+    'controllers',
+    'that acknowledged metadata survives a restart and an election',
+    '34-quorum.md',
+    'cluster/quorum/metadata-log.ts',
+  ],
+  snapshots: [
+    'controllers',
+    'the snapshots and features of the metadata',
+    '36-metadata-snapshots.md',
+    'cluster/metadata/snapshot.ts',
+  ],
+  zkFailover: [
+    'controllers',
+    'the election of a controller, and the state that it loads',
+    '30-controller-election.md',
+    'cluster/zk-controller/failover.ts',
+  ],
+  stateMachines: [
+    'controllers',
+    'the states of partitions and replicas',
+    '32-state-machines.md',
+    'cluster/state-machines/transitions.ts',
+  ],
+  migration: [
+    'controllers',
+    'the migration from ZooKeeper',
+    '37-migration.md',
+    'cluster/migration/migration-driver.ts',
+  ],
+
+  epochs: [
+    'fencing',
+    'how epochs are raised, returned and compared',
+    '40-fencing.md',
+    'core/fencing/epoch-rules.ts',
+  ],
+  epochEnds: [
+    'fencing',
+    'where each leader epoch ends',
+    '11-offsets.md',
+    'storage/log/leader-epoch-cache.ts',
+  ],
+  isrChanges: [
+    'fencing',
+    'that the controller refuses ISR changes of a replaced leader',
+    '40-fencing.md',
+    'cluster/controller/alter-partition.ts',
+  ],
+  replacedLeader: [
+    'fencing',
+    'that a replaced leader can change nothing',
+    '40-fencing.md',
+    'core/fencing/epoch-rules.ts',
+  ],
+
+  leaderAndIsr: [
+    'leader-and-isr',
+    'how a broker applies the requests of the controller',
+    '31-leader-and-isr.md',
+    'partitions/leader-and-isr/leader-and-isr.ts',
+  ],
+
+  isr: [
+    'replication',
+    'the ISR and the high watermark of the leader',
+    '24-isr.md',
+    'partitions/isr/partition-leader.ts',
+  ],
+  commit: [
+    'replication',
+    'when a record counts as committed',
+    '39-guarantees.md',
+    'partitions/replication/partition.ts',
+  ],
+  following: [
+    'replication',
+    "how a follower copies the leader's log",
+    '23-replication.md',
+    'partitions/followers/followed-partition.ts',
+  ],
+  truncation: [
+    'replication',
+    "the truncation of a former leader's log",
+    '23-replication.md',
+    'partitions/followers/followed-partition.ts',
+  ],
+  election: [
+    'replication',
+    'the election of a leader from the ISR',
+    '21-election.md',
+    'cluster/election/elect-leader.ts',
+  ],
+  vote: [
+    'replication',
+    'the election of a leader that has all committed records',
+    '39-guarantees.md',
+    'cluster/quorum/election.ts',
+  ],
+  reassignment: [
+    'replication',
+    'the steps of a reassignment',
+    '22-reassignment.md',
+    'cluster/election/change-partition.ts',
+  ],
+
+  connections: [
+    'requests',
+    'how the requests of a connection are read and answered',
+    '02-requests.md',
+    'network/requests/connection.ts',
+  ],
+  waiting: [
+    'requests',
+    'when a waiting request is completed',
+    '03-purgatory.md',
+    'core/purgatory/purgatory.ts',
+  ],
+  fetchLimits: ['requests', 'how a Fetch applies its limits', '10-fetch.md', 'partitions/fetch/fetch.ts'],
+  fetchSessions: [
+    'requests',
+    'the state of fetch sessions',
+    '27-fetch-sessions.md',
+    'partitions/fetch-sessions/fetch-session.ts',
+  ],
+
+  segments: ['storage', 'how batches are appended to segments', '12-log.md', 'storage/log/append.ts'],
+  recovery: [
+    'storage',
+    'what a log writes to disk and recovers at a start',
+    '12-log.md',
+    'storage/log/recover-segment.ts',
+  ],
+  producerState: [
+    'storage',
+    'how a log restores producers and transactions at a start',
+    '12-log.md',
+    'storage/log/load-producers.ts',
+  ],
+  checkpoints: [
+    'storage',
+    'the checkpoints of a log directory',
+    '12-log.md',
+    'storage/directories/checkpoints.ts',
+  ],
+  directories: [
+    'storage',
+    'the handling of log directories',
+    '18-directories.md',
+    'storage/directories/log-manager.ts',
+  ],
+
+  indexes: ['indexing', 'the entries of the indexes', '13-index.md', 'storage/log/segment.ts'],
+  offsetLookup: [
+    'indexing',
+    'the lookup of a batch by its offset',
+    '13-index.md',
+    'storage/log/find-batch.ts',
+  ],
+  abortedLookup: [
+    'indexing',
+    'the lookup of aborted transactions',
+    '16-markers.md',
+    'storage/log/aborted-in-region.ts',
+  ],
+  timeLookup: [
+    'indexing',
+    'the lookup of a record by its time',
+    '13-index.md',
+    'storage/log/timestamp-lookup.ts',
+  ],
+
+  cleaner: [
+    'compaction',
+    'which records and markers the cleaner removes',
+    '17-compaction.md',
+    'storage/compaction/batch-filter.ts',
+  ],
+  cleanedRange: [
+    'compaction',
+    'which part of a log the cleaner takes, and when',
+    '17-compaction.md',
+    'storage/compaction/choose-log.ts',
+  ],
+} as const satisfies Record<string, Part>;
+
+export type PartName = keyof typeof parts;
+
+/** The parts that only a design with an ISR has, and what another design has in their place, if anything. */
+export const withoutIsr: Partial<Record<PartName, PartName | null>> = {
+  isr: 'commit',
+  isrChanges: 'replacedLeader',
+  election: 'vote',
+  controllerState: 'vote',
+  registration: null,
+};
+
+/** The parts that only KRaft mode has, and those of ZooKeeper mode in their place. */
+export const withZooKeeper: Partial<Record<PartName, PartName>> = {
+  sessions: 'zkBrokerLoss',
+  registration: 'zkRegistration',
+  quorum: 'zkFailover',
+  controllerState: 'zkFailover',
+  metadataLog: 'zkFailover',
+  election: 'stateMachines',
+};

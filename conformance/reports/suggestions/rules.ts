@@ -1,0 +1,132 @@
+/**
+ * The table that leads from the facts and the requirement of a failure to the part of a mechanism to check.
+ *
+ * Shape   the first rule that fits decides. Where no rule fits, an entry suggests nothing: most guarantees
+ *         can be broken by several mechanisms.
+ */
+import type { FactName } from '../../timeline/facts.ts';
+import type { PartName } from './parts.ts';
+
+export interface Rule {
+  /** All of these facts hold. */
+  readonly facts?: readonly FactName[];
+  /** The failure shows wrong records or offsets, or it shows none. */
+  readonly isOfData?: boolean;
+  /** The violated requirement is one of these, or belongs to one of these areas. */
+  readonly violates?: readonly string[];
+  /** Without a part, the facts fit several mechanisms. */
+  readonly part?: PartName;
+}
+
+/** The requirements that promise progress after a fault, whichever mechanism brings it. */
+const ofProgress = ['GUA-003', 'GUA-009', 'GUA-013', 'GUA-063', 'GUA-064', 'GUA-093'];
+
+export const rules: readonly Rule[] = [
+  // The exit explains a stall, and the output of the node explains the exit.
+  { facts: ['exited'], isOfData: false },
+
+  // How data was lost says more than the requirement under which a case has noticed it.
+  { facts: ['lostTopic'], part: 'metadataLog' },
+  { facts: ['acknowledgedAlone'], part: 'isr' },
+  { facts: ['acknowledgedWhenReplaced'], part: 'commit' },
+  { facts: ['epochWentBack'], part: 'controllerState' },
+  { facts: ['replacedLeaderLeads'], part: 'isrChanges' },
+  { facts: ['leaderLostDisk'], part: 'registration' },
+  { facts: ['leaderOutsideIsr'], violates: ['GUA-018', 'ELE'], part: 'election' },
+  { facts: ['leaderOutsideIsr', 'servesUnreplicated'] },
+  { facts: ['leaderOutsideIsr'], part: 'controllerState' },
+  { facts: ['servesUnreplicated'], part: 'truncation' },
+
+  // Stalls.
+  { violates: ofProgress, facts: ['lostLeaderStays'], part: 'sessions' },
+  { violates: ofProgress, facts: ['leaderless'], part: 'election' },
+  { violates: ofProgress, facts: ['notRejoined', 'hadUnreplicated'], part: 'truncation' },
+  { violates: ofProgress, facts: ['notRejoined'], part: 'following' },
+
+  // Any mechanism can leave a request without a usable response.
+  { violates: ['PIPE-011'] },
+  // These requirements are about any state of a replica, including its indexes and its cleaned segments.
+  { violates: ['RAS-021', 'REP-027', 'ELE-033'] },
+  // An absent broker is in the ISR if its loss was not noticed, or if the controller ignores the loss.
+  { violates: ['ISR-008', 'ISR-010'] },
+
+  // Single requirements come before their areas.
+  {
+    violates: ['GUA-001', 'GUA-002', 'GUA-007', 'GUA-008', 'META-013', 'META-022', 'RSP-014'],
+    part: 'sessions',
+  },
+  { violates: ['GUA-061', 'RSP-010', 'RSP-011', 'RSP-012', 'RSP-013'], part: 'quorum' },
+  { violates: ['GUA-010', 'GUA-080', 'GUA-086'], part: 'metadataLog' },
+  {
+    violates: [
+      'FET-010',
+      'LOF-009',
+      'LOF-011',
+      'LOF-014',
+      'META-008',
+      'CTL-010',
+      'CTL-011',
+      'GUA-023',
+      'GUA-024',
+    ],
+    part: 'epochs',
+  },
+  { violates: ['GUA-025', 'LOF-017', 'REP-028'], part: 'epochEnds' },
+  { violates: ['FET-003', 'GUA-016', 'GUA-022', 'GUA-062', 'LOF-016'], part: 'isr' },
+  { violates: ['GUA-019', 'REP-001', 'REP-010', 'REP-014'], part: 'truncation' },
+  { violates: ['GUA-018'], part: 'election' },
+  {
+    violates: ['FET-007', 'FET-008', 'FET-021', 'ISR-024', 'ISR-025', 'ISR-027', 'MARK-023'],
+    part: 'waiting',
+  },
+  { violates: ['FET-004', 'FET-005', 'FET-044'], part: 'fetchLimits' },
+  { violates: ['FET-025', 'FET-026', 'FET-030', 'FET-031'], part: 'fetchSessions' },
+  { violates: ['LOG-011', 'LOG-012'], part: 'recovery' },
+  { violates: ['IDM-007', 'MARK-018', 'MARK-019'], part: 'producerState' },
+  { violates: ['DRC-002', 'RET-007'], facts: ['onlyReplicaRestarted'], part: 'checkpoints' },
+  { violates: ['FET-016'], part: 'offsetLookup' },
+  { violates: ['LOF-003', 'LOF-004', 'LOF-005', 'LOF-008'], part: 'timeLookup' },
+  { violates: ['CMP-001', 'CMP-019'], facts: ['lastFault'], part: 'cleanedRange' },
+
+  { violates: ['REG'], part: 'sessions' },
+  { violates: ['MEM'], part: 'zkRegistration' },
+  { violates: ['FAI', 'SHD'], part: 'zkBrokerLoss' },
+  { violates: ['QUO'], part: 'quorum' },
+  { violates: ['SNP', 'FEA'], part: 'snapshots' },
+  { violates: ['CEL', 'FOV'], part: 'zkFailover' },
+  { violates: ['STM'], part: 'stateMachines' },
+  { violates: ['MIG'], part: 'migration' },
+  { violates: ['FEN'], part: 'epochs' },
+  { violates: ['OLE'], part: 'epochEnds' },
+  { violates: ['CTL'], part: 'leaderAndIsr' },
+  { violates: ['ISR'], part: 'isr' },
+  { violates: ['REP', 'LEC'], part: 'following' },
+  { violates: ['ELE'], part: 'election' },
+  { violates: ['RAS'], part: 'reassignment' },
+  { violates: ['PIPE'], part: 'connections' },
+  { violates: ['PURG'], part: 'waiting' },
+  { violates: ['FSN'], part: 'fetchSessions' },
+  { violates: ['LOG'], part: 'segments' },
+  { violates: ['RCV'], part: 'recovery' },
+  { violates: ['CKP'], part: 'checkpoints' },
+  { violates: ['DIR'], part: 'directories' },
+  { violates: ['IDX'], part: 'indexes' },
+  { violates: ['CMP'], part: 'cleaner' },
+
+  // Weaker facts decide where the requirement names no mechanism.
+  {
+    facts: ['onlyCompactedIsWrong'],
+    isOfData: true,
+    violates: ['ACK', 'GUA-014', 'GUA-015', 'FET-015', 'MARK', 'PRD-009'],
+    part: 'cleaner',
+  },
+  { facts: ['skippedAtStart'], part: 'offsetLookup' },
+  { facts: ['lostInRestart'], part: 'recovery' },
+  { facts: ['lostAtSuccessor'], part: 'commit' },
+  { facts: ['leaderMissedRecord'], part: 'following' },
+
+  // The index of aborted transactions is also rewritten by recovery, truncation and compaction.
+  { violates: ['MARK-007'], facts: ['lastFault'] },
+  { violates: ['MARK-007'], facts: ['compacted'] },
+  { violates: ['MARK-007'], part: 'abortedLookup' },
+];

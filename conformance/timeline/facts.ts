@@ -1,0 +1,295 @@
+/**
+ * The recorded facts about the partition of a failure, from which a report suggests the mechanism to check.
+ *
+ * Shape   each fact has a name for the rules, and a sentence that states only what was observed. A fact that
+ *         does not hold is absent.
+ */
+import type { Contradiction, TimelineEvent } from '../acknowledged/state/events.ts';
+import type { View } from '../acknowledged/state/partition-roles.ts';
+import { PartitionScope } from '../acknowledged/state/partition-scope.ts';
+import type { Scope } from '../acknowledged/state/scope.ts';
+import type { Scopes } from '../acknowledged/state/scopes.ts';
+import type { NodeStates } from './node-states.ts';
+
+/** In the order in which they are printed. */
+export const factNames = [
+  'exited',
+  'lostTopic',
+  'acknowledgedAlone',
+  'acknowledgedWhenReplaced',
+  'epochWentBack',
+  'replacedLeaderLeads',
+  'leaderOutsideIsr',
+  'leaderLostDisk',
+  'leaderMissedRecord',
+  'servesUnreplicated',
+  'lostInRestart',
+  'lostAtSuccessor',
+  'skippedAtStart',
+  'lostLeaderStays',
+  'leaderless',
+  'notRejoined',
+  'hadUnreplicated',
+  'onlyReplicaRestarted',
+  'onlyCompactedIsWrong',
+  'compacted',
+  'leader',
+  'controller',
+  'lastFault',
+] as const;
+export type FactName = (typeof factNames)[number];
+
+/** The sentence of each fact that holds. */
+export type Facts = Readonly<Partial<Record<FactName, string>>>;
+
+type PossibleFacts = Partial<Record<FactName, string | false | undefined>>;
+
+interface Recorded {
+  readonly scopes: Scopes;
+  readonly nodes: NodeStates;
+  nameOf(node: TimelineEvent['node']): string;
+}
+
+/** Returns the facts at the time of the wrong response, or else of the checked one, or else at the end. */
+export function factsOf(
+  scope: Scope | undefined,
+  wrong: Contradiction | undefined,
+  checked: TimelineEvent | undefined,
+  recorded: Recorded,
+): Facts {
+  const { scopes, nodes } = recorded;
+  const atMs = wrong?.event.atMs ?? checked?.atMs ?? Number.MAX_VALUE;
+  const facts = clusterFacts(atMs, wrong !== undefined, recorded);
+
+  if (wrong?.violates === 'topic' || wrong?.violates === 'disputed')
+    facts.lostTopic = `Node ${wrong.event.node} lacks a topic or partition that was acknowledged.`;
+  else if (scope instanceof PartitionScope) {
+    Object.assign(facts, partitionFacts(scope, atMs, recorded));
+    if (!wrong) Object.assign(facts, stallFacts(scope, atMs, nodes));
+    else if (isOfLostRecord(wrong))
+      Object.assign(facts, recordFacts(scope, wrong, nodes), electionFacts(scope, wrong, nodes));
+  }
+  return Object.fromEntries(Object.entries(facts).filter(([, sentence]) => sentence));
+}
+
+const isOfLostRecord = ({ violates, isAbsence, isCopy, replacement }: Contradiction): boolean =>
+  !isCopy && (violates === 'missing' || isAbsence === true || replacement !== undefined);
+
+const listText = (nodes: readonly number[]): string => `[${nodes.join(', ')}]`;
+
+/** States the controller, the last fault and an exit. Only an earlier exit can explain a wrong response. */
+function clusterFacts(atMs: number, isWrong: boolean, { scopes, nodes, nameOf }: Recorded): PossibleFacts {
+  const exit = nodes.lastingExit(isWrong ? atMs : Number.MAX_VALUE) ?? nodes.lastingExit(atMs);
+  const fault = nodes.lastFault(atMs);
+  const controller = scopes.controllers.findLast((each) => each.atMs <= atMs);
+  return {
+    exited: exit && `The process of ${nameOf(exit.node)} has exited by itself: it ${exit.text}.`,
+    controller: controller && `The last known controller is node ${controller.node}.`,
+    lastFault: fault && `Last fault: ${nameOf(fault.node)} ${fault.text}.`,
+  };
+}
+
+/** States the leader, a restart of the only replica, and whether the partition is compacted. */
+function partitionFacts(
+  scope: PartitionScope,
+  atMs: number,
+  { scopes: { all }, nodes }: Recorded,
+): PossibleFacts {
+  const view = scope.roles.viewAt(atMs);
+  const isCompacted = scope.topic.removals.byCompaction;
+  const plain = all.filter(
+    (each) =>
+      each instanceof PartitionScope &&
+      !each.topic.removals.byCompaction &&
+      (each.lastRead?.atMs ?? 0) > atMs,
+  );
+  const isAlone = plain.length > 0 && plain.every(({ violations }) => violations.length === 0);
+  return {
+    leader:
+      view &&
+      view.leader >= 0 &&
+      `Metadata last named node ${view.leader} as the leader, with ${listText(view.isr)} in sync.`,
+    onlyReplicaRestarted:
+      view &&
+      scope.replicas?.length === 1 &&
+      nodes.wasStopped(view.leader, scope.roles.views[0]!.atMs, atMs) &&
+      'The only replica has been stopped before.',
+    onlyCompactedIsWrong:
+      isCompacted && isAlone && 'The topic is compacted, and no uncompacted topic has wrong records.',
+    compacted: isCompacted && !isAlone && 'The topic is compacted.',
+  };
+}
+
+/** States what a partition lacks: a running leader, or a running replica in its ISR. */
+export function stallFacts(
+  { roles, replicas = [] }: PartitionScope,
+  atMs: number,
+  nodes: NodeStates,
+): PossibleFacts {
+  const view = roles.viewAt(atMs);
+  // An older description says nothing about the state after the last fault or repair.
+  if (!view || roles.describedMs < nodes.lastChangeMs(atMs)) return {};
+
+  const { leader, isr } = view;
+  const runs = (node: number): boolean => !nodes.isAway(node, atMs);
+  if (leader < 0) {
+    const candidate = isr.find(runs);
+    return {
+      leaderless:
+        candidate !== undefined &&
+        `The partition has no leader, although node ${candidate} runs and is in sync.`,
+    };
+  }
+  if (!runs(leader)) return { lostLeaderStays: `Node ${leader} is lost, and is still named as the leader.` };
+
+  const absent = replicas.find((node) => runs(node) && !isr.includes(node));
+  if (absent === undefined) return {};
+
+  // It has dropped all older writes if it was in sync as a follower after them.
+  const followedMs =
+    roles.views.findLast(
+      (each) =>
+        each.atMs <= atMs && each.askedNode !== absent && each.leader !== absent && each.isr.includes(absent),
+    )?.atMs ?? 0;
+  const hadWrites = roles
+    .unconfirmedWritesTo(absent)
+    .some(
+      ({ sentMs }) =>
+        followedMs < sentMs && sentMs < nodes.lastChangeMs(atMs) && !nodes.isStopped(absent, sentMs),
+    );
+  return {
+    notRejoined: `Node ${absent} runs, and does not get in sync.`,
+    hadUnreplicated:
+      hadWrites && 'It is a former leader, and got writes that were not acknowledged as replicated.',
+  };
+}
+
+/** States how a record was acknowledged, and how the node that lacks it differs. */
+function recordFacts(
+  { roles, replicas = [] }: PartitionScope,
+  wrong: Contradiction,
+  nodes: NodeStates,
+): PossibleFacts {
+  const { earlier, event, offset, replacement = '', isSkipped } = wrong;
+  const isAlone = ({ node, atMs }: TimelineEvent): boolean =>
+    replicas.length > 1 &&
+    replicas.every((other) => other === node || nodes.areApart(Number(node), other, atMs));
+  const isSameNode = earlier.node === event.node;
+  const hasOneLeader = roles.views.every(({ leader }) => leader < 0 || leader === event.node);
+
+  // A leader may acknowledge alone once the controller has removed all others from the ISR.
+  const isUnconfirmed = ({ node, atMs }: TimelineEvent): boolean =>
+    roles.viewAt(atMs)?.isr.join() !== `${node}`;
+  const lone = [earlier, ...(event.kind === 'write' ? [event] : [])].find(
+    (each) => isAlone(each) && isUnconfirmed(each),
+  );
+
+  const isOwnWrite = roles
+    .unconfirmedWritesTo(event.node)
+    .some(({ values, sentMs: ms }) => ms < event.atMs && values.includes(replacement));
+  return {
+    acknowledgedAlone:
+      lone &&
+      `Node ${lone.node} ${lone.kind === 'write' ? 'acknowledged' : 'served'} offset ${offset} while it could reach no other replica.`,
+    servesUnreplicated:
+      !isSameNode &&
+      event.kind === 'read' &&
+      isOwnWrite &&
+      `At offset ${offset} node ${event.node} serves a write that it got as a former leader, and did not acknowledge as replicated.`,
+    lostInRestart:
+      isSameNode &&
+      hasOneLeader &&
+      nodes.wasStopped(event.node, earlier.atMs, event.atMs) &&
+      `Node ${event.node} had offset ${offset} before its restart, and no other node has led.`,
+    skippedAtStart:
+      isSkipped && wrong.isAtFetchOffset && `A Fetch of offset ${offset} began with a later record.`,
+  };
+}
+
+/** States how the node that lacks a record has become the leader after another node had this record. */
+function electionFacts(scope: PartitionScope, wrong: Contradiction, nodes: NodeStates): PossibleFacts {
+  const { earlier, event, offset } = wrong;
+  const { roles, replicas = [], mayElectUncleanly } = scope;
+  const node = Number(event.node);
+  const before = roles.viewAt(earlier.atMs);
+  if (!before || replicas.length < 2 || mayElectUncleanly) return {};
+
+  // A node may write before anybody asks for its role. A replaced leader may still name itself.
+  const untilMs = event.kind === 'write' ? nodes.nextFaultMs(event.atMs) : event.atMs;
+  const later = roles.views.filter(({ atMs }) => earlier.atMs < atMs && atMs <= untilMs);
+  const isElection = ({ leader, epoch, askedNode }: View): boolean =>
+    leader === node && (epoch > before.epoch || askedNode !== node);
+  const elected =
+    later.find((each) => isElection(each) && each.epoch > before.epoch) ?? later.findLast(isElection);
+
+  if (!elected) {
+    const hasMissed = nodes.isAway(node, earlier.atMs);
+    const isReplaced =
+      event.kind === 'write' &&
+      hasMissed &&
+      before.epoch > 0 &&
+      before.leader !== node &&
+      roles.describedMs > event.atMs;
+    return {
+      acknowledgedWhenReplaced:
+        isReplaced &&
+        `Node ${node} acknowledged offset ${offset} after node ${before.leader} had replaced it.`,
+    };
+  }
+  if (elected.epoch <= before.epoch) {
+    const hasGoneBack = event.kind === 'write' && before.epoch > 0 && before.leader !== node;
+    return {
+      epochWentBack:
+        hasGoneBack &&
+        `Node ${node} leads in epoch ${elected.epoch}, after node ${before.leader} in epoch ${before.epoch}.`,
+    };
+  }
+  return newLeaderFacts(scope, wrong, { before, elected }, nodes);
+}
+
+/**
+ * States what had happened to a new leader between the view in which a record was written and its election.
+ */
+function newLeaderFacts(
+  { roles }: PartitionScope,
+  { earlier, event, offset }: Contradiction,
+  { before, elected }: Record<'before' | 'elected', View>,
+  nodes: NodeStates,
+): PossibleFacts {
+  const node = elected.leader;
+  const hasMissed = nodes.isAway(node, earlier.atMs);
+  const last =
+    roles.views.findLast(
+      ({ atMs, epoch, leader }) =>
+        atMs < elected.atMs && epoch >= before.epoch && leader >= 0 && leader !== node,
+    ) ?? before;
+  // The node has had the record itself, and needed no other one to get it.
+  const hadRecord = node === earlier.node;
+  const isOutside = !last.isr.includes(node);
+  const isReplacedLeader =
+    roles.views.findLast(
+      ({ atMs, epoch, leader }) => atMs < earlier.atMs && epoch < before.epoch && leader >= 0,
+    )?.leader === node &&
+    !nodes.wasStopped(node, earlier.atMs, elected.atMs) &&
+    !nodes.wasAway(earlier.node, earlier.atMs, elected.atMs);
+  const hasLostDisk = isOutside && nodes.hasLostData(node, earlier.atMs, elected.atMs);
+  const isPlainFailover = !hadRecord && !isOutside && !nodes.wasAway(node, earlier.atMs, event.atMs);
+  return {
+    replacedLeaderLeads:
+      isOutside &&
+      !hadRecord &&
+      isReplacedLeader &&
+      `Node ${node} was replaced as the leader, and leads again without offset ${offset}, although its successor had no fault.`,
+    leaderOutsideIsr:
+      isOutside &&
+      !hadRecord &&
+      `Node ${node} became the leader from outside the last known ISR ${listText(last.isr)}.`,
+    leaderLostDisk:
+      hasLostDisk &&
+      `Node ${node} became the leader after a wipe or a power loss, before it was seen in sync.`,
+    leaderMissedRecord:
+      hasMissed && !hadRecord && `Node ${node} was lost or cut off when offset ${offset} was written.`,
+    lostAtSuccessor:
+      isPlainFailover && `Node ${node} was in sync and had no fault, and leads without offset ${offset}.`,
+  };
+}

@@ -1,0 +1,106 @@
+/**
+ * Chooses the contradiction of one partition or group that a failure is about.
+ *
+ * Shape   pure functions. A correct replica may lag, and some faults permit a loss, so the earliest
+ *         disagreement between two responses often has nothing to do with the failure.
+ */
+import {
+  mayLoseCommits,
+  mayLoseRecords,
+  type Treatment,
+  whyAnythingMayBeLost,
+} from '../acknowledged/permitted-losses.ts';
+import type { Contradiction } from '../acknowledged/state/events.ts';
+import { PartitionScope } from '../acknowledged/state/partition-scope.ts';
+import type { Reading, Scope } from '../acknowledged/state/scope.ts';
+
+export interface Search {
+  readonly requirement: string | undefined;
+  /** The failure concerns records or offsets. */
+  readonly isOfData: boolean;
+  /** The value that the failed check has expected. */
+  readonly expected: string | undefined;
+  /** The exchange that was checked. */
+  readonly reading: Reading | undefined;
+  readonly treatment: Treatment;
+}
+
+export interface Explanation {
+  readonly contradiction: Contradiction;
+  /** If the contradiction is only an absence: a later response that shows the record to be lost. */
+  readonly confirmation: Contradiction | undefined;
+  /** The failed check has expected this record. */
+  readonly hasValue: boolean;
+}
+
+/** Finds the record or value of the failure, and returns the first wrong response about it. */
+export function firstContradictionIn(scope: Scope, search: Search): Explanation | undefined {
+  const { requirement, isOfData, expected, reading, treatment } = search;
+  const checkedMs = reading?.atMs ?? Infinity;
+  const isChecked = ({ event }: Contradiction): boolean => event.atMs === checkedMs;
+  const hasValue = ({ value }: Contradiction): boolean => Boolean(value && expected?.includes(value));
+  const isWrong = (each: Contradiction): boolean => !mayBeLagging(each, scope);
+
+  const known = [
+    ...scope.violations,
+    ...scope.contradictions,
+    ...(reading?.events ?? []).flatMap(({ event }) => scope.contradictionIn(event) ?? []),
+  ].sort((a, b) => a.event.atMs - b.event.atMs);
+  const fitting = known
+    .filter(({ onlyFor = requirement }) => onlyFor === requirement)
+    .filter((each) =>
+      each.about === 'data' ? isOfData || (isChecked(each) && isWrong(each)) : each.about === reading?.api,
+    )
+    // A requirement of the case may forbid a loss that the general rules permit.
+    .filter((each) => hasValue(each) || !isPermittedLoss(each, scope, treatment));
+
+  const preferences: ((each: Contradiction) => unknown)[] = [
+    (each) => isChecked(each) && each.violates,
+    (each) => hasValue(each) && (isWrong(each) || isChecked(each)),
+    (each) => isChecked(each) && !each.isAbsence,
+    (each) => each.event.atMs < checkedMs && isWrong(each),
+    isChecked,
+    // The final read has decided it after the case.
+    (each) => each.violates,
+  ];
+  const chosen = preferences.map((isPreferred) => fitting.find(isPreferred)).find(Boolean);
+  if (chosen === undefined) return undefined;
+
+  const ofRecord = fitting.filter((each) => isOfSameRecord(each, chosen) && isWrong(each));
+  const contradiction = ofRecord[0] ?? chosen;
+  const confirmation = contradiction.isAbsence ? ofRecord.find(({ isAbsence }) => !isAbsence) : undefined;
+  return { contradiction, confirmation, hasValue: hasValue(chosen) };
+}
+
+const isOfSameRecord = (a: Contradiction, b: Contradiction): boolean =>
+  a.offset !== undefined && a.offset === b.offset && a.value === b.value;
+
+/**
+ * Whether a correct node may give this response from an old state. A Fetch may end early at any replica, also
+ * at a new leader. Only the current leader or coordinator must know the latest or the committed offset.
+ */
+function mayBeLagging(contradiction: Contradiction, scope: Scope): boolean {
+  const { event, earlier, about, violates, isAbsence, isSkipped } = contradiction;
+  if (violates || isSkipped) return false;
+  if (isAbsence && event.kind !== 'other') return true;
+  if (scope instanceof PartitionScope ? !isAbsence && about !== 'ListOffsets' : about !== 'data')
+    return false;
+  if (event.node === earlier.node) return false;
+
+  const holder = scope.events.findLast(({ kind, atMs }) => kind === 'role' && atMs <= event.atMs);
+  return !(holder?.role && holder.node === event.node && holder.atMs > earlier.atMs);
+}
+
+/** Whether the faults between the two responses permit the cluster to lose this data. */
+function isPermittedLoss(
+  { about, violates, earlier, event }: Contradiction,
+  scope: Scope,
+  all: Treatment,
+): boolean {
+  if (about !== 'data' || violates === 'topic' || violates === 'disputed') return false;
+
+  const calls = all.calls.filter(({ atMs, doneMs = atMs }) => earlier.atMs < doneMs && atMs < event.atMs);
+  const treatment = { ...all, calls, hasPlayedNode: false, elapsedMs: 0 };
+  if (!(scope instanceof PartitionScope)) return mayLoseCommits(treatment);
+  return mayLoseRecords(treatment, scope) || whyAnythingMayBeLost(treatment, [scope]) !== undefined;
+}

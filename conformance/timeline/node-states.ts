@@ -1,0 +1,98 @@
+/**
+ * Says for any time of a case which nodes ran and which could reach each other.
+ *
+ * Units   milliseconds since the case began.
+ */
+import type { ControlCall } from '../acknowledged/state/cluster-watch.ts';
+import { type FaultEvent, faultEvents, lastingFaults } from '../acknowledged/state/faults.ts';
+
+type Node = FaultEvent['node'];
+
+export class NodeStates {
+  readonly #calls: readonly ControlCall[];
+  readonly #faults: readonly FaultEvent[];
+  readonly #exits: readonly FaultEvent[];
+  readonly #brokers: readonly number[];
+
+  /** `exits` are the events of processes that have ended by themselves. */
+  constructor(calls: readonly ControlCall[], exits: readonly FaultEvent[], brokers: readonly number[]) {
+    this.#calls = calls;
+    this.#faults = faultEvents(calls).filter(({ kind }) => kind === 'fault');
+    this.#exits = exits.filter(({ endsProcess }) => endsProcess);
+    this.#brokers = brokers;
+  }
+
+  lastFault(ms: number): FaultEvent | undefined {
+    return this.#faults.findLast(({ atMs }) => atMs <= ms);
+  }
+
+  nextFaultMs(ms: number): number {
+    return this.#faults.find(({ atMs }) => atMs > ms)?.atMs ?? Infinity;
+  }
+
+  /** Returns the time of the last fault or repair up to this time, or 0. */
+  lastChangeMs(ms: number): number {
+    return this.#calls.findLast(({ atMs }) => atMs <= ms)?.atMs ?? 0;
+  }
+
+  /** Returns the exit of a process that has ended by itself, and was not started again by this time. */
+  lastingExit(ms: number): FaultEvent | undefined {
+    return this.#exits.find(({ atMs, untilMs }) => atMs <= ms && ms < untilMs!);
+  }
+
+  /** Whether the node had no process at some time in this period. */
+  wasStopped(node: Node, fromMs: number, toMs: number): boolean {
+    return [...this.#faults, ...this.#exits].some(
+      (each) => each.node === node && each.endsProcess && each.atMs <= toMs && fromMs < each.untilMs!,
+    );
+  }
+
+  isStopped(node: Node, ms: number): boolean {
+    return this.wasStopped(node, ms, ms);
+  }
+
+  /** Whether the node is stopped, paused, or cut off from all other brokers. */
+  isAway(node: Node, ms: number): boolean {
+    const others = this.#brokers.filter((other) => other !== node);
+    return (
+      this.#isDown(node, ms) || (others.length > 0 && others.every((other) => this.#isCut(node, other, ms)))
+    );
+  }
+
+  /** Whether the node was away at some time in this period. */
+  wasAway(node: Node, fromMs: number, toMs: number): boolean {
+    const changes = [...this.#calls, ...this.#exits].filter(({ atMs }) => fromMs < atMs && atMs <= toMs);
+    return [{ atMs: fromMs }, ...changes].some(({ atMs }) => this.isAway(node, atMs));
+  }
+
+  /** Whether `node` cannot replicate to `other`. */
+  areApart(node: Node, other: Node, ms: number): boolean {
+    return this.#isDown(other, ms) || this.#isCut(node, other, ms);
+  }
+
+  /** Whether the node was wiped or has lost power in this period. */
+  hasLostData(node: Node, fromMs: number, toMs: number): boolean {
+    return this.#calls.some(
+      ({ operation, args, atMs }) =>
+        args.node === node && (operation === 'node.wipe' || args.powerLoss) && fromMs < atMs && atMs < toMs,
+    );
+  }
+
+  #isDown(node: Node, ms: number): boolean {
+    const isPause = ({ operation, args }: ControlCall): boolean =>
+      operation === 'node.pause' && args.node === node;
+    return this.isStopped(node, ms) || this.#lastingAt(ms).some(isPause);
+  }
+
+  #isCut(one: Node, other: Node, ms: number): boolean {
+    const isEnd = (node: number | undefined): boolean => node === one || node === other;
+    return this.#lastingAt(ms).some(
+      ({ args: { isCut, apiKey, node, from, to } }) =>
+        isCut && apiKey === undefined && (isEnd(node) || (isEnd(from) && isEnd(to))),
+    );
+  }
+
+  #lastingAt(ms: number): ControlCall[] {
+    return lastingFaults(this.#calls.filter(({ atMs }) => atMs <= ms));
+  }
+}
