@@ -52,7 +52,9 @@ export function findingsText(
 }
 
 export function detailedText(finding: Finding, lead: string, screen: Screen, mostLines = Infinity): string {
-  const texts = sizes.map((size) => `${headOf(finding, lead, screen, 2)}${bodyOf(finding, screen, size)}`);
+  // A shortened call of a library would lose the mark of its wrong value.
+  const usable = finding.call ? sizes.slice(0, 1) : sizes;
+  const texts = usable.map((size) => `${headOf(finding, lead, screen, 2)}${bodyOf(finding, screen, size)}`);
   return `${texts.find((text) => text.split('\n').length <= mostLines) ?? texts.at(-1)!}\n`;
 }
 

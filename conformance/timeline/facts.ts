@@ -57,7 +57,7 @@ export function factsOf(
   checked: TimelineEvent | undefined,
   recorded: Recorded,
 ): Facts {
-  const { scopes, nodes } = recorded;
+  const { nodes } = recorded;
   const atMs = wrong?.event.atMs ?? checked?.atMs ?? Number.MAX_VALUE;
   const facts = clusterFacts(atMs, wrong !== undefined, recorded);
 
