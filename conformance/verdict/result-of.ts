@@ -35,7 +35,7 @@ export interface AttemptFacts {
   readonly mayDiffer?: boolean;
 }
 
-/** Two transient failures that have nothing in common get a third attempt. */
+/** A transient failure gets a third attempt if its retry has failed in another way, or has no verdict. */
 const mostAttempts = 3;
 /** Attempts that end so say nothing about the subject. */
 const ofTheRunner: readonly (Cause | undefined)[] = ['dismissed', 'neighbour', 'not-started', 'subject-gone'];
@@ -81,7 +81,8 @@ export function needsRetry(attempts: readonly AttemptFacts[]): boolean {
   const telling = attempts.map(resultOfAttempt).filter((each) => !isVoid(each));
   const last = telling.at(-1);
   if (last === undefined || hasFailed(resultOf(attempts))) return false;
-  if (isTransient(last)) return telling.length < mostAttempts;
+  const hasOpenFailure = last.verdict === 'inconclusive' && telling.some(isTransient);
+  if (isTransient(last) || hasOpenFailure) return telling.length < mostAttempts;
   const isDoubtfulWarning = last.verdict === 'warn' && last.checks.some((check) => check.isTransient);
   const isUndecided =
     (last.verdict === 'inconclusive' || last.ending?.isTransient === true) && !staysUndecided(last);

@@ -25,7 +25,8 @@ import {
   type Planned,
   type RunParts,
 } from './case-attempts.ts';
-import type { Job } from './jobs.ts';
+import { hasHungRequest, victimsFirst } from './jammed-cluster.ts';
+import type { Job, Jobs } from './jobs.ts';
 import { KeptAttempts } from './kept-attempts.ts';
 import { failedSlowly, mostAtOnce } from './long-waits.ts';
 import { runInCohorts } from './run-cohorts.ts';
@@ -48,10 +49,13 @@ interface Work extends Elsewhere {
   readonly host: ClusterHost;
   readonly queue: Planned[];
   /** Cases that run again after the others. */
-  readonly repetitions: Planned[];
+  readonly repetitions: FinishedAttempt[];
+  /** Those of them that wait for a new cluster; see jammed-cluster.ts. */
+  readonly forNewCluster: FinishedAttempt[];
   /** The same, one at a time, because others may have used up a limit or a quota. */
   readonly crowded: Planned[];
   readonly kept: KeptAttempts;
+  readonly jobs: Jobs;
   width: number;
 }
 
@@ -63,6 +67,8 @@ export class CaseRunner {
   readonly #begun = new WeakMap<Session, number>();
   /** The attempts before which no other had run on their cluster, and beside which none has. */
   readonly #alone = new WeakSet<FinishedAttempt>();
+  /** The clusters on which a request has never been answered. */
+  readonly #jammed = new WeakSet<Session>();
   /** The ids of the cases that have been shown to end the subject. */
   readonly #causes = new Set<string>();
 
@@ -85,8 +91,26 @@ export class CaseRunner {
   ): Promise<void> {
     const queue = this.#withWorkload(host, planned);
     share?.(queue);
+    const { record, jobs } = this.#parts;
+    let open = await this.#runOnCluster({ host, queue, jobs, width, ...elsewhere });
+
+    // With a single job, each retry starts when the one before it has ended or only waits.
+    while (open.length > 0 && record.mayGoOn() && (await host.replace()) === undefined) {
+      const retries = victimsFirst(open).map(again);
+      open = await this.#runOnCluster({ host, queue: retries, jobs: jobs.single(), width, ...elsewhere });
+    }
+    if (record.mayGoOn()) for (const { definition, axis } of open) record.complete(definition.id, axis);
+  }
+
+  /**
+   * Runs the queue and the restart with the kept data. Returns the attempts whose retries need a new cluster.
+   */
+  async #runOnCluster(
+    given: Omit<Work, 'repetitions' | 'forNewCluster' | 'crowded' | 'kept'>,
+  ): Promise<FinishedAttempt[]> {
+    const { host, queue } = given;
     const kept = new KeptAttempts(host, this.#parts);
-    const work: Work = { host, queue, repetitions: [], crowded: [], kept, width, ...elsewhere };
+    const work: Work = { ...given, repetitions: [], forNewCluster: [], crowded: [], kept };
 
     let why = await this.#runWithRepetitions(work);
     if (why === undefined && this.#parts.record.mayGoOn()) {
@@ -98,6 +122,20 @@ export class CaseRunner {
     if (why !== undefined)
       for (const each of work.repetitions) this.#parts.record.complete(each.definition.id, each.axis);
     await kept.finish();
+    return work.forNewCluster;
+  }
+
+  /**
+   * Queues the retries. If ktck can start clusters, a retry waits for a new one after a request has hung on
+   * this one, and after a first retry that has decided nothing.
+   */
+  #queueRetries({ host, queue, repetitions, forNewCluster }: Work): void {
+    const canReplace = host.subject.capabilities.has('lifecycle');
+    for (const each of repetitions.splice(0)) {
+      const isDoubtful = this.#jammed.has(host.session) || each.result.attempt > 1;
+      if (canReplace && isDoubtful && !each.definition.destructive) forNewCluster.push(each);
+      else queue.push(again(each));
+    }
   }
 
   /**
@@ -113,7 +151,7 @@ export class CaseRunner {
       this.#parts.record.mayGoOn();
 
     while (hasNext()) {
-      if (queue.length === 0) queue.push(...repetitions.splice(0));
+      if (queue.length === 0) this.#queueRetries(work);
       if (queue.length === 0) {
         work.width = 1;
         queue.push(...crowded.splice(0));
@@ -178,6 +216,7 @@ export class CaseRunner {
 
     const found = await this.#attempts.run(host, planned, job, { overdue });
     if (this.#begun.get(session) === 1) this.#alone.add(found);
+    if (hasHungRequest(found.result)) this.#jammed.add(session);
     kept.add(found);
     return found;
   }
@@ -194,7 +233,7 @@ export class CaseRunner {
     else if (width > 1 && isCrowded(found.result)) crowded.push(again(found));
     else if (!record.needsRetry(found.result)) record.complete(found.definition.id, found.axis);
     else if (postpone && failedSlowly(found.result, host.session)) postpone(again(found));
-    else repetitions.push(again(found));
+    else repetitions.push(found);
   }
 
   /**
@@ -203,8 +242,8 @@ export class CaseRunner {
    * rest of the queue to another cluster.
    */
   async #runUntilGone(work: Work): Promise<{ suspects: FinishedAttempt[]; isSpoiled: boolean }> {
-    const { host, queue, width, handOver } = work;
-    const { record, jobs } = this.#parts;
+    const { host, queue, width, handOver, jobs } = work;
+    const { record } = this.#parts;
     const suspects: FinishedAttempt[] = [];
     const idle = new Set<Planned>();
     let isSpoiled = false;
