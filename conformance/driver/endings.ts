@@ -30,6 +30,8 @@ export const endingCauses = {
     'no-progress',
     'not-acknowledged',
     'not-created',
+    // A new topic has had no leader that serves it, for the whole time of a recovery.
+    'not-served',
     'not-deleted',
     'no-new-leader',
     'no-leader',

@@ -56,6 +56,11 @@ function textsOf(
         'Fetch does not return the next records',
         'Return the batch that contains the fetch offset, or the next one',
       ];
+    case 'not-served':
+      return [
+        'an acknowledged topic is not served',
+        'Give each partition of a new topic a leader that serves it',
+      ];
     case 'refused':
     case 'error-answer':
     case 'not-deleted':

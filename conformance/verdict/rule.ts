@@ -71,6 +71,8 @@ export function classifyResponse(failure: Failure): ResponseClass {
   const { diag, difference, consequence, exchange } = failure;
   const { kind, actual, errors = [], isAbove, records } = difference ?? {};
   if (isCorrupt(failure) || isWronglyAccepted(failure) || records?.extra) return 'wrong';
+  // A retry has another topic, so it says nothing about this one.
+  if (diag === 'not-served') return 'cluster-state';
 
   // A case may compare the empty values of a response that has failed, so the response is asked for its
   // error.
@@ -124,6 +126,7 @@ export function withTransient(checks: readonly CheckResult[], observed: Observed
   // refused.
   const lacksResult = (check: CheckResult): boolean =>
     check.unsettledError !== undefined &&
+    check.diag !== 'not-served' &&
     (check.verdict === 'fail' || check.verdict === 'warn') &&
     !isCorrupt(check) &&
     (isLogChecked || check.consequence !== 'lost');

@@ -1,4 +1,4 @@
-/** Tells a broker that promptly returns a retriable error until a deadline from one that is only slow. */
+/** Tells a broker that refuses valid requests, at once or until a deadline, from one that is only slow. */
 
 import { exchangeOf } from '../../checks/exchanges.ts';
 import { isRetriableName } from '../../driver/client/retriable-errors.ts';
@@ -7,6 +7,13 @@ import { thresholds } from '../../driver/thresholds.ts';
 import type { CaseRun } from './case-run.ts';
 
 const afterDeadlines: readonly Cause[] = ['time-limit', 'not-reached', 'refused', 'declined'];
+/** These say that a write has failed, and not that its records or its topic are unsupported. */
+const failuresOfWrites = [
+  'REQUEST_TIMED_OUT',
+  'NETWORK_EXCEPTION',
+  'KAFKA_STORAGE_ERROR',
+  'UNKNOWN_SERVER_ERROR',
+];
 /** A node that stalls returns fewer within a recovery. */
 const fewestResponses = thresholds.recoveryMs / thresholds.stallMs;
 
@@ -29,19 +36,55 @@ export function lastingError(run: CaseRun, ending: Ending | undefined): Ending |
   }
 
   if (ending?.kind !== 'inconclusive' && ending?.kind !== 'untestable') return undefined;
+  const ofSteadyCluster =
+    transcript.responses.isSteady && (unservedTopic(run, ending.cause) ?? failedWrite(run, ending.cause));
+  if (ofSteadyCluster) return ofSteadyCluster;
   if (run.client.waits.hasFailed || !afterDeadlines.includes(ending.cause)) return undefined;
   if (caseSubject.hasStoppedNode() || caseSubject.mayBeCutOff()) return undefined;
 
   const isDefect = ending.cause === 'declined' ? isUnavailableCoordinator : isRetriableName;
   for (const exchange of transcript.recent()) {
     const { api } = exchange.at(-1) ?? {};
-    const errors = transcript.frames
-      .filter((frame) => frame.direction === 'received' && (frame.api === api || frame.what !== 'frame'))
-      .slice(-fewestResponses)
-      .map((frame) => exchangeOf([frame])?.error);
-    if (errors.length < fewestResponses || !errors.every(isDefect)) continue;
-    const message = `${api} returned ${errors.at(-1)} until the deadline: ${ending.reason}`;
+    const error = repeatedError(run, api, isDefect);
+    if (error === undefined) continue;
+    const message = `${api} returned ${error} until the deadline: ${ending.reason}`;
     return { kind: 'unexpected', diagnosis: 'timed-out', message, after: [exchange] };
   }
   return undefined;
+}
+
+/**
+ * Returns the last error of the API, if all its recent responses have come promptly and with such an error.
+ */
+function repeatedError(
+  { transcript }: CaseRun,
+  api: string | undefined,
+  isDefect: (error: string | undefined) => boolean,
+): string | undefined {
+  const errors = transcript.frames
+    .filter((frame) => frame.direction === 'received' && (frame.api === api || frame.what !== 'frame'))
+    .slice(-fewestResponses)
+    .map((frame) => exchangeOf([frame])?.error);
+  return errors.length === fewestResponses && errors.every(isDefect) ? errors.at(-1) : undefined;
+}
+
+/** Returns a failure if the case has ended because a topic was created, and then never served. */
+function unservedTopic(run: CaseRun, cause: Cause): Ending | undefined {
+  const error = cause === 'no-topic' && repeatedError(run, 'ListOffsets', isRetriableName);
+  if (!error) return undefined;
+
+  const message = `the broker has acknowledged a new topic, but ListOffsets returned ${error} for it until the deadline`;
+  const after = run.transcript.recent().filter((frames) => frames.at(-1)?.api === 'ListOffsets');
+  return { kind: 'unexpected', diagnosis: 'not-served', requirement: 'TOP-007', message, after };
+}
+
+/** Returns a failure if the case has ended because a write that it needs has failed. */
+function failedWrite({ transcript }: CaseRun, cause: Cause): Ending | undefined {
+  if (cause !== 'refused' && cause !== 'declined') return undefined;
+  const [last = []] = transcript.recent();
+  const { api, error = '' } = exchangeOf(last) ?? {};
+  if (api !== 'Produce' || !failuresOfWrites.includes(error)) return undefined;
+
+  const message = `Produce returned ${error}`;
+  return { kind: 'unexpected', diagnosis: 'error-answer', message, consequence: 'error', after: [last] };
 }

@@ -1,5 +1,3 @@
-import { errorText } from '../../../spec/protocol/errors.ts';
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { valuesOf } from '../../testkit/cluster/replicas.ts';
 import { entriesOf, filledTopics, type Layout, resultsFor } from '../../testkit/records/several-topics.ts';
@@ -12,7 +10,7 @@ export default defineCase({
   axes: { version: { api: 'Produce', from: 7 } },
 
   async run(context) {
-    const { client, expect, axis, untestable } = context;
+    const { client, expect, axis } = context;
     const version = Number(axis.version);
     const topic = version >= 13 ? 'topicId' : 'name';
     const asked: Layout = { topic, list: 'partitionData', number: 'index' };
@@ -21,11 +19,15 @@ export default defineCase({
       const topicData = entriesOf(places, asked, ({ bytes }) => ({ records: bytes }));
       const body = { transactionalId: null, acks: -1, timeoutMs: 15_000, topicData };
       const { responses } = await client.call('Produce', version, body);
+      const after = context.recentExchanges();
       await context.eachExample(places, async (place) => {
         const results = resultsFor(place, answered, responses);
         expect('PRD-008.1', results.length, `results for ${place.label}`).equals(1).orStop();
         const { errorCode, baseOffset } = results[0]!;
-        if (errorCode !== NONE) untestable(`${place.label} got ${errorText(errorCode)}`);
+        expect
+          .undeclared('PIPE-011', errorCode, `error code of ${place.label}`, { after })
+          .isError('NONE')
+          .orStop();
         expect('PRD-007.1', baseOffset, `base offset of ${place.label}`).equals(BigInt(place.count));
         const stored = valuesOf(await client.fetchAll(place.topic, place.partition, BigInt(place.count)));
         expect('PRD-007.1', stored, `records of ${place.label} from the base offset on`, 'records').equals(
