@@ -250,6 +250,8 @@ export interface CaseResult {
   readonly expectation: 'expected' | 'unexpected' | 'stale' | 'new';
   /** The known failure that was expected, with its reason. */
   readonly baselineRow?: string;
+  /** It fails, and had no result when the baseline was written. That leaves the run undecided. */
+  readonly isUnrecorded?: true;
   /** What the baseline says about each failure that it has. */
   readonly explanations?: readonly Explanation[];
   /** The recorded fault of the tested release that explains every failed check, alone or with others. */

@@ -7,7 +7,9 @@ import type { Baseline } from '../../conformance/reports/baseline/baseline.ts';
 import { changed, linesOf } from '../../conformance/reports/baseline/changed-baseline.ts';
 import { keyOf } from '../../conformance/reports/baseline/diagnoses.ts';
 import { testedAfter } from '../../conformance/reports/baseline/tested-cases.ts';
+import type { Report } from '../../conformance/result.ts';
 import { caseIndex } from '../../conformance/runner/case-index.ts';
+import { runCommand } from '../../conformance/runner/command-line.ts';
 import { isDirectoryCase } from '../../conformance/runner/execution/directory-cases.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
@@ -71,7 +73,8 @@ export function baselineCommand(): Command {
 async function change(path: string, flags: BaselineFlags, reason?: string): Promise<void> {
   const isNew = reason !== undefined && !existsSync(flags.baseline);
   const before = isNew ? emptyBaseline : readBaseline(flags.baseline);
-  const { cases: results, header } = readReport(path);
+  const report = readReport(path);
+  const { cases: results, header } = report;
   const declared = new Map(
     [...(await outlineSuite()), ...caseIndex.libraries, ...caseIndex.clients].map(({ id, checks }) => [
       id,
@@ -108,6 +111,14 @@ async function change(path: string, flags: BaselineFlags, reason?: string): Prom
   process.stderr.write(
     `${flags.baseline}: ${added.length} added, ${removed.length} removed, ${now.size} known failures\n`,
   );
+  if (reason !== undefined && isPartial(report))
+    process.stderr.write(
+      `The run was partial: it ended before all selected tests had run. A later failure of a test that the baseline has never recorded gives exit code 2. To record the rest, run ${runCommand(['run', '--continue', path])} and update the baseline again.\n`,
+    );
+}
+
+function isPartial({ summary: { leftOut }, footer }: Report): boolean {
+  return leftOut ? leftOut.cases.length + leftOut.partly.length > 0 : footer.stoppedEarly !== undefined;
 }
 
 function show({ failures, wholeRows = [] }: Baseline): void {

@@ -18,6 +18,7 @@ import {
   caseOf,
   defaultBudgetMs,
   entriesWithin,
+  newFindings,
   type Verification,
 } from '../../conformance/reports/verification.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
@@ -140,6 +141,12 @@ async function verifyAction(words: readonly string[], flags: VerifyFlags): Promi
   const undecided = wanted.length - fixed - open;
   for (const [at, entry] of entries.entries()) screen.write(entryText(entry, verified[at]!, screen));
   if (verified.length === 1) screen.write(indentedAccount(verified[0]!.account ?? []));
+
+  const earlier = sources.open.flatMap(({ cases }) => cases);
+  for (const { requirement, title, found } of report ? newFindings(earlier, report) : [])
+    screen.write(
+      entryText({ name: requirement ?? 'failure:', title }, { state: 'new', detail: found }, screen),
+    );
   screen.write(`${fixed} fixed, ${open} not fixed, ${undecided} undecided; report: ${folder}/report.html\n`);
   process.exitCode = exitCode === exitCodes.interrupted ? exitCode : open > 0 ? 1 : undecided > 0 ? 2 : 0;
   // Cases that were running may wait for minutes.
@@ -205,9 +212,13 @@ function requestFor(
   };
 }
 
-const colours = { fixed: 'green', 'not fixed': 'red', undecided: 'yellow' } as const;
+const colours = { fixed: 'green', 'not fixed': 'red', undecided: 'yellow', new: 'red' } as const;
 
-function entryText({ name, title }: Entry, { state, detail }: Verification, screen: Screen): string {
+function entryText(
+  { name, title }: Pick<Entry, 'name' | 'title'>,
+  { state, detail }: { readonly state: keyof typeof colours; readonly detail: string },
+  screen: Screen,
+): string {
   const head = `${paint(screen, colours[state], state.padEnd(9))}  ${harmless(`${name} ${title}`)}\n`;
   return `${head}${paragraph(harmless(detail), screen, ' '.repeat(11), 3)}`;
 }

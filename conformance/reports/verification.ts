@@ -4,7 +4,7 @@
  * Shape   pure functions. verdict/comparison.ts says when an entry is fixed.
  */
 
-import { isGone } from '../attempts.ts';
+import { hasFailed, isGone } from '../attempts.ts';
 import { isViolation } from '../checks/checks.ts';
 import { failedChecksOf, isEarlyEnd, progressOf, progressText } from '../checks/named-checks.ts';
 import { grouped } from '../driver/grouped.ts';
@@ -21,7 +21,7 @@ import {
 } from '../verdict/comparison.ts';
 import { accountLines } from './account-text.ts';
 import { type Failure, failuresOf, failuresOfCell, isLoss } from './failures.ts';
-import type { Findable, Finding } from './findings.ts';
+import { type Findable, type Finding, findingsOf } from './findings.ts';
 import { verdictWords } from './verdict-words.ts';
 
 export interface Verification {
@@ -81,7 +81,7 @@ export function verificationOf(
   const ofSamples = sample && isGone(sample.result) ? ofCrashes : ofFirstThatDecides;
   return worstOf([
     ...(sample ? [ofSamples([sample, ...others], results)] : []),
-    ...cells.map((cell) => ofCell(cell, summary?.clients ?? [])),
+    ...cells.map((cell) => ofCell(cell, cells, summary?.clients ?? [])),
   ]);
 }
 
@@ -208,12 +208,38 @@ function ofResult(sample: Sample, result: CaseResult): Verification {
   return { state: 'fixed', detail: `${name} ${rest}` };
 }
 
-function ofCell(before: ClientCell, cells: readonly ClientCell[]): Verification {
+/**
+ * Judges a broken cell by the cells of a new run. If it now breaks for another cause, it is fixed only if the
+ * same client has repeated the failed step in a cell of `entry` that works now.
+ */
+function ofCell(
+  before: ClientCell,
+  entry: readonly ClientCell[],
+  cells: readonly ClientCell[],
+): Verification {
   const name = `${before.feature} with ${before.client}`;
-  const now = cells.find((each) => isSameCell(each, before));
+  const nowOf = (cell: ClientCell): ClientCell | undefined => cells.find((each) => isSameCell(each, cell));
+  const now = nowOf(before);
   if (now === undefined) return { state: 'undecided', detail: `${name} was not emulated` };
   if (now.state === 'works') return { state: 'fixed', detail: `${name} works` };
-  return failuresOfCell(now)[0]?.key === failuresOfCell(before)[0]!.key
-    ? { state: 'not fixed', detail: `${name}: ${now.cause}` }
-    : { state: 'undecided', detail: `${name} now ends for another cause: ${now.cause}` };
+  if (failuresOfCell(now)[0]?.key === failuresOfCell(before)[0]!.key)
+    return { state: 'not fixed', detail: `${name}: ${now.cause}` };
+
+  const hasHeld = entry.some(
+    (each) => each.client === before.client && each.cause === before.cause && nowOf(each)?.state === 'works',
+  );
+  return {
+    state: hasHeld ? 'fixed' : 'undecided',
+    detail: `${name} now ends for another cause: ${now.cause}`,
+  };
+}
+
+/** The entries of a verifying run that show a failure which none of the earlier results had. */
+export function newFindings(earlier: readonly CaseResult[], { cases }: Findable): Finding[] {
+  const known = new Set(earlier.flatMap(failuresOf).map(({ key }) => key));
+  const hasFurther = (result: CaseResult): boolean =>
+    hasFailed(result) && failuresOf(result).some(({ key }) => !known.has(key));
+  return findingsOf({ cases: cases.filter(hasFurther) }).filter(
+    ({ sample }) => !sample || !known.has(sample.key),
+  );
 }

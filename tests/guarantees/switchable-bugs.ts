@@ -1,4 +1,5 @@
 /** Bugs of all kinds that can be combined in one simulated broker, each with the cases that may show it. */
+
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
@@ -9,12 +10,15 @@ import { withLimitations } from '../../conformance/mutants/messages/limited-subj
 import { lostCommit, skippedFirstBatch } from '../../conformance/mutants/messages/wrong-data.ts';
 import { recordedDurations } from '../../conformance/runner/durations.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
+import { UNSUPPORTED_VERSION } from '../../spec/protocol/generated/error-codes.ts';
 import { allProfiles, isCheap } from '../support/sim-run.ts';
 
 export interface SwitchableBug {
   readonly name: string;
   readonly cases: readonly string[];
   readonly limitations?: readonly Limitation[];
+  /** The response to an unknown version of ApiVersions ends after its error code. */
+  readonly cutsUnknownApiVersions?: true;
   /** A request of this API ends or freezes the broker. */
   readonly ends?: { readonly api: string; readonly how: 'crash' | 'hang' };
 }
@@ -72,6 +76,13 @@ export const switchableBugs: readonly (readonly SwitchableBug[])[] = [
   crashesAndHangs,
 ].map((bugs: readonly SwitchableBug[]) => bugs.filter(({ cases }) => cases.length > 0));
 
+/** Cuts a response with UNSUPPORTED_VERSION short. No limitation sees a request of an unknown version. */
+function withCutRefusal<Answer extends object>(answer: Answer): Answer {
+  const frame = Buffer.from((answer as { ok?: { frame?: string } }).ok?.frame ?? '', 'base64');
+  if (frame.length < 6 || frame.readInt16BE(4) !== UNSUPPORTED_VERSION) return answer;
+  return { ...answer, ok: { frame: frame.subarray(0, 6).toString('base64') } };
+}
+
 /** Opens the simulated reference with these bugs. */
 export async function brokerWith(bugs: readonly SwitchableBug[]): Promise<Subject> {
   const inner = await openSimulated(allProfiles);
@@ -92,7 +103,8 @@ export async function brokerWith(bugs: readonly SwitchableBug[]): Promise<Subjec
     const [how] = due.splice(0);
     if (how === 'crash') await inner.call('node.stop', { node: 1, how: 'kill' });
     if (how === 'hang') await inner.call('node.pause', { node: 1 });
-    return await inner.call(name, args);
+    const answer = await inner.call(name, args);
+    return bugs.some((bug) => bug.cutsUnknownApiVersions) ? withCutRefusal(answer) : answer;
   };
   return withLimitations({ ...inner, call }, [
     ...bugs.flatMap(({ limitations = [] }) => limitations),

@@ -1,10 +1,12 @@
 /**
  * Goal    the workflow of docs/guides/run-in-ci.md holds on a broker with several bugs: every command reads
  *         what ktck has written, an unchanged broker has nothing new and nothing fixed, and a new bug that a
- *         run has observed never gives exit code 0.
+ *         run has observed never gives exit code 0. An older bug in the baseline hides no new one of the same
+ *         case or mechanism, unless it keeps the case from making the checks that show the new one.
  * Method  `KTCK_SEED` draws the bugs of a simulated broker, its cases, a change, a budget and shards.
  *         `KTCK_CELLS` is the number of draws.
  */
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,10 +18,13 @@ import { verifyingRun } from '../../cli/run/repeated-run.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { entriesNamed, sourcesIn } from '../../cli/run/verified-entries.ts';
 import { failedChecks, hasFailed, isGone } from '../../conformance/attempts.ts';
+import { failedChecksOf } from '../../conformance/checks/named-checks.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
+import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
 import { comparisonText } from '../../conformance/reports/baseline/comparison-text.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
-import { caseOf, nameOf } from '../../conformance/reports/verification.ts';
+import { caseOf, nameOf, newFindings } from '../../conformance/reports/verification.ts';
+import { mechanismOf } from '../../conformance/runner/mechanisms.ts';
 import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
 import { isThorough, repeating, seed } from '../support/sim-run.ts';
 import { brokerWith, switchableBugs } from './switchable-bugs.ts';
@@ -46,6 +51,32 @@ function drawn(number) {
     // The budget ends after so many requests, so that the speed of the machine does not matter.
     requests: draw(3) === 0 ? 30 + draw(200) : undefined,
   };
+}
+
+/** An older bug, and a new one that shares a case with it, or in every second draw a mechanism. */
+function drawnPair(number) {
+  const draw = chanceOf(seed, `pair ${number}`);
+  const oneOf = (list) => list[draw(list.length)];
+  const scopeOf = number % 2 === 0 ? (id) => id : mechanismOf;
+
+  for (;;) {
+    const [older, newer] = [oneOf(oneOf(switchableBugs)), oneOf(oneOf(switchableBugs))];
+    const ofNewer = oneOf(newer.cases);
+    const near = older.cases.filter((id) => scopeOf(id) === scopeOf(ofNewer));
+    if (older === newer || near.length === 0) continue;
+
+    const select = [...new Set([oneOf(near), ofNewer])];
+    return {
+      number: `pair ${number}`,
+      change: 'added',
+      before: [older],
+      after: [older, newer],
+      newer,
+      select,
+      briefly: true,
+      shards: 1,
+    };
+  }
 }
 
 /** Runs a command in this process. It must be able to read its files. */
@@ -182,9 +213,88 @@ async function checkChanged(draw, { first, run, diff, folder, baseline }) {
   expect(draw.requests ? [0, 2] : [0], again.text).toContain(again.exitCode);
 }
 
+/** Requires the run to stop a new bug that fails, by itself, a check which has held beside the older one. */
+async function checkPair(draw, { first, run, folder }) {
+  const { report: alone } = await runSubject(requestFor([draw.newer], join(folder, 'alone'), draw));
+  const failed = alone.cases.filter(hasFailed);
+  const reached = failed.filter((result) => {
+    const earlier = first.cases.find((each) => nameOf(each) === nameOf(result));
+    if (earlier === undefined) return false;
+    const hasPassedWhole = earlier.verdict === 'pass' && !earlier.leftOut;
+    return (
+      hasPassedWhole ||
+      Object.keys(failedChecksOf(result)).some(
+        (name) => earlier.held?.[name] && !failedChecksOf(earlier)[name],
+      )
+    );
+  });
+
+  if (reached.length > 0) expect([1, 2], `${reached.map(nameOf)}\n${run.text}`).toContain(run.exitCode);
+  if (failed.length === 0) return 'these cases do not find the new bug';
+  return run.exitCode === 0
+    ? `the older bug hides the new one in ${failed.map(nameOf)}`
+    : 'the new bug is stopped';
+}
+
+function newFolder() {
+  const folder = mkdtempSync(join(tmpdir(), 'ktck-workflow-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+test('a failure of a test that the baseline has never seen is undecided, as in diff', async () => {
+  const folder = newFolder();
+  const [before, after, baseline] = ['before', 'after', 'baseline.yaml'].map((name) => join(folder, name));
+  const bugs = [{ limitations: [limitationNamed('fault:wrong-checksum-error')] }];
+  const draw = { after: bugs, select: ['produce/bad-checksum'], shards: 1 };
+
+  await runSubject(requestFor(bugs, before, { ...draw, requests: 60 }));
+  expect((await ktck('baseline', 'update', before, '--baseline', baseline)).text).toContain('partial');
+  const run = await gate(draw, after, baseline);
+  const diff = await ktck('diff', before, after);
+  for (const { exitCode, text } of [run, diff])
+    expect([exitCode, text]).toEqual([2, expect.stringContaining('0 new')]);
+
+  expect((await ktck('baseline', 'update', after, '--baseline', baseline)).text).not.toContain('partial');
+  expect((await gate(draw, after, baseline)).exitCode).toBe(0);
+});
+
+test('a fixed handshake is verified although its client then meets a second bug', async () => {
+  const out = join(newFolder(), 'report');
+  const { frame } = limitationNamed('header:FindCoordinator');
+  const header = {
+    limitations: [
+      {
+        apis: ['FindCoordinator'],
+        frame: (bytes, sent) => (sent.version >= 4 ? frame(bytes, sent) : undefined),
+      },
+    ],
+  };
+  const handshake = { cutsUnknownApiVersions: true };
+  const select = ['metadata', 'groups'].map((folder) => `${folder}/known-clients[client=franz-go]`);
+  const { report } = await runSubject(requestFor([handshake, header], out, { select }));
+
+  const verify = (bugs) =>
+    verifyingRun(
+      requestFor(bugs, `${out}-verify`, { select }),
+      entriesNamed(['META-001'], sourcesIn(out)),
+      Infinity,
+    );
+  const unchanged = await verify([handshake, header]);
+  expect([unchanged.verified[0].state, newFindings(report.cases, unchanged.report)]).toEqual([
+    'not fixed',
+    [],
+  ]);
+
+  const fixed = await verify([header]);
+  expect(fixed.verified).toMatchObject([{ state: 'fixed' }]);
+  expect(newFindings(report.cases, fixed.report)).toMatchObject([
+    { found: expect.stringContaining('FindCoordinator') },
+  ]);
+});
+
 test('a group whose epoch rises with each heartbeat fails CGP-003', async () => {
-  const out = mkdtempSync(join(tmpdir(), 'ktck-workflow-'));
-  onTestFinished(() => rmSync(out, { recursive: true, force: true }));
+  const out = newFolder();
   let beats = 0;
   const changesSubscription = {
     apis: ['ConsumerGroupHeartbeat'],
@@ -199,12 +309,11 @@ test('a group whose epoch rises with each heartbeat fails CGP-003', async () => 
 const length = Number(process.env.KTCK_CELLS ?? (isThorough ? 200 : 6));
 
 describe(`KTCK_CELLS=${length} ${repeating('tests/guarantees/workflow.long.test.ts')}`, () => {
-  for (const draw of Array.from({ length }, (_, number) => drawn(number))) {
+  for (const draw of Array.from({ length }, (_, number) => [drawn(number), drawnPair(number)]).flat()) {
     const names = (bugs) => bugs.map(({ name }) => name).join(', ');
 
     test(`draw ${draw.number}: ${names(draw.before)}; then ${names(draw.after)}`, async ({ annotate }) => {
-      const folder = mkdtempSync(join(tmpdir(), 'ktck-workflow-'));
-      onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+      const folder = newFolder();
       const baseline = join(folder, 'baseline.yaml');
       const before = join(folder, 'before');
       const after = join(folder, 'after');
@@ -220,6 +329,7 @@ describe(`KTCK_CELLS=${length} ${repeating('tests/guarantees/workflow.long.test.
 
       const check = draw.change === 'nothing' ? checkUnchanged : checkChanged;
       await check(draw, { first, run, diff, folder, baseline });
+      if (draw.newer) await annotate(await checkPair(draw, { first, run, folder }));
     });
   }
 });

@@ -88,9 +88,12 @@ export type Comparison =
    * The case has not repeated the checks of these rows, its preparation has failed, or its data is unread.
    */
   | { readonly kind: 'undecided'; readonly rows: readonly BaselineRow[]; readonly why: string }
-  /** `rows` are the failures that were expected in place of these. */
+  /**
+   * `rows` are the failures that were expected in place of these. A test is `unrecorded` if it had no result
+   * when the baseline was written, so that its failure may be older than the baseline.
+   */
   | {
-      readonly kind: 'new' | 'changed';
+      readonly kind: 'new' | 'changed' | 'unrecorded';
       readonly rows: readonly BaselineRow[];
       readonly failures: readonly FoundFailure[];
     };
@@ -122,10 +125,26 @@ export function compare(baseline: Baseline, result: CaseResult): Comparison | un
   if (!hasFailed(result)) return { kind: 'undecided', rows, why: causeOfVerdict(result) };
   if (unknown.every(isOfPreparation))
     return { kind: 'undecided', rows: covering.filter((row) => row !== undefined), why: unknown[0]!.cause! };
+  if (!hadResult(baseline, rows, result)) return { kind: 'unrecorded', rows: [], failures: unknown };
 
   const isNew = result.isDrawn || unknown.some((failure) => isRegression(baseline, failure, result));
   const replaced = isNew ? [] : rows.filter((row) => !covering.includes(row));
   return { kind: replaced.length > 0 ? 'changed' : 'new', rows: replaced, failures: unknown };
+}
+
+/**
+ * Whether the test had a result when the baseline was written. A baseline without `tested` covers all tests.
+ */
+function hadResult({ tested }: Baseline, rows: readonly BaselineRow[], result: CaseResult): boolean {
+  if (tested === undefined) return true;
+  if (rows.length > 0) return rows.some((row) => !isOfPreparation(row) || row.intermittent);
+  return tested.some((name) => standsFor(name, result));
+}
+
+/** Whether an entry of `tested` names this test. A case that could not start has no axis values. */
+export function standsFor(name: string, { caseId, axes }: CaseResult): boolean {
+  const own = caseName(caseId, axes);
+  return name === caseId || name === own || idOf(name) === own;
 }
 
 /** The failure of the row in one of its cases. */
@@ -327,7 +346,9 @@ function coversByChance(row: BaselineRow, failure: FoundFailure, result: CaseRes
   if (harmsData && !isListed) return false;
 
   // A race in the creation of topics, or one that ends the broker, hits any case.
-  const hitsAnyCase = isOfVerdict(failure) && (ending?.cause === 'no-topic' || ending?.isRace === true);
+  const hitsAnyCase = isOfVerdict(failure)
+    ? ending?.cause === 'no-topic' || ending?.isRace === true
+    : ending?.cause === 'not-served';
   if (row.intermittent && (isOwnCase || hitsAnyCase) && covers(row, failure)) return true;
 
   // The run has not repeated the suspects of a crash, and one of them is known to cause it.
@@ -353,6 +374,7 @@ const expectations = {
   gone: 'stale',
   new: 'new',
   changed: 'unexpected',
+  unrecorded: 'unexpected',
 } as const;
 
 /** The result as reports show it, with its expectation. */
@@ -374,6 +396,7 @@ export function marked(baseline: Baseline, stored: CaseResult): CaseResult {
     ...(explanations.length > 0 && { explanations }),
     expectation: expectations[comparison.kind],
     ...(comparison.kind === 'undecided' && { claimedNotExercised: true }),
+    ...(comparison.kind === 'unrecorded' && { isUnrecorded: true }),
     ...(row ? { baselineRow: `${keyOf(row)}: ${row.reason}` } : {}),
   };
 }
@@ -383,7 +406,8 @@ export const isNoLongerTested = (result: CaseResult): boolean =>
   isSkipped(result) && result.expectation === 'new' && result.ending?.cause !== 'too-little-evidence';
 
 /** The result of a continued run may have been compared with another baseline. */
-function unmarked({ baselineRow, explanations: _explanations, ...result }: CaseResult): CaseResult {
+function unmarked(stored: CaseResult): CaseResult {
+  const { baselineRow, explanations: _explanations, isUnrecorded: _unrecorded, ...result } = stored;
   const { claimedNotExercised: _mark, ...rest } = result;
   if (isNoLongerTested(result))
     return { ...rest, expectation: result.verdict === 'inapplicable' ? 'expected' : 'unexpected' };

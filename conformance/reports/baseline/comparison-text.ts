@@ -20,6 +20,7 @@ import {
 import { inWords, keyOf } from './diagnoses.ts';
 
 const shownLines = 20;
+const noEarlierResult = 'the test had no result when the baseline was written';
 
 /** The requirements that are fixed, those with a new failure, and those that the run has not decided. */
 export function baselineChanges(baseline: Baseline, results: readonly CaseResult[]): string[] {
@@ -43,6 +44,8 @@ export function baselineChanges(baseline: Baseline, results: readonly CaseResult
       : [],
   );
   const undecided = compared.flatMap(({ result, comparison }) => {
+    if (comparison?.kind === 'unrecorded')
+      return comparison.failures.map(({ requirement }) => ({ requirement, cause: noEarlierResult }));
     if (comparison?.kind !== 'undecided') return [];
     const ids =
       comparison.rows.length > 0 ? comparison.rows.map((row) => row.requirement) : [result.reqs[0]!];
@@ -81,7 +84,8 @@ export function comparisonText(baseline: Baseline, results: readonly CaseResult[
     }),
   ];
   const more = lines.length > shownLines ? [`  … and ${lines.length - shownLines} more in the report`] : [];
-  const counts = `${count('known')} known, ${count('new')} new, ${count('changed')} with a changed cause, ${count('gone')} gone${count('undecided') > 0 ? `, ${count('undecided')} undecided` : ''}`;
+  const open = count('undecided') + count('unrecorded');
+  const counts = `${count('known')} known, ${count('new')} new, ${count('changed')} with a changed cause, ${count('gone')} gone${open > 0 ? `, ${open} undecided` : ''}`;
   return [
     ...baselineChanges(baseline, results),
     `Failures compared with ${path}: ${counts}`,
@@ -104,6 +108,7 @@ function differenceLines(
   const was = comparison.rows.map(keyOf).join(', ');
   if (comparison.kind === 'gone') return [lineOf('gone', result, was)];
   const now = comparison.failures.map(inWords).map(keyOf).join(', ');
+  if (comparison.kind === 'unrecorded') return [lineOf('open', result, `${now}; ${noEarlierResult}`)];
   if (comparison.kind === 'changed') return [lineOf('changed', result, `now ${now}, before ${was}`)];
   const recorded = result.isDrawn ? undefined : baseline.checks?.[caseName(result.caseId, result.axes)];
   const further = comparison.failures

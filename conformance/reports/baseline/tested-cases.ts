@@ -8,16 +8,12 @@ import { type Claims, isEnforced } from '../../claims.ts';
 import { grouped } from '../../driver/grouped.ts';
 import type { CaseResult } from '../../result.ts';
 import { caseName } from '../../result.ts';
-import { type Baseline, type BaselineRow, idOf } from './baseline.ts';
+import { type Baseline, type BaselineRow, idOf, standsFor } from './baseline.ts';
 
 const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 
 const isSkipped = ({ verdict }: CaseResult): boolean =>
   verdict === 'inapplicable' || verdict === 'untestable';
-
-/** A case that could not start has no axis values. */
-const standsFor = (name: string, result: CaseResult): boolean =>
-  name === result.caseId || name === nameOf(result) || idOf(name) === nameOf(result);
 
 /** The list after these results. Cases that did not run, or whose subject was gone, stay as they are. */
 export function testedAfter(before: readonly string[], results: readonly CaseResult[]): string[] {

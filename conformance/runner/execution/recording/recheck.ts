@@ -217,6 +217,7 @@ export function notRechecked(result: CaseResult, reason: string): CaseResult {
   if (!hasRun(result)) return result;
   const {
     baselineRow: _row,
+    isUnrecorded: _unrecorded,
     explanations: _explanations,
     knownFault: _fault,
     shownFaults: _shown,
