@@ -19,7 +19,7 @@ import { SubjectUnavailable } from '../driver/subject/operations.ts';
 import { runningNodes, type Session } from '../driver/subject/session.ts';
 import { thresholds } from '../driver/thresholds.ts';
 import { zeroTopicId } from '../driver/topics/topics.ts';
-import { byName } from '../testkit/cluster/metadata.ts';
+import { withoutCreation } from '../testkit/cluster/metadata.ts';
 import { offsetsOf, requireStableIn } from '../testkit/groups/commits.ts';
 import { batch } from '../testkit/records/batches.ts';
 import type { Api, RequestOf, ResponseOf } from '../wire/messages.ts';
@@ -69,9 +69,8 @@ export class Reader extends FailoverClient {
   /** Asks a node for the metadata of these topics, and remembers their ids. */
   async describe(node: number, topics: readonly string[]): Promise<ResponseOf<'Metadata'> | undefined> {
     const needsIds = ['Produce', 'Fetch'].some((api) => this.#lowestVersion(api) >= 13);
-    // Before version 4, asking for a topic by name may create it.
     const response = await this.#send(node, 'Metadata', needsIds ? 12 : 9, (version) =>
-      version >= 4 ? byName(version, topics) : { topics: version === 0 ? [] : null },
+      withoutCreation(this.client, version, topics),
     );
     for (const { name, topicId, errorCode } of response?.topics ?? [])
       if (topicId && errorCode === NONE) this.#topicIds.set(name, topicId);

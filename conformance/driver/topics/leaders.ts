@@ -90,15 +90,15 @@ export const leaderOf = async (
 
 /**
  * Returns the leader of each partition, from one Metadata request. Topics that are known only by id are
- * looked up in the list of all topics.
+ * looked up in the list of all topics, and so are those that a request by name could create.
  */
 async function leadersOf(
   session: Session,
   connection: Requester,
   partitions: readonly NamedPartition[],
 ): Promise<(number | undefined)[]> {
-  const hasIds = partitions.some(({ isId }) => isId);
-  const names = hasIds ? null : [...new Set(partitions.map(({ topic }) => topic))];
+  const needsAll = session.learnt?.createsNamedTopics || partitions.some(({ isId }) => isId);
+  const names = needsAll ? null : [...new Set(partitions.map(({ topic }) => topic))];
   const described = await describeTopics(session, connection, names);
   return partitions.map(({ topic, isId, partition }) => {
     const found = described.find((each) => (isId ? each.topicId : each.name) === topic);

@@ -12,6 +12,8 @@ import type { UnservedVersions } from '../subject/ranges.ts';
 export interface Learnt {
   /** It does not serve requests with another client id (WIRE-010). */
   needsAsciiClientId?: boolean;
+  /** Metadata creates the topics that it names, even if the request forbids that (META-006). */
+  createsNamedTopics?: true;
   /** It accepts manual assignments and does not follow them. */
   ignoresAssignments?: true;
   /** It accepts segments below 1 MiB and uses larger ones. */

@@ -12,7 +12,7 @@ import { DELETE, described, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { growResults } from '../../testkit/admin/create-partitions.ts';
 import { aTopic, deleteByName } from '../../testkit/admin/topics.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
-import { topicNamed } from '../../testkit/cluster/metadata.ts';
+import { topicNamed, withoutCreation } from '../../testkit/cluster/metadata.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
@@ -90,8 +90,9 @@ const canConfigure = (stage: Stage): boolean =>
 
 async function describe(stage: Stage, slot: Slot): Promise<{ id?: unknown; shape: Shape }> {
   const { client } = stage;
-  const asked = { topics: [{ name: slot.name }], allowAutoTopicCreation: false };
-  const found = topicNamed(await client.call('Metadata', client.version('Metadata', 12), asked), slot.name);
+  const version = client.version('Metadata', 12);
+  const asked = withoutCreation(client, version, [slot.name]);
+  const found = topicNamed(await client.call('Metadata', version, asked), slot.name);
   if (found === undefined || found.errorCode === 3) return { shape: absent };
   const settings = [...(hasSettings(stage) ? await described(client, TOPIC, slot.name, names) : [])]
     .filter(

@@ -90,6 +90,7 @@ export class VersionProbe {
       this.leftovers.push(...leftovers);
       if (session.hasServed) this.answered.push(...answeredKinds(frames));
       if (learnt.needsAsciiClientId) this.learnt.needsAsciiClientId = true;
+      if (learnt.createsNamedTopics) this.learnt.createsNamedTopics = true;
       const hasFailed = trace.observations.some(({ passed, excusedBy }) => !passed && !excusedBy);
       if (trace.ending?.kind === 'gone') this.loss = trace.ending.message;
       if (hasFailed || this.loss) this.failed.push({ ...planned, trace });

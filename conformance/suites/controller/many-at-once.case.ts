@@ -3,7 +3,7 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
 import { promised } from '../../driver/waits.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
-import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { topicNamed } from '../../testkit/cluster/metadata.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -33,7 +33,7 @@ export default defineCase({
   id: 'controller/many-at-once',
   why: 'Several applications start at the same time, and each creates its own topics.',
   checks: ['TOP-059'],
-  apis: { CreateTopics: 0, DeleteTopics: 0, Metadata: 4 },
+  apis: { CreateTopics: 0, DeleteTopics: 0, Metadata: 1 },
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;
@@ -44,8 +44,9 @@ export default defineCase({
     const connections: Connection[] = [];
     while (connections.length < count) connections.push(await client.connect(node));
     const nameOf = (at: number): string => topicName(`t${at}`);
+    // Asked for by name, some brokers would create a deleted topic again.
     const isKnown = async (at: number): Promise<boolean> =>
-      topicNamed(await client.call('Metadata', byName(4, [nameOf(at)])), nameOf(at))?.errorCode === NONE;
+      topicNamed(await client.call('Metadata', { topics: null }), nameOf(at))?.errorCode === NONE;
 
     // The second round deletes every other topic of the first, and creates as many.
     for (const round of [0, 1]) {

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
-import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { topicNamed, withoutCreation } from '../../testkit/cluster/metadata.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -17,7 +17,10 @@ export default defineCase({
     const name = topicName();
     const version = client.version('Metadata', 12);
     const partitions = async (): Promise<number> => {
-      const topic = topicNamed(await client.call('Metadata', version, byName(version, [name])), name);
+      const topic = topicNamed(
+        await client.call('Metadata', version, withoutCreation(client, version, [name])),
+        name,
+      );
       return rowsOf(topic?.partitions).length;
     };
     const changes: readonly (readonly [api: string, body: Tree, partitions: number])[] = [

@@ -2,19 +2,22 @@
  * The runner also performs this case before all others, which then avoid the versions that it has failed
  * (runner/execution/version-probe.ts).
  */
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+
+import { LEADER_NOT_AVAILABLE, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { fetchBody, listOffsetsBody, produceBody } from '../../driver/client/data-requests.ts';
 import { clientIdFor } from '../../driver/client/ids.ts';
 import type { Reply, RequestOptions } from '../../driver/client/replies.ts';
 import { hasCause } from '../../driver/endings.ts';
 import { zeroTopicId } from '../../driver/topics/topics.ts';
+import { byName } from '../../testkit/cluster/metadata.ts';
 import { offsetsOf } from '../../testkit/groups/commits.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import { VersionTrials } from './version-trial.ts';
 
 const timeoutMs = 2_500;
+const creationMs = 100;
 
 interface Topic {
   readonly name: string;
@@ -67,6 +70,20 @@ async function newTopic(
     intervalMs: (pauses) => 50 * 4 ** pauses,
   });
   return found === 'unanswered' ? undefined : found;
+}
+
+/** `metadata/not-created` reports an unwanted creation. Other cases avoid it by asking for all topics. */
+async function ofAbsentTopic({ client, topicName }: CaseContext, trials: VersionTrials): Promise<void> {
+  if ((client.versions('Metadata')?.max ?? 0) < 4) return;
+  const body = (version: number) => byName(version, [topicName('absent')]);
+
+  // A broker may create the topic after its first response.
+  const hasCreated = async (): Promise<boolean> => {
+    const errorCode = (await trials.send('Metadata', { usual: 9, body }))?.topics[0]?.errorCode;
+    return errorCode === NONE || errorCode === LEADER_NOT_AVAILABLE;
+  };
+  if (await client.within(creationMs, hasCreated, Boolean))
+    client.preconditions.learn({ createsNamedTopics: true });
 }
 
 /** librdkafka sends version 4, the last one with the older header. */
@@ -214,6 +231,7 @@ export default defineCase({
     await trials.send('ApiVersions', { usual: 0, upTo: 2, body: () => ({}) });
     // A cluster that has just started may give its first topic no leader.
     const topic = (await newTopic(context, trials, 1)) ?? (await newTopic(context, trials, 2));
+    if (topic) await ofAbsentTopic(context, trials);
     if (topic) await ofOlderCreateTopics(context, trials);
     await trials.send('InitProducerId', {
       body: () => ({ transactionalId: null, transactionTimeoutMs: 60_000 }),

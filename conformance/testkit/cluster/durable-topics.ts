@@ -12,7 +12,7 @@ import { settingsToTry } from '../../driver/topics/topic-settings.ts';
 import { type Awaited, preparation, promised } from '../../driver/waits.ts';
 import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Brokers } from './brokers.ts';
-import { byName, topicNamed } from './metadata.ts';
+import { topicNamed, withoutCreation } from './metadata.ts';
 import { isServedByAll } from './shared-storage.ts';
 
 export const topicApis = { Metadata: 1, CreateTopics: 1 };
@@ -46,9 +46,8 @@ export interface View {
 /** What this broker says, or any that runs. */
 export async function viewOf(brokers: Brokers, topic: string, node?: number): Promise<View | undefined> {
   const version = brokers.client.version('Metadata', 12);
-  // Before v4, asking for a topic by name may create it.
-  const isByName = version >= 4;
-  const body = isByName ? byName(version, [topic]) : { topics: version === 0 ? [] : null };
+  const body = withoutCreation(brokers.client, version, [topic]);
+  const isByName = body.topics?.length === 1;
   const answer = await brokers.call(node, 'Metadata', body, version);
   if (answer === undefined) return undefined;
   const found = isByName ? answer.topics[0] : topicNamed(answer, topic);

@@ -25,6 +25,19 @@ export function byName(version: number, names: readonly string[]): RequestOf<'Me
   return version >= 4 ? { topics, allowAutoTopicCreation: false } : { topics };
 }
 
+/**
+ * A Metadata request about topics that may not exist. It asks for all topics where a request by name would
+ * create them: before version 4, and on a broker that violates META-006.
+ */
+export function withoutCreation(
+  { preconditions }: Pick<Client, 'preconditions'>,
+  version: number,
+  names: readonly string[],
+): RequestOf<'Metadata'> {
+  if (version >= 4 && !preconditions.learnt.createsNamedTopics) return byName(version, names);
+  return { topics: version === 0 ? [] : null };
+}
+
 /** A response without what can change between requests: throttle time, controller, placement and order. */
 export function settled({ throttleTimeMs: _throttle, controllerId: _controller, ...rest }: Tree): Tree {
   const body = rest as MetadataResponse;
