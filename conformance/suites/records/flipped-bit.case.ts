@@ -25,11 +25,9 @@ export default defineCase({
       });
     });
 
-    const outside = batch(sent, { codec: axis.codec as Codec, partitionLeaderEpoch: 5 });
-    expect('BAT-002.1', outside.slice(17, 21), 'crc with another leader epoch').equals(good.slice(17, 21));
-    const result = await client.produce(topic, 0, outside);
-    expect('BAT-002.1', result.errorCode, 'error code with another leader epoch').isError('NONE').orStop();
-    const [stored] = await client.fetchAll(topic, 0);
+    // The leader sets the offset and its epoch. Whether a client may send another epoch is part of VAL-007.
+    const { baseOffset } = await client.store(topic, 0, good);
+    const [stored] = await client.fetchAll(topic, 0, baseOffset);
     expect('BAT-002.1', stored?.crcValid, 'whether the stored batch has a valid checksum').equals(true);
     await client.expectAlive();
   },
