@@ -8,7 +8,7 @@
  */
 
 import { type Feature, type FeatureId, featureOf, withPrerequisites } from '../../spec/features/index.ts';
-import type { RequirementId } from '../../spec/requirements/index.ts';
+import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { changesNothing } from '../checks/dependence.ts';
 import { isAboutData, isHarmless } from '../driver/checks/consequences.ts';
 import { grouped } from '../driver/grouped.ts';
@@ -82,7 +82,8 @@ const harmOf = (failure: Failure): number => Number(isWrongData(failure)) + Numb
 const neededByAll: readonly FeatureId[] = ['protocol', 'records'];
 
 /**
- * The entry of a failed first test takes the entries from cases that need its feature. A crash keeps its own.
+ * The entry of a failed first test takes the entries from cases that need its feature. A crash keeps its own,
+ * and so does a violation from which that of the first test can follow.
  */
 export function underFirstTests(
   byCause: ReadonlyMap<string, Failure[]>,
@@ -95,7 +96,9 @@ export function underFirstTests(
     const [firstKey, first] = [...entries].find(([, group]) => group.some(isFirst)) ?? [];
     if (firstKey === undefined || first === undefined) continue;
     const harm = Math.max(...first.map(harmOf));
+    const causes: readonly string[] = requirements[firstTest!.requirement].followsFrom ?? [];
     const follows = (failure: Failure): boolean =>
+      !causes.includes(failure.key) &&
       featuresIn(failure).includes(id) &&
       harmOf(failure) <= harm &&
       failure.consequence !== 'crash' &&

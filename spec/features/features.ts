@@ -30,7 +30,7 @@ export const featureTexts = {
     needs: ['records'],
     chapters: ['requests', 'purgatory', 'fetch-sessions'],
     areas: ['PIPE', 'PURG', 'FSN'],
-    also: ['FET-007', 'FET-008', 'FET-021', 'FET-025', 'FET-026', 'FET-030', 'FET-031'],
+    also: ['FET-007', 'FET-008', 'FET-021', 'FET-025', 'FET-026', 'FET-030', 'FET-031', 'GUA-099'],
     firstTest: { case: 'fetch/long-poll', requirement: 'PURG-002', clause: 1 },
   },
   indexing: {

@@ -356,7 +356,8 @@ export const gua = area('GUA', {
     title: 'A group has one coordinator at a time',
     text: `A broker that FindCoordinator does not name for a group MUST either answer JoinGroup, OffsetCommit and
       OffsetFetch with an error that makes clients look for the coordinator (COORDINATOR_LOAD_IN_PROGRESS,
-      COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR), or act on the same members and offsets as the coordinator.`,
+      COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR), or act on the same members and offsets as the coordinator.
+      All connections to the coordinator MUST reach the same group, also if several nodes share its address.`,
     why: 'Two coordinators would give each partition to two consumers.',
     profile: 'protocol',
     harm: 'data',
@@ -719,5 +720,18 @@ export const gua = area('GUA', {
     applies: both,
     seenBy: withoutFault,
     source: ['KIP-98'],
+  }),
+  'GUA-099': must({
+    title: 'Hundreds of resources get the same service as a few',
+    text: `Within the limits that its operator has set, a cluster that has hundreds of topics, partitions, batches, producers, transactional
+      ids, groups, members, committed offsets or connections MUST eventually serve each of them, and accept a further one. If a broker is
+      stopped cleanly and started while clients create topics, produce or commit offsets, their retries MUST eventually succeed.`,
+    why: 'A few applications create such amounts, and do not pause for a restart. A client cannot work around an exhausted pool or a list that is cut off.',
+    profile: 'protocol',
+    harm: 'client',
+    trigger: 'ordinary',
+    applies: both,
+    seenBy: withoutFault,
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/network/SocketServer.scala#ConnectionQuotas', 'KIP-98'],
   }),
 });

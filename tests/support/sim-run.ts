@@ -46,9 +46,13 @@ export const everyNth = <Row>(n: number, rows: readonly Row[]): Row[] =>
 export const isCheap = ({ destructive, mayCrash, config, nodes = 1, controllers }: CaseDefinition): boolean =>
   !destructive && !mayCrash && config === undefined && nodes === 1 && controllers === undefined;
 
+/** Narrows the case of amounts to its first kind of resource. */
+const withOneAmount = (definition: CaseDefinition): CaseDefinition =>
+  definition.optionalAxes?.of ? { ...definition, axes: definition.optionalAxes } : definition;
+
 /** The cases with the first value of each axis. */
 export const briefSuite = async (): Promise<CaseDefinition[]> =>
-  (await loadSuite()).map((definition) => firstOfEachAxis(definition, allProfiles.release));
+  (await loadSuite()).map((definition) => firstOfEachAxis(withOneAmount(definition), allProfiles.release));
 
 /** Case, verdict and cause in one line. */
 export const lineOf = ({ caseId, verdict, reason, checks }: CaseResult): string =>

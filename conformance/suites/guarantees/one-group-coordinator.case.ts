@@ -25,7 +25,7 @@ export default defineCase({
     const topic = topicName();
     await createDurableTopic(brokers, topic);
     const isRefused = (errorCode: unknown, what: string): boolean => {
-      if (errorCode !== 0) expect('GUA-027', errorCode, `error code of ${what}`).isOneOfErrors(elsewhere);
+      if (errorCode !== 0) expect('GUA-027.1', errorCode, `error code of ${what}`).isOneOfErrors(elsewhere);
       return errorCode !== 0;
     };
 
@@ -41,7 +41,7 @@ export default defineCase({
         async () => await brokers.ask(node, ...commits.fetchRequest),
       );
       if (!isRefused(errorCodeOf('OffsetFetch', fetched), `OffsetFetch at broker ${node}`))
-        commits.expectIn(fetched, expect, 'GUA-027', `at broker ${node}`);
+        commits.expectIn(fetched, expect, 'GUA-027.1', `at broker ${node}`);
       const errorCode = await brokers.waitFor(
         preparation('a response to OffsetCommit'),
         async () => await commits.commitAt(node),
@@ -50,7 +50,7 @@ export default defineCase({
       commits.expectIn(
         await commits.fetch(),
         expect,
-        'GUA-027',
+        'GUA-027.1',
         `at the coordinator after a commit at broker ${node}`,
       );
     });
@@ -67,7 +67,7 @@ export default defineCase({
         if (joined === undefined || isRefused(joined.errorCode, `JoinGroup at broker ${node}`)) return;
         const isAlone = joined.leader === joined.memberId && rowsOf(joined.members).length === 1;
         expect(
-          'GUA-027',
+          'GUA-027.1',
           isAlone && (await first.heartbeat()) === 0,
           `a second group at broker ${node}`,
         ).equals(false);

@@ -7,6 +7,7 @@
  */
 
 import { NONE, UNSTABLE_OFFSET_COMMIT } from '../../../spec/protocol/generated/error-codes.ts';
+import type { WithClause } from '../../../spec/requirements/clauses.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseExpect, Expect } from '../../driver/checks/expect.ts';
 import type { Connection } from '../../driver/client/client.ts';
@@ -111,7 +112,12 @@ export class Commits {
    * Checks each partition in a response to `fetchRequest`. Returns whether all agree with the acknowledged
    * commits.
    */
-  expectIn(answer: ResponseOf<'OffsetFetch'>, expect: Expect, id: RequirementId, where: string): boolean {
+  expectIn(
+    answer: ResponseOf<'OffsetFetch'>,
+    expect: Expect,
+    id: WithClause<RequirementId>,
+    where: string,
+  ): boolean {
     const outcomes = this.#partitions.map((partition) => {
       const found = offsetIn(answer, partition);
       const what = `committed offset of partition ${partition} ${where}`;

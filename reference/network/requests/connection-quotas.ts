@@ -67,7 +67,7 @@ export class ConnectionQuotas {
   admit(address: string): boolean {
     const count = this.#counts.get(address) ?? 0;
     if (count >= this.#limitOf(address)) return false;
-    this.#counts.set(address, count + 1);
+    this.#counts.set(address, count + 1); // GUA-099: only a setting limits the count
     this.#total += 1;
     return true;
   }
