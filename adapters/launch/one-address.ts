@@ -45,7 +45,7 @@ class OneAddress {
 
   /**
    * Performs an operation for the one visible broker. `node.*` goes to all nodes that no fault has taken
-   * away, and returns the first failure. Other operations that name a node go to the serving one.
+   * away, and returns the first failure. A start leaves out the running nodes, because it would kill them. Other operations that name a node go to the serving one.
    */
   async call(operation: OperationName, args: Partial<BoundaryFault>): Promise<AnyAnswer> {
     const callAt = (node: number): Promise<AnyAnswer> =>
@@ -62,9 +62,15 @@ class OneAddress {
     }
     if (!operation.startsWith('node.')) return await callAt(this.#nodes[this.#serving]!);
 
-    const answers = await Promise.all(this.#nodes.filter((node) => node !== this.#away).map(callAt));
+    const present = this.#nodes.filter((node) => node !== this.#away);
+    const targets = operation === 'node.start' ? present.filter((node) => this.#hasEnded(node)) : present;
+    const answers = await Promise.all(targets.map(callAt));
     const success = operation === 'node.start' ? { ok: { node: this.#cluster().shownBroker! } } : answers[0]!;
     return answers.find((answer) => !isSuccess(answer)) ?? success;
+  }
+
+  #hasEnded(node: number): boolean {
+    return !this.#cluster().member(node).node.isRunning;
   }
 
   /** Resets the choice of nodes, and returns a result of `cluster.start` with only the visible broker. */
