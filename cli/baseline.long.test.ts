@@ -119,7 +119,6 @@ test.each([
   ['schemaVersion: "1"\nfailures: []\n', 'expected schemaVersion 1, found "1": remove the quotes'],
 
   ['schemaVersion: 1\n', "the file must have required property 'failures'"],
-  ['schemaVersion: 1\nfailures: [{}]\n', "failures.0 must have required property 'requirement'"],
   ['7', 'the file must be object'],
 ])('refuses the baseline %j', (text, why) => {
   const file = join(folder, 'bad.yaml');

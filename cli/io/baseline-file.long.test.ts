@@ -75,3 +75,12 @@ test.each([
 ])('the row { %s } is refused', (row, why) =>
   expect(() => read(`schemaVersion: 1\nfailures: [{ ${row} }]`)).toThrow(why),
 );
+
+test.each([
+  ['diagnosis: equals', 'diagnosis:', ':6: diagnosis is empty.'],
+  ['produce/invalid-acks', '', ':9: an entry of cases is empty.'],
+  ['    cases:', '    isue: a\n    cases:', ':8: failures.0 has the unknown key "isue"'],
+  ['  # of the row', '  - {}', ":4: failures.0 must have required property 'requirement'"],
+])('names the line if %j becomes %j', (right, wrong, message) =>
+  expect(() => read(commented.replace(right, wrong))).toThrow(`baseline.yaml${message}`),
+);

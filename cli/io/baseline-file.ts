@@ -15,10 +15,10 @@ import { didYouMean } from '../../spec/protocol/similar-name.ts';
 import baselineSchema from '../../spec/schemas/baseline.schema.json' with { type: 'json' };
 import { CommandError, exitCodes } from '../exit.ts';
 import { writeOutputFile } from './output-file.ts';
-import { checked, contentOf } from './schema-check.ts';
+import { checked, contentOf, type Rejected } from './schema-check.ts';
 import { readText } from './text-input.ts';
 import { copyComments } from './yaml-comments.ts';
-import { parseYaml } from './yaml-file.ts';
+import { lineOf, parseYaml, refusalAt } from './yaml-file.ts';
 
 type BaselineFile = Omit<Baseline, 'failures' | 'wholeRows'> & {
   readonly failures: readonly (BaselineRow | Explanation)[];
@@ -35,9 +35,21 @@ export function readBaseline(path: string): Baseline {
     throw new CommandError(exitCodes.badData, `${path} is a folder: ${expected}.`);
   const text = readText(path, 'The baseline');
   if (text.trim() === '') return emptyBaseline;
-  const { document } = parseYaml(path, text);
-  const refuse = (why: string): CommandError =>
-    new CommandError(exitCodes.badData, `${path} is not a baseline of this version of ktck: ${why}.`);
+  const { document, lines } = parseYaml(path, text);
+  const refuse = (why: string, rejected?: Rejected): CommandError => {
+    if (rejected === undefined || rejected.place.length < 2)
+      return new CommandError(
+        exitCodes.badData,
+        `${path} is not a baseline of this version of ktck: ${why}.`,
+      );
+    const { place, value } = rejected;
+    const key = place.at(-1)!.replace(/^\d+$/, `an entry of ${place.at(-2)}`);
+    return refusalAt(
+      path,
+      lineOf(document, place, lines),
+      value === null || value === '' ? `${key} is empty` : why,
+    );
+  };
   const content = contentOf(() => document.toJS(), refuse) as { failures?: unknown } | null;
   // As people write a list without entries: only comments, or `failures:` without a value.
   if (content === null) return emptyBaseline;
@@ -48,9 +60,10 @@ export function readBaseline(path: string): Baseline {
     hasNone ? { ...emptyBaseline, ...content, failures: [] } : content,
     refuse,
   );
-  for (const { api, requirement } of failures) {
+  for (const [at, { api, requirement }] of failures.entries()) {
     const fault = api === undefined ? undefined : faultOfApiRow(api, requirement);
-    if (fault !== undefined) throw new CommandError(exitCodes.badData, `${path}: ${fault}.`);
+    if (fault !== undefined)
+      throw refusalAt(path, lineOf(document, ['failures', `${at}`, 'api'], lines), fault);
   }
   const wholeRows = failures.filter((row) => !('cases' in row));
   return upgradedBaseline({

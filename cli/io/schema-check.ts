@@ -8,7 +8,13 @@ import { Ajv2020, type ErrorObject, type ValidateFunction } from 'ajv/dist/2020.
 import { allowedValues, didYouMean } from '../../spec/protocol/similar-name.ts';
 import { CommandError } from '../exit.ts';
 
-type Refuse = (why: string) => Error;
+/** The value that a schema has rejected, and the keys that lead to it. */
+export interface Rejected {
+  readonly place: readonly string[];
+  readonly value: unknown;
+}
+
+type Refuse = (why: string, rejected?: Rejected) => Error;
 
 /** Compiling a schema takes longer than checking a report, and `merge` reads many. */
 const compiled = new WeakMap<object, ValidateFunction>();
@@ -35,7 +41,14 @@ export function checked<Content>(
   compiled.set(schema, validate);
 
   if (validate(content)) return content as Content;
-  throw refuse(expectedBy(validate.errors![0]!, content));
+
+  const error = validate.errors![0]!;
+  const place = error.instancePath
+    .split('/')
+    .slice(1)
+    .concat(error.params.additionalProperty ?? []);
+  const isOtherVersion = (versionOf(content) ?? 1) !== 1;
+  throw refuse(expectedBy(error, content), isOtherVersion ? undefined : { place, value: error.data });
 }
 
 function expectedBy({ instancePath, message, params, parentSchema }: ErrorObject, content: unknown): string {

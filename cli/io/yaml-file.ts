@@ -3,7 +3,7 @@
  *
  * Errors  `CommandError` 65 with file, line and cause.
  */
-import { type Document, LineCounter, parseDocument } from 'yaml';
+import { type Document, isMap, isNode, LineCounter, parseDocument } from 'yaml';
 import { CommandError, exitCodes } from '../exit.ts';
 import { oneLine } from './schema-check.ts';
 
@@ -36,3 +36,16 @@ function pasted(line: string): string | undefined {
 
 export const refusalAt = (path: string, line: number, reason: string): CommandError =>
   new CommandError(exitCodes.badData, `${path}:${line}: ${reason}.`);
+
+/** The line of the key at a place in the document, or of the nearest place above it. */
+export function lineOf(document: Document, path: readonly string[], lines: LineCounter): number {
+  for (let depth = path.length; depth > 0; depth--) {
+    const parent = depth === 1 ? document.contents : document.getIn(path.slice(0, depth - 1), true);
+    const pair = isMap(parent)
+      ? parent.items.find((item) => String(item.key) === path[depth - 1])
+      : undefined;
+    const node = pair?.key ?? document.getIn(path.slice(0, depth), true);
+    if (isNode(node) && node.range) return lines.linePos(node.range[0]).line;
+  }
+  return 1;
+}

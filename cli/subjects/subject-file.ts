@@ -8,14 +8,14 @@
 
 import { dirname, resolve } from 'node:path';
 import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
-import { type Document, isMap, isNode, isScalar, isSeq, type LineCounter } from 'yaml';
+import { type Document, isMap, isScalar, isSeq, type LineCounter } from 'yaml';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import { lastZooKeeperRelease } from '../../spec/protocol/releases.ts';
 import { didYouMean } from '../../spec/protocol/similar-name.ts';
 import schema from '../../spec/schemas/subject.schema.json' with { type: 'json' };
 import type { CommandError } from '../exit.ts';
 import { readText } from '../io/text-input.ts';
-import { parseYaml, refusalAt } from '../io/yaml-file.ts';
+import { lineOf, parseYaml, refusalAt } from '../io/yaml-file.ts';
 import { withoutDeprecated } from './deprecated-settings.ts';
 import type { SubjectFile } from './subject-keys.ts';
 import { settingFault, upstreamRelease } from './subject-settings.ts';
@@ -141,17 +141,4 @@ function contentOf(path: string, document: Document): unknown {
   } catch (error) {
     throw refusalAt(path, 1, (error as Error).message);
   }
-}
-
-/** The line of the key at a place in the document, or of the nearest place above it. */
-function lineOf(document: Document, path: readonly string[], lines: LineCounter): number {
-  for (let depth = path.length; depth > 0; depth--) {
-    const parent = depth === 1 ? document.contents : document.getIn(path.slice(0, depth - 1), true);
-    const pair = isMap(parent)
-      ? parent.items.find((item) => String(item.key) === path[depth - 1])
-      : undefined;
-    const node = pair?.key ?? document.getIn(path.slice(0, depth), true);
-    if (isNode(node) && node.range) return lines.linePos(node.range[0]).line;
-  }
-  return 1;
 }
