@@ -104,7 +104,7 @@ export function requireSupportedNode(version: string): void {
   if (Number.parseInt(version, 10) < 20)
     throw new CommandError(
       exitCodes.unavailable,
-      `ktck does not run on Node.js ${version}: install Node.js 20 or newer.`,
+      `ktck does not run on Node.js ${version}: install Node.js 20.19, or 22.12 or newer.`,
     );
 }
 

@@ -5,16 +5,7 @@
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -57,7 +48,12 @@ async function end(child: ChildProcess): Promise<number | null> {
   return code as number | null;
 }
 
-const isAlive = ({ pid }: StartedNode): boolean => existsSync(`/proc/${pid}/exe`);
+/** Returns a column of `ps` for the process, which is empty if there is no such process. */
+const psColumn = (pid: number, column: string): string =>
+  spawnSync('ps', ['-ww', '-o', `${column}=`, '-p', `${pid}`], { encoding: 'utf8' }).stdout.trim();
+
+/** A process that has ended has the state Z until its parent collects it. */
+const isAlive = ({ pid }: StartedNode): boolean => /^[^Z]/.test(psColumn(pid, 'stat'));
 
 test('three brokers run in processes of their own', { timeout: 90_000 }, async () => {
   const sessions = ['broker.session.timeout.ms=1500', 'broker.heartbeat.interval.ms=300'];
@@ -235,7 +231,8 @@ test.each([
   ];
   const cluster = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] });
   const ready = await readyLine(cluster);
-  const argumentLists = ready.nodes.map(({ pid }) => readFileSync(`/proc/${pid}/cmdline`, 'utf8'));
+  const argumentLists = ready.nodes.map(({ pid }) => psColumn(pid, 'args'));
+  expect(ready.nodes.every(isAlive)).toBe(true);
   expect(JSON.stringify([ready, argumentLists])).not.toContain('hidden');
 
   const [, stopped] = ready.nodes as [StartedNode, StartedNode];

@@ -84,3 +84,13 @@ test('run-in-ci.md: the matrix of shards, and their merge', { timeout: 180_000 }
   expect(addressIn('ktck')).toBe('file:ktck.subject.yaml');
   expect(readFileSync(summary, 'utf8')).toMatch(/^## kafka-tck/);
 });
+
+test.each([github, '.github/workflows/kafka-shards.yml'])(
+  '%s has time limits, and gates pull requests',
+  (name) => {
+    const { on, jobs } = snippet('run-in-ci.md', name);
+    expect(on).toContain('pull_request');
+    for (const job of Object.values(jobs)) expect(job).toHaveProperty('timeout-minutes');
+    expect(JSON.stringify(jobs)).toMatch(/ktck run .* --budget/);
+  },
+);

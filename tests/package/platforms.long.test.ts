@@ -1,6 +1,6 @@
 /** Goal: an unsupported platform gets a sentence with the next step. Method: a preloaded script plays it. */
 import { type SpawnSyncReturns, spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -41,4 +41,19 @@ test('names the platform where the addon for lz4 is missing', () => {
   const noAddons = "process.dlopen = () => { throw new Error('no addon'); }";
   const { status, stderr } = node(noAddons, ktck, 'encode', 'batch', batch);
   expect([status, stderr]).toEqual([69, expect.stringContaining('lz4-napi cannot be loaded')]);
+});
+
+test('a clone has LF on every platform, and unchanged binary files', () => {
+  const git = (...args: string[]): string => spawnSync('git', args, { cwd, encoding: 'utf8' }).stdout;
+  cpSync(join(root, '.gitattributes'), join(cwd, '.gitattributes'));
+  git('init');
+  expect(git('check-attr', 'eol', 'examples/cluster/start-node')).toContain('eol: lf');
+  expect(git('check-attr', 'text', 'store.p12')).toContain('text: unset');
+});
+
+test('the package asks for a Node.js 20 that all its dependencies support', () => {
+  const read = (name: string) => JSON.parse(readFileSync(join(root, name), 'utf8'));
+  const lowestMinor = ({ engines }): number => Number(/(?<![\d.])20\.(\d+)/.exec(engines?.node)?.[1] ?? 0);
+  const needed = Object.values(read('package-lock.json').packages).filter(({ dev }) => !dev);
+  expect(lowestMinor(read('package.json'))).toBe(Math.max(...needed.map(lowestMinor)));
 });
