@@ -59,6 +59,8 @@ export interface ControllerOptions {
   readonly configs: TopicConfigs;
   readonly defaults: TopicDefaults;
   readonly random: Random;
+  /** The disk of this node ignores letter case in file names. */
+  readonly ignoresLetterCase?: boolean | undefined;
   /** The broker of this node, for which producer ids are allocated. */
   readonly brokerId: number;
   /** A new cluster keeps eligible leader replicas (KIP-966). */
@@ -145,10 +147,9 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
   }
 
   createTopics(command: CreateTopicsCommand, reply: (created: readonly CreatedTopic[]) => void): void {
-    const { configs, defaults, random } = this.#options;
     this.submit((view) => {
       // GUA-061, TOP-059
-      const { results, records } = decideCreateTopics(command, { view, configs, defaults, random });
+      const { results, records } = decideCreateTopics(command, { ...this.#options, view });
       return { result: results, records };
     }, reply);
   }

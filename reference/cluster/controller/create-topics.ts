@@ -19,6 +19,7 @@ import { type MetadataRecord, TOPIC_RESOURCE } from '../metadata/records.ts';
 import { CLUSTER_METADATA_TOPIC, topicNameFault } from '../metadata/topic-name.ts';
 import { type Assignment, assignReplicas } from './assignment.ts';
 import type { ClusterView } from './cluster-view.ts';
+import { letterCaseFault } from './letter-case.ts';
 import { partitionRecord } from './partition-record.ts';
 import { batchFault, settingsFault } from './record-bounds.ts';
 import type { TopicConfigs, TopicDefaults } from './topic-configs.ts';
@@ -32,6 +33,8 @@ export interface CreateTopicsContext {
   readonly configs: TopicConfigs;
   readonly defaults: TopicDefaults;
   readonly random: Random;
+  /** The disk of this node ignores letter case in file names. */
+  readonly ignoresLetterCase?: boolean | undefined;
 }
 
 export interface CreateTopicsDecision {
@@ -55,7 +58,10 @@ export function decideCreateTopics(
   const results: CreatedTopic[] = [];
   const records: MetadataRecord[] = [];
   for (const topic of once) {
-    const made = wholeFault ?? withinQuota(createOne(topic, context), quota);
+    const made =
+      wholeFault ??
+      directoryFault(topic.name, results, context) ??
+      withinQuota(createOne(topic, context), quota);
     if (isTopicFault(made)) results.push(refused(topic.name, made));
     else {
       results.push(made.result);
@@ -95,6 +101,20 @@ function excessFault(topics: readonly NewTopic[], defaults: TopicDefaults): Topi
   }
   if (partitions <= MAX_RECORDS_PER_OPERATION) return undefined; // TOP-048
   return topicFault(44, 'Excessively large number of partitions per request.');
+}
+
+/**
+ * Returns an error if the disk cannot tell the topic from an existing one, or from an earlier one of the same
+ * request.
+ */
+function directoryFault(
+  name: string,
+  earlier: readonly CreatedTopic[],
+  { ignoresLetterCase, view }: CreateTopicsContext,
+): TopicFault | undefined {
+  if (!ignoresLetterCase) return undefined;
+  const accepted = earlier.filter(({ errorCode }) => errorCode === 0).map((topic) => topic.name);
+  return letterCaseFault(name, [...view.image.topics.keys(), ...accepted]);
 }
 
 interface AcceptedTopic {

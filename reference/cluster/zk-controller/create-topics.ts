@@ -16,6 +16,7 @@ import { isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { readText } from '../../zookeeper/znodes/json.ts';
 import { deleteTopicPath, TOPICS_PATH, topicPath } from '../../zookeeper/znodes/paths.ts';
 import { decodeTopic, encodeTopic } from '../../zookeeper/znodes/topic.ts';
+import { letterCaseFault } from '../controller/letter-case.ts';
 import type { TopicConfigs, TopicDefaults } from '../controller/topic-configs.ts';
 import { isTopicFault, quotaFault, type TopicFault, topicFault } from '../controller/topic-fault.ts';
 import type { CreatedTopic, CreatePartitionsTopic, NewTopic } from '../metadata/admin.ts';
@@ -34,6 +35,8 @@ export interface TopicCreationContext {
   readonly configs: TopicConfigs;
   readonly defaults: () => TopicDefaults;
   readonly random: Random;
+  /** The disk of this node ignores letter case in file names. */
+  readonly ignoresLetterCase?: boolean | undefined;
 }
 
 type Replicas = readonly (readonly number[])[];
@@ -58,7 +61,8 @@ export function* createTopic(
   const settings = new Map(topic.configs.map((config) => [config.name, config.value ?? '']));
   const replicas = requestFault(context, topic) ?? chosenReplicas(context, topic, room);
   if (isTopicFault(replicas)) return replicas;
-  const fault = (yield* nameFault(name)) ?? assignmentFault(replicas) ?? settingsFault(configs, settings);
+  const fault =
+    (yield* nameFault(name, context)) ?? assignmentFault(replicas) ?? settingsFault(configs, settings);
   if (fault !== undefined) return fault;
 
   const topicId = randomUuid(random, 'topic-id');
@@ -134,7 +138,10 @@ function chosenReplicas(
  * Returns an error if the name is invalid, or if ZooKeeper shows that it is taken, is marked for deletion, or
  * collides with another.
  */
-function* nameFault(name: string): Steps<TopicFault | undefined> {
+function* nameFault(
+  name: string,
+  { ignoresLetterCase }: TopicCreationContext,
+): Steps<TopicFault | undefined> {
   const reason = topicNameFault(name);
   if (reason !== undefined)
     return topicFault(errorCodes.INVALID_TOPIC_EXCEPTION, `Topic name is invalid: ${reason}`);
@@ -145,11 +152,11 @@ function* nameFault(name: string): Steps<TopicFault | undefined> {
   const topic = yield* ask({ op: 'exists', path: topicPath(name) });
   if (!isZkFailure(topic)) return alreadyExistsFault(name);
 
-  if (!/[._]/.test(name)) return undefined;
+  if (!/[._]/.test(name) && !ignoresLetterCase) return undefined;
   const topics = yield* ask({ op: 'getChildren', path: TOPICS_PATH });
   const all = isZkFailure(topics) ? [] : topics.children;
   const colliding = all.filter((other) => collisionKey(other) === collisionKey(name));
-  if (colliding.length === 0) return undefined;
+  if (colliding.length === 0) return ignoresLetterCase ? letterCaseFault(name, all) : undefined;
   const what = `Topic '${name}' collides with existing topics: ${colliding.join(', ')}`;
   return topicFault(errorCodes.INVALID_TOPIC_EXCEPTION, what);
 }

@@ -58,6 +58,8 @@ export interface ZkAdministratorOptions {
   readonly config: () => BrokerConfig;
   readonly configs: TopicConfigs;
   readonly random: Random;
+  /** The disk of this node ignores letter case in file names. */
+  readonly ignoresLetterCase?: boolean | undefined;
 }
 
 /** The session has expired before ZooKeeper responded. */

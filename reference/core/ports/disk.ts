@@ -44,6 +44,8 @@ export interface Disk {
   /** `create` makes the file if it is missing; without it a missing file is `DiskFault` `ENOENT`. */
   open(path: string, mode: 'read' | 'write' | 'create'): DiskFile;
   exists(path: string): boolean;
+  /** Whether this existing file, whose name is in lower case, is found in upper case too. Never throws. */
+  ignoresLetterCase?(path: string): boolean;
   sizeOf(path: string): number;
   modifiedAt(path: string): WallMs;
   setModifiedAt(path: string, at: WallMs): void;

@@ -22,6 +22,7 @@ import { requestPipeline } from '../../network/requests/pipeline.ts';
 import type { SocketServer } from '../../network/requests/socket-server.ts';
 import { onCluster } from '../../security/authorization/access-rule.ts';
 import { authorizerOf } from '../../security/authorization/authorizer.ts';
+import { ignoresLetterCase } from '../../storage/directories/meta-properties.ts';
 import { supportedFeatures, supportedLevels } from '../apis/broker-context.ts';
 import { authenticationOf } from '../broker/authentication.ts';
 import { connectionRatesOf } from '../broker/connection-rates.ts';
@@ -76,6 +77,7 @@ export function openController(
     configs: topicConfigs(() => current.config),
     defaults: { numPartitions: config.numPartitions, replicationFactor: config.defaultReplicationFactor },
     random: ports.random,
+    ignoresLetterCase: ignoresLetterCase(ports.disk, directory),
     brokerId: nodeId,
     keepsEligibleLeaders: current.config.layers.release !== '3.9.2',
     bootstrap,

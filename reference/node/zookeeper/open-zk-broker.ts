@@ -176,6 +176,7 @@ function connected(
     config,
     configs,
     random: ports.random,
+    ignoresLetterCase: logs.ignoresLetterCase,
   });
   const ownController: BrokerToController = {
     // Any broker creates the topics that it needs itself.

@@ -29,13 +29,14 @@ import { uuidFromBase64 } from '../../core/protocol/uuid.ts';
 import { partitionKey } from '../log/checkpoint-file.ts';
 import type { LogDirectory } from '../log/log-directory.ts';
 import { isLogError, type LogError, logError } from '../log/log-results.ts';
-import { CLEAN_SHUTDOWN, deletedDirectory, strayDirectory } from '../log/names.ts';
+import { CLEAN_SHUTDOWN, deletedDirectory, METADATA_LOG, strayDirectory } from '../log/names.ts';
 import { PartitionLog } from '../log/partition-log.ts';
 import { replaceFile } from '../log/text-file.ts';
 import { planBackgroundWork } from './background-work.ts';
 import { type ClaimedDirectory, claimDirectories, type Refused } from './claimed-directories.ts';
 import { loadDirectory, type Replica } from './load-directory.ts';
 import type { DirectoryState, LogManagerOptions, LogWatcher, NewLog } from './manager-types.ts';
+import { ignoresLetterCase } from './meta-properties.ts';
 import { Placement } from './placement.ts';
 import { ReplicaMoves } from './replica-moves.ts';
 import { Schedule } from './schedule.ts';
@@ -45,6 +46,8 @@ export type { Refused } from './claimed-directories.ts';
 export type { DirectoryState, LogManagerOptions, NewLog } from './manager-types.ts';
 
 export class LogManager {
+  /** Whether file names ignore letter case in one of the log directories. */
+  readonly ignoresLetterCase: boolean;
   readonly #options: LogManagerOptions;
   readonly #claimed: readonly ClaimedDirectory[];
   /** Directories that failed before they could be claimed. */
@@ -70,6 +73,9 @@ export class LogManager {
     this.#config = options.brokerConfig;
     this.#claimed = claimed;
     this.#failedAtOpen = failed;
+    this.ignoresLetterCase = claimed.some(({ directory }) =>
+      ignoresLetterCase(directory.disk, directory.path),
+    );
     this.#moves = new ReplicaMoves({
       ports: options.ports,
       config: () => this.#config,
@@ -180,6 +186,8 @@ export class LogManager {
     assert(this.#loaded, 'logs are made after those that are there were loaded');
     const known = this.get(topic, partition);
     if (known !== undefined) return known;
+    const collision = this.#letterCaseError(topic, partition);
+    if (collision !== undefined) return collision;
     const logDir = this.#placement.choose(
       partitionKey(topic, partition),
       this.#claimed.map(({ directory }) => directory),
@@ -260,6 +268,7 @@ export class LogManager {
     const directory = this.#directoryAt(path);
     if (directory === undefined) return errorCodes.LOG_DIR_NOT_FOUND; // DIR-015
     if (directory.offline) return errorCodes.KAFKA_STORAGE_ERROR;
+    if (this.#letterCaseError(topic, partition)) return errorCodes.KAFKA_STORAGE_ERROR;
     const current = this.get(topic, partition);
     if (current !== undefined) {
       return current.offline ? errorCodes.KAFKA_STORAGE_ERROR : this.#moves.begin(current, directory, now);
@@ -389,6 +398,23 @@ export class LogManager {
     else if (other !== undefined) return twice(other, log); // DIR-008
     if (stray !== log) this.#keep(log);
     return undefined;
+  }
+
+  /**
+   * Warns and returns an error if the disk cannot tell the partition's directory from that of another log. A
+   * controller on another kind of disk does not refuse such a topic.
+   */
+  #letterCaseError(topic: string, partition: number): LogError | undefined {
+    if (!this.ignoresLetterCase) return undefined;
+    const key = partitionKey(topic, partition);
+    const other = [...this.#logs.keys(), METADATA_LOG].find(
+      (each) => each !== key && each.toLowerCase() === key.toLowerCase(),
+    );
+    if (other === undefined) return undefined;
+
+    const reason = `${key} gets no directory beside ${other}, because the file system ignores letter case`;
+    this.warn(`${reason}. Use another topic name, or a case-sensitive volume`);
+    return logError(errorCodes.KAFKA_STORAGE_ERROR, reason);
   }
 
   #keep(log: PartitionLog): void {

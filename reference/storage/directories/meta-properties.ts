@@ -118,3 +118,7 @@ export function randomId(random: Random): string {
     if (!isReserved(bytes) && !text.startsWith('-')) return text;
   }
 }
+
+/** Whether file names in a formatted directory ignore letter case, as on macOS. It writes nothing. */
+export const ignoresLetterCase = (disk: Disk, directory: string): boolean =>
+  disk.ignoresLetterCase?.(`${directory}/${META_PROPERTIES}`) ?? false;

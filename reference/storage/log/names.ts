@@ -16,10 +16,11 @@ export type SegmentSuffix = (typeof SEGMENT_SUFFIXES)[number];
 export type SegmentStage = '' | 'deleted' | 'cleaned' | 'swap';
 export const PARTITION_METADATA = 'partition.metadata';
 export const REMOTE_INDEX_CACHE = 'remote-log-index-cache';
+export const METADATA_LOG = '__cluster_metadata-0';
 export const CLEAN_SHUTDOWN = '.kafka_cleanshutdown';
 export const LOCK = '.lock';
 /** Directories that are not partitions of this node. */
-const FOREIGN_DIRECTORIES = new Set([REMOTE_INDEX_CACHE, '__cluster_metadata-0']);
+const FOREIGN_DIRECTORIES = new Set([REMOTE_INDEX_CACHE, METADATA_LOG]);
 const LONGEST_NAME = 255;
 
 /** The name of a segment's file: the base offset in 20 digits, and the suffix. */

@@ -8,7 +8,7 @@
  * Source  OURS: the port is ours; synchronous reads of cached pages are also the fastest way in Node.
  */
 import fs from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { type WallMs, wallMs } from '../../../core/base/ids.ts';
 import { type Disk, type DiskEntry, DiskFault, type DiskFile } from '../../../core/ports/disk.ts';
 import { takeLock } from './node-disk-lock.ts';
@@ -123,6 +123,10 @@ class NodeDisk implements Disk {
 
   exists(path: string): boolean {
     return fs.existsSync(this.#at(path));
+  }
+
+  ignoresLetterCase(path: string): boolean {
+    return this.exists(join(dirname(path), basename(path).toUpperCase()));
   }
 
   sizeOf(path: string): number {

@@ -32,6 +32,7 @@ export function processDisk(disk: Disk): ProcessDisk {
       for (const letGo of held) letGo();
     },
     exists: (path) => disk.exists(path),
+    ignoresLetterCase: (path) => disk.ignoresLetterCase?.(path) ?? false,
     sizeOf: (path) => disk.sizeOf(path),
     modifiedAt: (path) => disk.modifiedAt(path),
     setModifiedAt: (path, at) => disk.setModifiedAt(path, at),

@@ -1,0 +1,22 @@
+/**
+ * Refuses a topic whose directories would be those of another topic, on a disk that ignores letter case.
+ *
+ * Errors  INVALID_TOPIC_EXCEPTION, as for other names that collide.
+ * Source  OURS: Apache Kafka needs a case-sensitive file system.
+ */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { CLUSTER_METADATA_TOPIC, isInternalTopic } from '../metadata/topic-name.ts';
+import { type TopicFault, topicFault } from './topic-fault.ts';
+
+/** Returns an error if the name differs only in letter case from that of an existing or an internal topic. */
+export function letterCaseFault(name: string, existing: readonly string[]): TopicFault | undefined {
+  const lowerCase = name.toLowerCase();
+  const isReserved = lowerCase === CLUSTER_METADATA_TOPIC || isInternalTopic(lowerCase);
+  const other = isReserved ? lowerCase : existing.find((each) => each.toLowerCase() === lowerCase);
+  if (other === undefined || other === name) return undefined;
+
+  return topicFault(
+    errorCodes.INVALID_TOPIC_EXCEPTION,
+    `Topic '${name}' collides with topic '${other}', because the file system of the data directory ignores letter case.`,
+  );
+}
