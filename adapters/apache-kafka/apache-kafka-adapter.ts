@@ -8,7 +8,8 @@
  * Errors  a missing toolchain is `SubjectUnavailable` in a clear sentence.
  */
 import { mkdirSync, rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import {
   type Adapter,
   type AdapterOptions,
@@ -19,6 +20,7 @@ import {
 } from '../../conformance/driver/subject/operations.ts';
 import { appliesTo } from '../../conformance/driver/subject/releases.ts';
 import { fileHandlers } from '../common/files.ts';
+import { ignoresLetterCase } from '../common/letter-case.ts';
 import type { Links } from '../common/links.ts';
 import { asksForTier, directoryTierSettings, objectsBelow, remoteHandlers } from '../common/remote-tier.ts';
 import { accountHandlers, SecuredSockets } from '../common/secured-cluster.ts';
@@ -164,6 +166,7 @@ export function openSubject(parts: SubjectParts): Subject {
       ...(migrates ? (['migration'] as const) : []),
     ],
     clock: 'real',
+    hasCaseInsensitiveFiles: ignoresLetterCase(tmpdir()),
     handlers: {
       ...sockets.handlers,
       ...accountHandlers(),

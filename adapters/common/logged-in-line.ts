@@ -8,6 +8,7 @@
 import type { Socket } from 'node:net';
 import { decodeRequest } from '../../conformance/wire/request.ts';
 import type { Endpoint } from './endpoint.ts';
+import { endsWithin } from './ends-within.ts';
 import { type Channel, Line } from './line.ts';
 import { type LoginSession, logInOn } from './login.ts';
 import { Refused } from './subject.ts';
@@ -100,12 +101,4 @@ function isAnswered(frame: Uint8Array): boolean {
   } catch {
     return true;
   }
-}
-
-async function endsWithin(work: Promise<void>, ms: number): Promise<boolean> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<boolean>((resolve) => {
-    timer = setTimeout(resolve, ms, false);
-  });
-  return await Promise.race([work.then(() => true), late]).finally(() => clearTimeout(timer));
 }

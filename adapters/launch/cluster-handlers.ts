@@ -15,7 +15,6 @@ import {
   type LaunchOptions,
 } from './launch-options.ts';
 import type { LaunchedCluster } from './launched-cluster.ts';
-import { exitOf } from './own-node.ts';
 
 const hasIsolateCommand = (options: LaunchOptions): boolean =>
   'commands' in options && options.commands.isolate !== undefined;
@@ -57,13 +56,19 @@ export function capabilitiesOf(options: LaunchOptions, isOneCommand: boolean): C
 
 type Topology = Pick<
   Subject,
-  'stopsAllNodes' | 'linksCarryMetadata' | 'controllerCounts' | 'hasOwnControllers' | 'mostBrokers'
+  | 'startsByCommands'
+  | 'stopsAllNodes'
+  | 'linksCarryMetadata'
+  | 'controllerCounts'
+  | 'hasOwnControllers'
+  | 'mostBrokers'
 >;
 
 /** What the runner has to know about the nodes and their roles. */
 export function topologyOf(options: LaunchOptions, isOneCommand: boolean): Topology {
   const counts = controllerCounts(options);
   return {
+    ...('commands' in options && { startsByCommands: true }),
     stopsAllNodes: isOneCommand,
     linksCarryMetadata: !options.externalMetadata && !options.zookeeper && counts.length === 0,
     controllerCounts: counts,
@@ -111,7 +116,7 @@ export function nodeHandlers(
 
   return {
     'node.alive': async ({ node }) => {
-      const exit = await exitOf(current().member(node).node);
+      const exit = await current().exitOf(node);
       return exit === undefined ? { alive: true } : { alive: false, exit };
     },
     'node.stop': async ({ node, how, powerLoss }) =>

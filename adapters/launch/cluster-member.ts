@@ -2,7 +2,7 @@
  * One node or service of a cluster that the runner has started, with its place in the cluster and what has
  * been done to it.
  */
-import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type {
   AdapterOptions,
@@ -11,6 +11,7 @@ import type {
   Operations,
   PowerLoss,
 } from '../../conformance/driver/subject/operations.ts';
+import { tryToRemove } from '../../reference/hosts/node/launch/remove-directory.ts';
 import { directoryNames } from '../common/files.ts';
 import { Refused } from '../common/subject.ts';
 import { WholeOutput } from '../common/whole-output.ts';
@@ -49,6 +50,8 @@ export class ClusterMember {
   /** `starting`: it has not answered since its start. */
   state: 'stopped' | 'starting' | 'running' | 'paused' = 'stopped';
   isIsolated = false;
+  /** It has lost its data, and has not returned to the cluster since. */
+  isWiped = false;
   /** A fault makes its writes fail until it is stopped, so it may exit by itself. */
   hasFailingWrites = false;
   /** It was started, and has not stopped in good order since. */
@@ -160,13 +163,15 @@ export class ClusterMember {
 
   /**
    * Removes all data of the stopped node, so that its next start is that of a new node. Throws if the node
-   * runs.
+   * runs, or if its files cannot be removed.
    */
   async wipe(): Promise<void> {
     if (this.node.isRunning) throw new Refused('NODE_RUNS', `node ${this.address.id} must be stopped first`);
     await this.node.wipe?.();
-    rmSync(this.plan.dataDir, { recursive: true, force: true });
+    const fault = tryToRemove(this.plan.dataDir);
+    if (fault !== undefined) throw new Refused('STILL_HAS_DATA', fault);
     this.#isNew = true;
+    this.isWiped = true;
   }
 
   /**

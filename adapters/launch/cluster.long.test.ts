@@ -12,6 +12,7 @@ import { afterAll, afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
 import { perform } from '../../conformance/driver/subject/perform.ts';
 import { CaseSubject } from '../../conformance/runner/execution/case-subject.ts';
+import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { freePorts } from '../common/processes.ts';
 import { isListening } from '../tcp/discover.ts';
 import { tcpAdapter } from '../tcp/tcp-adapter.ts';
@@ -28,10 +29,16 @@ console.log('{"level":"info","msg":"ready"}');
 const int = (value) => value.toString(16).padStart(8, '0');
 const own = Number(env.KTCK_PORT_CLIENT);
 const others = JSON.parse(env.KTCK_PEERS).filter(({ roles }) => roles.includes('broker')).map(({ listen }) => Number(listen.split(':')[1]));
-const ports = env.ALL ? [own, Number(env.KTCK_PORT_OWN)] : others.toSpliced(env.KTCK_NODE_ID - (env.FIRST_NODE_ID ?? 1), 0, own);
+const ports = env.SHOWN ? [Number(env.KTCK_NODES_CLIENT.split(/[:,]/)[1])] : env.ALL ? [own, Number(env.KTCK_PORT_OWN)] : others.toSpliced(env.KTCK_NODE_ID - (env.FIRST_NODE_ID ?? 1), 0, own);
 // The ids of its brokers count from 0, or from FIRST_ID.
-const brokers = ports.map((port, id) => int(id + Number(env.FIRST_ID ?? 0)) + '0009' + Buffer.from('127.0.0.1').toString('hex') + int(port));
+const brokers = ports.map((port, id) => int(id + Number(env.FIRST_ID ?? 0)) + '0009' + Buffer.from(env.NAMED ? 'k.invalid' : '127.0.0.1').toString('hex') + int(env.NAMED ? 9092 + id : port));
 const answers = { 18: '0000' + int(1) + '000300000000', 3: int(ports.length) + brokers.join('') + int(0) };
+if (env.CLUSTER) {
+  // Metadata v2 has racks, the cluster id and the controller.
+  answers[18] = '0000' + int(1) + '000300020002';
+  answers[3] = int(ports.length) + brokers.join('ffff') + 'ffff0001' + Buffer.from(env.CLUSTER).toString('hex') + int(0) + int(0);
+}
+process.on('SIGUSR2', () => process.stderr.write('panic: planted', () => process.exit(2)));
 const serve = (handle, port) => createServer((socket) => socket.on('error', () => {}).on('data', (bytes) => handle(bytes, socket))).listen(port, '127.0.0.1');
 serve((request, socket) => {
   const answer = int(1) + answers[request.readInt16BE(4)];
@@ -365,4 +372,111 @@ test('keeps the output of the logs command, of background processes and of servi
     await expect.poll(printed, { timeout: 30_000 }).toMatch(text);
   await perform(subject, 'node.stop', { node: 0, how: 'kill' });
   expect(() => process.kill(Number(read('logs-pid')), 0)).toThrow('ESRCH');
+});
+
+test('behind one address, a start after the exit of one node leaves the others running', async () => {
+  const launch = { argv, cwd, env: { SHOWN: '1' } };
+  const subject = await open({ launch, control: ['kill'], sizes: [2], oneAddress: true });
+  const alive = async () => (await perform(subject, 'node.alive', { node: 0 })).alive;
+  await perform(subject, 'cluster.start', { config: {} });
+  process.kill(envOf(2).pid, 'SIGKILL');
+  await expect.poll(alive, { timeout: 30_000 }).toBe(false);
+
+  await perform(subject, 'node.start', { node: 0 });
+  expect([startsOf(1), startsOf(2), await alive()]).toEqual([1, 2, true]);
+});
+
+test('reaches members at their own ports, whatever they advertise', async () => {
+  const members = { brokers: [{ advertised: 'k.invalid:9092' }, { advertised: 'k.invalid:9093' }] };
+  const launch = { argv, cwd, env: { NAMED: '1' } };
+  const subject = await open({ launch, control: ['kill'], sizes: [2], members });
+  await perform(subject, 'cluster.start', { config: {} });
+  await perform(subject, 'node.stop', { node: 1, how: 'kill' });
+  expect(await subject.call('wire.open', { node: 0 })).toHaveProperty('ok');
+  expect(await subject.call('wire.open', { node: 1 })).toHaveProperty('error');
+  expect((await perform(subject, 'node.start', { node: 1 })).node).toEqual({
+    id: 1,
+    host: 'k.invalid',
+    port: 9093,
+  });
+});
+
+test.each([
+  ['FIRST_ID=7', true, { unsupported: { reason: expect.stringContaining('new broker id') } }],
+  ['CLUSTER=b', true, { error: { code: 'OTHER_CLUSTER_ID' } }],
+  ['CLUSTER=b SHOWN=1', false, { error: { code: 'OTHER_CLUSTER_ID' } }],
+  ['CLUSTER=b', false, { ok: {} }],
+  ['CLUSTER=a', true, { ok: {} }],
+])('a node that returns with %s (wiped: %s) gets %j', async (change, isWiped, answer) => {
+  writeFileSync(join(cwd, 'change'), '');
+  const changing = ['sh', '-c', 'exec env CLUSTER=a $(cat change) "$@"', 'sh', ...argv];
+  const subject = await open({ launch: { argv: changing, cwd }, control: ['kill', 'wipe'], sizes: [2] });
+  await perform(subject, 'node.stop', { node: 0, how: 'kill' });
+  if (isWiped) await perform(subject, 'node.wipe', { node: 0 });
+  writeFileSync(join(cwd, 'change'), change);
+  expect(await subject.call('node.start', { node: 0 })).toMatchObject(answer);
+});
+
+/** Commands for one node in the background. Like a container engine, they report its exit with a delay. */
+function watched(program = `"${argv[0]}" node.cjs`) {
+  const untilExit = 'until [ -s code ]; do sleep 0.2; done';
+  return {
+    cwd,
+    start: `rm -f code pid; (${program} >out 2>&1 & echo $! >pid; wait $!; echo $? >code) & until [ -s pid ]; do sleep 0.1; done`,
+    kill: `kill -KILL $(cat pid); ${untilExit}`,
+    logs: `${untilExit}; cat out`,
+    wait: `${untilExit}; cat code`,
+  };
+}
+
+test('with the wait command, a crash is reported with the last output, and a kill is no crash', async () => {
+  const subject = await open({ commands: watched(), control: ['kill'] });
+  const exit = async () => (await perform(subject, 'node.alive', { node: 0 })).exit;
+  process.kill(envOf(1).pid, 'SIGUSR2');
+  await expect.poll(() => listens(1), { timeout: 30_000 }).toBe(false);
+  expect(await exit()).toBe('ended with code 2 (panic: planted)');
+  expect(subject.outputs(0)[0].lines.slice(-2)).toMatchObject([{ text: 'panic: planted' }, { isExit: true }]);
+
+  await perform(subject, 'node.start', { node: 0 });
+  expect(await exit()).toBeUndefined();
+  await perform(subject, 'node.stop', { node: 0, how: 'kill' });
+  expect(await exit()).toMatch(/^was stopped/);
+  expect(subject.faultLimits).toEqual([expect.stringContaining('no power loss')]);
+});
+
+test.each([
+  [watched('sh -c "echo port in use; exit 3"'), /ended with code 3 before .*port in use/s],
+  [{ ...watched('sleep 600'), wait: 'echo no engine >&2; exit 1' }, /The wait command .* code 1: no engine/],
+  [{ ...watched('sleep 600'), wait: 'true' }, /without printing the exit code/],
+])(
+  'a start does not wait for its time limit after the wait command has returned (%#)',
+  async (commands, why) =>
+    await expect(open({ commands: { ...commands, readyTimeoutMs: 600_000 }, control: [] })).rejects.toThrow(
+      why,
+    ),
+);
+
+test('files of another user fail a wipe, and only cause a warning at the end', async () => {
+  const subject = await open({ launch: { argv, cwd }, control: ['kill', 'wipe'] });
+  const directory = temporaryDirectory('ktck-foreign-');
+  await perform(subject, 'node.stop', { node: 0, how: 'kill' });
+  onTestFinished(async () => {
+    vi.restoreAllMocks();
+    syncBuiltinESMExports();
+    await directory.remove();
+  });
+  const owner = process.geteuid();
+  const remove = fs.rmSync;
+  vi.spyOn(process, 'geteuid').mockReturnValue(owner + 1);
+  vi.spyOn(fs, 'rmSync').mockImplementation((path, options) => {
+    if (path.startsWith(cwd) || path === directory.path) throw new Error('EACCES');
+    remove(path, options);
+  });
+  const warnings = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  syncBuiltinESMExports();
+
+  await expect(perform(subject, 'node.wipe', { node: 0 })).rejects.toThrow(`belongs to the user ${owner}`);
+  await subject.stop();
+  await directory.remove();
+  expect(warnings).toHaveBeenCalledWith(expect.stringContaining(`belongs to the user ${owner}`));
 });

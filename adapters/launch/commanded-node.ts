@@ -2,29 +2,34 @@
  * A node that runs elsewhere, for example in a container, and that the `commands` of a subject file start and
  * disturb.
  *
- * Shape   a shell runs each command with the KTCK_… variables of the node. The runner does not see the node's
- *         process: it counts as running from `start` to `stop` or `kill`. However the runner ends, `reset`
- *         still runs, or the commands that undo what was done.
+ * Shape   a shell runs each command with the KTCK_… variables of the node. The node counts as running
+ *         from `start` until `stop` or `kill`, or until `wait` reports its exit. However the runner ends,
+ *         `reset` still runs, or the commands that undo what was done.
  * Errors  `START_REFUSED` if `start` fails, `COMMAND_FAILED` for the other commands; both with their last
  *         output.
  */
 
+import { withoutSecrets } from '../../conformance/driver/security/secrets.ts';
 import { type CancelCleanup, cleanUpAtExit } from '../../reference/hosts/node/launch/cleanup.ts';
+import { endsWithin } from '../common/ends-within.ts';
 import { OutputLog } from '../common/output-log.ts';
 import { Refused } from '../common/subject.ts';
 import type { NodeContract } from './cluster-plan.ts';
+import { ExitWatch } from './exit-watch.ts';
 import type { NodeCommands, NodeSettings } from './launch-options.ts';
 import { nodeEnvironment } from './node-environment.ts';
 import { type OwnNode, withOutput } from './own-node.ts';
 import { ProcessGroup } from './process-group.ts';
 import { runInShell, type ShellOptions } from './shell-command.ts';
 
-type Action = Exclude<keyof NodeCommands, keyof NodeSettings | 'logs'>;
+type Action = Exclude<keyof NodeCommands, keyof NodeSettings | 'logs' | 'wait'>;
 
 const keptOutput = 64 * 1024;
 const longestTimerMs = 2 ** 31 - 1;
 /** The exit code after SIGKILL. With it the stop command says that it had to kill the node. */
 const killedCode = 137;
+/** The time by which the commands `wait` and `logs` may lag behind the node. */
+const reportDelayMs = 3_000;
 
 export class CommandedNode implements OwnNode {
   readonly name: string;
@@ -34,9 +39,11 @@ export class CommandedNode implements OwnNode {
   /** The commands that run if the runner ends now. */
   readonly #cleanups = new Map<Action, CancelCleanup>();
   #contract: NodeContract;
-  #isRunning = false;
+  #isStarted = false;
   #output = '';
   #logsCommand: ProcessGroup | undefined;
+  #exitWatch: ExitWatch | undefined;
+  #loggedExit: Promise<void> | undefined;
 
   constructor(commands: NodeCommands, contract: NodeContract, timeoutMs: number) {
     this.name = `The node of the start command (${commands.start})`;
@@ -46,24 +53,23 @@ export class CommandedNode implements OwnNode {
   }
 
   get isRunning(): boolean {
-    return this.#isRunning;
+    return this.#isStarted && this.#exitWatch?.exitCode === undefined;
   }
 
-  /** Runs the start command and then the logs command, and registers the cleanup for the runner's exit. */
+  /**
+   * Runs the start command and then the commands `logs` and `wait`, and registers the cleanup for the
+   * runner's exit.
+   */
   async start(contract: NodeContract): Promise<void> {
+    await this.#stopWatching();
     this.#contract = contract;
-    this.#isRunning = true;
+    this.#isStarted = true;
+    this.#output = '';
     this.#undoAtExit('wipe');
     this.#undoAtExit(this.#commands.kill === undefined ? 'stop' : 'kill');
 
-    await this.#killLogsCommand();
     await this.#run('start');
-
-    const { logs, cwd } = this.#commands;
-    if (logs === undefined) return;
-    const env = nodeEnvironment(this.#commands.env, this.#contract.variables);
-    this.#logsCommand = new ProcessGroup(['sh', '-c', logs], { cwd, env, firstLine: '' });
-    this.#logsCommand.passOutputTo(this.log, false);
+    this.#startWatching();
   }
 
   /** Returns `undefined`, because such a node cannot announce an address of its own choice. */
@@ -71,9 +77,30 @@ export class CommandedNode implements OwnNode {
     return undefined;
   }
 
-  /** Returns how the node ended, or `undefined` while it counts as running. */
+  /**
+   * Returns how the node ended, once its last output has been read; `undefined` while it counts as running.
+   * Throws if the wait command has failed.
+   */
   async end(): Promise<string | undefined> {
-    return this.isRunning ? undefined : 'was stopped';
+    const { exitCode, fault } = this.#exitWatch ?? {};
+    if (fault !== undefined)
+      throw new Refused(
+        'COMMAND_FAILED',
+        withoutSecrets(`The wait command (${this.#commands.wait}) ${fault}.`),
+      );
+    if (exitCode === undefined) return this.#isStarted ? undefined : 'was stopped';
+
+    await this.#loggedExit;
+    return `ended with code ${exitCode}`;
+  }
+
+  /**
+   * Gives the wait command time to report an exit, if `answers` says that the node does not answer. A
+   * container engine reports an exit later than clients notice it.
+   */
+  async awaitExitUnless(answers: () => Promise<boolean>): Promise<void> {
+    const watch = this.#exitWatch;
+    if (watch && !(await answers())) await endsWithin(watch.ended, reportDelayMs);
   }
 
   /**
@@ -81,8 +108,18 @@ export class CommandedNode implements OwnNode {
    * them, that one is used, so that a cluster that is no longer needed always ends.
    */
   async stop(how: 'clean' | 'kill'): Promise<{ bySignal: boolean }> {
-    if (!this.isRunning) return { bySignal: false };
+    try {
+      const bySignal = this.isRunning && (await this.#runStopCommand(how));
+      this.#isStarted = false;
+      await this.#cancelCleanups('stop', 'kill', 'resume');
+      return { bySignal };
+    } finally {
+      await this.#stopWatching();
+    }
+  }
 
+  /** Ends the running node, and returns whether it was killed. */
+  async #runStopCommand(how: 'clean' | 'kill'): Promise<boolean> {
     const { stop, kill } = this.#commands;
     const action = stop === undefined || (how === 'kill' && kill !== undefined) ? 'kill' : 'stop';
     let bySignal = action === 'kill';
@@ -90,22 +127,22 @@ export class CommandedNode implements OwnNode {
       bySignal ||= code === killedCode;
       return code === 0 || (action === 'stop' && code === killedCode);
     };
-    await this.#run(action, { isSuccess }).finally(async () => await this.#killLogsCommand());
 
+    // The exit that follows is no crash.
+    await Promise.all([this.#stopExitWatch(), this.#run(action, { isSuccess })]);
     this.log.ended(`was ended by the ${action} command`);
-    this.#isRunning = false;
-    await this.#cancelCleanups('stop', 'kill', 'resume');
-    return { bySignal };
+    return bySignal;
   }
 
   /** Runs the pause command, and registers the resume command for the runner's exit. */
   async pause(): Promise<void> {
+    if (!this.isRunning) return;
     this.#undoAtExit('resume');
     await this.#run('pause');
   }
 
   async resume(): Promise<void> {
-    await this.#run('resume');
+    if (this.isRunning) await this.#run('resume');
   }
 
   async wipe(): Promise<void> {
@@ -125,7 +162,8 @@ export class CommandedNode implements OwnNode {
    * Runs the kill command although the node counts as stopped, because something else has started it again.
    */
   async killAgain(): Promise<void> {
-    this.#isRunning = true;
+    await this.#stopWatching();
+    this.#isStarted = true;
     await this.stop('kill');
   }
 
@@ -145,10 +183,10 @@ export class CommandedNode implements OwnNode {
     this.#runAtExit('reset');
   }
 
-  /** Marks a node that `reset` has removed as stopped, ends its logs command, and cancels its cleanups. */
+  /** Marks a node that `reset` has removed as stopped, stops watching it, and cancels its cleanups. */
   async forget(): Promise<void> {
-    this.#isRunning = false;
-    await this.#killLogsCommand();
+    this.#isStarted = false;
+    await this.#stopWatching();
     await this.#cancelCleanups(...this.#cleanups.keys());
   }
 
@@ -166,7 +204,43 @@ export class CommandedNode implements OwnNode {
     return { ...this.#commands.env, ...this.#contract.variables };
   }
 
-  async #killLogsCommand(): Promise<void> {
+  #keepOutput(text: string): void {
+    this.#output = (this.#output + text).slice(-keptOutput);
+  }
+
+  /** Starts the commands `logs` and `wait`, as far as the file has them. */
+  #startWatching(): void {
+    const { logs, wait, cwd } = this.#commands;
+    const env = nodeEnvironment(this.#commands.env, this.#contract.variables);
+    if (logs !== undefined) {
+      const onLine = (line: string): void => this.#keepOutput(`${line}\n`);
+      this.#logsCommand = new ProcessGroup(['sh', '-c', logs], { cwd, env, firstLine: '', onLine });
+      this.#logsCommand.passOutputTo(this.log, false);
+    }
+    if (wait !== undefined) {
+      this.#exitWatch = new ExitWatch(wait, { cwd, env });
+      this.#loggedExit = this.#logExit(this.#exitWatch);
+    }
+  }
+
+  /** If the node ends by itself, waits for its last output and then adds the exit to its log. */
+  async #logExit(watch: ExitWatch): Promise<void> {
+    await watch.ended;
+    if (watch !== this.#exitWatch || watch.exitCode === undefined) return;
+    if (this.#logsCommand) await endsWithin(this.#logsCommand.ended, reportDelayMs);
+    this.log.ended(`ended with code ${watch.exitCode}`);
+  }
+
+  async #stopExitWatch(): Promise<void> {
+    const watch = this.#exitWatch;
+    this.#exitWatch = undefined;
+    if (watch?.exitCode !== undefined) await this.#loggedExit;
+    await watch?.stop();
+  }
+
+  /** Ends the commands `wait` and `logs`. */
+  async #stopWatching(): Promise<void> {
+    await this.#stopExitWatch();
     await this.#logsCommand?.stop('kill', 0);
     this.#logsCommand = undefined;
   }
@@ -180,8 +254,9 @@ export class CommandedNode implements OwnNode {
     if (command === undefined) return;
 
     const onOutput = (text: string): void => {
-      this.#output = (this.#output + text).slice(-keptOutput);
-      if (action !== 'hasData') this.log.add(text, action);
+      if (action === 'hasData') return;
+      this.#keepOutput(text);
+      this.log.add(text, action);
     };
     const env = nodeEnvironment(this.#commands.env, this.#contract.variables);
     const fault = await runInShell(command, { cwd, env, timeoutMs: this.#timeoutMs, onOutput, ...more });

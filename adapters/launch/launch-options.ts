@@ -62,6 +62,8 @@ export interface NodeCommands extends NodeSettings {
   readonly hasData?: string;
   /** Prints the output of the started node for as long as it runs. */
   readonly logs?: string;
+  /** Returns when the started node has ended, and prints its exit code. */
+  readonly wait?: string;
   readonly isolate?: string;
   readonly rejoin?: string;
   readonly reset?: string;

@@ -7,7 +7,7 @@
  * Errors  `START_REFUSED` for a node that ends before it answers, `SubjectUnavailable` for one that is not
  *         ready in time.
  */
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import type { Login } from '../../conformance/driver/security/access.ts';
 import {
   type NodeAddress,
@@ -15,10 +15,11 @@ import {
   type PowerLoss,
   SubjectUnavailable,
 } from '../../conformance/driver/subject/operations.ts';
+import { tryToRemove } from '../../reference/hosts/node/launch/remove-directory.ts';
 import { Links } from '../common/links.ts';
-import { Refused } from '../common/subject.ts';
+import { Refused, Unsupported } from '../common/subject.ts';
 import { type Routing, routed, targetOf } from '../tcp/address-mapping.ts';
-import { isListening, reachAll } from '../tcp/discover.ts';
+import { isListening, metadataAt, reachAll } from '../tcp/discover.ts';
 import { permittedAddresses } from '../tcp/tcp-adapter.ts';
 import { hostAndPort, isLoopback, type TcpAddress } from '../tcp/tcp-address.ts';
 import { allEnded, BackingMembers } from './backing-members.ts';
@@ -27,10 +28,12 @@ import { type ClusterPlan, type PlanRequest, planCluster, takeFreeId } from './c
 import { CommandedNode } from './commanded-node.ts';
 import type { ActiveFault } from './faults/active-fault.ts';
 import { type Config, hasKafkaPeers, statedAddresses } from './launch-options.ts';
-import { becomesHealthy, untilReady } from './readiness.ts';
+import { exitOf } from './own-node.ts';
+import { type AwaitedNode, becomesHealthy, untilReady } from './readiness.ts';
 
 /** When all nodes stop at once, each may time out waiting for another one to take over. */
 const discardMs = 1_000;
+const probeTimeoutMs = 500;
 
 export interface ClusterRequest extends PlanRequest, Surroundings, Routing {
   readonly config: Config;
@@ -51,6 +54,8 @@ export class LaunchedCluster {
   /** With `oneAddress`, the broker that Metadata names. `brokers` then has the nodes behind it. */
   shownBroker: NodeAddress | undefined;
   #brokers: readonly NodeAddress[] = [];
+  /** The cluster id that each broker had when the cluster became ready. */
+  readonly #clusterIds = new Map<ClusterMember, string | undefined>();
   /** How long the nodes took until they were ready. */
   #startMs = 0;
   /** The nodes whose `startNode` has not returned. Only that call reports their failure. */
@@ -121,6 +126,18 @@ export class LaunchedCluster {
     return found;
   }
 
+  /** Returns how the node has ended, with the line of its output that says why; `undefined` while it runs. */
+  async exitOf(id: number): Promise<string | undefined> {
+    const member = this.member(id);
+    const { node, state, isIsolated, address } = member;
+    const shouldAnswer = state === 'running' && !isIsolated && this.members.includes(member);
+    if (node instanceof CommandedNode && shouldAnswer) {
+      const endpoint = routed({ ...address, ...this.request.login }, this.routing);
+      await node.awaitExitUnless(() => metadataAt(endpoint, probeTimeoutMs).then(Boolean, () => false));
+    }
+    return await exitOf(node);
+  }
+
   async stopNode(id: number, how: 'clean' | 'kill'): Promise<{ bySignal: boolean }> {
     const member = this.member(id);
     // Brokers that one command runs share its stop. A second stop would find that the command has ended.
@@ -187,7 +204,7 @@ export class LaunchedCluster {
     const { members } = this;
     if (this.isSpent || this.activeFaults.size > 0) return false;
     for (const { state, node } of [...members, ...this.backing.all])
-      if (state !== 'stopped' && (await node.end()) !== undefined) return false;
+      if (state !== 'stopped' && (await node.end().catch(String)) !== undefined) return false;
 
     this.links?.open();
     if (!(await this.backing.heal())) return false;
@@ -213,7 +230,8 @@ export class LaunchedCluster {
     } finally {
       for (const links of [this.links, ...this.serviceLinks.values()]) links?.close();
       for (const { node } of [...this.members, ...this.backing.all]) node.log.file?.flush();
-      rmSync(this.request.directory, { recursive: true, force: true, maxRetries: 5 });
+      // The removal of the run's directory warns about files that stay.
+      tryToRemove(this.request.directory);
     }
   }
 
@@ -247,7 +265,10 @@ export class LaunchedCluster {
     const serving = controllers.map(async (member) => await this.backing.untilReady(member, failed.signal));
     const ready = this.members.map(async (member) => {
       const { node, plan } = member;
-      const lack = (brokers: readonly NodeAddress[]): string | undefined => this.#whyIncomplete(brokers);
+      const lack: AwaitedNode['lack'] = (brokers, clusterId) => {
+        this.#clusterIds.set(member, clusterId);
+        return this.#whyIncomplete(brokers);
+      };
       const awaited = {
         node,
         listen: plan.listen,
@@ -341,18 +362,19 @@ export class LaunchedCluster {
 
   /**
    * Waits until the Metadata of a restarted node lists it, and marks it as running. After a timeout it
-   * returns the reason. Throws if the node ends, or comes back with another broker id.
+   * returns the reason. Throws if the node ends, or comes back as another broker or in another cluster.
    */
   async #untilBack(member: ClusterMember, timeoutMs: number): Promise<string | undefined> {
     const { node, plan, address } = member;
     const isAlone = this.isOneCommand || this.members.length + this.backing.nodes.length === 1;
-    const lack = (brokers: readonly NodeAddress[]): string | undefined => {
+    const lack: AwaitedNode['lack'] = (brokers, clusterId) => {
       if (this.shownBroker) return this.#whyIncomplete(brokers);
       if (isAlone) return brokers.length < this.#brokers.length ? 'lacks some of its brokers' : undefined;
-      if (brokers.some(({ id }) => id === address.id)) return undefined;
-      if (!brokerOf(member, brokers, this.routing)) return `lacks broker ${address.id}`;
-      this.isSpent = true;
-      throw new Refused('OTHER_BROKER_ID', 'a node has another broker id in Metadata after its restart');
+
+      const fault = this.#identityFault(member, brokers, clusterId);
+      this.isSpent ||= fault !== undefined;
+      if (fault) throw fault;
+      return brokers.some(({ id }) => id === address.id) ? undefined : `lacks broker ${address.id}`;
     };
 
     const brokers = await untilReady({
@@ -368,7 +390,35 @@ export class LaunchedCluster {
     // A broker that chooses its port may have chosen another one.
     if (isAlone) await this.#recordBrokers(brokers);
     member.state = 'running';
+    member.isWiped = false;
     return undefined;
+  }
+
+  /** Returns the error for a restarted node whose Metadata shows another cluster, or another broker id. */
+  #identityFault(
+    member: ClusterMember,
+    brokers: readonly NodeAddress[],
+    clusterId: string | undefined,
+  ): Error | undefined {
+    const { address, isWiped } = member;
+    const [formerId, ...differing] = new Set(this.#clusterIds.values());
+    const hasOtherId = formerId && clusterId && differing.length === 0 && clusterId !== formerId;
+    // A node that has its data and its peers only reports a wrong id. That must not end every case with a fault.
+    if (hasOtherId && this.members.length > 1 && (isWiped || brokers.length === 1))
+      return new Refused(
+        'OTHER_CLUSTER_ID',
+        `a node has another cluster id in Metadata after ${isWiped ? 'the loss of its disk' : 'its restart'}`,
+      );
+
+    const others = brokers.filter(({ id }) => id !== address.id);
+    if (!brokerOf(member, others, this.routing)) return undefined;
+    if (isWiped)
+      return new Unsupported(
+        'wipe',
+        'a node that has lost its disk returns with a new broker id; remove wipe from the subject file',
+      );
+    if (others.length < brokers.length) return undefined;
+    return new Refused('OTHER_BROKER_ID', 'a node has another broker id in Metadata after its restart');
   }
 
   /** Stops and wipes all brokers and controllers, with the reset command if there is one. */
@@ -385,7 +435,7 @@ export class LaunchedCluster {
       const isOnlyNode = nodes.length + Number(this.backing.zookeeper !== undefined) === 1;
       if (isOnlyNode) await member.stop(how);
       else await member.stop('commands' in this.request.options ? 'kill' : how, discardMs);
-      await member.wipe();
+      await node.wipe?.();
     };
 
     if (resettable.length === 0) await allEnded(nodes.map(end));

@@ -19,6 +19,7 @@ import {
   wholeSubject,
 } from '../../conformance/driver/subject/operations.ts';
 import { withCheckedFaults } from '../common/checked-faults.ts';
+import { ignoresLetterCase } from '../common/letter-case.ts';
 import { StatedAccess } from '../common/stated-security.ts';
 import { Refused, subjectOf, Unsupported } from '../common/subject.ts';
 import { unusedMappings } from '../tcp/discover.ts';
@@ -32,6 +33,7 @@ import {
   topologyOf,
 } from './cluster-handlers.ts';
 import { configFault } from './config-names.ts';
+import { limitsOfCommands } from './faults/command-limits.ts';
 import { faultHandlers, offeredFaults } from './faults/fault-table.ts';
 import { whyNoTornAppend } from './faults/torn-append.ts';
 import {
@@ -158,6 +160,7 @@ function subjectOn(
     address,
     capabilities: [...capabilitiesOf(options, first.isOneCommand), ...access.capabilities],
     clock: 'real',
+    hasCaseInsensitiveFiles: 'launch' in options && ignoresLetterCase(adapterOptions.workDirectory),
     keepsTopics: options.reuse === true || !options.control.includes('dataDir'),
     discardsStorage: options.services !== undefined && !('commands' in options),
     refusesRestart: !options.control.includes('restart'),
@@ -165,7 +168,11 @@ function subjectOn(
     ...topologyOf(options, first.isOneCommand),
     configFault: (configuration) => configFault(options, configuration),
     offeredFaults: first.isOneCommand ? [] : faults,
-    faultLimits: [...launch.lacks, ...(sharedTime && hasPeers ? [sharedTime] : [])],
+    faultLimits: [
+      ...launch.lacks,
+      ...limitsOfCommands(options),
+      ...(sharedTime && hasPeers ? [sharedTime] : []),
+    ],
     handlers: {
       ...faultHandlers(faults, () => clusters.current),
       ...sockets.handlers,

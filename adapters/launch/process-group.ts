@@ -210,7 +210,7 @@ function readText(output: Readable, onText: (text: string) => void): void {
 }
 
 /**
- * Passes on each complete line of the stream. Unlike `readline`, it limits the memory for a line that never
+ * Passes on each line of the stream. Unlike `readline`, it limits the memory for a line that never
  * ends.
  */
 function readLines(output: Readable, onLine: (line: string) => void): void {
@@ -220,6 +220,7 @@ function readLines(output: Readable, onLine: (line: string) => void): void {
     rest = lines.pop()!.slice(0, keptOutput);
     for (const line of lines) onLine(line);
   });
+  output.on('end', () => rest !== '' && onLine(rest));
 }
 
 /** Whether one of the process groups has a living process. */

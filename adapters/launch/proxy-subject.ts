@@ -11,6 +11,7 @@ import {
   SubjectUnavailable,
 } from '../../conformance/driver/subject/operations.ts';
 import { withCheckedFaults } from '../common/checked-faults.ts';
+import { ignoresLetterCase } from '../common/letter-case.ts';
 import { StatedAccess } from '../common/stated-security.ts';
 import { type Handlers, Refused, subjectOf, Unsupported } from '../common/subject.ts';
 import { operationsOn } from '../tcp/tcp-adapter.ts';
@@ -68,6 +69,7 @@ function subjectOn(clusters: Clusters, first: ProxiedCluster): Subject {
     knownAs: upstream.address,
     capabilities: [...capabilitiesOf(options, !first.isOneToOne), ...access.capabilities],
     clock: 'real',
+    hasCaseInsensitiveFiles: ignoresLetterCase(adapterOptions.workDirectory),
     waits: upstreamWaits,
     keepsTopics: true,
     refusesRestart: !options.control.includes('restart'),

@@ -27,7 +27,7 @@ export interface AwaitedNode {
   readonly login: Login;
   readonly timeoutMs: number;
   /** What the brokers in its Metadata lack, as the end of a sentence; `undefined` if the node is ready. */
-  readonly lack: (brokers: readonly NodeAddress[]) => string | undefined;
+  readonly lack: (brokers: readonly NodeAddress[], clusterId: string | undefined) => string | undefined;
   /** Ends the wait when another node has failed. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -55,7 +55,8 @@ export async function untilReady(awaited: AwaitedNode): Promise<NodeAddress[] | 
         throw new Refused('START_REFUSED', `${node.name} at ${answer.message}`);
     }
 
-    const lacking = brokers && lack(brokers);
+    const clusterId = answer instanceof Error ? undefined : (answer.clusterId as string | null | undefined);
+    const lacking = brokers && lack(brokers, clusterId || undefined);
     if (brokers && lacking === undefined) return brokers;
 
     if (performance.now() > deadline || signal?.aborted) {

@@ -43,6 +43,8 @@ export const optionalProperties = Object.keys({
   remoteTier: true,
   reusesClusters: true,
   refusesRestart: true,
+  startsByCommands: true,
+  hasCaseInsensitiveFiles: true,
   stopsAllNodes: true,
   linksCarryMetadata: true,
   controllerCounts: true,

@@ -17,6 +17,10 @@ import { requirements } from '../../spec/requirements/index.ts';
 interface Addition {
   /** The keys of the subject file, and what they promise. */
   readonly text: string;
+  /** The text for nodes that `commands` start, if it differs; `false` if the addition does not suit them. */
+  readonly withCommands?: string | false;
+  /** It suits only such nodes. */
+  readonly needsCommands?: true;
   readonly capabilities?: readonly Capability[];
   readonly waits?: Waits;
   readonly profile?: Profile;
@@ -35,16 +39,28 @@ interface Addition {
 const statements: readonly Addition[] = [
   { text: 'waits: {retentionMs: …}: the longest time until retention applies', waits: { retentionMs: 1 } },
   { text: 'waits: {compactionMs: …}: the longest time until a log is compacted', waits: { compactionMs: 1 } },
-  { text: 'control: [kill]: a killed node keeps its data', capabilities: ['crash'], after: 'lifecycle' },
-  { text: 'control: [pause]: a node may be frozen', capabilities: ['pause'], after: 'lifecycle' },
+  {
+    text: 'control: [kill]: a killed node keeps its data',
+    withCommands: 'commands: {kill: …}: kills a node, which keeps its data',
+    capabilities: ['crash'],
+    after: 'lifecycle',
+  },
+  {
+    text: 'control: [pause]: a node may be frozen',
+    withCommands: 'commands: {pause: …, resume: …}: freezes a node',
+    capabilities: ['pause'],
+    after: 'lifecycle',
+  },
   {
     text: 'control: [wipe]: a node may return with an empty disk',
+    withCommands: 'commands: {wipe: …, hasData: …}: a node may return with an empty disk and the same id',
     capabilities: ['wipe'],
     needsDisks: true,
     after: 'lifecycle',
   },
   {
     text: 'control: [powerLoss], with launch on ext4: a node may lose its unsynced data',
+    withCommands: false,
     capabilities: ['powerLoss'],
     needsDisks: true,
     after: 'crash',
@@ -72,7 +88,14 @@ const setUps: readonly Addition[] = [
     after: 'lifecycle',
   },
   {
+    text: 'commands: {isolate: …, rejoin: …}: cuts a node off from the other nodes',
+    needsCommands: true,
+    capabilities: ['isolate'],
+    after: 'nodes',
+  },
+  {
     text: 'control: [partition]: ktck may cut the network, as the nodes reach each other only at the ports that it passes',
+    withCommands: false,
     capabilities: ['links'],
     after: 'nodes',
   },
@@ -163,6 +186,9 @@ export function stepsFor(suite: readonly CaseDefinition[], subject: Subject, cla
     .flatMap((additions, cost) => additions.map((addition) => ({ addition, cost })))
     .filter(({ addition: { after } }) => after === undefined || subject.capabilities.has(after))
     .filter(({ addition }) => subject.openUpstream === undefined || suitsProxy(addition))
+    .filter(({ addition }) =>
+      subject.startsByCommands ? addition.withCommands !== false : !addition.needsCommands,
+    )
     .filter(({ addition }) => !(addition.needsDisks && subject.hasSharedStorage))
     .filter(({ addition }) => !(addition.after === 'nodes' || addition.facts) || !hasOneAddress(subject))
     .map(({ addition, cost }) => {
@@ -172,7 +198,7 @@ export function stepsFor(suite: readonly CaseDefinition[], subject: Subject, cla
       const isMore = after.filter(isAboutDurability).length > before.filter(isAboutDurability).length;
       const gain = new Set(after).size - new Set(before).size;
       return {
-        text: addition.text,
+        text: (subject.startsByCommands && addition.withCommands) || addition.text,
         cost,
         extended,
         claimed,

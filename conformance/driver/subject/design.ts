@@ -9,6 +9,7 @@ export interface Design {
   /** The only replication factor that topics may have, if the subject states one. */
   readonly replicationFactor: number | undefined;
   readonly survivesWipedVoter: boolean;
+  readonly hasCaseInsensitiveFiles: boolean;
 }
 
 export const designOf = (subject: Subject): Design => ({
@@ -16,4 +17,5 @@ export const designOf = (subject: Subject): Design => ({
   hasSharedStorage: subject.hasSharedStorage ?? (subject.linksCarryMetadata ? false : undefined),
   replicationFactor: subject.limits?.replicationFactor,
   survivesWipedVoter: subject.survivesWipedVoter === true,
+  hasCaseInsensitiveFiles: subject.hasCaseInsensitiveFiles === true,
 });

@@ -170,13 +170,13 @@ async function outcomeOfError(error: unknown, run: CaseRun): Promise<Outcome> {
 async function outcomeOfFailedOperation(error: OperationFailed, run: CaseRun): Promise<Outcome> {
   if (error.error.code === 'HUNG')
     return { ending: { kind: 'gone', how: 'timeout', message: error.message } };
-  if (error.error.code === 'OTHER_BROKER_ID')
+  if (error.error.code === 'OTHER_BROKER_ID' || error.error.code === 'OTHER_CLUSTER_ID')
     return {
       ending: {
         kind: 'unexpected',
         diagnosis: 'missing',
         message: error.error.message,
-        requirement: 'GUA-008',
+        requirement: error.error.code === 'OTHER_BROKER_ID' ? 'GUA-008' : 'META-014',
       },
     };
   if (error.error.code === 'START_REFUSED') {

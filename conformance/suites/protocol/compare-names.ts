@@ -60,6 +60,9 @@ export interface KindOfName {
 
 const [unknown, originalValue, otherValue] = [0, 1, 2];
 
+/** Returns the form in which the default volume of macOS compares a name. */
+const asFileName = (name: string): string => name.normalize().toLowerCase();
+
 /** Uses `other` beside the original name. Returns the first sign that they are one name, if there is one. */
 async function confusionOf(
   { client }: CaseContext,
@@ -87,7 +90,7 @@ async function confusionOf(
 }
 
 export async function compareNames(context: CaseContext, noun: string, kind: KindOfName): Promise<void> {
-  const { client, expect, topicName, untestable } = context;
+  const { client, cluster, expect, leaveOut, topicName, untestable } = context;
   const { spellings } = kind;
   requireApis(client, kind.apis);
   const values = await kind.open(context);
@@ -105,6 +108,11 @@ export async function compareNames(context: CaseContext, noun: string, kind: Kin
     untestable(`the subject does not keep even unrelated ${noun}s apart`);
 
   for (const [difference, end] of Object.entries(spellings.similar)) {
+    if (cluster.design.hasCaseInsensitiveFiles && asFileName(end) === asFileName(spellings.original)) {
+      leaveOut(`the ${noun} with ${difference}, because TMPDIR is on a file system that ignores letter case`);
+      continue;
+    }
+
     const confusion = await confusionOf(context, kind, values, [original, named(end)]);
     const what = `the ${noun}s "…${spellings.original}" and "…${end}", with ${difference}`;
     expect('WIRE-024', confusion, `confusion of ${what}`, { message: `${what}: ${confusion}` })

@@ -1,4 +1,5 @@
 import {
+  INVALID_TOPIC_EXCEPTION,
   NONE,
   TOPIC_ALREADY_EXISTS,
   UNKNOWN_TOPIC_OR_PARTITION,
@@ -13,7 +14,7 @@ import { batch, contents, records } from '../../testkit/records/batches.ts';
 import { asciiSpellings, compareNames, type NamedValues } from './compare-names.ts';
 
 /** The value of a topic is the number of its records. */
-async function open({ client, expect }: CaseContext): Promise<NamedValues> {
+async function open({ client, expect, leaveOut }: CaseContext): Promise<NamedValues> {
   // Later versions name a topic by its id.
   const version = client.version('Fetch', 12);
   const filled = new Set<string>();
@@ -21,15 +22,18 @@ async function open({ client, expect }: CaseContext): Promise<NamedValues> {
 
   return {
     async write(name, count) {
-      const errorCode = (await create(client, client.version('CreateTopics', 7), [aTopic(name)])).get(
-        name,
-      )?.errorCode;
+      const results = await create(client, client.version('CreateTopics', 7), [aTopic(name)]);
+      const { errorCode, errorMessage } = results.get(name) ?? {};
       if (controllerErrors.has(errorCode)) mustSucceed('CreateTopics', errorCode);
       // The second topic has an unrelated name, and shows that a read does not create a topic.
       if (errorCode === TOPIC_ALREADY_EXISTS && created >= 2)
         expect('WIRE-024', errorCode, 'error code for a new topic with a similar name')
           .isError('NONE')
           .orStop();
+      if (errorCode === INVALID_TOPIC_EXCEPTION)
+        leaveOut(
+          `the topic ${name}, which the broker refuses as invalid${errorMessage ? ` (${errorMessage})` : ''}`,
+        );
       if (errorCode !== NONE) return false;
 
       await client.store(name, 0, batch(records(count, await wallClock(client))));

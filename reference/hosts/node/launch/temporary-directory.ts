@@ -1,12 +1,14 @@
 /**
  * A temporary directory that is removed however this process ends.
  *
- * Errors  those of the file system.
+ * Errors  those of the file system when it is created. A failed removal only causes a warning, so that the
+ *         result of the work is not lost.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { cleanUpAtExit } from './cleanup.ts';
+import { tryToRemove } from './remove-directory.ts';
 
 export interface TemporaryDirectory {
   readonly path: string;
@@ -19,11 +21,9 @@ export function temporaryDirectory(prefix: string): TemporaryDirectory {
   return {
     path,
     async remove() {
-      try {
-        rmSync(path, { recursive: true, force: true, maxRetries: 5 });
-      } finally {
-        await cancelCleanup();
-      }
+      const fault = tryToRemove(path);
+      if (fault !== undefined) process.stderr.write(`Warning: ${fault}\n`);
+      await cancelCleanup();
     },
   };
 }
