@@ -122,6 +122,7 @@ const clients = {
 
 interface InitFlags {
   readonly services?: string[];
+  readonly wipe?: boolean;
   readonly lang?: keyof typeof languages;
   readonly client?: keyof typeof clients;
 }
@@ -135,7 +136,7 @@ Examples:
   ktck init shared-storage
   ktck init proxy
   ktck init compose docker-compose.yml
-  ktck init compose --services kafka-1,kafka-2,kafka-3
+  ktck init compose --services kafka-1,kafka-2,kafka-3 --wipe
   ktck init --lang go
   ktck doctor 'stdio:go run adapter.go'
   ktck init --client kafkajs`;
@@ -164,11 +165,15 @@ export const initCommand = (): Command =>
     .option('--services <list>', 'for compose: the brokers, each as NAME or NAME=HOST:PORT', (text) =>
       text.split(','),
     )
+    .option('--wipe', 'for compose: a node may lose its disk, and returns with the same id')
     .addHelpText('after', helpText(examples))
-    .action((kind: string | undefined, file: string | undefined, { lang, client, services }: InitFlags) => {
+    .action((kind: string | undefined, file: string | undefined, flags: InitFlags) => {
+      const { lang, client, services, wipe } = flags;
       if (kind !== undefined && (lang ?? client) !== undefined)
         throw new CommandError(exitCodes.usage, 'A broker needs no adapter: leave out --lang and --client.');
-      if (kind === 'compose') return writeStarter(composeStarter(file && relative('.', file), services));
+      if (kind === 'compose')
+        return writeStarter(composeStarter(file && relative('.', file), services, wipe));
+      if (wipe) throw new CommandError(exitCodes.usage, 'Only "compose" takes --wipe: leave it out.');
       if (services !== undefined)
         throw new CommandError(exitCodes.usage, 'Only "compose" takes --services: leave it out.');
       if (file !== undefined)
@@ -184,13 +189,16 @@ export const initCommand = (): Command =>
       );
     });
 
-function writeStarter({ subjectFile, scriptName, script, advice }: Starter): void {
-  const existing = [usualName, scriptName].find(existsSync);
+function writeStarter({ subjectFile, scriptName, script, otherFiles = {}, advice }: Starter): void {
+  const files = { [usualName]: subjectFile, ...otherFiles };
+  const existing = [...Object.keys(files), scriptName].find(existsSync);
   if (existing !== undefined) throw new CommandError(exitCodes.usage, `${existing} exists already.`);
-  writeFileSync(usualName, subjectFile);
+  for (const [name, text] of Object.entries(files)) writeFileSync(name, text);
   writeFileSync(scriptName, script, { mode: 0o755 });
   const commands = ['ktck doctor', 'ktck run --budget 2m'].map(asTyped).join('\n  ');
-  process.stdout.write(`Wrote ${usualName} and ${scriptName}.\n${advice}\n\n  ${commands}\n`);
+  process.stdout.write(
+    `Wrote ${Object.keys(files).join(', ')} and ${scriptName}.\n${advice}\n\n  ${commands}\n`,
+  );
 }
 
 function writeProxyStarter(): void {

@@ -1,63 +1,92 @@
 /**
  * Finds the brokers among the services of a Compose file, and their addresses for clients.
  *
- * Shape   pure functions. A likely broker advertises a published port, or publishes one like 9092.
- * Errors  `CommandError` 64 if the user has to choose, 65 if no service publishes a port.
+ * Shape   pure functions. A likely broker advertises a listener, or publishes a port like 9092.
+ * Errors  `CommandError` 64 if the user has to choose, 65 if no service seems to be a broker.
  */
-import { hostAndPort, tcpAddressFault } from '../../adapters/tcp/tcp-address.ts';
+import { hostAndPort, isLoopback, tcpAddressFault } from '../../adapters/tcp/tcp-address.ts';
 import { grouped } from '../../conformance/driver/grouped.ts';
 import { CommandError, exitCodes } from '../exit.ts';
+import {
+  clientListener,
+  isKafkaPort,
+  type Listener,
+  namesOfHost,
+  rolesOf,
+  usualPort,
+} from './compose-listeners.ts';
 import type { Port, Service } from './compose-project.ts';
 
 export interface Broker {
   readonly service: Service;
-  readonly address: string;
+  /** Its fixed address on this machine. Without one, `target` is published on a free port. */
+  readonly address?: string;
+  /** Its address in Metadata, if that is not `address`. */
+  readonly advertised?: string;
+  /** The port of its container, if only clients use the published port and no proxy is in between. */
+  readonly target?: string | undefined;
 }
 
-const isKafkaPort = ({ target }: Port): boolean => /909[1-9]$/.test(target);
+const hasKafkaTarget = ({ target }: Port): boolean => isKafkaPort(target);
 const usage = (sentence: string): CommandError => new CommandError(exitCodes.usage, sentence);
 
 export const addressOf = ({ host = '127.0.0.1', published }: Port): string =>
   hostAndPort({ host, port: Number(published) });
 
-/** The port of this machine that the service advertises. A proxy may publish it. */
-function advertisedPort(service: Service, all: readonly Service[]): Port | undefined {
-  const listeners = service.settings
-    .filter(
-      (setting) => /advertis/i.test(setting) && !/proxy|rpc|rest|schema/i.test(setting.split(/[= ]/)[0]!),
-    )
-    .flatMap((setting) => setting.match(/(\w+:\/\/)?(localhost|127(\.\d+){3}):\d+/g) ?? []);
-  const withoutLogin = listeners.filter((listener) => !/ssl|sasl|tls/i.test(listener));
-  const ports = [service, ...all].flatMap((each) => each.ports);
-  return [...withoutLogin, ...listeners].flatMap(
-    (listener) => ports.find(({ published }) => listener.endsWith(`:${published}`)) ?? [],
-  )[0];
+/** Whether the service may connect to ports that are published on this machine. */
+export const reachesHost = ({ usesHostNetwork, settings }: Service): boolean =>
+  usesHostNetwork || settings.some((setting) => setting.includes('host.docker.internal'));
+
+/** Guesses the listener of a service whose settings name none, from its published ports. */
+function guessedListener({ name, ports }: Service): Listener {
+  if (ports.length === 0) return { host: name, port: usualPort };
+  const likely = [
+    ports.filter(({ target }) => target === usualPort),
+    ports.filter(hasKafkaTarget),
+    ports,
+  ].find(({ length }) => length > 0)!;
+  if (new Set(likely.map(({ target }) => target)).size > 1)
+    throw usage(
+      `The service ${name} publishes the ports ${likely.map(({ published }) => published).join(', ')}. Name each broker with its address for clients: --services NAME=127.0.0.1:PORT,…`,
+    );
+  const { host = '127.0.0.1', published } = likely[0]!;
+  return { host, port: published, publishedAs: likely[0] };
 }
 
-function clientAddress(service: Service, all: readonly Service[]): string {
-  const { name, ports } = service;
-  const advertised = advertisedPort(service, all);
-  if (advertised) return addressOf(advertised);
-  const likely =
-    [ports.filter(({ target }) => target === '9092'), ports.filter(isKafkaPort), ports].find(
-      ({ length }) => length > 0,
-    ) ?? [];
-  if (new Set(likely.map(({ target }) => target)).size === 1) return addressOf(likely[0]!);
-  const problem =
-    likely.length === 0
-      ? 'no fixed port'
-      : `the ports ${likely.map(({ published }) => published).join(', ')}`;
-  throw usage(
-    `The service ${name} publishes ${problem}. Name each broker with its address for clients: --services NAME=127.0.0.1:PORT,…`,
-  );
+/** Decides how the runner reaches the broker. A published port stays if more than the runner may use it. */
+function brokerOf(service: Service, all: readonly Service[]): Broker {
+  const { host, port, publishedAs } = clientListener(service, all) ?? guessedListener(service);
+  const advertised = hostAndPort({ host, port: Number(port) });
+  if (service.usesHostNetwork) return { service, address: `127.0.0.1:${port}` };
+  if (publishedAs === undefined) return { service, advertised, target: port };
+
+  if (!isLoopback(host)) return { service, address: addressOf(publishedAs), advertised };
+  if (!service.ports.includes(publishedAs) || reachesHost(service))
+    return { service, address: addressOf(publishedAs) };
+  return { service, advertised, target: publishedAs.target };
 }
 
 export function likelyBrokers(all: readonly Service[]): Service[] {
-  const advertised = all.map((service) => advertisedPort(service, all));
-  const isProxy = ({ ports }: Service): boolean => ports.some((port) => advertised.includes(port));
+  const listeners = all.map((service) => clientListener(service, all));
+  const isProxy = ({ ports }: Service): boolean =>
+    ports.some((port) => listeners.some((listener) => listener?.publishedAs === port));
   return all
-    .filter((service, at) => advertised[at] || (service.ports.some(isKafkaPort) && !isProxy(service)))
-    .filter(({ settings }) => !settings.some((setting) => /PROCESS_ROLES=controller$/.test(setting)));
+    .filter((service, at) => listeners[at] || (service.ports.some(hasKafkaTarget) && !isProxy(service)))
+    .filter((service) => rolesOf(service) !== 'controller');
+}
+
+/** Finds the dedicated controllers that the brokers name, unless a broker is a controller too. */
+export function controllersOf(brokers: readonly Broker[], all: readonly Service[]): Service[] {
+  const services = brokers.map(({ service }) => service);
+  if (services.some((service) => rolesOf(service)?.includes('controller'))) return [];
+
+  const named = services.flatMap(({ dependsOn, settings }) => [
+    ...dependsOn.keys(),
+    ...settings.join().split(/[^\w.-]/),
+  ]);
+  return all.filter(
+    (each) => rolesOf(each) === 'controller' && namesOfHost(each).some((name) => named.includes(name)),
+  );
 }
 
 /** Equal for the brokers of one cluster. One service may build the image that the others use. */
@@ -78,7 +107,7 @@ function onlyCluster(all: readonly Service[]): string[] {
   if (clusters.length === 0)
     throw new CommandError(
       exitCodes.badData,
-      "In the Compose file no service publishes a fixed port: give each broker one, like ports: ['19091:9092']. Name brokers of a profile with --services.",
+      'In the Compose file no service publishes a fixed port or advertises a listener. Name the brokers with --services, also those of a profile.',
     );
   if (clusters.length === 1) return clusters[0]!;
   const choices = clusters.map((names) => `\n  --services ${names.join()}`).join('');
@@ -89,7 +118,7 @@ function onlyCluster(all: readonly Service[]): string[] {
 
 /** `named` has `NAME` or `NAME=HOST:PORT` for each broker, or is empty. */
 export function brokersOf(all: readonly Service[], named: readonly string[]): Broker[] {
-  const brokers = (named.length > 0 ? named : onlyCluster(all)).map((word) => {
+  const brokers = (named.length > 0 ? named : onlyCluster(all)).map((word): Broker => {
     const [name, address] = word.split('=');
     const service = all.find((each) => each.name === name);
     if (service === undefined)
@@ -98,10 +127,11 @@ export function brokersOf(all: readonly Service[], named: readonly string[]): Br
       );
     if (address !== undefined && tcpAddressFault(`tcp:${address}`) !== undefined)
       throw usage(`"${address}" is not an address: write it like ${name}=127.0.0.1:9092.`);
-    return { service, address: address ?? clientAddress(service, all) };
+    if (address === undefined) return brokerOf(service, all);
+    return { service, address, target: service.ports.find((port) => addressOf(port) === address)?.target };
   });
   const repeated = brokers
-    .flatMap(({ service, address }) => [service.name, address])
+    .flatMap(({ service, address, advertised }) => [service.name, advertised ?? address])
     .find((word, at, words) => words.indexOf(word) < at);
   if (repeated !== undefined)
     throw usage(

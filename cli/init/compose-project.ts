@@ -2,15 +2,17 @@
  * The services of a Compose file, as `docker compose config` resolves them. That needs no Docker engine.
  *
  * Shape   without Docker Compose a file is read here, unless it uses something that only Compose can resolve.
- * Errors  `CommandError` 65 for a file that cannot be read, or with volumes, networks or containers that
- *         other projects can have too.
+ * Errors  `CommandError` 65 for a file that cannot be read, or that uses volumes, networks or containers
+ *         from outside its project.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { parse } from 'yaml';
 import { CommandError, exitCodes } from '../exit.ts';
 import { contentOf } from '../io/schema-check.ts';
 import { readText } from '../io/text-input.ts';
+import { isFile } from '../subjects/subject-flags.ts';
+import { defaultComposePaths } from './compose-paths.ts';
 
 interface ComposeFile {
   readonly include?: unknown;
@@ -20,7 +22,6 @@ interface ComposeFile {
 }
 
 interface ResourceKeys {
-  readonly name?: string;
   readonly external?: unknown;
 }
 
@@ -48,6 +49,11 @@ type VolumeKeys =
 
 interface ServiceKeys {
   readonly container_name?: string;
+  readonly hostname?: string;
+  readonly deploy?: { readonly restart_policy?: unknown };
+  readonly networks?:
+    | string[]
+    | Record<string, { readonly aliases?: readonly string[]; readonly ipv4_address?: string } | null>;
   readonly image?: string;
   readonly build?:
     | string
@@ -72,10 +78,22 @@ export interface Port {
   readonly target: string;
 }
 
+/** The place of a service in a network. */
+interface Attachment {
+  readonly name: string;
+  readonly aliases: readonly string[];
+  readonly ip?: string | undefined;
+}
+
 export interface Service {
   readonly name: string;
   /** A fixed name, which is the same in all projects. */
   readonly containerName: string | undefined;
+  readonly hostname: string | undefined;
+  /** Empty with a `network_mode`. */
+  readonly networks: readonly Attachment[];
+  /** It has `deploy.restart_policy`, which wins over `restart`. */
+  readonly hasRestartPolicy: boolean;
   readonly image: string | undefined;
   /** Equal for services that are built from the same source, whatever their arguments. */
   readonly build: string | undefined;
@@ -85,7 +103,7 @@ export interface Service {
   /** The condition for each service on which it depends. */
   readonly dependsOn: ReadonlyMap<string, string | undefined>;
   readonly ports: readonly Port[];
-  /** The named volumes and the paths of the host to which it can write. */
+  /** The named volumes and the directories of the host to which it can write. */
   readonly mounts: readonly string[];
   /** Its volumes and paths of the type tmpfs, which Docker empties at each stop. */
   readonly inMemory: readonly string[];
@@ -93,6 +111,9 @@ export interface Service {
 }
 
 export interface ComposeProject {
+  /** The files, in the order in which they are merged. */
+  readonly paths: readonly string[];
+  readonly networks: readonly string[];
   /** Those of the active profiles, and those of other profiles. */
   readonly services: readonly Service[];
   readonly inactive: readonly Service[];
@@ -101,10 +122,8 @@ export interface ComposeProject {
   readonly devices: ReadonlyMap<string, string>;
 }
 
-const usualNames = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
-
 /**
- * Without a path Compose chooses the files, which may include an override file. `names` may be of inactive
+ * Without a path it reads the files that Compose would choose, which may include an override file. `names` may be of inactive
  * services.
  */
 export function readComposeProject(
@@ -112,24 +131,30 @@ export function readComposeProject(
   project: string,
   names: readonly string[],
 ): ComposeProject {
-  const shown = path ?? usualNames.find(existsSync) ?? usualNames[0]!;
+  const paths = path === undefined ? defaultComposePaths() : [path];
+  const shown = paths[0]!;
   const refusal = (why: string): CommandError => new CommandError(exitCodes.badData, `${shown}: ${why}.`);
-  const flags = ['--project-name', project, ...(path === undefined ? [] : ['--file', path])];
+  const flags = ['--project-name', project, ...paths.flatMap((each) => ['--file', each])];
   const hasCompose = spawnSync('docker', ['compose', 'version']).status === 0;
   const active = hasCompose ? resolved(flags, refusal) : undefined;
   const needsProfiles = active && names.some((name) => !active.services?.[name]);
   const file = needsProfiles
     ? resolved([...flags, '--profile', '*'], refusal)
-    : (active ?? plainFile(shown, path === undefined, refusal));
+    : (active ?? plainFile(shown, paths.length > 1, refusal));
   const volumes = Object.entries(file.volumes ?? {});
   const all = contentOf(
-    () => Object.entries(file.services ?? {}).map(([name, keys]) => serviceOf(name, keys ?? {}, file)),
+    () =>
+      Object.entries(file.services ?? {}).map(([name, keys]) =>
+        serviceOf(name, keys ?? {}, file, dirname(shown)),
+      ),
     (why) => refusal(`expected a Compose file: ${why}`),
   ) as Service[];
-  const shared = sharedPart(file, project);
+  const shared = sharedPart(file);
   if (shared !== undefined) throw refusal(shared);
   const services = all.filter(({ name, profiles }) => profiles.length === 0 || active?.services?.[name]);
   return {
+    paths,
+    networks: Object.keys(file.networks ?? {}),
     services,
     inactive: all.filter((each) => !services.includes(each)),
     volumes: volumes.map(([key]) => key),
@@ -143,18 +168,15 @@ export function readComposeProject(
 }
 
 /** Why the tests would not stay within their own project, or `undefined`. */
-function sharedPart({ volumes, networks, services }: ComposeFile, project: string): string | undefined {
-  const firstShared = (resources: ComposeFile['networks']): string | undefined =>
-    Object.entries(resources ?? {}).find(
-      ([key, keys]) => keys?.external || (keys?.name && keys.name !== `${project}_${key}`),
-    )?.[0];
+function sharedPart({ volumes, networks, services }: ComposeFile): string | undefined {
+  const firstExternal = (resources: ComposeFile['networks']): string | undefined =>
+    Object.entries(resources ?? {}).find(([, keys]) => keys?.external)?.[0];
   const advice = 'use a copy of the file without its';
-  const volume = firstShared(volumes);
-  if (volume)
-    return `the tests would change or delete your volume ${volume}: ${advice} "name" and "external"`;
-  const network = firstShared(networks);
+  const volume = firstExternal(volumes);
+  if (volume) return `the tests would change or delete your volume ${volume}: ${advice} "external"`;
+  const network = firstExternal(networks);
   if (network)
-    return `the tests could reach your own containers in the network ${network}: ${advice} "name" and "external"`;
+    return `the tests could reach your own containers in the network ${network}: ${advice} "external"`;
   for (const [name, keys] of Object.entries(services ?? {})) {
     const mode = keys?.network_mode;
     // Docker takes any other word as the name of an existing network.
@@ -192,11 +214,7 @@ function resolved(flags: readonly string[], refusal: (why: string) => CommandErr
   return contentOf(() => JSON.parse(stdout), refusal) as ComposeFile;
 }
 
-function plainFile(
-  path: string,
-  takesOverride: boolean,
-  refusal: (why: string) => CommandError,
-): ComposeFile {
+function plainFile(path: string, hasOverride: boolean, refusal: (why: string) => CommandError): ComposeFile {
   const text = readText(path, 'The Compose file');
   const file = contentOf(
     () => parse(text, { merge: true }) ?? {},
@@ -207,8 +225,7 @@ function plainFile(
     '"include"': file.include,
     '"extends"': services.some((keys) => keys?.extends),
     'variables in ports': services.some((keys) => JSON.stringify(keys?.ports ?? []).includes('$')),
-    'an override file':
-      takesOverride && usualNames.some((name) => existsSync(name.replace('.', '.override.'))),
+    'an override file': hasOverride,
   };
   const [used] = Object.entries(uses).find(([, isUsed]) => isUsed) ?? [];
   if (used !== undefined)
@@ -218,7 +235,7 @@ function plainFile(
   return file;
 }
 
-function serviceOf(name: string, keys: ServiceKeys, file: ComposeFile): Service {
+function serviceOf(name: string, keys: ServiceKeys, file: ComposeFile, folder: string): Service {
   const {
     image,
     profiles = [],
@@ -238,6 +255,9 @@ function serviceOf(name: string, keys: ServiceKeys, file: ComposeFile): Service 
   return {
     name,
     containerName: keys.container_name,
+    hostname: keys.hostname,
+    networks: attachmentsOf(keys),
+    hasRestartPolicy: keys.deploy?.restart_policy !== undefined,
     image,
     build: build && [build.context ?? '.', build.dockerfile ?? 'Dockerfile', build.target].join(),
     profiles,
@@ -250,10 +270,22 @@ function serviceOf(name: string, keys: ServiceKeys, file: ComposeFile): Service 
     ],
     dependsOn: new Map(conditions),
     ports: ports.flatMap(portOf),
-    mounts: volumes.flatMap(mountOf),
+    mounts: volumes
+      .flatMap(mountOf)
+      .filter((source) => !(source.includes('/') && isFile(resolve(folder, source)))),
     inMemory: inMemoryOf(keys, file),
     usesHostNetwork: keys.network_mode === 'host',
   };
+}
+
+function attachmentsOf({ network_mode: mode, networks = ['default'] }: ServiceKeys): Attachment[] {
+  if (mode !== undefined) return [];
+  if (Array.isArray(networks)) return networks.map((name) => ({ name, aliases: [] }));
+  return Object.entries(networks).map(([name, keys]) => ({
+    name,
+    aliases: keys?.aliases ?? [],
+    ip: keys?.ipv4_address,
+  }));
 }
 
 const inMemoryOf = ({ tmpfs = [], volumes = [] }: ServiceKeys, file: ComposeFile): string[] => [

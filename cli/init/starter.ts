@@ -8,6 +8,8 @@ export interface Starter {
   readonly subjectFile: string;
   readonly scriptName: string;
   readonly script: string;
+  /** The texts of further files, by their names. */
+  readonly otherFiles?: Readonly<Record<string, string>>;
   readonly advice: string;
 }
 
@@ -16,17 +18,17 @@ name: ${name}
 version: 0.1.0
 kind: broker`;
 
-export const clusterClaims = `claims:
+const clusterClaims = `claims:
   # Leave out isr if your broker replicates without in-sync replicas.
   profiles: [protocol, isr]`;
 
-export const waits = `# The longest times until your broker has applied retention to a log, and has compacted it. A case fails
+const waits = `# The longest times until your broker has applied retention to a log, and has compacted it. A case fails
 # after twice the time. Delete a line to leave its cases out.
 waits:
   retentionMs: 10000
   compactionMs: 10000`;
 
-export const waitsAdvice =
+const waitsAdvice =
   'Cases expect retention and compaction within 10 s. Shorten the intervals of your broker, or change "waits" in the subject file.';
 
 const reference = `"$KTCK_NODEJS" "$KTCK_CLI" reference \\

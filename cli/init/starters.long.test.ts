@@ -3,11 +3,13 @@
  * runs them.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test, vi } from 'vitest';
+import { parse } from 'yaml';
 import { composeExamples, outcomeOf } from '../../tests/support/compose-files.ts';
+import { explainFile } from '../subjects/explain-file.ts';
 import { parseSubjectFile } from '../subjects/subject-file.ts';
 import { composeStarter } from './compose-starter.ts';
 import { brokerStarter, clusterStarter } from './starter.ts';
@@ -20,10 +22,11 @@ const docker = '#!/bin/sh\ncase "$*" in *version) exit 1 ;; wait*) echo $CODE ;;
 writeFileSync(join(folder, 'docker'), docker, { mode: 0o755 });
 beforeEach(() => void vi.stubEnv('PATH', `${folder}:${process.env.PATH}`));
 
-function fromCompose(text: string) {
+function fromCompose(text: string, canWipe = false) {
   writeFileSync(join(folder, 'compose.yaml'), text);
-  const starter = composeStarter(join(folder, 'compose.yaml'));
-  return { ...starter, ...parseSubjectFile('f', starter.subjectFile) };
+  const starter = composeStarter(join(folder, 'compose.yaml'), [], canWipe);
+  const override = parse(starter.otherFiles['compose.ktck.yaml'], { logLevel: 'error' });
+  return { ...starter, override, ...parseSubjectFile('f', starter.subjectFile) };
 }
 
 const compose = `
@@ -35,13 +38,13 @@ services:
 volumes: { a: {}, b: null }`;
 
 test('finds the brokers, their ports and volumes, and the other services', () => {
-  const { topology, commands, script } = fromCompose(compose);
+  const { topology, commands, script } = fromCompose(compose, true);
   expect(topology.members.brokers).toEqual([
-    { name: 'a', address: '127.0.0.1:19091' },
-    { name: 'b', address: '127.0.0.1:19092' },
+    { name: 'a', advertised: '127.0.0.1:19091' },
+    { name: 'b', advertised: '127.0.0.1:19092' },
   ]);
   expect(commands.wipe).toBeDefined();
-  expect(script).toMatch(/PROJECT_NAME=(ktck-\S+).*--no-deps etcd ;;.*volume rm \1_a;.*volume rm \1_b;/s);
+  expect(script).toMatch(/PROJECT_NAME=(ktck-\S+).*--no-deps etcd ;;.*volume rm \1_a ;.*volume rm \1_b ;/s);
 });
 
 test.each(['./a', 'b'])('offers no wipe if a broker keeps its data in %s', (source) => {
@@ -55,10 +58,74 @@ test('a volume that is bound to a directory of the host cannot be wiped', () => 
   expect([commands.wipe, advice]).toEqual([undefined, expect.stringContaining('write to /srv/a,')]);
 });
 
-test('warns about container_name', () =>
-  expect(fromCompose(compose.replace('image: etcd', 'image: etcd, container_name: e')).advice).toMatch(
-    /container_name .* from: etcd\./,
-  ));
+test('wipes only on request, and claims only the protocol', () => {
+  const { commands, claims, waits, advice } = fromCompose(compose);
+  expect([commands.wipe, waits, claims]).toEqual([undefined, undefined, { profiles: ['protocol'] }]);
+  expect(advice).toContain('use --wipe');
+  expect(() => fromCompose(compose.replace('a:/data', './a:/data'), true)).toThrow('Leave out --wipe');
+});
+
+test('a mounted file does not prevent a wipe', () =>
+  expect(
+    fromCompose(compose.replace('./conf:/conf:ro', './compose.yaml:/conf'), true).commands,
+  ).toHaveProperty('hasData'));
+
+test('the tests get their own names and ports, and no restarts', () => {
+  const named = compose
+    .replace('a: {}', 'a: { name: mine }')
+    .replace('image: etcd', 'image: etcd, container_name: e');
+  const { services, networks, volumes } = fromCompose(
+    `${named}\nnetworks: { default: { name: mine } }`,
+  ).override;
+  expect(services.a).toMatchObject({
+    restart: 'no',
+    ports: [expect.stringMatching(/KTCK_PORT_CLIENT.*:9092/)],
+  });
+  expect(services.etcd).toMatchObject({ ports: [], networks: { default: { aliases: ['e'] } } });
+  for (const name of [services.etcd.container_name, networks.default.name, volumes.a.name])
+    expect(name).toMatch(/^ktck-/);
+});
+
+test('a node that was cut off returns with its address and its name', () => {
+  const { script, override } = fromCompose(compose);
+  const run = (word) =>
+    spawnSync('sh', ['-c', script, 'sh', word], {
+      env: { ...process.env, KTCK_NODE_NAME: 'b' },
+    }).stdout.toString();
+  const { container_name, networks } = override.services.b;
+  const ends = `${override.networks.default.name} ${container_name}\n`;
+  expect(Object.keys(networks)).toEqual(['default', '0-clients-b']);
+  expect(run('isolate')).toBe(`network disconnect ${ends}`);
+  expect(run('rejoin')).toBe(`network connect --ip ${networks.default.ipv4_address} --alias b ${ends}`);
+});
+
+test('dedicated controllers become members, with their ids', () =>
+  expect(
+    fromCompose(readFileSync(join(import.meta.dirname, '../../tests/compose/compose.yaml'), 'utf8')).topology,
+  ).toMatchObject({
+    nodes: [3],
+    controllers: [1],
+    members: { controllers: [{ id: 1, name: 'controller' }] },
+  }));
+
+test('without a path, the script names the file of COMPOSE_FILE', () => {
+  fromCompose(compose);
+  vi.stubEnv('COMPOSE_FILE', join(folder, 'compose.yaml'));
+  expect(composeStarter(undefined).script).toContain(`${folder}/compose.yaml:compose.ktck.yaml`);
+});
+
+test('the advice for more faults names only what suits commands', async () => {
+  const path = join(folder, 'ktck.subject.yaml');
+  writeFileSync(
+    path,
+    fromCompose(compose)
+      .subjectFile.replace(/^ +(isolate|rejoin):.*|^ +members:(\n {4}.*)*/gm, '')
+      .replace('[2]', '[3]'),
+  );
+  const advice = await explainFile(path);
+  expect(advice).toContain('commands: {isolate');
+  expect(advice).not.toMatch(/control: \[(powerLoss|partition|wipe)/);
+}, 120_000);
 
 test.each([
   ['a: { driver_opts: { type: tmpfs, device: tmpfs } }', 'a: {}', /tmpfs .*: a\./],
@@ -66,6 +133,10 @@ test.each([
   ['tmpfs: /logs', 'build: .', /tmpfs .*: \/logs\./],
   ['network_mode: host', 'image: etcd', /this machine: etcd\./],
   ['command: --etcd host.docker.internal', 'build: .', /this machine: a b\./],
+  ['network_mode: bridge', 'build: .', /No node is cut off, because a has a network_mode/],
+  ["command: '--listen a:9092'", 'build: .', /No node is cut off, because a binds port 9092/],
+  ['command: start --mode dev-container', 'build: .', /acknowledges records before/],
+  ['environment: [KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=1]', 'build: .', /cannot fail over/],
 ])('warns about %s', (keys, replaced, warning) =>
   expect(fromCompose(compose.replace(replaced, keys)).advice).toMatch(warning),
 );
@@ -85,8 +156,7 @@ test.each([
 });
 
 test.each([
-  ['your volume a', compose.replace('a: {}', 'a: { name: mine }')],
-  ['the network default', `${compose}\nnetworks: { default: { name: kafka-net } }`],
+  ['your volume a', compose.replace('a: {}', 'a: { external: true }')],
   ['the network n', `${compose}\nnetworks: { own: null, n: { external: true } }`],
   ['"external_links"', compose.replace('build: .', 'external_links: [zk]')],
   ['"network_mode"', compose.replace('build: .', "network_mode: 'container:zk'")],
@@ -123,6 +193,6 @@ test('the script builds, and waits for the conditions of depends_on before the b
 
 test('the files name no path of this machine, and have the waits for retention and compaction', () => {
   for (const { script } of [brokerStarter, clusterStarter]) expect(script).not.toMatch(/[ '"]\/\w/);
-  for (const { subjectFile } of [brokerStarter, clusterStarter, fromCompose(compose)])
+  for (const { subjectFile } of [brokerStarter, clusterStarter])
     expect(Object.keys(parseSubjectFile('f', subjectFile).waits)).toEqual(['retentionMs', 'compactionMs']);
 });

@@ -6,11 +6,11 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync, execSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { parse, stringify } from 'yaml';
+import { ownCommand } from '../../adapters/common/own-command.ts';
 import { freePorts } from '../../adapters/common/processes.ts';
-import { composeStarter } from '../../cli/init/compose-starter.ts';
 import type { SubjectFile } from '../../cli/subjects/subject-keys.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { expectVerdict, fileInGuide, reference, writeScript } from '../support/cluster-guide.ts';
@@ -64,21 +64,21 @@ async function run(changes: object, cases: readonly string[], verdict: string): 
   return output;
 }
 
-function checkIsolation(): void {
+function checkIsolation({ isolate, rejoin }: typeof commands): void {
   const perform = (command: string): unknown =>
     execSync(command, { cwd, env: { ...process.env, KTCK_NODE_NAME: 'node-1' } });
   const networksOf = (id: number): Container['networks'] =>
     JSON.parse(readFileSync(join(cwd, `state/node-${id}.json`), 'utf8')).networks;
   perform('docker compose create');
   const before = networksOf(1);
-  perform(commands.isolate!);
+  perform(isolate!);
   const left = Object.keys(networksOf(1));
   assert(left.length > 0, 'an isolated node has no network for clients');
   assert(
     !left.some((name) => name in networksOf(2) || name in networksOf(3)),
     'an isolated node shares a network',
   );
-  perform(commands.rejoin!);
+  perform(rejoin!);
   assert.deepEqual(networksOf(1), before);
 }
 
@@ -87,7 +87,7 @@ async function checkFilesOfGuide(): Promise<void> {
     fileInGuide('compose.yaml'),
     three.map((id) => [`node-${id}`, `${inKraft} --combined --node-id ${id} --port ${ports[id - 1]}`]),
   );
-  checkIsolation();
+  checkIsolation(commands);
   assert.doesNotMatch(
     await run({}, ['guarantees/empty-disk', 'guarantees/paused-leader'], 'pass'),
     /could not check/,
@@ -96,15 +96,58 @@ async function checkFilesOfGuide(): Promise<void> {
   assert.match(await run(keepingVolume, ['guarantees/empty-disk'], 'inconclusive'), /still has data/);
 }
 
-/** After `checkFilesOfGuide`, whose images it uses. */
+/** Brokers that publish no port, advertise names that do not resolve, and restart by themselves. */
+function unpublishedBrokers(): string {
+  const services = three.map((id) => [
+    `node-${id}`,
+    {
+      image: 'my-broker',
+      container_name: `mine-${id}`,
+      hostname: `node-${id}.invalid`,
+      command: `--advertise node-${id}.invalid:9092`,
+      restart: 'always',
+      deploy: { restart_policy: { condition: 'any' } },
+      volumes: [`node-${id}:/data`],
+    },
+  ]);
+  return stringify({
+    services: Object.fromEntries(services),
+    volumes: Object.fromEntries(three.map((id) => [`node-${id}`, { name: `mine-${id}` }])),
+    networks: { default: { name: 'mine', ipam: { config: [{ subnet: '10.6.0.0/16' }] } } },
+  });
+}
+
+/** The arguments with which the reference serves clients on the published port, and its peers on another. */
+function unpublishedImage(id: number): string {
+  const inner = `INNER://127.0.0.1:${ports[id - 1]}`;
+  const settings = [
+    `listeners=${inner},OUTER://127.0.0.1:$2`,
+    `advertised.listeners=${inner},OUTER://node-${id}.invalid:9092`,
+    'listener.security.protocol.map=INNER:PLAINTEXT,OUTER:PLAINTEXT,CONTROLLER:PLAINTEXT',
+    'inter.broker.listener.name=INNER',
+  ];
+  return `${inKraft} --combined --node-id ${id} ${settings.map((each) => `--config ${each}`).join(' ')}`;
+}
+
 async function checkFilesOfInit(): Promise<void> {
-  const compose = fileInGuide('compose.yaml').replace(/1909(\d)/g, (_, id) => String(ports[id - 1]));
-  writeProject(compose, []);
-  const { subjectFile, scriptName, script } = composeStarter(join(cwd, 'compose.yaml'));
-  // The stand-in takes the name of the project from the file.
-  writeProject(compose.replace('my-cluster', /COMPOSE_PROJECT_NAME=(.*)/.exec(script)![1]!), []);
-  writeScript(join(cwd, scriptName), script);
-  await run(parse(subjectFile), ['guarantees/empty-disk'], 'pass');
+  writeProject(
+    unpublishedBrokers(),
+    three.map((id) => [`node-${id}`, unpublishedImage(id)]),
+  );
+  rmSync(join(cwd, 'ktck.subject.yaml'), { force: true });
+  execFileSync(process.execPath, [ownCommand, 'init', 'compose', '--wipe'], { cwd });
+  const read = (name: string): string => readFileSync(join(cwd, name), 'utf8');
+  const subject: SubjectFile = parse(read('ktck.subject.yaml'));
+
+  const [variables] = /^export .*/m.exec(read('compose-node'))!;
+  execSync(`${variables}; docker-compose config --format json >config.json`, { cwd });
+  assert.doesNotMatch(read('config.json'), /name": "mine|always|restart_policy|10\.6\.0/);
+
+  checkIsolation(subject.commands!);
+  assert.doesNotMatch(await run(subject, ['guarantees/empty-disk'], 'pass'), /could not check/);
+
+  writeScript(join(cwd, 'images/node-2'), 'echo "panic: planted"; exit 2');
+  await assert.rejects(run(subject, ['guarantees/empty-disk'], 'pass'), /ended with code 2.*panic: planted/s);
 }
 
 async function checkOtherIds(): Promise<void> {

@@ -15,7 +15,7 @@ interface ComposeExample {
 
 const two = (line: (n: number) => string): string => [1, 2].map(line).join('\n');
 const plain = two((n) => `k${n}: { image: k, ports: ['1909${n}:9092'] }`);
-const both = /^k1=127.0.0.1:19091 k2=127.0.0.1:19092;/;
+const both = /^k1=(127.0.0.1|localhost):19091 k2=\1:19092;/;
 const clusters = two((n) => `k${n}: { image: k, ports: ['1909${n}:9092'], environment: [CLUSTER_ID=c${n}] }`);
 const proxy = "proxy: { image: p, ports: ['19091:19091', '19092:19092'], depends_on: [k1] }";
 const behindProxy = `${two((n) => `k${n}: { image: k }`)}\n${proxy}`;
@@ -76,17 +76,30 @@ export const composeExamples: readonly ComposeExample[] = [
     named: ['k1', 'k2'],
     expected: both,
   },
+  {
+    title: 'brokers that advertise their service names, and a store with published ports',
+    services: `${two((n) => `k${n}: { image: k, command: [sh, -c, 'start --override advertised.listeners=A://k${n}:9092 --override s3=http://s3:9000'] }`)}
+s3: { image: s3, ports: ['9000:9000'] }
+etcd: { image: etcd, command: '--advertise-client-urls http://etcd:2379' }`,
+    expected: /^k1=k1:9092 k2=k2:9092; create k1 k2 (s3 etcd|etcd s3)$/,
+  },
+  {
+    title: 'an advertised host without a port',
+    services:
+      'agent: { image: a, command: -advertiseHostnameStrategy custom -advertiseHostnameCustom agent }',
+    expected: /^agent=agent:9092;/,
+  },
   { title: 'a wrong name', services: plain, named: ['k3'], expected: /no service "k3".* has k1, k2/ },
 ];
 
-/** The brokers and the services that are created, or the refusal. */
+/** The advertised addresses of the brokers and the services that are created, or the refusal. */
 export function outcomeOf({ services, named }: ComposeExample, folder: string): string {
   const path = join(folder, 'example.yaml');
   writeFileSync(path, `services:\n${services.replace(/^/gm, '  ')}`);
   try {
     const { subjectFile, script } = composeStarter(path, named);
     const brokers = parseSubjectFile(path, subjectFile).topology!.members!.brokers!;
-    return `${brokers.map(({ name, address }) => `${name}=${address}`).join(' ')}; ${/create( \w+)+/.exec(script)![0]}`;
+    return `${brokers.map(({ name, address, advertised = address }) => `${name}=${advertised}`).join(' ')}; ${/create( \w+)+/.exec(script)![0]}`;
   } catch (error) {
     return (error as Error).message;
   }

@@ -1,0 +1,27 @@
+/** Finds the files that Docker Compose reads if no file is named. */
+import { existsSync, readFileSync } from 'node:fs';
+import { delimiter, dirname, join, relative } from 'node:path';
+import { parseEnv } from 'node:util';
+import { isFile } from '../subjects/subject-flags.ts';
+
+const usualNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
+
+/** Returns those of COMPOSE_FILE, or else the nearest file with a usual name, and its override file. */
+export function defaultComposePaths(): string[] {
+  const variables = { ...(isFile('.env') && parseEnv(readFileSync('.env', 'utf8'))), ...process.env };
+  if (variables.COMPOSE_FILE) return variables.COMPOSE_FILE.split(delimiter);
+  return nearestFiles(process.cwd()).map((path) => relative('.', path));
+}
+
+function nearestFiles(folder: string): string[] {
+  const firstOf = (names: readonly string[]): string[] =>
+    names
+      .map((name) => join(folder, name))
+      .filter(existsSync)
+      .slice(0, 1);
+
+  const main = firstOf(usualNames);
+  if (main.length > 0)
+    return [...main, ...firstOf(usualNames.map((name) => name.replace('.', '.override.')))];
+  return dirname(folder) === folder ? usualNames.slice(0, 1) : nearestFiles(dirname(folder));
+}
