@@ -45,7 +45,8 @@ class OneAddress {
 
   /**
    * Performs an operation for the one visible broker. `node.*` goes to all nodes that no fault has taken
-   * away, and returns the first failure. A start leaves out the running nodes, because it would kill them. Other operations that name a node go to the serving one.
+   * away, and returns the first failure. A start leaves out the running nodes, because it would kill them.
+   * Other operations that name a node go to the serving one.
    */
   async call(operation: OperationName, args: Partial<BoundaryFault>): Promise<AnyAnswer> {
     const callAt = (node: number): Promise<AnyAnswer> =>

@@ -2,8 +2,9 @@
  * Decides how the tests use a Compose file: which services are nodes, what starts before them, and how a node
  * is cut off.
  *
- * Shape   the tests run in a Compose project of their own, because they delete its volumes. To cut a node off,
- *         they disconnect it from the networks of the file. A further network keeps its published port open.
+ * Shape   the tests run in a Compose project of their own, because they delete its volumes. To cut a node
+ *         off, they disconnect it from the networks of the file. A further network keeps its published port
+ *         open.
  */
 import { createHash } from 'node:crypto';
 import { basename, dirname, resolve } from 'node:path';

@@ -123,8 +123,8 @@ export interface ComposeProject {
 }
 
 /**
- * Without a path it reads the files that Compose would choose, which may include an override file. `names` may be of inactive
- * services.
+ * Without a path it reads the files that Compose would choose, which may include an override file. `names`
+ * may be of inactive services.
  */
 export function readComposeProject(
   path: string | undefined,

@@ -1,8 +1,8 @@
 /**
  * Writes the script `compose-node`, which has the commands of the subject file.
  *
- * Shape   each service starts with --no-deps, so that none starts a broker that a case has stopped. The script
- *         waits for `depends_on` itself.
+ * Shape   each service starts with --no-deps, so that none starts a broker that a case has stopped. The
+ *         script waits for `depends_on` itself.
  */
 import { quoted } from '../../conformance/runner/command-line.ts';
 import { namesOfHost } from './compose-listeners.ts';

@@ -17,7 +17,9 @@ const calls = [
   'utimes',
 ] as const;
 
-/** Makes the synchronous calls of node:fs ignore letter case below `root`. The returned function ends that. */
+/**
+ * Makes the synchronous calls of node:fs ignore letter case below `root`. The returned function ends that.
+ */
 export function ignoreLetterCaseBelow(root: string): () => void {
   const stored = (path: string): string => {
     if (!path.startsWith(`${root}/`) || existsSync(path)) return path;

@@ -407,7 +407,10 @@ export interface Subject {
   readonly reusesClusters?: boolean;
   /** The runner starts its clusters, but may not stop a node cleanly and start it again. */
   readonly refusesRestart?: boolean;
-  /** The `commands` of a subject file start the nodes, so the runner has neither their processes nor their files. */
+  /**
+   * The `commands` of a subject file start the nodes, so the runner has neither their processes nor their
+   * files.
+   */
   readonly startsByCommands?: boolean;
   /** The runner has put the data of the nodes on a file system that ignores letter case. */
   readonly hasCaseInsensitiveFiles?: boolean;

@@ -2,8 +2,8 @@
  * A stand-in for the `docker` commands of cluster-setups.md. It contacts no daemon.
  *
  * Shape   config.json is the output of `docker-compose config`. A container is the script images/SERVICE,
- *         with its volume and its published port as arguments. Containers and volumes are entries of state/. A network only has
- *         members.
+ *         with its volume and its published port as arguments. Containers and volumes are entries of state/.
+ *         A network only has members.
  * Errors  throws for any other command or flag, and for a state in which the command is not allowed.
  * Source  the help texts of Docker Compose 5.5.1
  */
