@@ -16,7 +16,7 @@ export const wireAmbiguities = [
     requirements: [
       'WIRE-003',
       'WIRE-008',
-      'WIRE-011',
+      'WIRE-025',
       'WIRE-012',
       'WIRE-015',
       'WIRE-016',

@@ -104,7 +104,7 @@ export const featureTexts = {
     apis: { InitProducerId: 0 },
     chapters: ['idempotence'],
     areas: ['IDM'],
-    also: ['TOP-024', 'VAL-005', 'DRC-006', 'REP-018', 'GUA-011', 'GUA-020', 'GUA-021'],
+    also: ['TOP-024', 'TOP-066', 'VAL-005', 'DRC-006', 'REP-018', 'GUA-011', 'GUA-020', 'GUA-021'],
     firstTest: { case: 'idempotence/retry-of-the-last-five', requirement: 'IDM-001' },
   },
   retention: {

@@ -3,7 +3,7 @@
  *
  * Shape   spliced by id into `spec/text/43-authorization.md`.
  */
-import { area, must } from './define.ts';
+import { area, must, should } from './define.ts';
 
 const DECISION =
   'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/metadata/authorizer/StandardAuthorizerData.java#authorize';
@@ -261,10 +261,10 @@ export const acl = area('ACL', {
   }),
   'ACL-022': must({
     title: 'CreateAcls refuses an invalid ACL and stores the others',
-    text: `CreateAcls MUST answer INVALID_REQUEST (42) for an ACL with an empty resource name, a cluster name other than
+    text: `CreateAcls MUST answer with an error for an ACL with an empty resource name, a cluster name other than
       \`kafka-cluster\`, or an unknown resource type or operation, and MUST NOT store it. It MUST store the valid ACLs
       of the same request.`,
-    why: 'Such an ACL would never apply.',
+    why: 'Such an ACL would never apply, although the operator believes that it does.',
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
@@ -414,5 +414,16 @@ export const acl = area('ACL', {
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire'],
     source: ['kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/AclControlManager.java'],
+  }),
+  'ACL-035': should({
+    title: 'The error for an invalid ACL is INVALID_REQUEST',
+    text: 'The error of CreateAcls for an invalid ACL (ACL-022) SHOULD be INVALID_REQUEST (42).',
+    why: 'Admin clients only pass this error on to their caller.',
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'fault',
+    ...everywhere,
+    source: [ACL_APIS],
+    splitFrom: ['ACL-022'],
   }),
 });

@@ -34,8 +34,8 @@ export const cfg = area('CFG', {
   }),
   'CFG-004': must({
     title: 'The configuration of an unknown topic cannot be changed',
-    text: `A change of a topic configuration MUST get UNKNOWN_TOPIC_OR_PARTITION (3) for an unknown topic,
-      INVALID_TOPIC_EXCEPTION (17) for an invalid topic name, and INVALID_REQUEST (42) for an empty name.`,
+    text: `A change of a topic configuration MUST get UNKNOWN_TOPIC_OR_PARTITION (3) for an unknown topic, and an error for
+      an invalid or empty topic name.`,
     why: 'Otherwise the setting would apply to a topic created later with that name.',
     profile: 'protocol',
     harm: 'other',
@@ -210,9 +210,8 @@ export const cfg = area('CFG', {
   }),
   'CFG-018': must({
     title: 'include_synonyms lists every place that sets a value',
-    text: `With include_synonyms, DescribeConfigs MUST list every place that sets a value for the configuration,
-      from the most specific to the most general. The first entry has the value in effect and its source.
-      Without include_synonyms the list MUST be empty.`,
+    text: `With include_synonyms, DescribeConfigs MUST list every place that sets a value for the configuration, from the
+      most specific to the most general. The first entry has the value in effect and its source.`,
     why: 'The list shows which value would apply if the setting were deleted.',
     profile: 'protocol',
     harm: 'other',
@@ -237,11 +236,10 @@ export const cfg = area('CFG', {
     observed: asStated,
   }),
   'CFG-020': must({
-    title: 'DescribeConfigs returns an error for each resource that it cannot describe',
-    text: `DescribeConfigs MUST be answered with UNKNOWN_TOPIC_OR_PARTITION (3) for a topic that does not exist and
-      with INVALID_REQUEST (42) for a broker that is not the one asked or whose name is not a number, while other
-      resources of the request are described.`,
-    why: 'Only the broker itself knows its file.',
+    title: 'DescribeConfigs returns an error for an unknown topic',
+    text: `DescribeConfigs MUST be answered with UNKNOWN_TOPIC_OR_PARTITION (3) for a topic that does not exist, while
+      other resources of the request are described.`,
+    why: 'Tools describe many topics in one request, while others are deleted.',
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
@@ -650,5 +648,43 @@ export const cfg = area('CFG', {
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
     source: ['kafka@4.3.1:core/src/main/scala/kafka/server/AbstractFetcherManager.scala#resizeThreadPool'],
+  }),
+  'CFG-050': should({
+    title: 'The error code says why a topic name cannot be configured',
+    text: `A change of a topic configuration SHOULD get INVALID_TOPIC_EXCEPTION (17) for an invalid topic name, and
+      INVALID_REQUEST (42) for an empty name.`,
+    why: 'Admin clients only pass these errors on to their caller.',
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'invalid',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [`${VALIDATOR}#validateTopicName`, `${MANAGER}#validateAlterConfig`],
+    splitFrom: ['CFG-004'],
+  }),
+  'CFG-051': should({
+    title: 'DescribeConfigs describes no other broker',
+    text: `DescribeConfigs SHOULD be answered with INVALID_REQUEST (42) for a broker that is not the one asked, or whose
+      name is not a number.`,
+    why: 'Only the broker itself knows its file. Admin clients send the request to the broker that it names.',
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'fault',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${HELPER}#describeConfigs`],
+    splitFrom: ['CFG-020'],
+  }),
+  'CFG-052': should({
+    title: 'Synonyms are listed only on request',
+    text: 'Without include_synonyms, the lists of synonyms in DescribeConfigs SHOULD be empty.',
+    why: 'They only make the response larger.',
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'fault',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${HELPER}#configSynonyms`, 'KIP-226'],
+    splitFrom: ['CFG-018'],
   }),
 });

@@ -5,7 +5,7 @@
  * Shape   spliced by id into `spec/text/38-consumer-groups.md`.
  * Units   timeouts are milliseconds; a member epoch is that of the group when the member got its partitions.
  */
-import { area, must } from './define.ts';
+import { area, must, should } from './define.ts';
 
 const GROUP = 'kafka@4.3.1:group-coordinator/src/main/java/org/apache/kafka/coordinator/group';
 const MANAGER = `${GROUP}/GroupMetadataManager.java`;
@@ -115,12 +115,10 @@ export const cgp = area('CGP', {
     source: [`${MANAGER}#consumerGroupStaticMemberGroupLeave`, `${MANAGER}#throwIfInstanceIdIsUnreleased`],
   }),
   'CGP-009': must({
-    title: 'An invalid heartbeat is refused',
-    text: `ConsumerGroupHeartbeat MUST be answered with INVALID_REQUEST (42) for an empty group id, instance id or rack id, an empty member
-      id with an epoch above 0, a member epoch below −2, epoch −2 without instance id, and for a join without rebalance timeout,
-      without a subscription, or with partitions. It MUST be answered with UNSUPPORTED_ASSIGNOR (112) for an assignor that the broker
-      does not have.`,
-    why: 'A client learns that its own request is wrong, and does not look for the fault in the group.',
+    title: 'An unknown assignor is refused',
+    text: `ConsumerGroupHeartbeat MUST be answered with UNSUPPORTED_ASSIGNOR (112) for an assignor that the broker does not
+      have.`,
+    why: 'The application names the assignor, and may depend on how it divides the partitions.',
     profile: 'protocol',
     harm: 'other',
     trigger: 'invalid',
@@ -697,5 +695,19 @@ export const cgp = area('CGP', {
     seenBy: ['wire'],
     followsFrom: ['CGP-012'],
     source: [`${MANAGER}#onMetadataUpdate`, 'KIP-848'],
+  }),
+  'CGP-055': should({
+    title: 'An invalid heartbeat is refused',
+    text: `ConsumerGroupHeartbeat SHOULD be answered with INVALID_REQUEST (42) for an empty group id, instance id or rack
+      id, an empty member id with an epoch above 0, a member epoch below −2, epoch −2 without instance id, and for a
+      join without rebalance timeout, without a subscription, or with partitions.`,
+    why: 'No correct client sends such a request. The refusal shows the author of a client its mistake.',
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'invalid',
+    applies,
+    seenBy: ['wire'],
+    source: [`${MANAGER}#throwIfConsumerGroupHeartbeatRequestIsInvalid`],
+    splitFrom: ['CGP-009'],
   }),
 });

@@ -119,9 +119,9 @@ export const dir = area('DIR', {
   }),
   'DIR-012': must({
     title: 'DescribeLogDirs returns lag and free space',
-    text: `A replica that is the leader MUST be listed with offset_lag 0 and is_future_key false. From version 4
-      on, an online directory MUST have total_bytes and usable_bytes of its device, with 0 ≤ usable_bytes ≤
-      total_bytes.`,
+    text: `A replica that is the leader MUST be listed with offset_lag 0 and is_future_key false. From version 4 on, an
+      online directory MUST have total_bytes and usable_bytes of its device, with 0 ≤ usable_bytes ≤ total_bytes, or
+      −1 for both.`,
     why: 'Tools wait for lag 0 after a move and check the free space before it.',
     profile: 'protocol',
     harm: 'other',

@@ -68,9 +68,8 @@ export const drc = area('DRC', {
   }),
   'DRC-005': must({
     title: 'DeleteRecords refuses compacted and internal topics',
-    text: `DeleteRecords MUST return POLICY_VIOLATION (44) for a topic whose cleanup.policy is only compact and
-      INVALID_TOPIC_EXCEPTION (17) for an internal topic, and MUST NOT change either. For a partition that does not exist
-      it MUST return UNKNOWN_TOPIC_OR_PARTITION (3).`,
+    text: `DeleteRecords MUST return an error for a topic whose cleanup.policy is only compact and for an internal topic,
+      and MUST NOT change either. For a partition that does not exist it MUST return UNKNOWN_TOPIC_OR_PARTITION (3).`,
     why: 'The first records of a compacted log can be the current values of their keys.',
     profile: 'protocol',
     harm: 'data',
@@ -145,5 +144,18 @@ export const drc = area('DRC', {
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DelayedDeleteRecords.scala#tryComplete'],
+  }),
+  'DRC-011': should({
+    title: 'The error code says why DeleteRecords refuses a topic',
+    text: `The error of DeleteRecords SHOULD be POLICY_VIOLATION (44) for a topic whose cleanup.policy is only compact, and
+      INVALID_TOPIC_EXCEPTION (17) for an internal topic.`,
+    why: 'Admin clients only pass these errors on to their caller.',
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'fault',
+    applies: both,
+    seenBy: ['wire'],
+    source: [partition, `${replicaManager}#deleteRecordsOnLocalLog`],
+    splitFrom: ['DRC-005'],
   }),
 });

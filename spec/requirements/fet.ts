@@ -114,9 +114,9 @@ export const fet = area('FET', {
   }),
   'FET-009': must({
     title: 'High watermark, last stable offset and log start offset are consistent',
-    text: `For a partition without an error a response MUST contain its high watermark, from version 4 on its last
-      stable offset and from version 5 on its log start offset, with log start offset ≤ last stable offset ≤
-      high watermark. Within one leader epoch these offsets MUST NOT decrease.`,
+    text: `For a partition without an error a response MUST contain its high watermark, from version 4 on its last stable
+      offset and from version 5 on its log start offset, with log start offset ≤ last stable offset ≤ high watermark,
+      except as MARK-003 allows. Within one leader epoch these offsets MUST NOT decrease.`,
     why: 'Clients compute lag, isolation and truncation from these three offsets.',
     profile: 'protocol',
     harm: 'client',
@@ -243,8 +243,8 @@ export const fet = area('FET', {
   }),
   'FET-026': must({
     title: 'An unknown fetch session gets FETCH_SESSION_ID_NOT_FOUND',
-    text: `A Fetch with an unknown session id and an epoch above 0 MUST get FETCH_SESSION_ID_NOT_FOUND (70) as
-      top-level error, session id 0 and no partitions.`,
+    text: `A Fetch with an unknown session id and an epoch above 0 MUST get FETCH_SESSION_ID_NOT_FOUND (70) as top-level
+      error.`,
     why: 'This error makes the client send its full list of partitions again.',
     profile: 'protocol',
     harm: 'client',

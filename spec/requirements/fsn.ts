@@ -28,7 +28,7 @@ export const fsn = area('FSN', {
   'FSN-002': must({
     title: 'A wrong session epoch gets INVALID_FETCH_SESSION_EPOCH',
     text: `A Fetch for an existing session with an epoch above 0 that is not the next one MUST get
-      INVALID_FETCH_SESSION_EPOCH (71) as top-level error, session id 0 and no partitions.`,
+      INVALID_FETCH_SESSION_EPOCH (71) as top-level error.`,
     why: 'A wrong epoch means that a request was lost or duplicated. The error makes the client start a new session with all its partitions.',
     profile: 'protocol',
     harm: 'client',

@@ -6,7 +6,7 @@
  * Source  `kafka@1eb7644`, Partition#fetchOffsetForTimestamp, UnifiedLog#fetchOffsetByTimestamp; KIP-734,
  *         KIP-405, KIP-1005.
  */
-import { area, must } from './define.ts';
+import { area, must, should } from './define.ts';
 
 const both = { modes: ['zk', 'kraft'], since: '1.0' } as const;
 const unifiedLog = 'kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala';
@@ -17,8 +17,8 @@ const replicaManager = 'kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaMa
 export const lof = area('LOF', {
   'LOF-001': must({
     title: 'Timestamp −1 returns the high watermark or the last stable offset',
-    text: `For timestamp −1 a leader that knows its high watermark (LOF-016) MUST return the high watermark with isolation level 0 and the last stable
-      offset with isolation level 1, with timestamp −1. Both MUST match the offsets in a Fetch response.`,
+    text: `For timestamp −1 a leader that knows its high watermark (LOF-016) MUST return the high watermark with isolation
+      level 0 and the last stable offset with isolation level 1. Both MUST match the offsets in a Fetch response.`,
     why: `A consumer that starts at "latest" and a tool that computes its lag have to use the same offset.`,
     profile: 'protocol',
     harm: 'data',
@@ -29,8 +29,7 @@ export const lof = area('LOF', {
   }),
   'LOF-002': must({
     title: 'Timestamp −2 returns the log start offset',
-    text: `For timestamp −2 ListOffsets MUST return the log start offset with timestamp −1. A Fetch at that offset
-      MUST succeed.`,
+    text: `For timestamp −2 ListOffsets MUST return the log start offset. A Fetch at that offset MUST succeed.`,
     why: 'Consumers that read everything start there.',
     profile: 'protocol',
     harm: 'data',
@@ -81,11 +80,12 @@ export const lof = area('LOF', {
     observed: ['3.9.2, 4.3.1: after DeleteRecords the offset can be below the log start offset'],
     ambiguity: 'AMB-LOF-3',
   }),
-  'LOF-006': must({
+  'LOF-006': should({
     title: 'Special timestamps need a minimum version',
-    text: `ListOffsets MUST return UNSUPPORTED_VERSION (35), for that partition only, for timestamp −3 below
-      version 7, −4 below version 8, −5 below version 9, and any other undefined negative timestamp.`,
-    why: 'Treated as a time, such a value would return a wrong offset without an error.',
+    text: `ListOffsets SHOULD return UNSUPPORTED_VERSION (35), for that partition only, for timestamp −3 below version 7,
+      −4 below version 8, −5 below version 9, and any other undefined negative timestamp.`,
+    why: `Treated as a time, such a value returns a wrong offset without an error. The Java client sends a special
+      timestamp only in a version that defines it.`,
     profile: 'protocol',
     harm: 'client',
     trigger: 'invalid',
@@ -268,5 +268,17 @@ export const lof = area('LOF', {
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleListOffsetRequest'],
+  }),
+  'LOF-021': should({
+    title: 'The earliest and the latest offset have no timestamp',
+    text: 'For the timestamps −1 and −2, ListOffsets SHOULD return timestamp −1.',
+    why: 'Consumers use only the offset of these responses.',
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'ordinary',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${partition}#fetchOffsetForTimestamp`],
+    splitFrom: ['LOF-001', 'LOF-002'],
   }),
 });

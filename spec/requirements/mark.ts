@@ -19,10 +19,10 @@ const record = 'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/reco
 export const mark = area('MARK', {
   'MARK-001': must({
     title: 'A transaction marker is one uncompressed batch with one record',
-    text: `When a transaction ends, each of its partitions MUST get exactly one batch with exactly one record,
-      with the control and transactional bits set, uncompressed whatever compression.type
-      is, with the id and epoch of the producer and base sequence −1. The epoch is higher where the end of the transaction raises it. The log end offset MUST
-      increase by one.`,
+    text: `When a transaction ends, each of its partitions MUST get exactly one batch with exactly one record, with the
+      control and transactional bits set, uncompressed whatever compression.type is, with the id and epoch of the
+      producer. The epoch is higher where the end of the transaction raises it. The log end offset MUST increase by
+      one.`,
     why: `Consumers skip batches with the control bit. Any other batch would reach an application as a record.`,
     profile: 'protocol',
     harm: 'client',
@@ -52,10 +52,11 @@ export const mark = area('MARK', {
   }),
   'MARK-003': must({
     title: 'The last stable offset stops at the first open transaction',
-    text: `While a transaction is open on a partition, the last stable offset in Fetch responses MUST be at most
-      the first offset of the earliest open transaction. If the log starts above that offset, it MUST be the log start offset. Without an
-      open transaction it MUST be the high watermark. A Fetch with isolation_level 1 MUST NOT return a record
-      at or above the last stable offset, and MUST return the records below it, except that it may leave out those of aborted transactions.`,
+    text: `While a transaction is open on a partition, the last stable offset in Fetch responses MUST be at most the first
+      offset of the earliest open transaction. If the log starts above that offset, it MUST be the log start offset,
+      or a lower offset in the same batch. Without an open transaction it MUST be the high watermark. A Fetch with
+      isolation_level 1 MUST NOT return a record at or above the last stable offset, and MUST return the records below
+      it, except that it may leave out those of aborted transactions.`,
     why: 'It is not yet decided whether the records of an open transaction are committed.',
     profile: 'protocol',
     harm: 'data',
@@ -393,8 +394,7 @@ export const mark = area('MARK', {
   }),
   'MARK-026': must({
     title: 'The timestamp of a marker is the time of its append',
-    text: `The timestamp of a marker MUST be the wall-clock time of the broker at the append. On a topic with
-      message.timestamp.type=LogAppendTime the timestamp type bit of the batch MUST be set.`,
+    text: 'The timestamp of a marker MUST be the wall-clock time of the broker at the append.',
     why: 'Retention, lookups by time and the expiry of producer state use it.',
     profile: 'protocol',
     harm: 'other',
@@ -458,5 +458,37 @@ export const mark = area('MARK', {
     source: [
       'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogSegment.java#fetchUpperBoundOffset',
     ],
+  }),
+  'MARK-031': must({
+    title: 'The last stable offset is not below a log start offset inside a batch',
+    text: `If the log starts inside a batch of an open transaction, the last stable offset MUST be the log start offset.`,
+    why: `The last stable offset then stays within the log. With a lower one, consumers with read_committed get the same
+      records: none until the transaction ends.`,
+    profile: 'apache',
+    harm: 'other',
+    trigger: 'fault',
+    applies: both,
+    seenBy: ['wire'],
+    source: [
+      `${storage}/ProducerStateManager.java#firstUnstableOffset`,
+      `${log}/UnifiedLog.scala#lastStableOffset`,
+      'KIP-98',
+    ],
+    splitFrom: ['MARK-003'],
+  }),
+  'MARK-032': should({
+    title: 'A marker has no sequence number, and the timestamp type of its topic',
+    text: 'The batch of a marker SHOULD have base sequence −1, and the timestamp type of its topic.',
+    why: 'Consumers read neither field of a control batch.',
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'ordinary',
+    applies: both,
+    seenBy: ['wire'],
+    source: [
+      `${server}/KafkaApis.scala#handleWriteTxnMarkersRequest`,
+      `${record}/MemoryRecords.java#withEndTransactionMarker`,
+    ],
+    splitFrom: ['MARK-001', 'MARK-026'],
   }),
 });

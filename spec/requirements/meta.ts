@@ -113,9 +113,8 @@ export const meta = area('META', {
   }),
   'META-007': must({
     title: 'Metadata v12 supports requests by topic id',
-    text: `From Metadata v12 on, a request by topic id MUST return the name and the id of the topic, and for an
-      unknown id UNKNOWN_TOPIC_ID (100) with that id and a null name. In versions 10 and 11, which have the
-      field but do not support it, a request with an id MUST get INVALID_REQUEST (42).`,
+    text: `From Metadata v10 on, the entry of an existing topic MUST have its id. From v12 on, a request by topic id MUST
+      return the name and the id of the topic, and for an unknown id UNKNOWN_TOPIC_ID (100) with that id.`,
     why: 'An id distinguishes a topic from an earlier one with the same name.',
     profile: 'protocol',
     harm: 'client',
@@ -139,12 +138,11 @@ export const meta = area('META', {
     observed: ['4.3.1, 3.9.2: the next higher epoch gets UNKNOWN_LEADER_EPOCH (75)'],
   }),
   'META-011': must({
-    title: 'Metadata returns authorized operations only on request',
-    text: `When a Metadata request does not ask for authorized operations, the field MUST be −2,147,483,648. When
-      it does, the field MUST be a bit set with bit 3 READ, 4 WRITE, 5 CREATE, 6 DELETE, 7 ALTER, 8 DESCRIBE,
-      9 CLUSTER_ACTION, 10 DESCRIBE_CONFIGS, 11 ALTER_CONFIGS, 12 IDEMPOTENT_WRITE, 13 CREATE_TOKENS, 14
-      DESCRIBE_TOKENS and no other bits.`,
-    why: 'Computing the field needs an authorizer call for each topic.',
+    title: 'Metadata returns authorized operations as a bit set',
+    text: `When a Metadata request asks for authorized operations, the field MUST be a bit set with bit 3 READ, 4 WRITE, 5
+      CREATE, 6 DELETE, 7 ALTER, 8 DESCRIBE, 9 CLUSTER_ACTION, 10 DESCRIBE_CONFIGS, 11 ALTER_CONFIGS, 12
+      IDEMPOTENT_WRITE, 13 CREATE_TOKENS, 14 DESCRIBE_TOKENS and no other bits.`,
+    why: 'Admin clients turn each bit into an operation.',
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
@@ -483,5 +481,18 @@ export const meta = area('META', {
     applies: bothModes,
     seenBy: ['wire'],
     source: ['KIP-700', 'KIP-951'],
+  }),
+  'META-037': should({
+    title: 'Metadata names no topic for an id that it does not look up or find',
+    text: `In Metadata v10 and v11, which have the field but do not support it, a request with a topic id SHOULD get
+      INVALID_REQUEST (42). From v12 on, the name for an unknown id SHOULD be null.`,
+    why: 'The Java client asks by id only from v12 on, and matches the result by its id.',
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'invalid',
+    applies: { modes: ['zk', 'kraft'], since: '3.1' },
+    seenBy: ['wire'],
+    source: [`${KAFKA_APIS}#handleTopicMetadataRequest`, 'KIP-516'],
+    splitFrom: ['META-007'],
   }),
 });

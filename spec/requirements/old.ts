@@ -46,11 +46,10 @@ export const old = area('OLD', {
     source: [`${validator}#buildRecordsAndAssignOffsets`, 'KIP-32'],
   }),
   'OLD-003': must({
-    title: 'Compressed messages of formats 0 and 1 are stored as one compressed batch',
-    text: `The messages inside a gzip, snappy or lz4 wrapper MUST be appended like uncompressed ones, in one batch,
-      which has the codec of the wrapper when compression.type=producer. In format 0 a broker MUST accept an
-      LZ4 frame whose header checksum includes the magic number.`,
-    why: 'The first LZ4 clients computed that checksum wrongly, so all LZ4 data in format 0 has it.',
+    title: 'Compressed messages of formats 0 and 1 are accepted',
+    text: `The messages inside a gzip, snappy or lz4 wrapper MUST be appended like uncompressed ones. In format 0 a broker
+      MUST accept an LZ4 frame whose header checksum includes the magic number.`,
+    why: 'The first LZ4 clients computed that checksum wrongly, and librdkafka still writes it in format 0.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',
@@ -77,9 +76,9 @@ export const old = area('OLD', {
     source: [`${record}/AbstractLegacyRecordBatch.java#DeepRecordsIterator`, 'KIP-31'],
   }),
   'OLD-005': must({
-    title: 'A wrong CRC in formats 0 and 1 gets CORRUPT_MESSAGE',
-    text: `For a message, a wrapper or a wrapped message of format 0 or 1 with a wrong CRC-32, a broker MUST
-      respond with CORRUPT_MESSAGE (2) and MUST NOT append any records of the request to that partition.`,
+    title: 'A message of format 0 or 1 with a wrong CRC is refused',
+    text: `For a message, a wrapper or a wrapped message of format 0 or 1 with a wrong CRC-32, a broker MUST respond with
+      an error and MUST NOT append any records of the request to that partition.`,
     why: 'Conversion computes a new checksum, after which the damage could no longer be detected.',
     profile: 'protocol',
     harm: 'data',
@@ -120,8 +119,8 @@ export const old = area('OLD', {
   }),
   'OLD-008': must({
     title: 'Record validation also applies to formats 0 and 1',
-    text: `One message without a key for a compacted topic MUST cause INVALID_RECORD (87) for the whole set, and
-      one with a timestamp outside the bounds of the topic MUST cause INVALID_TIMESTAMP (32).`,
+    text: `One message without a key for a compacted topic MUST cause an error for the whole set, and one with a timestamp
+      outside the bounds of the topic MUST cause INVALID_TIMESTAMP (32).`,
     why: 'Old clients must not be able to write what the topic forbids.',
     profile: 'protocol',
     harm: 'other',
@@ -426,5 +425,36 @@ export const old = area('OLD', {
     applies: { ...converting, since: '3.9' },
     seenBy: ['wire'],
     source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/LegacyRecord.java'],
+  }),
+  'OLD-031': must({
+    title: 'A wrapper is stored as one compressed batch',
+    text: `The messages of a wrapper MUST be stored in one batch, which has the codec of the wrapper when
+      compression.type=producer.`,
+    why: `The log is then about as large as the data that the producer has sent. Consumers read any batches and codecs.`,
+    profile: 'apache',
+    harm: 'other',
+    trigger: 'fault',
+    applies: converting,
+    seenBy: ['wire'],
+    source: [
+      `${validator}#validateMessagesAndAssignOffsetsCompressed`,
+      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/compress/Lz4BlockInputStream.java#readHeader',
+      'KAFKA-3160',
+    ],
+    splitFrom: ['OLD-003'],
+  }),
+  'OLD-032': should({
+    title: 'The error code says why a message of format 0 or 1 is refused',
+    text: `For a message of format 0 or 1 the error SHOULD be CORRUPT_MESSAGE (2) if its CRC-32 is wrong, and
+      INVALID_RECORD (87) if it has no key and its topic is compacted.`,
+    why: `After any error the producer knows that its messages were not stored. INVALID_RECORD is newer than these
+      formats.`,
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'invalid',
+    applies: { ...converting, since: '2.4' },
+    seenBy: ['wire'],
+    source: [`${validator}#validateRecord`, 'KIP-467'],
+    splitFrom: ['OLD-008', 'OLD-005'],
   }),
 });

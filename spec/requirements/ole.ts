@@ -26,10 +26,10 @@ export const ole = area('OLE', {
     source: [cache, 'KIP-101'],
   }),
   'OLE-002': must({
-    title: 'For an epoch without records, the next lower epoch is returned',
-    text: `For an epoch that the leader has not recorded, between two that it has, OffsetForLeaderEpoch MUST return
-      the largest lower epoch and the start offset of the next higher one.`,
-    why: `Quick leader changes leave epochs without records. The response indicates which epoch the offset belongs to.`,
+    title: 'An epoch without records ends where the next one begins',
+    text: `For an epoch that the leader has not recorded, between two that it has, OffsetForLeaderEpoch MUST return the
+      start offset of the next higher one, with the largest lower epoch or the requested one.`,
+    why: `Quick leader changes leave epochs without records. A consumer compares its position with this offset.`,
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',
@@ -49,10 +49,11 @@ export const ole = area('OLE', {
     source: [cache],
   }),
   'OLE-004': must({
-    title: 'For an epoch above the current one, epoch −1 and offset −1 are returned',
-    text: `For an epoch higher than any that the leader has recorded, and for −1, OffsetForLeaderEpoch MUST return
-      epoch −1 and offset −1 with error code NONE.`,
-    why: 'The caller knows a later epoch than this leader and must not truncate its log.',
+    title: 'For an epoch above the current one, offset −1 is returned',
+    text: `For an epoch higher than any that the leader has recorded, OffsetForLeaderEpoch MUST return offset −1 with error
+      code NONE.`,
+    why: `The caller knows a later epoch than this leader. The Java consumer and librdkafka take offset −1 for an unknown
+      epoch, whichever epoch comes with it.`,
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',
@@ -99,5 +100,20 @@ export const ole = area('OLE', {
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#lastOffsetForLeaderEpoch'],
+  }),
+  'OLE-008': must({
+    title: 'OffsetForLeaderEpoch names the epoch whose end it returns',
+    text: `For an epoch between two that the leader has recorded, OffsetForLeaderEpoch MUST return the lower one and its
+      end offset. For an epoch higher than any, and for −1, it MUST return epoch −1 and offset −1 with error code
+      NONE.`,
+    why: `A follower looks up the end of the returned epoch in its own log, and truncates to the lower of the two offsets.
+      Consumers compare only the offset.`,
+    profile: 'internal',
+    harm: 'data',
+    trigger: 'fault',
+    applies: kraft,
+    seenBy: ['wire', 'lifecycle'],
+    source: [cache, 'KIP-279'],
+    splitFrom: ['OLE-002', 'OLE-004'],
   }),
 });

@@ -48,7 +48,7 @@ export const prd = area('PRD', {
     text: `With acks=−1 a partition MUST NOT require more in-sync replicas than it has replicas. With one replica
       and min.insync.replicas=3 the append MUST succeed.`,
     why: 'A default for all topics must not make topics with fewer replicas read-only.',
-    profile: 'protocol',
+    profile: 'isr',
     harm: 'client',
     trigger: 'fault',
     exceptionTo: 'ISR-021',
@@ -166,12 +166,12 @@ export const prd = area('PRD', {
     source: [`${requests}/ProduceRequest.java#validateRecords`, 'KIP-110'],
     observed: ['2.8.2, 3.9.2, 4.3.1: codec number 7 gets UNKNOWN_SERVER_ERROR'],
   }),
-  'PRD-015': must({
+  'PRD-015': should({
     title: 'Clients cannot write to internal topics',
-    text: `Records for an existing internal topic (marked as internal in Metadata) MUST get INVALID_TOPIC_EXCEPTION
-      (17) and MUST NOT be appended.`,
-    why: `An unexpected record in __consumer_offsets can make the group coordinator fail when it loads the
-      partition.`,
+    text: `Records for an existing internal topic (marked as internal in Metadata) SHOULD get INVALID_TOPIC_EXCEPTION (17)
+      and SHOULD NOT be appended.`,
+    why: `An unexpected record in __consumer_offsets can make a coordinator fail when it loads the partition. No client
+      depends on the refusal, and a broker may leave it to ACLs.`,
     profile: 'protocol',
     harm: 'other',
     trigger: 'invalid',
@@ -217,10 +217,9 @@ export const prd = area('PRD', {
     source: [`${server}/DelayedProduce.scala#tryComplete`],
   }),
   'PRD-020': must({
-    title: 'The Produce response contains log append time and log start offset',
-    text: `On success, the log append time MUST be −1 on a topic with CreateTime (except for recognised duplicates)
-      and the time of the leader on a topic with LogAppendTime. From version 5 on, the log start offset MUST
-      be the one that ListOffsets returns for −2.`,
+    title: 'The Produce response contains the log append time',
+    text: `On success, the log append time MUST be −1 on a topic with CreateTime (except for recognised duplicates) and the
+      time of the leader on a topic with LogAppendTime.`,
     why: 'Clients return the log append time to the application as the timestamp of the record.',
     profile: 'protocol',
     harm: 'other',
@@ -458,5 +457,18 @@ export const prd = area('PRD', {
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
     source: ['spec/fixtures/client-requests.json'],
+  }),
+  'PRD-037': should({
+    title: 'The Produce response contains the log start offset',
+    text: `From version 5 on, the log start offset in a successful Produce response SHOULD be the one that ListOffsets
+      returns for −2.`,
+    why: 'The Java producer and franz-go read this field only after an error, and librdkafka ignores it.',
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'fault',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${server}/ReplicaManager.scala#appendRecords`, 'KIP-32', 'KIP-107'],
+    splitFrom: ['PRD-020'],
   }),
 });

@@ -5,7 +5,7 @@
  *         050 are.
  * Units   epochs are whole numbers; offsets count records, ends are exclusive; timeouts are milliseconds.
  */
-import { area, must } from './define.ts';
+import { area, must, should } from './define.ts';
 
 const STATE = 'kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/QuorumState.java';
 const LEADER = 'kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/LeaderState.java';
@@ -384,8 +384,7 @@ export const quo = area('QUO', {
   'QUO-070': must({
     title: 'Brokers describe the metadata quorum',
     text: `A broker MUST answer DescribeQuorum for partition 0 of \`__cluster_metadata\` with the leader, its epoch, the
-      high watermark and the voters, of which the leader is one. For any other partition it MUST return
-      UNKNOWN_TOPIC_OR_PARTITION (3).`,
+      high watermark and the voters, of which the leader is one.`,
     why: 'kafka-metadata-quorum asks a broker, even in a cluster with a single combined node.',
     profile: 'protocol',
     harm: 'other',
@@ -757,5 +756,18 @@ export const quo = area('QUO', {
     applies: { modes: ['kraft'], since: '4.0' },
     seenBy: ['wire'],
     source: ['kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/QuorumState.java#initialize'],
+  }),
+  'QUO-094': should({
+    title: 'DescribeQuorum describes only the metadata log',
+    text: `For any other partition than partition 0 of \`__cluster_metadata\`, DescribeQuorum SHOULD return
+      UNKNOWN_TOPIC_OR_PARTITION (3).`,
+    why: 'Admin clients ask only for this partition.',
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'invalid',
+    applies: { modes: ['kraft'], since: '3.3' },
+    seenBy: ['wire'],
+    source: [`${RAFT}#handleDescribeQuorumRequest`, 'KIP-595', 'KIP-836'],
+    splitFrom: ['QUO-070'],
   }),
 });

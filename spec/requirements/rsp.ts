@@ -113,6 +113,7 @@ export const rsp = area('RSP', {
     applies: { modes: ['zk', 'kraft'], since: '3.0' },
     seenBy: ['wire'],
     source: [`${APIS}#handleListTransactionsRequest`, 'KIP-664'],
+    splitFrom: ['TXN-031'],
   }),
   'RSP-009': should({
     title: 'A leader hint has the rack of the leader',
@@ -212,8 +213,9 @@ export const rsp = area('RSP', {
   }),
   'RSP-017': should({
     title: 'A new replica is current and has no lag',
-    text: `For a new topic whose replicas are all on running brokers, DescribeLogDirs SHOULD list current replicas without lag, in directories that are not
-      cordoned.`,
+    text: `For a new topic whose replicas are all on running brokers, DescribeLogDirs SHOULD list current replicas without
+      lag, in directories that are not cordoned. From version 4 on, total_bytes of an online directory SHOULD NOT be
+      −1.`,
     why: 'Tools show a future replica as a move in progress, and a cordoned directory as closed to new replicas.',
     profile: 'protocol',
     harm: 'other',
@@ -221,7 +223,7 @@ export const rsp = area('RSP', {
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${APIS}#handleDescribeLogDirsRequest`, 'KIP-113'],
-    splitFrom: ['RSP-005'],
+    splitFrom: ['RSP-005', 'DIR-012'],
   }),
   'RSP-018': should({
     title: 'retention.ms is neither read-only nor sensitive',
@@ -246,7 +248,7 @@ export const rsp = area('RSP', {
     applies: bothModes,
     seenBy: ['wire'],
     source: [APIS, 'KIP-430'],
-    splitFrom: ['RSP-005'],
+    splitFrom: ['RSP-005', 'META-011'],
   }),
   'RSP-020': should({
     title: 'A response repeats the options of its request',

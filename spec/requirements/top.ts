@@ -123,11 +123,11 @@ export const top = area('TOP', {
     source: [`${REPLICATION}#createTopic`, `${REPLICATION}#validateManualPartitionAssignment`],
     observed: ['4.3.1: as stated'],
   }),
-  'TOP-017': must({
+  'TOP-017': should({
     title: 'A topic that occurs twice in CreateTopics is rejected',
-    text: `A topic that a CreateTopics request names more than once MUST get INVALID_REQUEST (42) in each of its results
-      and MUST NOT be created.`,
-    why: 'The broker cannot know which of the two entries is correct.',
+    text: `A topic that a CreateTopics request names more than once SHOULD get INVALID_REQUEST (42) in each of its results
+      and SHOULD NOT be created.`,
+    why: `The broker cannot know which of the two entries is correct. The Java admin client sends each name once.`,
     profile: 'protocol',
     harm: 'other',
     trigger: 'invalid',
@@ -218,10 +218,9 @@ export const top = area('TOP', {
   }),
   'TOP-024': must({
     title: 'InitProducerId never returns a producer id twice',
-    text: `InitProducerId without a transactional id MUST return a non-negative producer id that was never returned
-      before, on any connection and across restarts, with producer epoch 0, even if the request names an earlier id and epoch.
-      While the broker has no ids, it
-      MAY return COORDINATOR_LOAD_IN_PROGRESS (14).`,
+    text: `InitProducerId without a transactional id MUST return a non-negative producer id that was never returned before,
+      on any connection and across restarts, with a non-negative producer epoch, even if the request names an earlier
+      id and epoch. While the broker has no ids, it MAY return COORDINATOR_LOAD_IN_PROGRESS (14).`,
     why: `With the same id, the records of one producer would be dropped as duplicates of the other's.`,
     profile: 'protocol',
     harm: 'data',
@@ -238,11 +237,12 @@ export const top = area('TOP', {
     ],
     ambiguity: 'AMB-TOP-1',
   }),
-  'TOP-025': must({
+  'TOP-025': should({
     title: 'InitProducerId rejects an empty transactional id',
-    text: `InitProducerId MUST return INVALID_REQUEST (42) for an empty transactional id and, from v3 on, when only
-      one of producer id and producer epoch is −1.`,
-    why: 'All producers with an empty id would share it and fence each other.',
+    text: `InitProducerId SHOULD return INVALID_REQUEST (42) for an empty transactional id and, from v3 on, when only one
+      of producer id and producer epoch is −1.`,
+    why: `All producers with an empty id would fence each other. The Java producer refuses such an id itself, and names
+      its id and epoch together.`,
     profile: 'protocol',
     harm: 'other',
     trigger: 'invalid',
@@ -323,8 +323,8 @@ export const top = area('TOP', {
   'TOP-030': must({
     title: 'CreatePartitions adds empty partitions and leaves the others unchanged',
     text: `After CreatePartitions returned error code NONE the topic MUST have the requested number of partitions, numbered
-      without gaps. New partitions MUST be empty and have leader epoch 0, or −1 on a broker without epochs.
-      The topic id and the records, offsets and leader epochs of the existing partitions MUST stay the same.`,
+      without gaps. New partitions MUST be empty. The topic id and the records, offsets and leader epochs of the
+      existing partitions MUST stay the same.`,
     why: 'Partitions are added while producers and consumers use the topic.',
     profile: 'protocol',
     harm: 'data',
@@ -375,11 +375,11 @@ export const top = area('TOP', {
     source: ['kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/QuorumController.java'],
     observed: ['4.3.1, 3.9.2: as stated'],
   }),
-  'TOP-034': must({
+  'TOP-034': should({
     title: 'A topic that occurs twice in CreatePartitions is rejected',
-    text: `A topic that a CreatePartitions request names more than once MUST get one result with INVALID_REQUEST
-      (42) and MUST NOT get new partitions.`,
-    why: 'The order of two entries must not determine the partition count.',
+    text: `A topic that a CreatePartitions request names more than once SHOULD get one result with INVALID_REQUEST (42) and
+      SHOULD NOT get new partitions.`,
+    why: `The order of two entries should not determine the partition count. The Java admin client sends each name once.`,
     profile: 'protocol',
     harm: 'other',
     trigger: 'invalid',
@@ -794,5 +794,35 @@ export const top = area('TOP', {
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${REPLICATION}#createTopic`],
+  }),
+  'TOP-065': must({
+    title: 'A partition that CreatePartitions adds has leader epoch 0',
+    text: 'A partition that CreatePartitions adds MUST begin with leader epoch 0.',
+    why: `Clients only compare epochs. On a broker that replicates with Raft, the epoch may be the term of the first
+      election.`,
+    profile: 'apache',
+    harm: 'other',
+    trigger: 'ordinary',
+    applies: { ...bothModes, since: '3.3' },
+    seenBy: ['wire'],
+    source: [`${REPLICATION}#createPartitions`],
+    splitFrom: ['TOP-030'],
+  }),
+  'TOP-066': should({
+    title: 'A new producer id has epoch 0',
+    text: 'InitProducerId without a transactional id SHOULD return producer epoch 0.',
+    why: `Producers use the epoch of the response. One that raises it after an error has the most epochs left if it begins
+      at 0.`,
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'ordinary',
+    applies: bothModes,
+    seenBy: ['wire', 'lifecycle'],
+    source: [
+      `${COORDINATOR}#handleInitProducerId`,
+      `${CONTROLLER}/ProducerIdControlManager.java#generateNextProducerId`,
+      'KIP-730',
+    ],
+    splitFrom: ['TOP-024'],
   }),
 });

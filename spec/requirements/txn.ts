@@ -5,7 +5,7 @@
  *         MARK.
  * Units   offsets count records; timeouts are milliseconds.
  */
-import { area, must } from './define.ts';
+import { area, must, should } from './define.ts';
 
 const KAFKA = 'kafka@1eb7644:core/src/main/scala/kafka';
 const COORDINATOR = `${KAFKA}/coordinator/transaction/TransactionCoordinator.scala`;
@@ -31,8 +31,8 @@ export const txn = area('TXN', {
   }),
   'TXN-002': must({
     title: 'InitProducerId raises the epoch of a transactional id',
-    text: `The first InitProducerId for a transactional id MUST return a producer id with epoch 0. Each later one without a producer id
-      MUST return the same producer id with the next epoch.`,
+    text: `The first InitProducerId for a transactional id MUST return a producer id and an epoch. Each later one without a
+      producer id MUST return the same producer id with a higher epoch.`,
     why: 'The epoch distinguishes the current producer from a zombie that still writes.',
     profile: 'protocol',
     harm: 'data',
@@ -194,10 +194,10 @@ export const txn = area('TXN', {
   }),
   'TXN-014': must({
     title: 'A producer can continue with a new epoch',
-    text: `From version 3 on, and while no transaction is open, InitProducerId with the current producer id and epoch MUST return the same
-      producer id with the next epoch, and the same epoch again if that request is repeated.
-      With an older epoch it MUST return PRODUCER_FENCED (90), in version 3
-      INVALID_PRODUCER_EPOCH (47), unless the end of the last transaction has raised that epoch (TXN-015, TXN-021).`,
+    text: `From version 3 on, and while no transaction is open, InitProducerId with the current producer id and epoch MUST
+      return the same producer id with a higher epoch, and the same epoch again if that request is repeated. With an
+      older epoch it MUST return PRODUCER_FENCED (90), in version 3 INVALID_PRODUCER_EPOCH (47), unless the end of the
+      last transaction has raised that epoch (TXN-015, TXN-021).`,
     why: 'A producer recovers from a lost batch in this way, unless another one has taken its place. Apache Kafka aborts an open transaction first, which raises the epoch too.',
     profile: 'protocol',
     harm: 'client',
@@ -415,9 +415,9 @@ export const txn = area('TXN', {
   }),
   'TXN-031': must({
     title: 'ListTransactions filters by duration and by id',
-    text: `ListTransactions MUST report the unknown states in its filter. With a duration of 0 or more it MUST list an
-      open transaction only if that began longer ago. From version 2 on it MUST list only ids that match its regular
-      expression as a whole, and MUST return INVALID_REGULAR_EXPRESSION (128) for an invalid one.`,
+    text: `With a duration of 0 or more ListTransactions MUST list an open transaction only if that began longer ago. From
+      version 2 on it MUST list only ids that match its regular expression as a whole, and MUST return
+      INVALID_REGULAR_EXPRESSION (128) for an invalid one.`,
     why: 'Operators look for hanging transactions among thousands of ids.',
     profile: 'protocol',
     harm: 'other',
@@ -742,5 +742,18 @@ export const txn = area('TXN', {
     applies: { modes: ['kraft'], since: '4.0' },
     seenBy: ['wire'],
     source: [`${COORDINATOR}#endTxnEpochBumped`, 'KIP-890'],
+  }),
+  'TXN-056': should({
+    title: 'InitProducerId counts the epochs of a transactional id from 0',
+    text: `The first epoch of a transactional id SHOULD be 0. While no transaction is open, InitProducerId SHOULD raise it
+      by 1.`,
+    why: `Producers use the epoch of the response, whatever it is. With the smallest steps a producer id lasts longest.`,
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'ordinary',
+    applies: always,
+    seenBy: ['wire'],
+    source: [`${COORDINATOR}#prepareInitProducerIdTransit`, 'KIP-98'],
+    splitFrom: ['TXN-002', 'TXN-014'],
   }),
 });

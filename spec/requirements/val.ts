@@ -71,11 +71,11 @@ export const val = area('VAL', {
     source: [`${validator}#validateBatch`],
     observed: ['2.8.2, 3.9.2, 4.3.1: INVALID_RECORD'],
   }),
-  'VAL-005': must({
+  'VAL-005': should({
     title: 'A producer id requires a sequence number',
-    text: `A batch with a producer id of 0 or above and a base sequence below 0 MUST get an error and MUST NOT be
+    text: `A batch with a producer id of 0 or above and a base sequence below 0 SHOULD get an error and SHOULD NOT be
       appended.`,
-    why: 'Without a sequence number duplicates could not be detected.',
+    why: 'Without a sequence number duplicates cannot be detected. Every idempotent producer sends one.',
     profile: 'protocol',
     harm: 'other',
     trigger: 'invalid',

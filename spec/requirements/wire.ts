@@ -162,17 +162,15 @@ export const wire = area('WIRE', {
   }),
   'WIRE-011': must({
     title: 'Null and empty are different values',
-    text: `A broker MUST reject as malformed a request with null in a field whose schema does not allow it, and
-      MUST NOT read it as empty. Where the schema allows both, a broker MUST distinguish null from empty.`,
+    text: 'Where the schema allows both, a broker MUST distinguish null from empty.',
     why: 'In several APIs null means "all" and an empty list means "none".',
     profile: 'protocol',
     harm: 'client',
-    trigger: 'invalid',
+    trigger: 'ordinary',
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${READER_GENERATOR}#generateVariableLengthReader`],
     observed: ['4.3.1: a null topic array closes in Metadata v0, CreateTopics, DeleteTopics and ListOffsets'],
-    ambiguity: 'AMB-WIRE-1',
   }),
   'WIRE-012': should({
     title: 'An unsigned varint has at most five bytes',
@@ -307,7 +305,8 @@ export const wire = area('WIRE', {
   'WIRE-021': should({
     title: 'In an error response, offsets and addresses are −1 or empty',
     text: `With an error, the high watermark in Fetch, the low watermark in DeleteRecords, and the node id and port in
-      FindCoordinator SHOULD be −1, and the host SHOULD be empty.`,
+      FindCoordinator SHOULD be −1, and the host SHOULD be empty. A Fetch with an unknown session or a wrong session
+      epoch SHOULD get session id 0 and no partitions.`,
     why: 'No known client reads these fields after an error. One that forgets to check the error code cannot use −1 by mistake.',
     profile: 'protocol',
     harm: 'other',
@@ -317,7 +316,7 @@ export const wire = area('WIRE', {
     source: [
       'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests/FetchResponse.java#partitionResponse',
     ],
-    splitFrom: ['FET-009', 'DRC-004', 'TOP-026'],
+    splitFrom: ['FET-009', 'DRC-004', 'TOP-026', 'DRC-005', 'FET-026', 'FSN-002'],
     observed: ['4.3.1: as stated'],
   }),
   'WIRE-022': must({
@@ -357,5 +356,19 @@ export const wire = area('WIRE', {
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
     source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/TopicPartition.java#equals'],
+  }),
+  'WIRE-025': should({
+    title: 'Null is rejected where the schema does not allow it',
+    text: `A broker SHOULD reject as malformed a request with null in a field whose schema does not allow it, and SHOULD
+      NOT read it as empty.`,
+    why: 'No correct client sends such a request. The refusal shows the author of a client its mistake.',
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'invalid',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [`${READER_GENERATOR}#generateVariableLengthReader`],
+    ambiguity: 'AMB-WIRE-1',
+    splitFrom: ['WIRE-011'],
   }),
 });

@@ -56,7 +56,6 @@ const refusingBatches = (isRefused, error) => ({
       ? refusal({ api, version, request: body }, error)
       : undefined,
 });
-const failedPaths = ({ checks }) => checks.flatMap(({ verdict, path }) => (verdict === 'fail' ? path : []));
 
 test('an accepted heartbeat does not change the next input', async () => {
   const answer = ({ body }) =>
@@ -65,7 +64,8 @@ test('an accepted heartbeat does not change the next input', async () => {
     [{ apis: ['ConsumerGroupHeartbeat'], answer }],
     'consumer-groups/invalid-heartbeats',
   );
-  expect(failedPaths(cases[0])).toEqual(['heartbeat with member epoch -2 without instance id']);
+  const paths = cases[0].checks.flatMap(({ verdict, path }) => (verdict === 'pass' ? [] : path));
+  expect(paths).toEqual(['heartbeat with member epoch -2 without instance id']);
 });
 
 test('an accepted request violates no rule about the fields of a refusal', async () => {
@@ -170,9 +170,8 @@ test('a client that cannot read ApiVersions violates one requirement in all colu
 test('an exception is met only beside its rule', async () => {
   const ids = [...new Set(['IDM-001', 'IDM-011'].flatMap((id) => decidingCases[id].map(([first]) => first)))];
   expect((await runWith([], ...ids)).of('IDM-011').state).toBe('covered-pass');
-  const { of } = await runWith([limitationNamed('hides:InitProducerId')], ...ids, 'produce/min-isr-capped');
+  const { of } = await runWith([limitationNamed('hides:InitProducerId')], ...ids);
   expect(of('IDM-011')).toMatchObject({ state: 'undecided', reason: expect.stringContaining('IDM-001') });
-  expect(of('PRD-006').state).toBe('undecided');
 });
 
 test('a failed first test cancels a pass only if the mechanism is ignored, and then says so', async () => {

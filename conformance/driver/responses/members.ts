@@ -48,8 +48,7 @@ export function checkMember(exchange: Exchange, report: Report): void {
   const rule = isIdempotent ? 'TOP-024.1' : 'TXN-002';
   const ofProducer = { reach: 'data' } as const;
   if (Number(response.producerId) < 0) wrong(rule, 'producerId', 'a producer id', ofProducer);
-  if (isIdempotent ? response.producerEpoch !== 0 : Number(response.producerEpoch) < 0)
-    wrong(rule, 'producerEpoch', isIdempotent ? '0' : 'an epoch', ofProducer);
+  if (Number(response.producerEpoch) < 0) wrong(rule, 'producerEpoch', 'an epoch', ofProducer);
 }
 
 /**

@@ -166,7 +166,7 @@ export class PartitionOffsets {
       if (isRight) this.#bytes.acknowledged(partition, value, asked.row.records as Uint8Array);
     }
 
-    this.#checkStart(exchange, asked, row, 'PRD-020.2', isSteady);
+    this.#checkStart(exchange, asked, row, 'PRD-037', isSteady);
   }
 
   /**

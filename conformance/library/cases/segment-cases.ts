@@ -98,16 +98,16 @@ interface EndRow {
 
 function endRequirement({ epochs, requested }: EndRow): RequirementId {
   const known = epochs.map(([epoch]) => epoch);
-  if (requested === -1 || requested > (known.at(-1) ?? Number.NEGATIVE_INFINITY)) return 'OLE-004';
+  if (requested === -1 || requested > (known.at(-1) ?? Number.NEGATIVE_INFINITY)) return 'OLE-008';
   if (requested === known.at(-1)) return 'OLE-003';
   if (requested < known[0]!) return 'OLE-005';
-  return known.includes(requested) ? 'OLE-001' : 'OLE-002';
+  return known.includes(requested) ? 'OLE-001' : 'OLE-008';
 }
 
 const ends = defineLibraryCase({
   id: 'offsets/where-an-epoch-ended',
   why: 'Followers and consumers compare these offsets to find out where their log differs.',
-  checks: ['OLE-001', 'OLE-002', 'OLE-003', 'OLE-004', 'OLE-005'],
+  checks: ['OLE-001', 'OLE-003', 'OLE-005', 'OLE-008'],
   operations: ['leaderEpochs.endOffset'],
   async run(context) {
     const rows = rowsOf<EndRow>('offsets/end-of-epoch.json');

@@ -11,6 +11,7 @@ export const casesWithoutMutant: Partial<Record<RequirementId, readonly string[]
   'CLT-002': ['clients/leader-moves-under-producer', 'clients/unanswered-produce'],
   'CLT-072': ['clients/headers-read', 'clients/headers-written'],
   'MARK-015': ['markers/fencing'],
+  'OLD-032': ['legacy/checksums', 'legacy/record-rules'],
   'PRD-024': [
     'produce/cut-short',
     'produce/no-batch',

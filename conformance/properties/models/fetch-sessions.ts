@@ -182,19 +182,13 @@ const reopen = stepKind(
   async (state: State, step) => {
     const { stage, session } = state;
     if (step.epochOff !== 0 && session.id !== 0 && session.epoch + step.epochOff > 0) {
-      const { errorCode, sessionId, partitions } = await invalidRequest(
+      const { errorCode } = await invalidRequest(
         'FSN-002',
         'Fetch',
         fetchIn(state, session.epoch + step.epochOff),
       );
       if (errorCode !== evicted)
-        stage.check(
-          'FSN-002',
-          'error code, session id and number of partitions',
-          [errorCode, sessionId, partitions.size],
-          [71, 0, 0],
-          ['error'],
-        );
+        stage.check.errorCode('FSN-002', 'Fetch with a wrong session epoch', errorCode, 71);
     }
     await closeSession(state);
     state.session = newSession(stage, step.version);

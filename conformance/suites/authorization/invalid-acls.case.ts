@@ -5,7 +5,7 @@ import { Acls, aclApis, allow, textsOf, valuesAt } from '../../testkit/security/
 export default defineCase({
   id: 'authorization/invalid-acls',
   why: 'An ACL that can never apply would give an operator a false sense of security.',
-  checks: ['ACL-022'],
+  checks: ['ACL-022', 'ACL-035'],
   needs: ['acls'],
   apis: aclApis,
 
@@ -19,12 +19,11 @@ export default defineCase({
     const created = await client.call('CreateAcls', {
       creations: [...invalid, valid],
     });
-    expect(
-      'ACL-022.1',
-      valuesAt(created, 'results.errorCode'),
-      'error codes for an empty name, another cluster, type 99, operation 99 and a valid ACL',
-      'error',
-    ).equals([INVALID_REQUEST, INVALID_REQUEST, INVALID_REQUEST, INVALID_REQUEST, NONE]);
+    const codes = valuesAt(created, 'results.errorCode');
+    const what = 'error codes for an empty name, another cluster, type 99, operation 99 and a valid ACL';
+    const anyErrors = invalid.map((_, at) => codes[at] || INVALID_REQUEST);
+    if (expect('ACL-022.1', codes, what, 'error').equals([...anyErrors, NONE]).passed)
+      expect('ACL-035', codes, what, 'error').equals([...invalid.map(() => INVALID_REQUEST), NONE]);
     const acls = new Acls(context);
     const listed = await client.eventually(
       async () => await acls.listed({ principalFilter: valid.principal! }),

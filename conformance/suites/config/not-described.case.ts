@@ -4,7 +4,7 @@ import { BROKER, describeAll, TOPIC } from '../../testkit/admin/configs.ts';
 export default defineCase({
   id: 'config/not-described',
   why: 'Only the broker itself knows its file, and only a topic that exists has a configuration.',
-  checks: ['CFG-020'],
+  checks: ['CFG-020', 'CFG-051'],
   axes: { version: { api: 'DescribeConfigs' } },
   minEvidence: { refused: 3 },
 
@@ -22,9 +22,8 @@ export default defineCase({
     const results = await describeAll(client, asked, { version: Number(axis.version) });
     for (const [type, name, error] of resources) {
       const row = results.find((each) => each.resourceType === type && each.resourceName === name);
-      expect('CFG-020', row?.errorCode, `error code for the resource of type ${type} "${name}"`).isError(
-        error,
-      );
+      const id = error === 'INVALID_REQUEST' ? 'CFG-051' : 'CFG-020';
+      expect(id, row?.errorCode, `error code for the resource of type ${type} "${name}"`).isError(error);
       if (error !== 'NONE') evidence('refused');
     }
     const described = results.find((row) => row.resourceType === TOPIC && row.resourceName === topic);

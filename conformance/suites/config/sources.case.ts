@@ -30,7 +30,7 @@ const defaultsOfAll = async (client: Client): Promise<unknown[][]> =>
 export default defineCase({
   id: 'config/sources',
   why: 'To change a value, an operator has to know where it is set and which value applies without it.',
-  checks: ['CFG-017', 'CFG-018', 'CFG-022'],
+  checks: ['CFG-017', 'CFG-018', 'CFG-022', 'CFG-052'],
   apis: { DescribeConfigs: 1, IncrementalAlterConfigs: 0 },
   optionalConfig: { [broker]: '900000' },
   // Cluster-wide defaults affect the topics of other cases.
@@ -104,7 +104,7 @@ export default defineCase({
       ...below,
     ]);
     const bare = await described(client, TOPIC, topic, [name]);
-    expect('CFG-018.2', bare.get(name)?.synonyms, 'synonyms that were not requested').equals([]);
+    expect('CFG-052', bare.get(name)?.synonyms, 'synonyms that were not requested').equals([]);
 
     await change(TOPIC, topic, [name, DELETE, null]);
     await inForce(topic, '700000', 2);

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { change, changingApis, requireSettings, SET, TOPIC } from '../../testkit/admin/configs.ts';
@@ -5,7 +6,7 @@ import { change, changingApis, requireSettings, SET, TOPIC } from '../../testkit
 export default defineCase({
   id: 'config/topics-that-are-not-there',
   why: 'A setting for an unknown topic would apply to a topic created later with that name.',
-  checks: ['CFG-004'],
+  checks: ['CFG-004', 'CFG-050'],
   apis: { AlterConfigs: 0, IncrementalAlterConfigs: 0, DescribeConfigs: 1 },
   axes: { api: changingApis },
   minEvidence: { refused: 3 },
@@ -24,7 +25,9 @@ export default defineCase({
     const api = String(axis.api);
     for (const row of await invalidRequest('CFG-004', api, change(client, resources, { api }))) {
       const name = String(row.resourceName);
-      expect('CFG-004', row.errorCode, `topic "${name}"`).isError(names[name] ?? 'NONE');
+      const what = `topic "${name}"`;
+      if (expect('CFG-004', row.errorCode, what, 'error').notEquals(NONE).passed)
+        expect(name === none ? 'CFG-004' : 'CFG-050', row.errorCode, what).isError(names[name] ?? 'NONE');
       evidence('refused');
     }
     await client.createTopic(none);

@@ -12,7 +12,7 @@ import {
 export default defineCase({
   id: 'consumer-groups/invalid-heartbeats',
   why: 'The author of a client sees a mistake at once.',
-  checks: ['CGP-009'],
+  checks: ['CGP-009', 'CGP-055'],
   apis: consumerApis,
   since: consumersSince,
 
@@ -26,8 +26,9 @@ export default defineCase({
       changes: Parameters<Consumer['beat']>[0],
       error: string,
     ): Promise<void> => {
-      const { errorCode } = await invalidRequest('CGP-009', 'ConsumerGroupHeartbeat', member.beat(changes));
-      expect('CGP-009', errorCode, `heartbeat with ${what}`).isError(error);
+      const id = error === 'INVALID_REQUEST' ? 'CGP-055' : 'CGP-009';
+      const { errorCode } = await invalidRequest(id, 'ConsumerGroupHeartbeat', member.beat(changes));
+      expect(id, errorCode, `heartbeat with ${what}`).isError(error);
       // Each input needs a member that has not joined, and an empty group.
       if (errorCode === NONE)
         member = (await openConsumers(context, 1, { topics: [topic], group: `group-${++groups}` }))[0]!;

@@ -8,7 +8,7 @@ import type { Tree } from '../../wire/tree.ts';
 export default defineCase({
   id: 'controller/more-partitions',
   why: 'Partitions are added while producers and consumers use the topic.',
-  checks: ['TOP-030'],
+  checks: ['TOP-030', 'TOP-065'],
   axes: { version: { api: 'CreatePartitions' } },
   minEvidence: { partitions: 3 },
 
@@ -24,14 +24,14 @@ export default defineCase({
     const numbers = rows.map((row) => Number(row.partitionIndex)).sort((a, b) => a - b);
     expect('TOP-030.1', numbers, 'partitions').equals([0, 1, 2]);
     if (canCheck({ Metadata: 10 })) expect('TOP-030.3', after?.topicId, 'topic id').equals(before?.topicId);
+    const [existing] = (before?.partitions ?? []) as readonly Tree[];
     for (const row of rows) {
-      if (canCheck({ Metadata: 7 }))
-        expect(
-          'TOP-030.2',
-          row.leaderEpoch,
-          `leader epoch of partition ${row.partitionIndex}`,
-          'cluster-state',
-        ).holds((epoch) => epoch === 0 || epoch === -1, '0, or −1 for none');
+      if (canCheck({ Metadata: 7 })) {
+        const what = `leader epoch of partition ${row.partitionIndex}`;
+        if (row.partitionIndex === 0)
+          expect('TOP-030.3', row.leaderEpoch, what, 'cluster-state').equals(existing?.leaderEpoch);
+        else expect('TOP-065', row.leaderEpoch, what, 'cluster-state').equals(0);
+      }
       evidence('partitions');
     }
     const ends: unknown[] = [];

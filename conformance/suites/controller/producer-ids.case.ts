@@ -9,7 +9,7 @@ const each = 5;
 export default defineCase({
   id: 'controller/producer-ids',
   why: "With the same id, the records of one producer would be dropped as duplicates of the other's.",
-  checks: ['TOP-024'],
+  checks: ['TOP-024', 'TOP-066'],
   axes: { version: { api: 'InitProducerId' } },
   minEvidence: { ids: 2 * each },
 
@@ -33,7 +33,8 @@ export default defineCase({
         );
         expect('TOP-024', answer.errorCode, 'error code').isOneOfErrors(['NONE'], 'AMB-TOP-1').orStop();
         expect('TOP-024', answer.producerId, 'producer id', 'other').atLeast(0n);
-        expect('TOP-024', answer.producerEpoch, 'producer epoch').equals(0);
+        expect('TOP-024', answer.producerEpoch, 'producer epoch').atLeast(0);
+        expect('TOP-066', answer.producerEpoch, 'producer epoch').equals(0);
         given.push(answer.producerId);
         evidence('ids');
       }

@@ -48,6 +48,8 @@ export default defineCase({
     for (const { path, errorCode, totalBytes, usableBytes } of all) {
       expect('DIR-011.1', errorCode, `error code of ${path}`).isError('NONE');
       if (version < 4) continue;
+      expect.undeclared('RSP-017.2', totalBytes, `total bytes of ${path}`, 'detail').notEquals(-1n);
+      if (totalBytes === -1n && usableBytes === -1n) continue;
       const isRoom = usableBytes >= 0n && usableBytes <= totalBytes;
       expect('DIR-012.2', isRoom, `${usableBytes} of ${totalBytes} bytes are left in ${path}`).equals(true);
     }

@@ -31,10 +31,11 @@ export default defineCase({
       expect('FSN-002', refused.errorCode, `error code for epoch ${epoch} instead of 2`).isError(
         'INVALID_FETCH_SESSION_EPOCH',
       );
-      expect('FSN-002', [refused.sessionId, refused.partitions.size], 'session id and partitions').equals([
-        0, 0,
-      ]);
       if (refused.errorCode === NONE) session = await prepare();
+      else
+        expect
+          .undeclared('WIRE-021.2', [refused.sessionId, refused.partitions.size], 'session id and partitions')
+          .equals([0, 0]);
     });
     const next = await session.fetch();
     expect('FSN-003', [next.errorCode, next.sessionId], 'error code and session id for epoch 2', [

@@ -14,8 +14,10 @@ export default defineCase({
     const version = Number(axis.version);
     const body = fetchBody(version, { topic, id, partition: 0, offset: 0n, maxWaitMs: 0 });
     const answer = await client.call('Fetch', version, { ...body, sessionId: 77, sessionEpoch: 3 });
-    expect('FET-026', answer.errorCode, 'error code').isError('FETCH_SESSION_ID_NOT_FOUND');
-    expect('FET-026', [answer.sessionId, answer.responses], 'session id and topics').equals([0, []]);
+    expect('FET-026', answer.errorCode, 'error code').isError('FETCH_SESSION_ID_NOT_FOUND').orStop();
+    expect
+      .undeclared('WIRE-021.2', [answer.sessionId, answer.responses], 'session id and topics')
+      .equals([0, []]);
     await client.expectAlive();
   },
 });

@@ -10,7 +10,7 @@ const firsts = counts.map((_, i) => counts.slice(0, i).reduce((sum, count) => su
 export default defineCase({
   id: 'idempotence/retry-of-the-last-five',
   why: 'After a lost connection a producer resends all in-flight batches, up to five.',
-  checks: ['IDM-001', 'IDM-016', 'PRD-020'],
+  checks: ['IDM-001', 'IDM-016', 'PRD-037'],
   apis: { InitProducerId: 0 },
   axes: { version: { api: 'Produce', from: 3 } },
   minEvidence: { recognised: 10 },
@@ -38,7 +38,7 @@ export default defineCase({
         producer.newest,
       );
       const start = Number(axis.version) >= 5 && retry.errorCode === 0 ? retry.logStartOffset : 0n;
-      expect('PRD-020.2', start, `log start offset of batch ${i} sent again`).equals(0n);
+      expect('PRD-037', start, `log start offset of batch ${i} sent again`).equals(0n);
       if (retry.errorCode === 0) evidence('recognised');
     });
     expect('IDM-001', await endOffset(client, topic), 'log end offset after ten retries', 'records').equals(

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
 import {
@@ -13,7 +14,7 @@ import { joinBytes } from '../../wire/bytes.ts';
 export default defineCase({
   id: 'legacy/checksums',
   why: 'Conversion computes new checksums, after which damage could no longer be detected.',
-  checks: ['OLD-005'],
+  checks: ['OLD-005', 'OLD-032'],
   until: '4.0',
   axes: { version: { api: 'Produce', to: 2 }, format: [0, 1] },
   minEvidence: { refused: 4 },
@@ -37,7 +38,8 @@ export default defineCase({
     await context.eachExample(wrong, async ([what, bytes]) => {
       const attempt = { what: `a wrong checksum in ${what}`, version: Number(axis.version) };
       const { errorCode } = await expectRefused(context, 'OLD-005', topic, bytes, attempt);
-      expect('OLD-005', errorCode, `error code for ${attempt.what}`).isError('CORRUPT_MESSAGE');
+      if (errorCode !== NONE)
+        expect('OLD-032', errorCode, `error code for ${attempt.what}`).isError('CORRUPT_MESSAGE');
     });
     await client.expectAlive();
   },

@@ -7,7 +7,7 @@ export default defineCase({
   id: 'legacy/produce-wrappers',
   why: `Compressed old messages are decompressed, validated and compressed again, including the LZ4 frames with
     the historical wrong checksum.`,
-  checks: ['OLD-003'],
+  checks: ['OLD-003', 'OLD-031'],
   until: '4.0',
   axes: { version: { api: 'Produce', to: 2 }, format: [0, 1], codec: oldCodecs },
 
@@ -35,7 +35,7 @@ export default defineCase({
     });
     const batches = await client.fetchAll(topic, 0);
     const shapes = batches.map((one) => [one.magic, one.codec, one.recordsCount]);
-    expect('OLD-003.1', shapes, 'format, codec and size of each batch').equals(
+    expect('OLD-031', shapes, 'format, codec and size of each batch').equals(
       sent.map(({ set: records }) => [2, codec, records.length]),
     );
     const expected = seenOf(

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { expectAppended, expectRefused, wallClock } from '../../testkit/records/appends.ts';
 import { type Format, message, messageSet, wrapper } from '../../testkit/records/legacy-messages.ts';
@@ -7,7 +8,7 @@ const day = 86_400_000n;
 export default defineCase({
   id: 'legacy/record-rules',
   why: `The rules of a topic also apply to old messages, and the size limit applies before and after conversion.`,
-  checks: ['OLD-008', 'OLD-009'],
+  checks: ['OLD-008', 'OLD-009', 'OLD-032'],
   until: '4.0',
   axes: { version: { api: 'Produce', to: 2 }, format: [0, 1], packed: [false, true] },
   minEvidence: { refused: 3, appended: 2 },
@@ -33,7 +34,8 @@ export default defineCase({
     };
     const keyless = set(['a', null, 'c'], [now, now, now]);
     const refusal = await expectRefused(context, 'OLD-008', compact, keyless, { what: 'no key', version });
-    expect('OLD-008', refusal.errorCode, 'error code for a missing key').isError('INVALID_RECORD');
+    if (refusal.errorCode !== NONE)
+      expect('OLD-032', refusal.errorCode, 'error code for a missing key').isError('INVALID_RECORD');
     const keyed = set(['a', 'b', 'c'], [now, now, now]);
     await expectAppended(context, 'OLD-008', compact, keyed, { what: 'keys', version });
     const old = set(['a', 'b', 'c'], [now, now - day, now]);

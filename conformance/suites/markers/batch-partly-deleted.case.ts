@@ -6,7 +6,7 @@ import { TxnWriter } from '../../testkit/producers/writers.ts';
 export default defineCase({
   id: 'markers/batch-partly-deleted',
   why: 'A consumer that seeks to a last stable offset below the log start offset gets OFFSET_OUT_OF_RANGE.',
-  checks: ['MARK-003'],
+  checks: ['MARK-003', 'MARK-031'],
   trigger: 'fault',
   apis: { ...transactionApis, DeleteRecords: 0, Fetch: 5 },
   minEvidence: { deleted: 1 },
@@ -21,11 +21,9 @@ export default defineCase({
     const { logStartOffset, lastStableOffset } = await client.fetch(topic, 0, second);
     if (logStartOffset === second) {
       evidence('deleted');
-      expect(
-        'MARK-003.2',
-        lastStableOffset,
-        'last stable offset of a log that starts within the first batch of an open transaction',
-      ).equals(second);
+      const what = 'last stable offset of a log that starts within the first batch of an open transaction';
+      if (expect('MARK-003.2', lastStableOffset, what).atMost(second).passed)
+        expect('MARK-031', lastStableOffset, what).equals(second);
 
       // This tells a bug within batches from a last stable offset that ignores every deletion.
       const next = await txn.add(1);

@@ -61,7 +61,7 @@ export default defineCase({
     const { control, transactional, codec, producerId, producerEpoch, baseSequence, baseOffset } = marker!;
     expect(
       'MARK-001.1',
-      { control, transactional, codec, producerId, producerEpoch, baseSequence, baseOffset },
+      { control, transactional, codec, producerId, producerEpoch, baseOffset },
       'header of the marker',
     ).equals({
       control: true,
@@ -69,9 +69,9 @@ export default defineCase({
       codec: 'none',
       producerId: txn.id,
       producerEpoch: txn.epoch,
-      baseSequence: -1,
       baseOffset: before,
     });
+    expect.undeclared('MARK-032', baseSequence, 'base sequence of the marker', 'detail').equals(-1);
     expect('MARK-001.1', marker!.records.length, 'records of the marker').equals(1).orStop();
     const record = marker!.records[0]!;
     expect('MARK-002.1', controlTypeOf(record), 'type in the key', 'records').equals(

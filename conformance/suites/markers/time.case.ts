@@ -6,7 +6,7 @@ import { wallClock } from '../../testkit/records/appends.ts';
 export default defineCase({
   id: 'markers/time',
   why: 'Retention and the expiry of producer state use the timestamp of the marker.',
-  checks: ['MARK-026'],
+  checks: ['MARK-026', 'MARK-032'],
   apis: transactionApis,
   axes: { timestampType: ['CreateTime', 'LogAppendTime'] },
 
@@ -23,7 +23,7 @@ export default defineCase({
       const { marker } = await txn.end(committed);
       if (!marker) return;
       const after = (await wallClock(client)) + 1n;
-      expect('MARK-026.2', marker.timestampType, 'timestamp type').equals(timestampType);
+      expect('MARK-032', marker.timestampType, 'timestamp type').equals(timestampType);
       expect('MARK-026.1', marker.maxTimestamp, 'max timestamp', 'time').atLeast(before - 1n);
       expect('MARK-026.1', marker.maxTimestamp, 'max timestamp', 'time').atMost(after);
       expect('MARK-026.1', marker.records[0]?.timestamp, 'timestamp of its record', 'time').equals(

@@ -21,7 +21,7 @@ async function hasAuthorizer(client: Client): Promise<boolean> {
 export default defineCase({
   id: 'metadata/authorized-operations',
   why: 'Clients have to distinguish "not requested" from "no operation is authorized".',
-  checks: ['META-011', 'META-016'],
+  checks: ['META-011', 'META-016', 'RSP-019'],
   axes: { version: { api: 'Metadata', from: 8 } },
 
   async run({ client, expect, axis, topicName, untestable }) {
@@ -31,13 +31,13 @@ export default defineCase({
     const cluster = version <= 10;
     const plain = await client.call('Metadata', version, byName(version, [name]));
     expect(
-      'META-011.1',
+      'RSP-019',
       topicNamed(plain, name)?.topicAuthorizedOperations,
       'topic, not requested',
       inTopic,
     ).equals(notAsked);
     if (cluster)
-      expect('META-011.1', plain.clusterAuthorizedOperations, 'cluster, not requested', inCluster).equals(
+      expect('RSP-019', plain.clusterAuthorizedOperations, 'cluster, not requested', inCluster).equals(
         notAsked,
       );
 
@@ -46,13 +46,13 @@ export default defineCase({
     const answer = await client.call('Metadata', version, body);
     const ofTopic = topicNamed(answer, name)?.topicAuthorizedOperations;
     const bits = (value: number): boolean => (value & ~known) === 0;
-    expect('META-011.2', ofTopic, 'requested authorized operations of the topic', inTopic).holds(
+    expect('META-011', ofTopic, 'requested authorized operations of the topic', inTopic).holds(
       bits,
       'only bits 3 to 14 are set',
     );
     const ofCluster = answer.clusterAuthorizedOperations;
     if (cluster)
-      expect('META-011.2', ofCluster, 'requested authorized operations of the cluster', inCluster).holds(
+      expect('META-011', ofCluster, 'requested authorized operations of the cluster', inCluster).holds(
         bits,
         'only bits 3 to 14 are set',
       );

@@ -8,7 +8,7 @@ const unusedId = 'AAAAAAAAAAAAAAAAAAAnEA';
 export default defineCase({
   id: 'metadata/by-topic-id',
   why: 'Metadata by topic id returns exactly that topic, from version 12 on.',
-  checks: ['META-007'],
+  checks: ['META-007', 'META-037'],
   axes: { version: { api: 'Metadata', from: 10 } },
   minEvidence: { answers: 1 },
 
@@ -20,10 +20,12 @@ export default defineCase({
     const ask = async (id: string, withName: string | null): Promise<readonly Record<string, unknown>[]> =>
       topicsOf(await client.call('Metadata', version, { topics: [{ topicId: id, name: withName }] }));
     if (version < 12) {
+      const [byName] = topicsOf(await client.call('Metadata', version, { topics: [{ name }] }));
+      expect('META-007.1', byName?.topicId, 'id of a topic that is requested by name').equals(topicId);
       await eachExample([name, null], async (named) => {
-        const [topic] = await invalidRequest('META-007', 'Metadata', ask(topicId, named));
+        const [topic] = await invalidRequest('META-037', 'Metadata', ask(topicId, named));
         expect(
-          'META-007',
+          'META-037.1',
           topic?.errorCode,
           `error code for an id ${named ? 'with' : 'without'} a name in v${version}`,
         ).isError('INVALID_REQUEST');
@@ -37,10 +39,8 @@ export default defineCase({
     ]).equals([0, name, topicId]);
     const [unknown] = await ask(unusedId, null);
     expect('META-007', unknown?.errorCode, 'error code for an unused id').isError('UNKNOWN_TOPIC_ID');
-    expect('META-007', [unknown?.name, unknown?.topicId], 'name and id for an unused id').equals([
-      null,
-      unusedId,
-    ]);
+    expect('META-007.2', unknown?.topicId, 'id in the result for an unused id').equals(unusedId);
+    expect('META-037.2', unknown?.name, 'name for an unused id', 'detail').equals(null);
     const topics = [unusedId, topicId].map((id) => ({ topicId: id, name: null }));
     const both = topicsOf(await client.call('Metadata', version, { topics }));
     expect(

@@ -10,6 +10,7 @@ import {
   timed,
   untilServed,
 } from '../../testkit/records/list-offsets.ts';
+import { expectEndOfSkippedEpoch } from './skipped-epoch.ts';
 
 /** The first offset of each leader epoch, from the batches. */
 async function epochsOf({ client }: CaseContext, topic: string): Promise<Map<number, bigint>> {
@@ -23,7 +24,7 @@ async function epochsOf({ client }: CaseContext, topic: string): Promise<Map<num
 export default defineCase({
   id: 'offsets/across-restarts',
   why: 'After several leader changes a follower finds the offset at which the logs diverge.',
-  checks: ['OLE-001', 'OLE-002', 'OLE-003', 'LOF-005', 'LOF-009', 'LOF-011', 'OLE-006', 'FET-010'],
+  checks: ['OLE-001', 'OLE-002', 'OLE-003', 'LOF-005', 'LOF-009', 'LOF-011', 'OLE-006', 'FET-010', 'OLE-008'],
   needs: ['lifecycle'],
   apis: { OffsetForLeaderEpoch: 2, Metadata: 7, ListOffsets: 7, Fetch: 9 },
   destructive: true,
@@ -64,11 +65,11 @@ export default defineCase({
       const next = starts[at + 1];
       if (epoch === current || next === undefined) continue;
       await context.eachExample(sequence(epoch, next[0]), async (asked) => {
-        expect(
-          asked === epoch ? 'OLE-001' : 'OLE-002',
-          await endOfEpoch(client, version, { topic, leaderEpoch: asked }),
-          `the end of epoch ${asked}; epoch ${epoch} began at ${start}`,
-        ).equals({ errorCode: NONE, epoch, endOffset: next[1] });
+        const found = await endOfEpoch(client, version, { topic, leaderEpoch: asked });
+        const what = `the end of epoch ${asked}; epoch ${epoch} began at ${start}`;
+        const expected = { errorCode: NONE, epoch, endOffset: next[1] };
+        if (asked === epoch) expect('OLE-001', found, what).equals(expected);
+        else expectEndOfSkippedEpoch(expect, found, asked, expected, what);
         evidence('asked');
       });
     }

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
@@ -6,7 +5,7 @@ import { special } from '../../testkit/records/list-offsets.ts';
 export default defineCase({
   id: 'offsets/both-ends',
   why: `A consumer that starts at "latest" and a tool that computes its lag have to use the same offset.`,
-  checks: ['LOF-001', 'LOF-002'],
+  checks: ['LOF-001', 'LOF-002', 'LOF-021'],
   axes: { version: { api: 'ListOffsets', from: 1 } },
   minEvidence: { compared: 4 },
 
@@ -29,7 +28,7 @@ export default defineCase({
         ).equals(bound);
         expect('LOF-001.1', latest.offset, `latest offset of a log ${where}`).equals(BigInt(records));
         expect(
-          'LOF-001.1',
+          'LOF-021',
           latest.timestamp,
           `timestamp in the response for the latest offset ${where}`,
           'detail',
@@ -38,12 +37,13 @@ export default defineCase({
       });
       const earliest = await client.listOffset(topic, 0, special.earliest, { version });
       const fetched = await client.fetch(topic, 0, earliest.offset, { maxWaitMs: 0 });
+      expect('LOF-002.1', earliest.errorCode, 'error code for the earliest offset').isError('NONE');
       expect(
-        'LOF-002.1',
-        [earliest.errorCode, earliest.timestamp],
-        'error code and timestamp in the response for the earliest offset',
-        ['error', 'detail'],
-      ).equals([NONE, -1n]);
+        'LOF-021',
+        earliest.timestamp,
+        'timestamp in the response for the earliest offset',
+        'detail',
+      ).equals(-1n);
       if (fetched.logStartOffset !== -1n)
         expect(
           'LOF-002.1',

@@ -6,7 +6,7 @@ import { endOfEpoch, leaderEpochOf } from '../../testkit/records/list-offsets.ts
 export default defineCase({
   id: 'offsets/end-of-an-epoch',
   why: 'A follower truncates its log to the end offset of its last leader epoch.',
-  checks: ['OLE-003', 'OLE-004'],
+  checks: ['OLE-003', 'OLE-004', 'OLE-008'],
   apis: { OffsetForLeaderEpoch: 1, Metadata: 7 },
   axes: { version: { api: 'OffsetForLeaderEpoch', from: 1 } },
 
@@ -24,11 +24,11 @@ export default defineCase({
       ).equals({ errorCode: NONE, epoch, endOffset: BigInt(records) });
     }
     await eachExample([epoch + 1, 2_147_483_647, -1], async (unknown) => {
-      expect(
-        'OLE-004',
-        await endOfEpoch(client, version, { topic, leaderEpoch: unknown }),
-        `the end of epoch ${unknown} at leader epoch ${epoch}`,
-      ).equals({ errorCode: NONE, epoch: -1, endOffset: -1n });
+      const found = await endOfEpoch(client, version, { topic, leaderEpoch: unknown });
+      const what = `the end of epoch ${unknown} at leader epoch ${epoch}`;
+      const none = { errorCode: NONE, epoch: -1, endOffset: -1n };
+      if (unknown === -1 || expect('OLE-004', found, what).equals({ ...none, epoch: found.epoch }).passed)
+        expect('OLE-008.2', found, what).equals(none);
     });
     await client.expectAlive();
   },

@@ -4,13 +4,14 @@ import { absentBroker, nextLeaderEpoch } from '../../testkit/admin/leader-epochs
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 import { endOfEpoch } from '../../testkit/records/list-offsets.ts';
+import { expectEndOfSkippedEpoch } from './skipped-epoch.ts';
 
 const version = 3;
 
 export default defineCase({
   id: 'offsets/epoch-without-records',
   why: 'Followers request epoch end offsets from a new leader before it has appended any record.',
-  checks: ['OLE-001', 'OLE-002', 'OLE-003'],
+  checks: ['OLE-001', 'OLE-002', 'OLE-003', 'OLE-008'],
   controllers: 1,
   apis: { OffsetForLeaderEpoch: version },
   config: fakeBrokerConfig,
@@ -37,6 +38,12 @@ export default defineCase({
     const earlier = { errorCode: NONE, epoch: first - 1, endOffset: 2n };
     expect('OLE-001', await endOf(first - 1, first), 'end of the epoch before it').equals(earlier);
     const second = await nextLeaderEpoch(context, topic, absent);
-    expect('OLE-002', await endOf(first, second), 'end of an epoch without records').equals(earlier);
+    expectEndOfSkippedEpoch(
+      expect,
+      await endOf(first, second),
+      first,
+      earlier,
+      'end of an epoch without records',
+    );
   },
 });

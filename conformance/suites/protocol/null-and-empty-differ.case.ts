@@ -12,8 +12,8 @@ export default defineCase({
     await client.createTopic(topicName());
     const all = (await client.call('Metadata', version, { topics: null })).topics;
     const none = await client.call('Metadata', version, { topics: [] });
-    expect('WIRE-011.2', all.length, 'number of topics for null').atLeast(1);
-    expect('WIRE-011.2', none.topics, 'topics for an empty list').equals([]);
+    expect('WIRE-011', all.length, 'number of topics for null').atLeast(1);
+    expect('WIRE-011', none.topics, 'topics for an empty list').equals([]);
     evidence('topicsSeen', all.length);
   },
 });

@@ -20,7 +20,7 @@ const arrays: Readonly<Record<string, { at: (version: number) => number; until: 
 export default defineCase({
   id: 'protocol/null-is-not-empty',
   why: 'Null in a field that does not allow it is malformed, not empty.',
-  checks: ['WIRE-011', 'WIRE-006'],
+  checks: ['WIRE-025', 'WIRE-006'],
   axes: { api: Object.keys(arrays), end: ['lowest', 'highest'] },
   minEvidence: { refused: 1 },
 
@@ -38,7 +38,7 @@ export default defineCase({
       client,
       bytesOf(whole.slice(0, start), nothing, whole.slice(start + nothing.length)),
     );
-    if (expectMalformed(expect, 'WIRE-011', reply, `${api} v${version} with null topics`))
+    if (expectMalformed(expect, 'WIRE-025', reply, `${api} v${version} with null topics`))
       evidence('refused');
     await client.expectAlive();
   },

@@ -6,7 +6,7 @@ import type { Tree } from '../../wire/tree.ts';
 export default defineCase({
   id: 'quorum/described-by-brokers',
   why: 'An administrator must be able to get the metadata quorum leader, and the lag of each voter, from any broker.',
-  checks: ['QUO-070'],
+  checks: ['QUO-070', 'QUO-094'],
   apis: { DescribeQuorum: 0 },
 
   async run({ client, expect, eachExample }) {
@@ -37,7 +37,7 @@ export default defineCase({
       [[metadataTopic, 1] as const, ['another', 0] as const],
       async ([topicName, partition]) => {
         const other = await describe(topicName, partition);
-        expect('QUO-070', other.errorCode, `error code for ${topicName}-${partition}`).isError(
+        expect('QUO-094', other.errorCode, `error code for ${topicName}-${partition}`).isError(
           'UNKNOWN_TOPIC_OR_PARTITION',
         );
       },

@@ -20,13 +20,13 @@ const requests = [
   ['QUO-050', 'BeginQuorumEpoch', ofLog({ leaderId: 99 }), 'INVALID_REQUEST'],
   ['QUO-050', 'EndQuorumEpoch', ofLog({ leaderId: 99 }), 'INVALID_REQUEST'],
   ['QUO-076', 'Fetch', metadataFetch(99, {}, {}), 'INVALID_REQUEST'],
-  ['QUO-070', 'DescribeQuorum', ofLog({}), 'UNKNOWN_TOPIC_OR_PARTITION'],
+  ['QUO-094', 'DescribeQuorum', ofLog({}), 'UNKNOWN_TOPIC_OR_PARTITION'],
 ] as const;
 
 export default defineCase({
   id: 'quorum/other-partitions',
   why: 'A controller that checks only the first partition of a request would respond for one that it does not have.',
-  checks: ['QUO-050', 'QUO-070', 'QUO-076'],
+  checks: ['QUO-050', 'QUO-094', 'QUO-076'],
   since: '4.0',
   controllers: 1,
   config: fakeBrokerConfig,

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { ensureInternalTopic, internal } from '../../testkit/cluster/offsets-topic.ts';
@@ -6,7 +7,7 @@ import { earliest } from '../../testkit/records/retention.ts';
 export default defineCase({
   id: 'retention/delete-records-internal',
   why: 'Deleting records of __consumer_offsets would lose the positions of consumers.',
-  checks: ['DRC-005'],
+  checks: ['DRC-005', 'DRC-011'],
   axes: { version: { api: 'DeleteRecords' } },
   mayDamage: true,
 
@@ -18,8 +19,9 @@ export default defineCase({
     const { errorCode, lowWatermark } = await deleteRecords(client, internal, 0n, {
       version: Number(axis.version),
     });
-    expect('DRC-005', errorCode, 'error code for an internal topic').isError('INVALID_TOPIC_EXCEPTION');
-    expect('DRC-005.1', lowWatermark, 'low watermark in the same result', 'detail').equals(-1n);
+    expect('DRC-005', errorCode, 'error code for an internal topic', 'error').notEquals(NONE).orStop();
+    expect('DRC-011', errorCode, 'error code for an internal topic').isError('INVALID_TOPIC_EXCEPTION');
+    expect.undeclared('WIRE-021', lowWatermark, 'low watermark in the same result', 'detail').equals(-1n);
     expect('DRC-005.1', await earliest(context, internal), 'earliest offset of the internal topic').equals(
       before,
     );

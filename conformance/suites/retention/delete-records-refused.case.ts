@@ -8,7 +8,7 @@ import { earliest } from '../../testkit/records/retention.ts';
 export default defineCase({
   id: 'retention/delete-records-refused',
   why: 'The first records of a compacted log can be the current values of their keys.',
-  checks: ['DRC-005'],
+  checks: ['DRC-005', 'DRC-011'],
   axes: { version: { api: 'DeleteRecords' } },
   minEvidence: { refused: 3 },
 
@@ -23,7 +23,9 @@ export default defineCase({
       evidence('refused');
       return errorCode;
     };
-    expect('DRC-005', await code(topic, 0), 'a compacted topic').isError('POLICY_VIOLATION');
+    const ofCompacted = await code(topic, 0);
+    if (expect('DRC-005', ofCompacted, 'a compacted topic', 'error').notEquals(NONE).passed)
+      expect('DRC-011', ofCompacted, 'a compacted topic').isError('POLICY_VIOLATION');
     expect('DRC-005.1', await earliest(context, topic), 'earliest offset of the compacted topic').equals(0n);
     const missing = 'UNKNOWN_TOPIC_OR_PARTITION';
     expect('DRC-005.2', await code(topic, 7), 'a partition that does not exist').isError(missing);

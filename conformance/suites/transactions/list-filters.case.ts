@@ -58,27 +58,27 @@ export default defineCase({
     expect('TXN-017.1', partitions, 'partitions of a completed transaction').equals([]);
 
     const stateFilters = ['Ongoing', 'Unheard'];
-    expect('TXN-031.1', (await list({ stateFilters })).unknownStateFilters, 'unknown states').equals([
-      'Unheard',
-    ]);
+    expect
+      .undeclared('RSP-008.1', (await list({ stateFilters })).unknownStateFilters, 'unknown states')
+      .equals(['Unheard']);
     expect(
-      'TXN-031.2',
+      'TXN-031.1',
       await listed({ stateFilters, durationFilter: 1_000n }),
       'open for more than a second',
     ).equals([ongoing]);
     expect(
-      'TXN-031.2',
+      'TXN-031.1',
       await listed({ stateFilters, durationFilter: hourMs }),
       'open for more than an hour',
     ).equals([]);
     if (version >= 2) {
       expect(
-        'TXN-031.3',
+        'TXN-031.2',
         await listed({ transactionalIdPattern: '.*done.*' }),
         'rows that match .*done.*',
       ).equals([complete]);
       expect(
-        'TXN-031.3',
+        'TXN-031.2',
         await listed({ transactionalIdPattern: 'done' }),
         'rows that match a part of an id',
       ).equals([]);

@@ -18,11 +18,16 @@ export default defineCase({
         async () => await producer.tryInit(version, { producerId, producerEpoch: epoch }),
         ({ errorCode }) => errorCode !== 51,
       );
-    const next = { errorCode: 0, producerId, producerEpoch: producerEpoch + 1 };
-    expect('TXN-014.1', await ask(producerEpoch), 'response with the current epoch').equals(next);
+    const raise = async (epoch: number, what: string) => {
+      const found = await ask(epoch);
+      const raised = { errorCode: 0, producerId, producerEpoch: Math.max(epoch + 1, found.producerEpoch) };
+      if (expect('TXN-014.1', found, what).equals(raised).passed)
+        expect.undeclared('TXN-056.2', found.producerEpoch, `epoch in the ${what}`).equals(epoch + 1);
+      return raised;
+    };
+    const next = await raise(producerEpoch, 'response with the current epoch');
     expect('TXN-014.1', await ask(producerEpoch), 'response to the same request again').equals(next);
-    const after = { ...next, producerEpoch: producerEpoch + 2 };
-    expect('TXN-014.1', await ask(producerEpoch + 1), 'response with the next epoch').equals(after);
+    const after = await raise(next.producerEpoch, 'response with the next epoch');
     const { errorCode } = await producer.tryInit(version, { producerId, producerEpoch });
     const fenced = version < 4 ? 'INVALID_PRODUCER_EPOCH' : 'PRODUCER_FENCED';
     expect('TXN-014.2', errorCode, 'error code with the first epoch').isError(fenced);

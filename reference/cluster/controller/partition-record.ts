@@ -37,7 +37,7 @@ export function partitionRecord(
     addingReplicas: [],
     leader, // TOP-007, TOP-029
     leaderRecoveryState: 0,
-    leaderEpoch: 0, // TOP-029
+    leaderEpoch: 0, // TOP-029, TOP-065
     partitionEpoch: 0,
     directories: replicas.map((id) => directoryOf(id, image)),
   };

@@ -18,7 +18,7 @@ export interface HeartbeatFault {
 const OWN_ID_SINCE = 1;
 const SMALLEST_EPOCH = -2;
 
-/** @requirement CGP-009 CGP-034 */
+/** @requirement CGP-009 CGP-034 CGP-055 */
 export function faultOf(
   request: Messages['ConsumerGroupHeartbeatRequest'],
   apiVersion: number,

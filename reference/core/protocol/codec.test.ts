@@ -47,7 +47,7 @@ describe('messages', () => {
     expect(old!.allowAutoTopicCreation).toBe(true);
   });
 
-  test('WIRE-011: distinguishes null from empty, and rejects an invalid null', () => {
+  test('WIRE-025: distinguishes null from empty, and rejects an invalid null', () => {
     const metadata = codec('MetadataRequest', 1);
     expect(metadata.decode(unhex('ffffffff')).value.topics).toBe(null);
     expect(metadata.decode(unhex('00000000')).value.topics).toEqual([]);

@@ -119,7 +119,7 @@ function arrayCodec(
     read(reader) {
       const count = readLength(reader, form);
       if (count < 0) {
-        if (!nullable) reader.malformed('an array that may not be null is null'); // WIRE-011
+        if (!nullable) reader.malformed('an array that may not be null is null'); // WIRE-025
         return null;
       }
       if (count * minBytes > reader.end - reader.at) {

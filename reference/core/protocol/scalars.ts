@@ -5,7 +5,7 @@
  * Shape   `scalarCodec(scalar, compact, nullable)` picks one of a fixed set of `ValueCodec`s; none is made
  *         per message.
  * Units   sizes are bytes.
- * Errors  reading: `MalformedMessage`; a null where the schema has none is malformed (WIRE-011). Writing
+ * Errors  reading: `MalformedMessage`; a null where the schema has none is malformed (WIRE-025). Writing
  *         asserts.
  * Source  kafka@1eb7644:generator/…/message/MessageDataGenerator.java#generateVariableLengthReader
  */
@@ -91,7 +91,7 @@ function variable<T>(
     read(reader) {
       const length = readLength(reader, form);
       if (length >= 0) return payload.read(reader, length);
-      if (!nullable) reader.malformed('a value that may not be null is null'); // WIRE-011
+      if (!nullable) reader.malformed('a value that may not be null is null'); // WIRE-025
       return null;
     },
     size(value) {

@@ -66,11 +66,11 @@ function describe(
   if (resourceType === BROKER && resourceName === '') return describeClusterDefault(context.config());
   if (resourceType === BROKER_LOGGER && resourceName === '') return fault(42, 'Broker id must not be empty');
   if (!/^[+-]?\d+$/.test(resourceName)) {
-    return fault(42, `Broker id must be an integer, but it is: ${resourceName}`); // CFG-020
+    return fault(42, `Broker id must be an integer, but it is: ${resourceName}`); // CFG-051
   }
   if (Number(resourceName) !== context.nodeId) {
     const or = resourceType === BROKER ? ' or empty string,' : '';
-    // CFG-020
+    // CFG-051
     return fault(42, `Unexpected broker id, expected ${context.nodeId}${or} but received ${resourceName}`);
   }
   // OURS: this broker has no loggers.
@@ -108,7 +108,7 @@ function selected(
 function shown(entry: DescribedConfig, { includeSynonyms, includeDocumentation }: DescribeRequest) {
   return {
     ...entry,
-    synonyms: includeSynonyms ? entry.synonyms : [], // CFG-018
+    synonyms: includeSynonyms ? entry.synonyms : [], // CFG-018, CFG-052
     documentation: includeDocumentation ? entry.documentation : null, // CFG-019
   };
 }

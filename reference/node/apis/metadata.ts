@@ -108,7 +108,7 @@ export interface ClientView {
 function requestedTopics(body: Body, view: ClientView): RequestedTopics {
   const { image, apiVersion, access } = view;
   const asked = body.topics;
-  // META-005: null is "all"; in version 0, which knows no null, so is an empty list.
+  // META-005, WIRE-011: null is "all"; in version 0, which knows no null, so is an empty list.
   if (asked === null || (apiVersion === 0 && asked.length === 0)) {
     // ACL-012
     const visible = [...image.topics.values()].filter(({ name }) => access.allows('Describe', 'Topic', name));

@@ -41,7 +41,7 @@ export function offsetForLeaderEpoch(replicas: ReplicaManager, query: EpochQuery
   return {
     errorCode: errorCodes.NONE,
     partition: query.partition, // RSP-001
-    // OLE-002: the epoch that is answered for, which need not be the one asked for.
+    // OLE-008: the epoch that is answered for, which need not be the one asked for.
     leaderEpoch: end.leaderEpoch,
     endOffset: end.endOffset, // GUA-025
   };

@@ -95,10 +95,10 @@ export class LeaderEpochCache {
     }
     const next = this.#entries.find((entry) => entry.epoch > requested);
     if (requested === NO_LEADER_EPOCH || next === undefined) {
-      return { leaderEpoch: NO_LEADER_EPOCH, endOffset: NO_OFFSET }; // OLE-004
+      return { leaderEpoch: NO_LEADER_EPOCH, endOffset: NO_OFFSET }; // OLE-004, OLE-008
     }
     const known = this.#entries.findLast((entry) => entry.epoch <= requested);
-    // OLE-001, OLE-002, OLE-005
+    // OLE-001, OLE-002, OLE-005, OLE-008
     return { leaderEpoch: known?.epoch ?? requested, endOffset: next.startOffset };
   }
 

@@ -69,7 +69,7 @@ export class PartitionTransactions {
     this.settle(highWatermark);
     let first: number = this.#firstOpen() ?? highWatermark;
     for (const { firstOffset } of this.#decided) first = Math.min(first, firstOffset);
-    return offset(Math.max(Math.min(first, highWatermark), logStartOffset)); // MARK-003
+    return offset(Math.max(Math.min(first, highWatermark), logStartOffset)); // MARK-003, MARK-031
   }
 
   /** Transactions whose marker lies below the high watermark are decided for good. */

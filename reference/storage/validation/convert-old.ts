@@ -85,7 +85,7 @@ function converted(
 ): Uint8Array {
   const { config, wallMs } = context;
   const logAppendTime = config.timestampType === 'LogAppendTime'; // OLD-002
-  const codec = targetCodec(config, source ?? 'none'); // OLD-003
+  const codec = targetCodec(config, source ?? 'none'); // OLD-003, OLD-031
   const level = levelOf(config, codec);
   let greatest: StoredRecord['timestamp'] = NO_TIMESTAMP;
   for (const { timestamp } of records) if (timestamp > greatest) greatest = timestamp;

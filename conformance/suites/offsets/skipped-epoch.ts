@@ -1,0 +1,20 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import type { Expect } from '../../driver/checks/expect.ts';
+
+interface EpochEnd {
+  readonly epoch: unknown;
+  readonly endOffset: unknown;
+}
+
+/** Checks the response for an epoch without records. `earlier` is the last epoch before it that has some. */
+export function expectEndOfSkippedEpoch(
+  expect: Expect<'OLE-002' | 'OLE-008'>,
+  found: EpochEnd,
+  asked: number,
+  earlier: EpochEnd,
+  what: string,
+): void {
+  const epoch = found.epoch === asked ? asked : earlier.epoch;
+  if (expect('OLE-002', found, what).equals({ errorCode: NONE, epoch, endOffset: earlier.endOffset }).passed)
+    expect('OLE-008.1', found.epoch, `epoch in ${what}`).equals(earlier.epoch);
+}
