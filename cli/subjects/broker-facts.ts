@@ -11,6 +11,7 @@ import { derivationOf } from '../../conformance/driver/subject/apache-release.ts
 import type { AdapterOptions, Subject } from '../../conformance/driver/subject/operations.ts';
 import { perform } from '../../conformance/driver/subject/perform.ts';
 import { openSession, type Session } from '../../conformance/driver/subject/session.ts';
+import { maxWaitText } from '../../conformance/runner/background-work.ts';
 import { describedWaits } from '../../conformance/runner/described-waits.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { duration } from '../duration.ts';
@@ -116,10 +117,18 @@ async function withDescribedWaits(
     return subject;
   }
 
-  const entries = Object.entries(described);
-  return {
-    ...subject,
-    waits: { ...Object.fromEntries(entries.filter(([, ms]) => ms <= maxWaitMs)), ...subject.waits },
-    excessiveWaits: Object.fromEntries(entries.filter(([, ms]) => ms > maxWaitMs)),
-  };
+  const waits = { ...subject.waits };
+  const excessiveWaits: typeof waits = {};
+  for (const work of ['compaction', 'retention'] as const) {
+    const key = `${work}Ms` as const;
+    const ms = described[key];
+    if (ms === undefined || key in waits) continue;
+    if (ms <= maxWaitMs) waits[key] = ms;
+    else {
+      excessiveWaits[key] = ms;
+      const time = maxWaitText(ms);
+      note(`The broker needs up to ${time} for ${work}, so ktck run tests it only with --max-wait ${time}.`);
+    }
+  }
+  return { ...subject, waits, excessiveWaits };
 }

@@ -64,7 +64,12 @@ export function neededMaxWait(definition: CaseOutline, subject: Offers): string 
     (work) => subject.excessiveWaits?.[kinds[work].wait],
   );
   if (waitsMs.length === 0 || !waitsMs.every((ms) => ms !== undefined)) return undefined;
-  const seconds = Math.ceil(Math.max(...waitsMs) / 1_000);
+  return maxWaitText(Math.max(...waitsMs));
+}
+
+/** Writes a time as a value of `--max-wait`, rounded up. */
+export function maxWaitText(ms: number): string {
+  const seconds = Math.ceil(ms / 1_000);
   return seconds < 60 ? `${seconds}s` : `${Math.ceil(seconds / 60)}m`;
 }
 
@@ -113,5 +118,6 @@ export const timeLimitOf = (definition: CaseOutline, subject: Offers, timeoutSca
 export const usualWaitMsOf = (definition: CaseOutline, { waits = {} }: Offers): number =>
   Math.max(
     waits.failoverMs ?? thresholds.failoverMs,
-    ...workOf(definition).map((work) => waits[kinds[work].wait] ?? 0),
+    // A pass of the work may have begun just before the case wrote its records.
+    ...workOf(definition).map((work) => 2 * (waits[kinds[work].wait] ?? 0)),
   );

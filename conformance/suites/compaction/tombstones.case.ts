@@ -85,6 +85,8 @@ export default defineCase({
       table.expectWhole(batches, `after round ${round + 2}`);
       evidence('roundsWithin');
     }
+    // The time until the horizon is known, so it does not count as a late wait.
+    await client.sleep(Math.min(retentionMs, Math.max(0, Number(last - (await wallClock(client))))));
     await client.waitFor(
       preparation('the last delete horizon to pass'),
       () => wallClock(client),
