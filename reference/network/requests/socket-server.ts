@@ -49,10 +49,6 @@ export class SocketServer implements NetworkListener, Actor {
   readonly #options: SocketServerOptions;
   readonly #pool = new FramePool();
   readonly #connections = new Map<ConnectionId, Connection>();
-  /** Requests whose frame is a view into the host's read buffer. */
-  #borrowed: QueuedRequest[] = [];
-  /** Connections whose buffered bytes are a view into the host's read buffer. */
-  #behind: Connection[] = [];
   #touched: Connection[] = [];
   #nextIdleCheck: MonotonicMs | undefined = undefined;
   readonly #quotas: ConnectionQuotas;
@@ -253,12 +249,6 @@ export class SocketServer implements NetworkListener, Actor {
     this.#options.network.close(connection.id); // WIRE-013: only this connection.
   }
 
-  /** Releases the buffer of a frame after its handler is done with it. */
-  giveBack(request: QueuedRequest): void {
-    request.borrowed = false;
-    if (request.frame.pooled !== undefined) this.#pool.release(request.frame.pooled);
-  }
-
   hasMail(): boolean {
     if (this.#touched.length > 0 || this.#throttled.hasMail()) return true;
     // max.connections was changed.
@@ -334,6 +324,20 @@ export class SocketServer implements NetworkListener, Actor {
     this.#throttled.forget(connection);
     this.#quotas.leave(connection.address);
     this.#admitWaiting();
+  }
+
+  // FAST PATH: the members below let a request use the host's read buffer without a copy. A port that copies
+  // each frame, and does not read from a muted connection, can omit them and the flags for borrowed bytes.
+
+  /** Requests whose frame is a view into the host's read buffer. */
+  #borrowed: QueuedRequest[] = [];
+  /** Connections whose buffered bytes are a view into the host's read buffer. */
+  #behind: Connection[] = [];
+
+  /** Releases the buffer of a frame after its handler is done with it. */
+  giveBack(request: QueuedRequest): void {
+    request.borrowed = false;
+    if (request.frame.pooled !== undefined) this.#pool.release(request.frame.pooled);
   }
 
   /** Where the host should read the next bytes of this connection, when a large frame has begun. */

@@ -96,6 +96,7 @@ export function openBroker(
   const config = (): BrokerConfig => current.config;
   const peers = { channels, nodeId, image, config };
 
+  const isZooKeeperMode = metadata.zookeeperMode !== undefined;
   const replicas = new ReplicaManager({
     nodeId: asNodeId(nodeId),
     logs,
@@ -104,9 +105,9 @@ export function openBroker(
     fetches: new Purgatory('fetch-purgatory', now.monotonicMs),
     lagTimeMaxMs: () => config().number('replica.lag.time.max.ms'),
     isr: isrChanges,
+    isKRaftMode: !isZooKeeperMode,
   });
   const toItself = new LocalChannel(() => apis);
-  const isZooKeeperMode = metadata.zookeeperMode !== undefined;
   const tier = openRemoteTier({ options, peers, replicas, controller, toItself, isZooKeeperMode }, now);
   const remoteReader = tier?.reader;
   const fetchers = new Fetchers({

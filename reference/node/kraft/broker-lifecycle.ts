@@ -2,7 +2,7 @@
  * The lifecycle of a broker in KRaft mode: it learns the metadata, opens its logs, registers, serves, and
  * leaves.
  *
- * Shape   the states below; an actor moves from one to the next when the controller has answered.
+ * Shape   an actor that follows the table `TRANSITIONS`, mostly when the controller has answered.
  * Units   monotonic milliseconds; the metadata offset is that of the last record applied.
  * Errors  a controller that does not answer is asked again. A registration that can never succeed is a
  *         `MetadataFault`, one that takes too long is `NodeUnavailable`.
@@ -12,6 +12,7 @@
 import { errorCodes, errorName } from '../../../spec/protocol/errors.ts';
 import { MetadataFault } from '../../cluster/metadata/record-framing.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
+import { assert } from '../../core/base/assert.ts';
 import { later, type MonotonicMs, monotonicMs } from '../../core/base/ids.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { Sender } from '../../network/channels/channel.ts';
@@ -30,6 +31,18 @@ export type BrokerState =
   /** Others take over what it leads. */
   | 'PENDING_CONTROLLED_SHUTDOWN'
   | 'SHUTTING_DOWN';
+
+type BrokerEvent = 'loaded' | 'registered' | 'unfenced' | 'stale-epoch' | 'hand-over' | 'exit';
+
+/** (state, event) → state. Other transitions cannot happen. */
+const TRANSITIONS: Readonly<Record<BrokerState, Partial<Record<BrokerEvent, BrokerState>>>> = {
+  NOT_RUNNING: { loaded: 'STARTING', exit: 'SHUTTING_DOWN' },
+  STARTING: { registered: 'RECOVERY', 'hand-over': 'PENDING_CONTROLLED_SHUTDOWN', exit: 'SHUTTING_DOWN' },
+  RECOVERY: { unfenced: 'RUNNING', 'stale-epoch': 'STARTING', 'hand-over': 'PENDING_CONTROLLED_SHUTDOWN' },
+  RUNNING: { unfenced: 'RUNNING', 'stale-epoch': 'STARTING', 'hand-over': 'PENDING_CONTROLLED_SHUTDOWN' },
+  PENDING_CONTROLLED_SHUTDOWN: { exit: 'SHUTTING_DOWN' },
+  SHUTTING_DOWN: {},
+};
 
 export interface BrokerLifecycleOptions {
   readonly controller: Sender;
@@ -77,10 +90,10 @@ export class BrokerLifecycle implements Actor {
   #state: BrokerState = 'NOT_RUNNING';
   #lastEpoch = -1;
   #epoch = -1;
-  #asks = false;
+  #isRequestInFlight = false;
   #wakeAt: MonotonicMs | undefined = monotonicMs(0);
-  #follows = false;
-  #hasBegun = false;
+  #isFollowingMetadata = false;
+  #hasStartedTimeout = false;
   #duplicateRefusals = 0;
   #offlineLogDirs: readonly string[] = [];
   /** Why the last attempt to register has failed. */
@@ -106,7 +119,7 @@ export class BrokerLifecycle implements Actor {
   stop(now: Now): void {
     if (this.#state === 'PENDING_CONTROLLED_SHUTDOWN' || this.#state === 'SHUTTING_DOWN') return;
     const isKnown = this.#epoch >= 0;
-    this.#state = isKnown ? 'PENDING_CONTROLLED_SHUTDOWN' : 'SHUTTING_DOWN';
+    this.#move(isKnown ? 'hand-over' : 'exit');
     this.#endsAt = isKnown ? later(now.monotonicMs, LEAVE_FOR_MS) : undefined;
     this.#wakeAt = now.monotonicMs;
   }
@@ -125,32 +138,38 @@ export class BrokerLifecycle implements Actor {
   hasMail(): boolean {
     const { isCaughtUp, isMajorityUnreachable } = this.#options;
     return (
-      (this.#state === 'NOT_RUNNING' && (!this.#hasBegun || isCaughtUp())) ||
+      (this.#state === 'NOT_RUNNING' && (!this.#hasStartedTimeout || isCaughtUp())) ||
       (this.#state === 'PENDING_CONTROLLED_SHUTDOWN' && isMajorityUnreachable())
     );
   }
 
   nextDeadline(): MonotonicMs | undefined {
     if (this.#state === 'SHUTTING_DOWN') return undefined;
-    return this.#asks || this.#state === 'NOT_RUNNING' ? this.#endsAt : this.#wakeAt;
+    return this.#isRequestInFlight || this.#state === 'NOT_RUNNING' ? this.#endsAt : this.#wakeAt;
   }
 
   turn(now: Now): void {
-    if (this.#isBeforeRegistration && !this.#hasBegun) this.#limitRegistration(now);
+    if (this.#isBeforeRegistration && !this.#hasStartedTimeout) this.#limitRegistration(now);
     if (this.#state === 'NOT_RUNNING' && this.#options.isCaughtUp()) {
       this.#lastEpoch = this.#options.load(now);
-      this.#state = 'STARTING';
-      this.#hasBegun = false; // The time for the logs does not count.
+      this.#move('loaded');
+      this.#hasStartedTimeout = false; // The time for the logs does not count.
       return;
     }
     if (this.#state === 'PENDING_CONTROLLED_SHUTDOWN' && this.#options.isMajorityUnreachable())
       this.#giveUp();
     if (this.#endsAt !== undefined && now.monotonicMs >= this.#endsAt) this.#giveUp();
-    if (this.#asks || this.#state === 'NOT_RUNNING' || this.#state === 'SHUTTING_DOWN') return;
+    if (this.#isRequestInFlight || this.#state === 'NOT_RUNNING' || this.#state === 'SHUTTING_DOWN') return;
     if (this.#state === 'STARTING') this.#register();
     else if (this.#state === 'RECOVERY' && this.#options.metadataOffset() < this.#epoch)
       this.#wakeAt = later(now.monotonicMs, SOON_MS);
     else this.#sendHeartbeat(now);
+  }
+
+  #move(event: BrokerEvent): void {
+    const next = TRANSITIONS[this.#state][event];
+    assert(next !== undefined, `a broker in the state ${this.#state} does not expect the event "${event}"`);
+    this.#state = next;
   }
 
   get #isBeforeRegistration(): boolean {
@@ -159,7 +178,7 @@ export class BrokerLifecycle implements Actor {
 
   #limitRegistration(now: Now): void {
     const { registrationTimeoutMs } = this.#options;
-    this.#hasBegun = true;
+    this.#hasStartedTimeout = true;
     if (registrationTimeoutMs !== undefined) this.#endsAt = later(now.monotonicMs, registrationTimeoutMs);
   }
 
@@ -180,10 +199,10 @@ export class BrokerLifecycle implements Actor {
     throw new MetadataFault(`the controller does not accept this broker: ${errorName(errorCode)}${hint}`);
   }
 
-  /** Nobody has answered for too long. */
+  /** Stops waiting for a controller: a stopping broker exits, and a starting one throws. */
   #giveUp(): void {
     this.#endsAt = undefined;
-    if (this.#state === 'PENDING_CONTROLLED_SHUTDOWN') this.#state = 'SHUTTING_DOWN';
+    if (this.#state === 'PENDING_CONTROLLED_SHUTDOWN') this.#move('exit');
     else {
       const limit = `initial.broker.registration.timeout.ms (${this.#options.registrationTimeoutMs} ms)`;
       throw new NodeUnavailable(`this broker was not registered within ${limit}: ${this.#obstacle}`);
@@ -191,14 +210,14 @@ export class BrokerLifecycle implements Actor {
   }
 
   #register(): void {
-    const body = { ...this.#options.registration, previousBrokerEpoch: this.#lastEpoch };
-    this.#asks = true;
+    const body = { ...this.#options.registration, previousBrokerEpoch: this.#lastEpoch }; // REG-013
+    this.#isRequestInFlight = true;
     this.#options.controller.send('BrokerRegistration', 4, body, (reply, now) => {
-      this.#asks = false;
+      this.#isRequestInFlight = false;
       if (this.#state !== 'STARTING') return;
       if (!isDisconnected(reply) && reply.errorCode === errorCodes.NONE) {
         this.#epoch = Number(reply.brokerEpoch);
-        this.#state = 'RECOVERY';
+        this.#move('registered');
         this.#endsAt = undefined;
         this.#wakeAt = now.monotonicMs;
         return;
@@ -211,11 +230,11 @@ export class BrokerLifecycle implements Actor {
 
   #sendHeartbeat(now: Now): void {
     const { controller, brokerId, metadataOffset, follow, isReportingDirectories } = this.#options;
-    if (this.#state === 'RECOVERY' && !this.#follows) {
+    if (this.#state === 'RECOVERY' && !this.#isFollowingMetadata) {
       follow(now);
-      this.#follows = true;
+      this.#isFollowingMetadata = true;
     }
-    this.#asks = true;
+    this.#isRequestInFlight = true;
     const offlineCount = this.#offlineLogDirs.length;
     const body = {
       brokerId,
@@ -226,7 +245,8 @@ export class BrokerLifecycle implements Actor {
       offlineLogDirs: this.#offlineLogDirs, // DIR-027
     };
     controller.send('BrokerHeartbeat', 1, body, (reply, then) => {
-      this.#asks = false;
+      this.#isRequestInFlight = false;
+      if (this.#state === 'SHUTTING_DOWN') return; // The broker has stopped waiting for this response.
       this.#wakeAt = later(
         then.monotonicMs,
         this.#onHeartbeatResponse(isDisconnected(reply) ? undefined : reply),
@@ -240,15 +260,15 @@ export class BrokerLifecycle implements Actor {
     // The channel waits before it connects again, and finds the next controller.
     if (reply === undefined || reply.errorCode === errorCodes.NOT_CONTROLLER) return SOON_MS;
     if (reply.errorCode === errorCodes.STALE_BROKER_EPOCH && this.#state !== 'PENDING_CONTROLLED_SHUTDOWN') {
-      this.#state = 'STARTING'; // The controller does not know this process any more.
+      this.#move('stale-epoch'); // The controller does not know this process any more.
       return 0;
     }
     if (this.#state === 'PENDING_CONTROLLED_SHUTDOWN') {
-      if (reply.shouldShutDown || reply.errorCode !== errorCodes.NONE) this.#state = 'SHUTTING_DOWN';
+      if (reply.shouldShutDown || reply.errorCode !== errorCodes.NONE) this.#move('exit');
       return SOON_MS;
     }
     if (reply.errorCode !== errorCodes.NONE || reply.isFenced) return SOON_MS;
-    this.#state = 'RUNNING';
+    this.#move('unfenced');
     return this.#options.heartbeatIntervalMs(); // REG-019
   }
 }

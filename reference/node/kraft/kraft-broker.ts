@@ -19,7 +19,6 @@ import type { GroupCoordinator } from '../../coordinators/groups/group-coordinat
 import type { Actor, Now } from '../../core/base/actor.ts';
 import { Channels } from '../../network/channels/channels.ts';
 import type { SocketServer } from '../../network/requests/socket-server.ts';
-import { isAccepted } from '../../partitions/isr/isr-port.ts';
 import type { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
 import { authorizerOf } from '../../security/authorization/authorizer.ts';
 import type { LogDirectory } from '../../storage/log/log-directory.ts';
@@ -158,11 +157,7 @@ export class KRaftBroker implements Lifecycle {
       controller: link.open('isr'),
       brokerId: options.nodeId,
       brokerEpoch,
-      // OURS: a new ISR counts only once the metadata log has brought it, together with the
-      // min.insync.replicas that the controller has used. Apache Kafka takes it from the response (FAULT-26).
-      answered: (proposal, answer, then) => {
-        if (!isAccepted(proposal, answer)) this.replicas.isrAnswered(proposal, answer, then); // ELE-035
-      },
+      answered: (proposal, answer, then) => this.replicas.isrAnswered(proposal, answer, then),
     });
     // A request that is sent again may be carried out twice, so a slow controller gets as much time as in
     // Kafka.

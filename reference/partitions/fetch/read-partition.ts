@@ -188,7 +188,7 @@ function divergence(partition: Partition, target: FetchTarget): DivergingEpoch |
     leaderEpoch(target.lastFetchedEpoch),
   );
   if (epoch < 0 || endOffset < 0) return errorCodes.OFFSET_OUT_OF_RANGE;
-  // REP-028
+  // REP-010, REP-028
   if (epoch < target.lastFetchedEpoch || endOffset < target.fetchOffset) return { epoch, endOffset };
   return undefined;
 }

@@ -51,24 +51,6 @@ export class FollowerProgress {
   }
 
   /**
-   * Takes the caught-up time from `fetches` until the next normal Fetch. The follower must be at the log end
-   * offset.
-   */
-  markIdle(fetches: IdleFetches): void {
-    this.#idle = fetches;
-  }
-
-  /** Whether the follower's last Fetch had exactly this position. */
-  isAt({ fetchOffset, logStartOffset, brokerEpoch }: FollowerPosition): boolean {
-    const known = this.#position;
-    return (
-      known.fetchOffset === fetchOffset &&
-      known.logStartOffset === logStartOffset &&
-      known.brokerEpoch === brokerEpoch
-    );
-  }
-
-  /**
    * Records the position of a Fetch, and updates the time at which the follower was last caught up. A
    * follower of a busy partition never reaches the end, but it is caught up if it now has everything that the
    * leader had at its last Fetch.
@@ -91,5 +73,25 @@ export class FollowerProgress {
    */
   isCaughtUp(leaderEndOffset: number, nowMs: number, lagTimeMaxMs: number): boolean {
     return this.logEndOffset === leaderEndOffset || nowMs - this.lastCaughtUpMs <= lagTimeMaxMs;
+  }
+
+  // FAST PATH: a port can omit the methods below, and `#idle`.
+
+  /**
+   * Takes the caught-up time from `fetches` until the next normal Fetch. The follower must be at the log end
+   * offset.
+   */
+  markIdle(fetches: IdleFetches): void {
+    this.#idle = fetches;
+  }
+
+  /** Whether the follower's last Fetch had exactly this position. */
+  isAt({ fetchOffset, logStartOffset, brokerEpoch }: FollowerPosition): boolean {
+    const known = this.#position;
+    return (
+      known.fetchOffset === fetchOffset &&
+      known.logStartOffset === logStartOffset &&
+      known.brokerEpoch === brokerEpoch
+    );
   }
 }

@@ -24,9 +24,9 @@ export interface LeaderView {
 export function nextHighWatermark(leader: LeaderView): Offset | undefined {
   assert(leader.highWatermark <= leader.logEndOffset, 'a leader exposes only what it holds');
   // KAFKA-15583: otherwise records with too few copies would count as committed.
-  if (leader.isrSize < leader.effectiveMinIsr) return undefined;
+  if (leader.isrSize < leader.effectiveMinIsr) return undefined; // ISR-005
   let candidate = leader.logEndOffset;
-  for (const end of leader.followerEndOffsets) if (end < candidate) candidate = end;
+  for (const end of leader.followerEndOffsets) if (end < candidate) candidate = end; // ISR-004
   return candidate > leader.highWatermark ? candidate : undefined;
 }
 

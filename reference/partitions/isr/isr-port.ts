@@ -6,7 +6,6 @@
  * Errors  Kafka's error codes, in the answer.
  * Source  KIP-497, KIP-903
  */
-import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
 
 /** The state that the leader proposes, and the one it knows. */
@@ -30,10 +29,6 @@ export interface IsrAnswer {
   readonly isr: readonly number[];
   readonly partitionEpoch: number;
 }
-
-/** Whether the controller has changed the partition for this proposal. */
-export const isAccepted = (proposal: IsrProposal, { errorCode, partitionEpoch }: IsrAnswer): boolean =>
-  errorCode === errorCodes.NONE && partitionEpoch > proposal.partitionEpoch;
 
 export interface IsrPort {
   propose(proposal: IsrProposal, now: Now): void;

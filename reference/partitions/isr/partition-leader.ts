@@ -31,6 +31,8 @@ export interface LeaderContext {
   readonly broker: (id: number) => BrokerImage | undefined;
   /** `replica.lag.time.max.ms` */
   readonly lagTimeMaxMs: () => number;
+  /** Whether the broker reads its metadata from the metadata log. */
+  readonly isKRaftMode: boolean;
   /** Without it the ISR stays as it is in the metadata. */
   readonly isr?: IsrPort;
 }
@@ -57,7 +59,10 @@ export class PartitionLeader {
   #maximalIsr: readonly number[];
   /** The highest high watermark of this leadership. */
   #highWatermark = 0;
-  /** The high watermark does not advance while the partition epoch is lower. */
+  /**
+   * The partition epoch that came with the current min.insync.replicas. An older ISR with this minimum could
+   * commit records that an eligible replica lacks, so the high watermark waits for this epoch.
+   */
   #awaitedEpoch = -1;
 
   constructor(context: LeaderContext, image: PartitionImage, startOffset: Offset, nowMs: number) {
@@ -124,54 +129,6 @@ export class PartitionLeader {
   }
 
   /**
-   * Records only the time of a Fetch and returns true if the follower is in the ISR, its position is
-   * unchanged and all records are committed. Otherwise it does nothing, and the caller must use `fetched`.
-   */
-  fetchedAgain(replicaId: number, position: FollowerPosition, log: PartitionLog, now: Now): boolean {
-    const follower = this.#unchangedFollower(replicaId, position, log);
-    follower?.fetched(position, log.logEndOffset, now.monotonicMs);
-    return follower !== undefined;
-  }
-
-  /**
-   * Marks an in-sync follower as idle if its position is unchanged and at the fully committed log end, and
-   * returns whether it did. Until its next normal Fetch the follower is caught up at the time in `fetches`.
-   */
-  markIdle(replicaId: number, position: FollowerPosition, log: PartitionLog, fetches: IdleFetches): boolean {
-    const follower = this.#unchangedFollower(replicaId, position, log);
-    if (follower === undefined || position.fetchOffset !== log.logEndOffset) return false;
-    follower.markIdle(fetches);
-    return true;
-  }
-
-  /**
-   * Returns the follower if its Fetch changes nothing: it is in the ISR, has the same position as before, and
-   * all records are committed.
-   */
-  #unchangedFollower(
-    id: number,
-    position: FollowerPosition,
-    log: PartitionLog,
-  ): FollowerProgress | undefined {
-    const follower = this.#followers.get(id);
-    const hasNews =
-      follower?.isAt(position) !== true || log.highWatermark < log.logEndOffset || !this.isr.includes(id);
-    return hasNews ? undefined : follower;
-  }
-
-  /** The follower that a consumer in this rack should read from, if there is one with the offset. */
-  closestReplica(clientRack: string, fetchOffset: number): number | undefined {
-    const readable: ReadableFollower[] = [];
-    for (const [id, { logEndOffset, logStartOffset, lastCaughtUpMs }] of this.#followers) {
-      const broker = this.#context.broker(id);
-      const isInSync = this.isr.includes(id) && broker?.fenced === false; // FET-035
-      if (isInSync && logStartOffset <= fetchOffset && fetchOffset <= logEndOffset)
-        readable.push({ id, rack: broker.rack, logEndOffset, lastCaughtUpMs });
-    }
-    return closestReplica(clientRack, this.#context.broker(this.#context.nodeId)?.rack, readable);
-  }
-
-  /**
    * Proposes an ISR without the followers that have lagged for too long or are no longer replicas, unless a
    * proposal is pending.
    * @requirement ISR-001
@@ -186,28 +143,39 @@ export class PartitionLeader {
   }
 
   /**
-   * Handles the controller's answer to the pending proposal. It adopts an accepted ISR and withdraws a
-   * refused proposal. After other errors it waits for newer metadata, or sends the proposal again. It ignores
-   * the answer to any other proposal.
+   * Handles the controller's answer to a proposal. In KRaft mode it ignores an acceptance and returns false:
+   * the proposal stays pending until `update` brings the new ISR.
    */
-  answered(proposal: IsrProposal, answer: IsrAnswer, now: Now): void {
-    // The metadata has arrived first, or the proposal is from an earlier leader epoch.
-    if (proposal !== this.#pending) return;
+  answered(proposal: IsrProposal, answer: IsrAnswer, now: Now): boolean {
+    // The controller may have used a higher min.insync.replicas than this leader knows, and so kept the
+    // removed follower eligible. The metadata log brings that minimum before the new ISR. OURS: Apache Kafka
+    // takes the ISR from the response, and commits records that the eligible replica lacks (FAULT-26).
+    const isAccepted =
+      answer.errorCode === errorCodes.NONE && answer.partitionEpoch > proposal.partitionEpoch;
+    if (this.#context.isKRaftMode && isAccepted) return false; // ELE-035
 
+    // Otherwise the metadata has arrived first, or the proposal is from an earlier leader epoch.
+    if (proposal === this.#pending) this.#applyAnswer(proposal, answer, now);
+    return true;
+  }
+
+  /**
+   * Adopts an accepted ISR, or withdraws a proposal that the controller has certainly not applied. After any
+   * other error the proposal stays pending, because an earlier copy of it may have been accepted.
+   */
+  #applyAnswer(proposal: IsrProposal, answer: IsrAnswer, now: Now): void {
     const { errorCode, leaderEpoch, partitionEpoch, isr } = answer;
     if (errorCode === errorCodes.NONE) {
       const isNewer = partitionEpoch >= this.#image.partitionEpoch;
       if (leaderEpoch !== this.#image.leaderEpoch || !isNewer) return;
-      this.#commit({
-        ...this.#image,
-        isr,
-        partitionEpoch: partitionEpoch as PartitionImage['partitionEpoch'],
-      });
-    } else if (
-      errorCode === errorCodes.INELIGIBLE_REPLICA ||
-      errorCode === errorCodes.OPERATION_NOT_ATTEMPTED
-    )
-      this.#commit(this.#image); // ISR-009
+      this.#commit({ ...this.#image, isr, partitionEpoch: partitionEpoch as PartitionEpoch });
+      return;
+    }
+
+    const isRefused =
+      errorCode === errorCodes.INELIGIBLE_REPLICA || errorCode === errorCodes.OPERATION_NOT_ATTEMPTED;
+    // ISR-006, ISR-009
+    if (isRefused) this.#commit(this.#image);
     else if (!WAIT_FOR_METADATA.has(errorCode)) this.#context.isr?.propose(proposal, now);
   }
 
@@ -222,7 +190,7 @@ export class PartitionLeader {
     // OURS: in ZooKeeper mode a reassignment removes a replica before it shrinks the ISR. Until then a new
     // controller could still elect it.
     if (this.isr.some((id) => !this.#image.replicas.includes(id))) return false;
-    if (this.partitionEpoch < this.#awaitedEpoch) return false;
+    if (this.partitionEpoch < this.#awaitedEpoch) return false; // ELE-017
 
     const next = nextHighWatermark({
       highWatermark: log.highWatermark,
@@ -238,16 +206,6 @@ export class PartitionLeader {
 
   minIsr(log: PartitionLog): number {
     return effectiveMinIsr(log.config.minInsyncReplicas, this.#image.replicas.length);
-  }
-
-  /** The lowest log start offset of the leader and all live followers. @requirement DRC-007 */
-  lowWatermark(log: PartitionLog): number {
-    let lowest: number = log.logStartOffset;
-    for (const [id, { logStartOffset }] of this.#followers) {
-      const isAlive = this.#context.broker(id)?.fenced === false;
-      if (isAlive && logStartOffset < lowest) lowest = logStartOffset;
-    }
-    return lowest;
   }
 
   /**
@@ -339,6 +297,66 @@ export class PartitionLeader {
     this.#followers = new Map(
       others.map((id) => [id, this.#followers.get(id) ?? new FollowerProgress(isr.includes(id), nowMs)]),
     );
+  }
+
+  /** The lowest log start offset of the leader and all live followers. @requirement DRC-007 */
+  lowWatermark(log: PartitionLog): number {
+    let lowest: number = log.logStartOffset;
+    for (const [id, { logStartOffset }] of this.#followers) {
+      const isAlive = this.#context.broker(id)?.fenced === false;
+      if (isAlive && logStartOffset < lowest) lowest = logStartOffset;
+    }
+    return lowest;
+  }
+
+  /** The follower that a consumer in this rack should read from, if there is one with the offset. */
+  closestReplica(clientRack: string, fetchOffset: number): number | undefined {
+    const readable: ReadableFollower[] = [];
+    for (const [id, { logEndOffset, logStartOffset, lastCaughtUpMs }] of this.#followers) {
+      const broker = this.#context.broker(id);
+      const isInSync = this.isr.includes(id) && broker?.fenced === false; // FET-035
+      if (isInSync && logStartOffset <= fetchOffset && fetchOffset <= logEndOffset)
+        readable.push({ id, rack: broker.rack, logEndOffset, lastCaughtUpMs });
+    }
+    return closestReplica(clientRack, this.#context.broker(this.#context.nodeId)?.rack, readable);
+  }
+
+  // FAST PATH: a port can omit the methods below, and call `fetched` for every Fetch.
+
+  /**
+   * Records only the time of a Fetch and returns true if the follower is in the ISR, its position is
+   * unchanged and all records are committed. Otherwise it does nothing, and the caller must use `fetched`.
+   */
+  fetchedAgain(replicaId: number, position: FollowerPosition, log: PartitionLog, now: Now): boolean {
+    const follower = this.#unchangedFollower(replicaId, position, log);
+    follower?.fetched(position, log.logEndOffset, now.monotonicMs);
+    return follower !== undefined;
+  }
+
+  /**
+   * Marks an in-sync follower as idle if its position is unchanged and at the fully committed log end, and
+   * returns whether it did. Until its next normal Fetch the follower is caught up at the time in `fetches`.
+   */
+  markIdle(replicaId: number, position: FollowerPosition, log: PartitionLog, fetches: IdleFetches): boolean {
+    const follower = this.#unchangedFollower(replicaId, position, log);
+    if (follower === undefined || position.fetchOffset !== log.logEndOffset) return false;
+    follower.markIdle(fetches);
+    return true;
+  }
+
+  /**
+   * Returns the follower if its Fetch changes nothing: it is in the ISR, has the same position as before, and
+   * all records are committed.
+   */
+  #unchangedFollower(
+    id: number,
+    position: FollowerPosition,
+    log: PartitionLog,
+  ): FollowerProgress | undefined {
+    const follower = this.#followers.get(id);
+    const hasNews =
+      follower?.isAt(position) !== true || log.highWatermark < log.logEndOffset || !this.isr.includes(id);
+    return hasNews ? undefined : follower;
   }
 }
 

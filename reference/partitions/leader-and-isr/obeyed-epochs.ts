@@ -17,7 +17,7 @@ export class ObeyedEpochs {
 
   /** The latest leader epoch that the controller has sent for the partition, or −1. */
   of(topicId: string, partition: number): number {
-    return this.#epochs.get(`${topicId}-${partition}`) ?? NO_LEADER_EPOCH;
+    return this.#epochs.get(`${topicId}-${partition}`) ?? NO_LEADER_EPOCH; // CTL-012
   }
 
   /** Remembers the leader epoch of a partition, if its topic has an id. */

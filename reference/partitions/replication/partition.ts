@@ -179,23 +179,19 @@ export class Partition {
     return hasMoved || leadership.lowWatermark(this.log) > before;
   }
 
-  /**
-   * Marks an unchanged in-sync follower at the log end as idle, and returns whether it did. See
-   * `PartitionLeader.markIdle`.
-   */
-  markIdle(replicaId: number, position: FollowerPosition, fetches: IdleFetches): boolean {
-    return this.#leadership?.markIdle(replicaId, position, this.log, fetches) === true;
-  }
-
   /** Proposes to remove followers that have lagged for too long from the ISR. */
   removeLagging(now: Now): void {
     this.#leadership?.removeLagging(this.log, now);
   }
 
-  /** Applies the controller's response to a proposed ISR, and advances the high watermark if it can. */
-  isrAnswered(proposal: IsrProposal, answer: IsrAnswer, now: Now): void {
-    this.#leadership?.answered(proposal, answer, now);
+  /**
+   * Applies the controller's response to a proposed ISR, and advances the high watermark if it can. Returns
+   * false if the leader waits for the metadata log instead.
+   */
+  isrAnswered(proposal: IsrProposal, answer: IsrAnswer, now: Now): boolean {
+    if (this.#leadership?.answered(proposal, answer, now) === false) return false;
     this.#leadership?.advanceHighWatermark(this.log, now); // A smaller ISR may let it advance.
+    return true;
   }
 
   /** The lowest log start offset of all live replicas; −1 if this replica does not lead. */
@@ -265,5 +261,15 @@ export class Partition {
     // The ISR has the records, but it may have shrunk below min.insync.replicas.
     const isEnough = leadership.maximalIsr.length >= leadership.minIsr(this.log);
     return isEnough ? errorCodes.NONE : errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND;
+  }
+
+  // FAST PATH: a port can omit the method below, and the call of `fetchedAgain`.
+
+  /**
+   * Marks an unchanged in-sync follower at the log end as idle, and returns whether it did. See
+   * `PartitionLeader.markIdle`.
+   */
+  markIdle(replicaId: number, position: FollowerPosition, fetches: IdleFetches): boolean {
+    return this.#leadership?.markIdle(replicaId, position, this.log, fetches) === true;
   }
 }

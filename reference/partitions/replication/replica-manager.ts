@@ -34,6 +34,8 @@ export interface ReplicaManagerOptions {
   readonly fetches: Purgatory;
   /** Proposes ISR changes to the controller; absent in a single-node cluster. */
   readonly isr?: IsrPort;
+  /** Whether the broker reads its metadata from the metadata log. */
+  readonly isKRaftMode?: boolean;
   /** `replica.lag.time.max.ms` */
   readonly lagTimeMaxMs?: () => number;
 }
@@ -82,9 +84,15 @@ export class ReplicaManager {
     this.#options = options;
     this.produces = options.produces;
     this.fetches = options.fetches;
-    const { nodeId, isr, lagTimeMaxMs = () => LAG_TIME_MAX_MS } = options;
+    const { nodeId, isr, isKRaftMode = false, lagTimeMaxMs = () => LAG_TIME_MAX_MS } = options;
     const broker = (id: number) => this.#image?.brokers.get(id);
-    this.#leaderContext = { nodeId, broker, lagTimeMaxMs, ...(isr === undefined ? {} : { isr }) };
+    this.#leaderContext = {
+      nodeId,
+      broker,
+      lagTimeMaxMs,
+      isKRaftMode,
+      ...(isr === undefined ? {} : { isr }),
+    };
     const check = (now: Now): void => {
       for (const partition of this.partitions()) partition.removeLagging(now);
     };
@@ -136,8 +144,7 @@ export class ReplicaManager {
   isrAnswered(proposal: IsrProposal, answer: IsrAnswer, now: Now): void {
     const partition = this.find(proposal.topic, proposal.partition);
     if (!(partition instanceof Partition)) return;
-    partition.isrAnswered(proposal, answer, now);
-    this.wake(partition.key, now);
+    if (partition.isrAnswered(proposal, answer, now)) this.wake(partition.key, now);
   }
 
   /** The name of a topic id; `undefined` when no topic has it now. */

@@ -45,6 +45,21 @@ export interface CleaningRules {
   readonly transactions: CleanedTransactions;
 }
 
+/**
+ * The rule of compaction: whether a record that the offset map covers is retained. `lastOffsetOfKey` is −1
+ * for a key that is not in the map.
+ */
+function isRetained(
+  offset: number,
+  hasKey: boolean,
+  isExpiredTombstone: boolean,
+  lastOffsetOfKey: number,
+): boolean {
+  if (!hasKey) return false; // CMP-021
+  if (offset < lastOffsetOfKey) return false; // CMP-001
+  return !isExpiredTombstone; // CMP-004, CMP-005
+}
+
 const cursor = new RecordCursor();
 
 export class BatchFilter {
@@ -64,16 +79,6 @@ export class BatchFilter {
       deleteHorizonMs: rules.nowMs + rules.deleteRetentionMs,
       keeps: (record) => this.#keepsOld(record),
     };
-  }
-
-  /** The rule of compaction: whether the cursor's record is retained. */
-  #keeps(offset: number, keepsTombstones: boolean): boolean {
-    const { map, mapEnd } = this.#rules;
-    if (offset >= mapEnd) return true; // CMP-013: the offset map does not cover it.
-    if (cursor.keyLength < 0) return false; // CMP-021
-    if (this.#isKnownAsReplaced(offset)) return false;
-    if (offset < map.get(cursor.bytes, cursor.keyStart, cursor.keyLength)) return false; // CMP-001
-    return cursor.valueLength >= 0 || keepsTombstones; // CMP-004, CMP-005
   }
 
   /**
@@ -130,13 +135,25 @@ export class BatchFilter {
     let count = 0;
     let hasTombstone = false;
     while (cursor.next()) {
-      if (!isMarker && !this.#keeps(base + cursor.offsetDelta, keepsTombstones)) continue;
+      if (!isMarker && !this.#keeps(cursor, base + cursor.offsetDelta, keepsTombstones)) continue;
       this.#kept[count++] = cursor.index;
       if (cursor.valueLength < 0) hasTombstone = true; // CMP-033
     }
 
     if (cursor.damage !== undefined) throw new CannotClean(`the batch at offset ${base}: ${cursor.damage}`);
     return { count, indexes: this.#kept, hasTombstone, cursor };
+  }
+
+  /** Applies the rule of compaction to the current record of a cursor. */
+  #keeps(record: RecordCursor, offset: number, keepsTombstones: boolean): boolean {
+    const { map, mapEnd } = this.#rules;
+    if (offset >= mapEnd) return true; // CMP-013: the offset map does not cover it.
+    if (this.#isKnownAsReplaced(offset)) return false;
+
+    const hasKey = record.keyLength >= 0;
+    const isExpiredTombstone = record.valueLength < 0 && !keepsTombstones;
+    const lastOffsetOfKey = hasKey ? map.get(record.bytes, record.keyStart, record.keyLength) : -1;
+    return isRetained(offset, hasKey, isExpiredTombstone, lastOffsetOfKey);
   }
 
   /**
@@ -167,11 +184,6 @@ export class BatchFilter {
       : header.lastOffset(bytes, at) === last.lastDataOffset; // CMP-007
   }
 
-  /** Whether the first pass has noted that a later record has the same key. This fast path saves a lookup. */
-  #isKnownAsReplaced(offset: number): boolean {
-    return this.#rules.map.replaced.has(offset);
-  }
-
   /**
    * Whether compaction retains a record of format 0 or 1. These formats need no empty batch at the end of a
    * cleaning.
@@ -182,6 +194,13 @@ export class BatchFilter {
     if (offset >= mapEnd) return true;
     if (key === null || offset < map.get(key, 0, key.length)) return false;
     return value !== null || this.keepsLegacyTombstones; // CMP-026
+  }
+
+  // FAST PATH: a port can omit the method below. It saves a lookup that would give the same result.
+
+  /** Whether the first pass has noted that a later record has the same key. */
+  #isKnownAsReplaced(offset: number): boolean {
+    return this.#rules.map.replaced.has(offset);
   }
 }
 

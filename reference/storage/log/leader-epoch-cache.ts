@@ -66,7 +66,7 @@ export class LeaderEpochCache {
    * Removes the epochs that begin at or above the new log end offset. Returns whether the cache has changed.
    */
   truncateFromEnd(endOffset: Offset): boolean {
-    const kept = this.#entries.filter((entry) => entry.startOffset < endOffset);
+    const kept = this.#entries.filter((entry) => entry.startOffset < endOffset); // LEC-002
     return this.#keepOnly(kept);
   }
 
