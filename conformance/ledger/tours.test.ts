@@ -20,12 +20,18 @@ test('the README links to a tour for each of the eight mechanisms', () => {
 });
 
 test.each(tours)(
-  '$anchor: its files have the marks that it names, and $caseId checks one of them',
+  '$anchor: its files have the marks and lines that it names, and $caseId checks one of them',
   (tour) => {
-    const named = tour.steps.flatMap(({ path, text }) => {
+    const named = tour.steps.flatMap(({ path, text, code }) => {
       const ids = text.match(/\b[A-Z]{3,5}-\d{3}\b/g) ?? [];
       const marked = marksOf(path, linesOf(root, path)).map(({ id }) => id);
       expect(marked, path).toEqual(expect.arrayContaining(ids));
+      expect(ids, text).not.toEqual([]);
+      expect(code, text).not.toBe('');
+      expect(
+        linesOf(root, path).map((line) => line.split(' // ')[0].trim()),
+        path,
+      ).toContain(code);
       return ids;
     });
     const { checks } = suite.find(({ id }) => id === tour.caseId);
