@@ -9,6 +9,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { referenceLibrary } from '../adapters/reference-library/reference-library.ts';
+import { withoutStateFields } from '../conformance/driver/library/fields.ts';
+import { libraryMeanings } from '../conformance/driver/library/meanings.ts';
 import {
   hello,
   type LibraryOperationName,
@@ -16,13 +18,14 @@ import {
   libraryProtocol,
 } from '../conformance/driver/library/operations.ts';
 import { bytes, inSchemaOrder, int64 } from '../conformance/driver/library/shapes.ts';
+import { freedomsOf } from '../conformance/library/decision-fields.ts';
 import { type Example, exampleRequests, logExamples } from '../conformance/library/example-requests.ts';
 import { libraryCases } from '../conformance/library/library-cases.ts';
 import { recordedExamples } from '../conformance/library/recorded-examples.ts';
 import { jsonLines } from '../conformance/wire/json-lines.ts';
 import { requirements } from '../spec/requirements/index.ts';
-import { type FieldSchema, fieldTable, sampleOf } from './operations/field-table.ts';
-import { brokerMeanings, brokerValues, directoryValues, libraryMeanings } from './operations/meanings.ts';
+import { fieldTable, sampleOf } from './operations/field-table.ts';
+import { brokerMeanings, brokerValues, directoryValues } from './operations/meanings.ts';
 
 type Schema = Readonly<Record<string, unknown>>;
 
@@ -58,16 +61,13 @@ function librarySection(name: string, { does, args, ok }: Described, example: Ex
     [...operations, ...anyOperations].includes(name as LibraryOperationName),
   );
   const used = users.length === 0 ? [] : [`Cases: ${users.map(({ id }) => `\`${id}\``).join(', ')}.`];
-  // A decision returns its state in the form of the request.
-  const { properties } = ok.schema as FieldSchema;
-  const answer = properties?.state
-    ? { ...ok.schema, properties: { ...properties, state: { type: 'object' } } }
-    : ok.schema;
+  const free = freedomsOf(name).map((why) => `- ${why}`);
   return [
     `### ${name}`,
     does,
     ...fieldTable(name, 'args', args.schema, libraryMeanings),
-    ...fieldTable(name, 'ok', answer, libraryMeanings),
+    ...fieldTable(name, 'ok', withoutStateFields(ok.schema), libraryMeanings),
+    ...(free.length > 0 ? ['More than one answer is allowed here:', free.join('\n')] : []),
     exampleText(
       { id: 7, operation: name, args: inSchemaOrder(args.schema, example.args) },
       { id: 7, ok: example.ok },

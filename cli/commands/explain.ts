@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import { Command } from 'commander';
 import type { CaseOutline } from '../../conformance/case.ts';
 import { grouped } from '../../conformance/driver/grouped.ts';
+import { isLibraryOperation, libraryOperations } from '../../conformance/driver/library/operations.ts';
 import { nameOfCapability } from '../../conformance/driver/subject/capability-names.ts';
 import { casesOfRequirement } from '../../conformance/ledger/own-cases.ts';
 import { readMutants } from '../../conformance/mutants/source/catalogue.ts';
@@ -35,6 +36,7 @@ import { codeLines, marksOfRequirement, shownPath } from '../explain/code-lines.
 import { featureLines, featuresOfApi } from '../explain/feature-lines.ts';
 import { bugNamed, explainBug } from '../explain/known-bug.ts';
 import { section, wrap } from '../explain/layout.ts';
+import { operationLines } from '../explain/operation-lines.ts';
 import { knownSettings, settingLines } from '../explain/setting-lines.ts';
 import { knownWords, wordLines } from '../explain/words.ts';
 import { helpText } from '../help.ts';
@@ -51,6 +53,7 @@ Examples:
   ktck explain produce/invalid-acks
   ktck explain InitProducerId
   ktck explain compaction
+  ktck explain leader.replicate
   ktck explain max.message.bytes
   ktck explain ISR
   ktck explain FAULT-9
@@ -62,7 +65,7 @@ export function explainCommand(): Command {
     .description('explain a requirement, a case, a feature, an API, a setting, a term or a subject file')
     .argument(
       '<id>',
-      'requirement such as PRD-002, id of a case or known bug, name of a feature, API or setting, a term of Kafka, or a file',
+      'requirement such as PRD-002, id of a case or known bug, name of a feature, API, operation or setting, a term of Kafka, or a file',
     )
     .addHelpText('after', helpText(examples))
     .action(async (id: string) => void process.stdout.write(await explanationOf(id)));
@@ -71,6 +74,7 @@ export function explainCommand(): Command {
 export async function explanationOf(id: string): Promise<string> {
   const bug = bugNamed(id);
   if (bug) return explainBug(bug);
+  if (isLibraryOperation(id)) return operationLines(id).join('\n');
 
   const ofBrokers = await outlineSuite();
   const suite: readonly Explained[] = [...ofBrokers, ...caseIndex.clients, ...caseIndex.libraries];
@@ -92,6 +96,7 @@ export async function explanationOf(id: string): Promise<string> {
     ...knownWords(),
     ...features.map((each) => each.id),
     ...knownSettings(),
+    ...Object.keys(libraryOperations),
     ...suite.map((each) => each.id),
   ];
   throw new CommandError(

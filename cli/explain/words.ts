@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CaseOutline } from '../../conformance/case.ts';
 import { grouped } from '../../conformance/driver/grouped.ts';
+import { operationsOfChapter } from '../../conformance/driver/library/mechanisms.ts';
 import { type GlossaryRow, glossaryRows, plainText } from '../../conformance/ledger/glossary.ts';
 import type { Chapter } from '../../conformance/ledger/model.ts';
 import { inReadingOrder } from '../../conformance/ledger/parts.ts';
@@ -55,7 +56,7 @@ export function wordLines(word: string, suite: readonly CaseOutline[]): string[]
   ];
 }
 
-function chapterLines({ path, title, splices }: Chapter, suite: readonly CaseOutline[]): string[] {
+function chapterLines({ path, slug, title, splices }: Chapter, suite: readonly CaseOutline[]): string[] {
   const ids = splices.map(({ id }) => id);
   const purpose = read(path)
     .replace(/^#.*$/gm, '')
@@ -68,7 +69,9 @@ function chapterLines({ path, title, splices }: Chapter, suite: readonly CaseOut
     '',
     wrap(plainText(purpose ?? '')),
     '',
+    ...section('State', tour ? wrap(tour.state, 98).split('\n') : []),
     ...(tour ? tourLines(tour) : section('The files that implement most of them', fileLines(ids))),
+    ...section('Operations that test it without a broker', operationsOfChapter(slug)),
     ...section('Next', [
       ...(caseId ? [asTyped(`ktck repro ${caseId}`)] : []),
       ...ids.slice(0, 1).map((id) => asTyped(`ktck explain ${id}`)),

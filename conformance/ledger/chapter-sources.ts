@@ -1,5 +1,9 @@
-/** The line below the title of a chapter, which links to the folders with most of its code and cases. */
+/**
+ * The line below the title of a chapter, which links to the folders with most of its code and cases, and to
+ * its operations.
+ */
 import { posix } from 'node:path';
+import { operationsOfChapter } from '../driver/library/mechanisms.ts';
 import type { Chapter, Ledger } from './model.ts';
 
 const sourcesLine = /^\*\*Code:\*\* .*\n\n/m;
@@ -17,7 +21,19 @@ export function withSources(text: string, chapter: Chapter, ledger: Ledger): str
   const tests = [suite, cases, vectors].find(({ length }) => length > 0) ?? [];
   const code = linksTo(marks, chapter, /^reference\//);
   const line = `**Code:** ${code} · **Cases:** ${linksTo(tests, chapter, /^conformance\/(suites\/)?/)}`;
-  return text.replace(sourcesLine, '').replace(/^# .*\n\n/m, (title) => `${title}${line}\n\n`);
+  return text
+    .replace(sourcesLine, '')
+    .replace(/^# .*\n\n/m, (title) => `${title}${line}${operationLinks(chapter)}\n\n`);
+}
+
+function operationLinks({ slug }: Chapter): string {
+  const links = operationsOfChapter(slug).map(
+    (name) =>
+      `[\`${name}\`](../../docs/generated/adapter-operations.md#${name.replace('.', '').toLowerCase()})`,
+  );
+  return links.length > 0
+    ? ` · **[Test yours](../../docs/guides/write-an-adapter.md):** ${links.join(', ')}`
+    : '';
 }
 
 /** The folder with the name of the chapter comes first. A link is shown without `prefix`. */

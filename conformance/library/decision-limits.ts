@@ -9,7 +9,13 @@
 import { makeExpect } from '../driver/checks/expectations.ts';
 import type { LibraryFeature, LibraryOperationName } from '../driver/library/operations.ts';
 import { AdapterFault } from '../driver/library/subject.ts';
-import { argsOf, type DecisionVector, decisionVectors, expectDecision } from './decision-vectors.ts';
+import {
+  argsOf,
+  type DecisionVector,
+  decisionVectors,
+  expectNamedParts,
+  hasLaterLogStart,
+} from './decision-vectors.ts';
 import type { Kind } from './example-numbers.ts';
 import type { ModelContext } from './library-case.ts';
 import { type Limits, movedBy } from './magnitudes.ts';
@@ -45,7 +51,7 @@ async function passesAll({ call }: ModelContext, vectors: readonly DecisionVecto
     const results = [answer !== undefined];
     const requirements = vector.checks.map(({ requirement }) => requirement);
     const expect = makeExpect(requirements, ({ passed }) => void results.push(passed));
-    if (answer) expectDecision(expect, vector, answer);
+    if (answer) expectNamedParts(expect, vector, answer);
     if (results.includes(false)) return false;
   }
   return true;
@@ -89,8 +95,13 @@ async function probe(
       if (error instanceof AdapterFault) faults += 1;
       throw error;
     });
+  const vectors = files
+    .flatMap(decisionVectors)
+    .filter(
+      (each) => each.operation === operation && each.config.epochs?.length !== 0 && !hasLaterLogStart(each),
+    );
   // After each fault a new process has to start, and a missing answer takes a whole timeout.
-  for (const vector of files.flatMap(decisionVectors).filter((each) => each.operation === operation))
+  for (const vector of vectors)
     if (faults === 0 && (await passesAll({ ...context, call }, [vector]))) passed.push(vector);
   const raisedBy = (amount: bigint): DecisionVector[] => passed.map((each) => moved(each, kind, amount));
   if (faults > 0 || passed.length === 0)

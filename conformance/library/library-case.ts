@@ -5,7 +5,7 @@
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { CaseContext, CaseFacts } from '../case.ts';
-import type { Expect } from '../driver/checks/expect.ts';
+import type { CaseExpect, Expect } from '../driver/checks/expect.ts';
 import { CaseEnded } from '../driver/endings.ts';
 import type {
   LibraryArgs,
@@ -49,6 +49,7 @@ export interface LibraryContext extends LibraryCalls {
 export interface ModelContext
   extends LibraryContext,
     Pick<CaseContext, 'random' | 'enforces' | 'keepScenario' | 'leaveOut'> {
+  readonly expect: CaseExpect;
   offers(operation: LibraryOperationName): boolean;
   hasFeature(feature: LibraryFeature): boolean;
   /**

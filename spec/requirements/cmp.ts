@@ -48,9 +48,10 @@ export const cmp = area('CMP', {
   }),
   'CMP-003': must({
     title: 'Compaction does not remove recent records',
-    text: `Cleaning MUST NOT remove a record that is in the active segment, at or above the last stable offset, or
-      in the first segment of the dirty part whose largest timestamp is less than min.compaction.lag.ms old,
-      or in any segment after it. Such a record MUST NOT cause the removal of an older record with its key.`,
+    text: `Cleaning MUST NOT remove a record that is in the active segment, at or above the last stable offset, or in the
+      first segment of the dirty part whose largest timestamp is less than min.compaction.lag.ms old, or in any
+      segment after it. Such a record MUST NOT cause the removal of an older record with its key. If
+      min.compaction.lag.ms is 0, it protects no segment, not even one with timestamps in the future.`,
     why: `A consumer that lags less than min.compaction.lag.ms sees every record. A record of an open transaction
       may still be aborted, so it must not replace the previous value.`,
     profile: 'protocol',

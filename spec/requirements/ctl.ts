@@ -139,9 +139,9 @@ export const ctl = area('CTL', {
   }),
   'CTL-015': must({
     title: 'A broker becomes leader or follower according to LeaderAndIsr',
-    text: `After LeaderAndIsr with a higher leader epoch the broker MUST accept records from producers in this
-      epoch if it is the leader. Otherwise it MUST answer them with NOT_LEADER_OR_FOLLOWER (6) and fetch from
-      the leader.`,
+    text: `After LeaderAndIsr with a higher leader epoch the broker MUST accept records from producers in this epoch if it
+      is the leader. Otherwise it MUST answer them with NOT_LEADER_OR_FOLLOWER (6) and fetch from the leader. If the
+      request names the leader −1, the broker MAY keep its former leader and leader epoch instead.`,
     why: 'LeaderAndIsr is the only way in which a broker learns its role for a partition.',
     profile: 'internal',
     harm: 'data',

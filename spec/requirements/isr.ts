@@ -80,8 +80,10 @@ export const isr = area('ISR', {
   }),
   'ISR-006': must({
     title: 'A leader proposes one change of the ISR at a time',
-    text: `Until a proposed change of the ISR is answered or replaced by newer metadata, the leader MUST NOT propose another
-      one for this partition. After INELIGIBLE_REPLICA (107) the ISR is as before.`,
+    text: `Until a proposed change of the ISR is accepted, refused or replaced by newer metadata, the leader MUST NOT
+      propose another one for this partition. After INELIGIBLE_REPLICA (107) or OPERATION_NOT_ATTEMPTED (55) the ISR
+      is as before. After any other error, and without a response, the proposal MUST stay open. The leader MUST send
+      it again, unless the error says that the leader's metadata is out of date.`,
     why: 'With two ISR changes in flight, the leader would not know which replicas the high watermark has to count.',
     profile: 'internal',
     harm: 'data',
@@ -199,7 +201,8 @@ export const isr = area('ISR', {
   'ISR-008': must({
     title: 'A broker that is lost or stopped leaves the ISR',
     text: `If the broker of a follower is killed, paused or stopped while the leader and the controller run, isr_nodes in
-      Metadata MUST eventually omit it, even if nothing is written to the partition.`,
+      Metadata MUST eventually omit it, even if nothing is written to the partition. The controller MUST NOT remove
+      other replicas with it.`,
     why: 'Operators see from the ISR how many more brokers a partition can lose.',
     profile: 'isr',
     harm: 'client',

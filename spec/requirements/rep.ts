@@ -199,8 +199,9 @@ export const rep = area('REP', {
   }),
   'REP-014': must({
     title: "A follower truncates epoch by epoch until its log matches the leader's",
-    text: `If the diverging epoch in a Fetch response is one of which the follower has no records, the follower MUST truncate
-      its log to the end of its largest lower epoch, and no further, and fetch from there with this epoch.`,
+    text: `If the diverging epoch in a Fetch response is one of which the follower has no records, the follower MUST
+      truncate its log to the end of its largest lower epoch, and no further, and fetch from there with this epoch. It
+      MUST NOT raise its high watermark because of this response.`,
     why: 'After several quick elections neither log has all epochs. Only the next response shows where they diverge.',
     profile: 'internal',
     harm: 'data',

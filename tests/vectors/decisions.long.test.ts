@@ -59,16 +59,36 @@ test('sets may have any order, and the assignment may not', () => {
 
 test('a new broker epoch may be any larger one', () => {
   const withEpoch = (brokerEpoch: string) =>
-    failures('A new process gets a larger broker epoch, and is fenced', ({ response }) =>
-      Object.assign(response, { brokerEpoch }),
-    );
+    failures('A new process gets a larger broker epoch, and is fenced', ({ response, state }) => {
+      response.brokerEpoch = brokerEpoch;
+      state.brokers[2].epoch = brokerEpoch;
+    });
   expect(withEpoch('31')).toEqual([]);
-  expect(withEpoch('30')).toHaveLength(1);
+  expect(withEpoch('30')).toHaveLength(2);
 });
 
-test('a part that no requirement of the vector determines is free', () => {
-  const title = 'The next replica in the assignment succeeds a lost leader';
-  expect(failures(title, ({ state }) => Object.assign(state.partition, { lastKnownElr: [1] }))).toEqual([]);
+test('a part that the vector does not name is compared too, but only the first wrong one is reported', () => {
+  const title = 'A lost follower leaves the ISR, and the leader stays';
+  expect(
+    failures(title, ({ state }) => Object.assign(state.partition, { leaderEpoch: 6, lastKnownElr: [1] })),
+  ).toEqual([`field /state/partition/leaderEpoch of "${title}"`]);
+  expect(failures(title, ({ state }) => Object.assign(state.partition, { partitionEpoch: 20 }))).toEqual([]);
+});
+
+test('with the leader -1 a broker adopts both the leader and the epoch, or neither', () => {
+  const withState = (leader: number, leaderEpoch: number) =>
+    failures('A leader accepts the leader -1', ({ state }) =>
+      Object.assign(state.partitions[0], { leader, leaderEpoch }),
+    ).length;
+  expect([withState(-1, 7), withState(1, 5), withState(-1, 5), withState(1, 7)]).toEqual([0, 0, 1, 1]);
+});
+
+test('after an error a leader may wait only if its metadata is out of date', () => {
+  const proposing = (title: string, proposedIsr: number[] | null) =>
+    failures(title, ({ response }) => Object.assign(response[1], { proposedIsr })).length;
+  const outdated = 'After INVALID_UPDATE_VERSION the proposal stays open';
+  expect([null, [1, 2], [1, 3]].map((isr) => proposing(outdated, isr))).toEqual([0, 0, 1]);
+  expect(proposing('After REQUEST_TIMED_OUT the proposal stays open, and is sent again', null)).toBe(1);
 });
 
 // tests/external/examples.external.ts runs the example.

@@ -79,7 +79,7 @@ const ofControllers = {
   ),
   'controller.heartbeats': decision(
     'Decides BrokerHeartbeat requests one after the other, at a controller that has just become active. The epoch of a broker is the offset of its ' +
-      'registration, and `nextOffset` is the offset of the next metadata record.',
+      'registration, and `nextOffset` is the offset of the next metadata record. Each change of a broker or of the partition takes one offset.',
     {
       config: object({ ...settings, nextOffset: int64 }),
       state: cluster,
@@ -200,7 +200,7 @@ const ofReplicas = {
   'leader.replicate': decision(
     'Plays events at a broker that has just become the leader of a partition. Its log has one batch for each offset, of the ' +
       'earlier `epochs`. `append` adds one record, and does not wait for replicas. `fetch` is a Fetch of a follower that does not wait. `wait` lets time pass, ' +
-      'and then looks for followers that lag. `answer` is the response of the controller to the open AlterPartition, if there is one. The outcome of each event has its ' +
+      'and then looks for followers that lag. `answer` is the response of the controller to the open AlterPartition, if there is one; an acceptance also stands for the metadata with the new ISR. The outcome of each event has its ' +
       `error code, the ISR that the leader has proposed because of it, and the high watermark after it. ${anyLogStart}`,
     {
       config: object({

@@ -75,7 +75,7 @@ const fencing: readonly LibraryCase[] = [
   }),
   decisions('fencing', 'fencing-of-fetches', 'leader.replicate', {
     why: 'A Fetch from a different epoch does not show which records the follower has.',
-    checks: ['FEN-001', 'FET-010'],
+    checks: ['FEN-001', 'FET-010', 'FET-028'],
   }),
   decisions('leader-and-isr', 'leader-and-isr', 'broker.leaderAndIsr', {
     why: 'A late LeaderAndIsr must not create a second leader.',
@@ -99,11 +99,11 @@ const elections: readonly LibraryCase[] = [
   }),
   decisions('election', 'election-after-reassignment', 'controller.alterPartition', {
     why: 'A leader that a reassignment has removed must learn that it is no longer the leader.',
-    checks: ['ELE-003', 'ELE-005', 'ELE-011', 'FEN-003', 'RAS-004'],
+    checks: ['ELE-003', 'ELE-005', 'ELE-011', 'FEN-003', 'RAS-004', 'RAS-011'],
   }),
   decisions('election', 'eligible-leaders-after-loss', 'controller.expireSession', {
     why: 'An eligible leader replica has all acknowledged records, and keeps the partition available.',
-    checks: ['ELE-001', 'ELE-005', 'FEN-003'],
+    checks: ['ELE-001', 'ELE-005', 'ELE-029', 'FEN-003'],
     since: '4.1',
   }),
   decisions('election', 'eligible-leaders-after-return', 'controller.heartbeats', {
@@ -113,7 +113,17 @@ const elections: readonly LibraryCase[] = [
   }),
   decisions('election', 'eligible-leaders-after-crash', 'controller.registerBroker', {
     why: 'A broker that has crashed may have lost records that it had not flushed.',
-    checks: ['ELE-015'],
+    checks: ['ELE-015', 'ELE-016'],
+    since: '4.1',
+  }),
+  decisions('election', 'eligible-leaders-after-isr-change', 'controller.alterPartition', {
+    why: 'A replica outside the ISR has all committed records only until the ISR reaches its minimum.',
+    checks: ['ELE-029'],
+    since: '4.1',
+  }),
+  decisions('election', 'eligible-leaders-on-request', 'controller.electLeader', {
+    why: 'After an unclean election the former eligible replicas have other records than the leader.',
+    checks: ['ELE-021', 'ELE-026', 'ELE-029'],
     since: '4.1',
   }),
 ];
@@ -125,11 +135,11 @@ const replication: readonly LibraryCase[] = [
   }),
   decisions('isr', 'isr-at-leader', 'leader.replicate', {
     why: 'A follower that joins too early can be elected without acknowledged records; one that leaves too late blocks producers.',
-    checks: ['ISR-001', 'ISR-002', 'ISR-003', 'ISR-006', 'ISR-007'],
+    checks: ['ISR-001', 'ISR-002', 'ISR-003', 'ISR-004', 'ISR-006', 'ISR-007'],
   }),
   decisions('high-watermark', 'high-watermark-of-leader', 'leader.replicate', {
     why: 'Consumers read, and producers are answered, up to the high watermark.',
-    checks: ['ISR-004', 'ISR-005', 'ISR-021', 'REP-009'],
+    checks: ['ISR-004', 'ISR-005', 'ISR-021', 'REP-009', 'FET-009'],
   }),
   decisions('high-watermark', 'high-watermark-of-follower', 'follower.applyFetch', {
     why: 'A follower that is elected begins with the high watermark that it has.',
@@ -137,11 +147,11 @@ const replication: readonly LibraryCase[] = [
   }),
   decisions('truncation', 'diverging-epoch', 'leader.replicate', {
     why: 'A follower with different records at the same offsets must not count as having those of the leader.',
-    checks: ['REP-010'],
+    checks: ['REP-010', 'FET-001'],
   }),
   decisions('truncation', 'truncation', 'follower.applyFetch', {
     why: 'A follower that removes too little diverges; one that removes too much may lose acknowledged records.',
-    checks: ['REP-001', 'REP-002', 'REP-011', 'REP-014', 'REP-015'],
+    checks: ['REP-001', 'REP-002', 'REP-011', 'REP-012', 'REP-014', 'REP-015', 'REP-026'],
   }),
 ];
 

@@ -2,6 +2,7 @@
  * Controllers in ZooKeeper mode succeed each other, and their LeaderAndIsr requests reach restarting brokers
  * late, twice or never.
  */
+import { isDeepStrictEqual } from 'node:util';
 import * as code from '../../../spec/protocol/generated/error-codes.ts';
 import type { LibraryArgs } from '../../driver/library/operations.ts';
 import { between, listOf, oneOf } from '../scenarios/fields.ts';
@@ -81,7 +82,9 @@ async function receive({ stage }: State, broker: Broker, input: Args['input']): 
     if (wanted && !rejected) {
       const { leader, leaderEpoch } = wanted;
       stage.check.errorCode('CTL-015', where, find(response)!.errorCode);
-      stage.check('CTL-015', `the state of ${where}`, now, { partition, leader, leaderEpoch });
+      const isIgnored = leader < 0 && isDeepStrictEqual(now, known);
+      if (!isIgnored)
+        stage.check('CTL-015', `the state of ${where}`, now, { partition, leader, leaderEpoch });
     } else if (rejected !== 'CTL-014')
       stage.check(rejected ?? 'CTL-016', `the state of ${where}`, now, known ?? 'none');
   }
@@ -121,6 +124,13 @@ const elect = stepKind(
   },
 );
 
+/** The first partition, which all brokers have, is left without a leader. */
+const loseLeader = stepKind(3, { requests }, async (state: State, step) => {
+  const old = state.partitions[0]!;
+  state.partitions[0] = { ...old, leader: -1, leaderEpoch: old.leaderEpoch + 1 };
+  await broadcast(state, [state.partitions[0]], step.requests);
+});
+
 /** A new controller sends the state of all partitions. */
 const failOver = stepKind(3, { requests }, async (state: State, step) => {
   state.controllerEpoch += 1;
@@ -156,6 +166,7 @@ export const leaderAndIsr: LibraryModel<State> = {
   operations: ['broker.leaderAndIsr'],
   steps: {
     elect,
+    'lose-leader': loseLeader,
     'fail-over': failOver,
     restart,
     age,

@@ -70,6 +70,10 @@ const wait = step(
   },
 );
 
+const timeOut = step(12, {}, async ({ leaders }) => {
+  for (const { leadership } of leaders) await leadership?.timeOut?.();
+});
+
 const expire = step(
   12,
   { broker },
@@ -211,7 +215,7 @@ const age = step(6, { brokerEpoch: int64Boundary, epoch: int32Boundary }, async 
 });
 
 const conditional = [
-  ...(['ELE-033', 'ELE-015', 'GUA-023', 'RAS-003', 'REG-006', 'REG-032'] as const),
+  ...(['ELE-033', 'ELE-015', 'GUA-023', 'RAS-003', 'REG-006', 'REG-032', 'ISR-008'] as const),
   ...(['ISR-001', 'ISR-003', 'ISR-004', 'ISR-005', 'ISR-006', 'ISR-007', 'ISR-021', 'ISR-027'] as const),
   ...(['FET-009', 'GUA-019', 'REP-001', 'REP-009', 'REP-010', 'REP-012'] as const),
 ];
@@ -230,11 +234,15 @@ function modelOf(
     6,
     {
       replicas: oneOf(3, 3, 2),
-      minInsyncReplicas: oneOf(2, 2, 1),
+      minInsyncReplicas: oneOf(2, 2, 1, 3),
       uncleanLeaderElection: oneOf(false, false, true),
     },
     async (state: State, { replicas, minInsyncReplicas, uncleanLeaderElection }) => {
-      const settings = { minInsyncReplicas, uncleanLeaderElection, keepsEligibleLeaders };
+      const settings = {
+        minInsyncReplicas: Math.min(minInsyncReplicas, replicas),
+        uncleanLeaderElection,
+        keepsEligibleLeaders,
+      };
       state.cluster = new PlayedCluster(state.cluster.stage, settings, brokerIds.slice(0, replicas));
     },
   );
@@ -257,6 +265,7 @@ function modelOf(
       'catch-up': catchUp,
       learn,
       wait,
+      'time-out': timeOut,
       expire,
       heartbeat,
       restart,

@@ -258,7 +258,7 @@ export class Controller {
         partitionEpoch,
         isr: stored,
       });
-    this.#accept({ ...this.#change(answer.state), isr });
+    this.#accept({ ...this.#change(answer.state), isr, recoveryState: input.leaderRecoveryState });
     return answer.response;
   }
 

@@ -18,6 +18,8 @@ export interface Change {
   /** The replicas outside the ISR that are known to have all committed records. */
   readonly eligible: readonly number[];
   readonly lastLeader: number;
+  /** The leader recovery state that the controller has accepted in this decision. */
+  readonly recoveryState?: 0 | 1;
   readonly mayBeUnclean: boolean;
 }
 
@@ -75,6 +77,18 @@ function expectLeader({ check, advise }: Comparisons, change: Change): void {
   else check('ELE-002', 'the leader, without a replica that has all records,', leader, -1);
 }
 
+/** A controller removes only the replicas of brokers that are not active, and adds only an elected leader. */
+function expectIsr({ check }: Comparisons, change: Change): void {
+  const { before, after, isr } = change;
+  const { leader, replicas, leaderRecoveryState } = after.partition;
+  const staying = isr.filter((id) => replicas.includes(id) && stateOf(after, id) === 'UNFENCED');
+  if (leader < 0 || stateOf(after, leader) !== 'UNFENCED') return;
+  check('ISR-008', 'the ISR', after.partition.isr, staying.length > 0 ? staying : [leader]);
+  const recoveryState = isUnclean(change) ? 1 : (change.recoveryState ?? before.leaderRecoveryState);
+  if (leaderRecoveryState !== recoveryState)
+    check('ELE-026', 'the leader recovery state', leaderRecoveryState, recoveryState);
+}
+
 function assignmentOf(partition: Partition): object {
   return { ...partition, leaderEpoch: 0, partitionEpoch: 0, addingReplicas: [], removingReplicas: [] };
 }
@@ -119,6 +133,7 @@ function noteSituations({ occurred }: LibraryStage, change: Change): void {
     'ELE-029': eligibleAfter(change).length > 0,
     'ELE-033': isLeaderLost && isElected && !isUnclean(change),
     'GUA-023': isElected,
+    'ISR-008': !isElected && after.partition.isr.length < change.isr.length,
     'RAS-003': replicas.length < before.replicas.length,
   });
 }
@@ -132,6 +147,7 @@ export function expectChange(checks: LibraryStage, change: Change): void {
   const hasEnded = isReady && partition.replicas.length === target.length;
   check('RAS-003', 'the replicas', partition.replicas, hasEnded ? target : before.replicas);
   expectLeader(checks, change);
+  expectIsr(checks, change);
   expectEpochs(checks, change);
   noteSituations(checks, change);
   const { length } = partition.isr;
@@ -140,5 +156,10 @@ export function expectChange(checks: LibraryStage, change: Change): void {
     return;
   }
   advise('ELE-029', 'the eligible leader replicas', partition.eligibleLeaderReplicas, eligibleAfter(change));
-  if (partition.leader < 0) advise('ELE-029', 'the last known leader', partition.lastKnownElr, [lastLeader]);
+  advise(
+    'ELE-029',
+    'the last known leader',
+    partition.lastKnownElr,
+    partition.leader < 0 ? [lastLeader] : [],
+  );
 }

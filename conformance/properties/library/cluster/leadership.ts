@@ -57,6 +57,8 @@ export class Leadership {
    */
   #joining: readonly number[] = [];
   #hasLostTrack = false;
+  /** Lets the open AlterPartition time out, and sends it again. It is set while a response is awaited. */
+  timeOut: (() => Promise<void>) | undefined;
   readonly #stage: LibraryStage;
   readonly #log: ReplicaLog;
   readonly #start: Args['state'];
@@ -123,6 +125,7 @@ export class Leadership {
     if (answer) {
       this.#expectHighWatermark(event, demands, Number(outcome.highWatermark));
       check('ISR-006', 'the ISR of the leader', answer.state.isr, this.isr);
+      check('REP-009', 'the high watermark in the state', answer.state.highWatermark, outcome.highWatermark);
       check('ISR-021', 'the log end offset of the leader', answer.state.logEndOffset, String(this.#end));
     }
     this.#log.highWatermark = Number(outcome.highWatermark);
@@ -143,16 +146,20 @@ export class Leadership {
       if ((follower.offset < 0 ? this.#startOffset : follower.offset) === this.#end)
         follower.possiblyMs = this.#nowMs;
     if (event.event === 'fetch') return this.#noteFetch(event);
-    if (event.event === 'answer') {
-      if (event.errorCode === 0) this.isr = this.proposal!;
-      if (event.errorCode !== 0 && event.errorCode !== code.INELIGIBLE_REPLICA) this.#hasLostTrack = true;
-      if (!this.#hasLostTrack) this.#joining = [];
-      this.proposal = undefined;
-    }
+    if (event.event === 'answer') this.#noteAnswer(event.errorCode);
     if (event.event !== 'append') return {};
     const isRefused = event.acks === -1 && this.#isBelowMinimum;
     if (!isRefused) this.#log.epochs.push(this.config.leaderEpoch);
     return { refusals: [['ISR-021', code.NOT_ENOUGH_REPLICAS, isRefused]] };
+  }
+
+  /** Ends the open proposal only if the answer says whether the controller has applied it. */
+  #noteAnswer(errorCode: number): void {
+    if (errorCode === code.NONE) this.isr = this.proposal!;
+    if (errorCode === code.NONE || errorCode === code.INELIGIBLE_REPLICA) {
+      this.#joining = [];
+      this.proposal = undefined;
+    } else if (errorCode !== code.REQUEST_TIMED_OUT) this.#hasLostTrack = true;
   }
 
   #noteFetch({ replicaId, replicaEpoch, currentLeaderEpoch, fetchOffset, lastFetchedEpoch }: Fetch): Demands {
@@ -204,7 +211,7 @@ export class Leadership {
   }
 
   get #mayPropose(): boolean {
-    return this.proposal === undefined && !this.#hasLostTrack;
+    return this.proposal === undefined;
   }
 
   /** The follower that this event obliges the leader to propose. */
@@ -305,7 +312,8 @@ export class Leadership {
     const most = Math.max(before, this.#lowestEnd(counted));
     check.atMost(this.#isBelowMinimum ? 'ISR-005' : 'ISR-004', what, highWatermark, most);
     const isAccepted = event.event === 'answer' && event.errorCode === 0;
-    if (!isAccepted && !hasMoved) return;
+    const isAlone = event.event === 'append' && counted.length === 1;
+    if (!isAccepted && !hasMoved && !isAlone) return;
     // A leader may also wait for a follower outside the ISR that does not lag.
     const near = [...this.followers]
       .filter(([, { offset, possiblyMs }]) => offset >= 0 && this.#nowMs - possiblyMs <= lagMs)

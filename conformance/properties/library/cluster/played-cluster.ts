@@ -5,6 +5,7 @@
  *         learns of its successor. `leader.replicate` has no event for new metadata: a leader that learns any
  *         begins a new leader epoch, as in ZooKeeper mode.
  */
+import { REQUEST_TIMED_OUT } from '../../../../spec/protocol/generated/error-codes.ts';
 import { expectCommitted, type LibraryStage } from '../library-model.ts';
 import { type Fate, Network } from '../network.ts';
 import { Controller, type Proposal, uuidOf } from './controller.ts';
@@ -131,16 +132,29 @@ export class PlayedCluster {
         brokerEpoch: leadership.followers.get(id)?.brokerEpoch ?? broker.epoch,
       })),
     };
+    await this.#send(broker, leadership, input, fates);
+  }
+
+  /** Sends one copy of a proposal, and gives the response to the leader unless the request has timed out. */
+  async #send(broker: Broker, leadership: Leadership, input: Proposal, fates: Fates): Promise<void> {
     let isRefused = false;
     let isAnswered = false;
+    let isAbandoned = false;
+    leadership.timeOut = async () => {
+      isAbandoned = true;
+      await leadership.play({ event: 'answer', errorCode: REQUEST_TIMED_OUT });
+      await this.#send(broker, leadership, input, { ...reliable, request: 'delayed' });
+    };
+
     await this.network.send(fates.request, async () => {
       // A leader sends a request again only while it has no answer.
-      if (isRefused) return;
+      if (isRefused || isAbandoned) return;
       const { errorCode, accepted } = await this.controller.alter(input);
       isRefused = errorCode !== 0;
       await this.network.send(fates.response, async () => {
-        if (isAnswered || broker.leadership !== leadership) return;
+        if (isAnswered || isAbandoned || broker.leadership !== leadership) return;
         isAnswered = true;
+        leadership.timeOut = undefined;
         if (accepted) leadership.partitionEpoch = accepted.partitionEpoch;
         await this.lead(broker, { event: 'answer', errorCode }, reliable);
       });

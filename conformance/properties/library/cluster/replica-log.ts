@@ -65,8 +65,9 @@ export async function applyFetch(
   occurred({ 'GUA-019': isTruncated, 'REP-001': isTruncated, 'REP-012': adopted > own });
   const of = `of broker ${follower.brokerId}`;
   check(hasEpoch ? 'REP-001' : 'REP-014', `the log end offset ${of}`, answer.state.logEndOffset, String(end));
-  // A new leader may know a lower high watermark. After a truncation the invariants of the cluster limit it.
-  const allowed = divergingEpoch ? [Math.min(log.highWatermark, end)] : [adopted, Math.max(adopted, own)];
+  // A new leader may know a lower high watermark. Without the diverging epoch the logs may still differ.
+  const ofLeader = Math.min(Number(input.highWatermark), end);
+  const allowed = hasEpoch ? [adopted, ofLeader, Math.max(ofLeader, own)] : [own, Math.min(ofLeader, own)];
   check.oneOf('REP-012', `the high watermark ${of}`, log.highWatermark, allowed);
   const { currentLeaderEpoch, fetchOffset, lastFetchedEpoch } = answer.response;
   check(
