@@ -30,7 +30,7 @@ const withThirdAppend = (answer) => ({
 const failureOf = async (running) => await running.then(expect.unreachable, (error) => error);
 
 test.each([
-  ['a wrong answer', () => ({ ok: { baseOffset: '0' } }), /PRD-007 .*the base offset .* is "0"/],
+  ['a wrong answer', () => ({ ok: { baseOffset: '0' } }), /PRD-007 .*the base offset is "0"/],
   ['an exception', () => Buffer.alloc(-1), /log.append threw RangeError/],
 ])('%s is shrunk, and its printed seed and steps repeat it', async (_, answer, problem) => {
   const adapter = withThirdAppend(answer);

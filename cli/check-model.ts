@@ -15,9 +15,11 @@ import type { LibrarySubject } from '../conformance/driver/library/subject.ts';
 import type { PlugIn } from '../conformance/driver/subject/plug-in.ts';
 import { modelCases, savedLibraryCase } from '../conformance/library/cases/model-cases.ts';
 import type { LibraryCase } from '../conformance/library/library-case.ts';
+import type { ModelSteps } from '../conformance/properties/library/generated/step-types.ts';
 import { libraryModels } from '../conformance/properties/library/library-models.ts';
 import type { Scenario, Step } from '../conformance/properties/scenarios/model.ts';
 import { stepsSchema } from '../conformance/properties/scenarios/steps-schema.ts';
+import { callOf } from '../conformance/runner/execution/calls/call-text.ts';
 import { performCase } from '../conformance/runner/execution/perform-case.ts';
 import { claimsFor } from '../conformance/runner/scheduling/run-library.ts';
 import { temporaryDirectory } from '../reference/hosts/node/launch/temporary-directory.ts';
@@ -45,6 +47,13 @@ export interface ModelOptions {
   readonly steps?: readonly { readonly do: string; readonly [field: string]: unknown }[];
 }
 
+type StepOf<Model> = Model extends keyof ModelSteps ? ModelSteps[Model] : never;
+
+/** Makes the compiler check steps that are written in the call. Others are checked when they run. */
+interface TypedSteps<Model extends keyof ModelSteps, Kind extends string> {
+  readonly steps?: readonly ({ readonly do: Kind } & (string extends Kind ? unknown : StepOf<Model>))[];
+}
+
 const defaultRuns = 10;
 
 /**
@@ -58,20 +67,10 @@ const defaultRuns = 10;
  * test('the log keeps its records', () => checkModel(adapter, 'log'), 60_000);
  * ```
  */
-export async function checkModel(
+export async function checkModel<Model extends keyof ModelSteps, Kind extends string = string>(
   adapter: PlugIn,
-  model:
-    | 'log'
-    | 'log-with-faults'
-    | 'indexes'
-    | 'cleaner'
-    | 'aborted-transactions'
-    | 'retention'
-    | 'cluster'
-    | 'cluster-with-eligible-leaders'
-    | 'quorum'
-    | 'leader-and-isr',
-  options: ModelOptions = {},
+  model: Model,
+  options: ModelOptions & TypedSteps<Model, Kind> = {},
 ): Promise<void> {
   requireValid(options);
   const definition = caseOf(model, options.steps);
@@ -121,7 +120,7 @@ function adviceOf(model: string, seed: number, scenarios: readonly Scenario[]): 
 }
 
 interface Outcome {
-  /** One sentence for each failure. */
+  /** One sentence for each failure, with its steps on the lines below. */
   readonly problems: readonly string[];
   readonly scenarios: readonly Scenario[];
   /** The last exception of the library, for its stack. */
@@ -178,7 +177,7 @@ async function perform(
       const message = `${operation} threw ${error}`;
       throw new CaseEnded({ kind: 'unexpected', diagnosis: 'no-answer', message });
     });
-  const { trace } = await performCase({
+  const { trace, checked: exchanges } = await performCase({
     definition,
     axis: {},
     subject: { ...subject, call },
@@ -190,8 +189,17 @@ async function perform(
   const violations = trace.observations
     .filter(({ passed, requirement }) => !passed && enforces(requirement))
     .map(({ requirement: id, at, actual, expected }) => {
-      return `${id} ${requirements[id].title}: ${at} is ${actual}, expected ${expected}`;
-    });
+      const exchange = exchanges.get(at);
+      const lines = exchange ? callOf(exchange).lines : [];
+      const steps = exchange?.scenario?.steps ?? 0;
+      const head = `${id} ${requirements[id].title}: ${exchange?.about ?? at} is ${actual}, expected ${expected}`;
+      return {
+        steps,
+        text: [head, ...lines.map(({ label, text }) => `  ${label.padEnd(10)}${text}`)].join('\n'),
+      };
+    })
+    .sort((a, b) => a.steps - b.steps)
+    .map(({ text }) => text);
   const ending = trace.fault?.message ?? (trace.ending && new CaseEnded(trace.ending).message);
   return { problems: ending === undefined ? violations : [...violations, ending], scenarios, cause };
 }

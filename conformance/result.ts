@@ -66,6 +66,10 @@ export interface LibraryCall {
   readonly after?: string;
   /** The same with one line for each event or batch. Reports show these if they exist. */
   readonly lines?: readonly { readonly label: string; readonly text: string }[];
+  /** The compared value, without the request or the steps that `path` has. */
+  readonly about?: string;
+  /** The number of steps in the scenario of a model. */
+  readonly steps?: number;
 }
 
 /** One failed expectation, or all expectations of a requirement if none failed. */

@@ -22,6 +22,7 @@ import { withChapterTable } from './chapter-table.ts';
 import { committedResults, derivedPages } from './derived-pages.ts';
 import { buildGuidePath, featuresJson, withStageFacts } from './feature-files.ts';
 import { findsFile } from './mutants/finds.ts';
+import { typeFiles } from './operations/type-files.ts';
 import { libraryExamples, libraryLineSchema, requirementsJson } from './operations-page.ts';
 import { schemaFiles } from './schemas/index.ts';
 
@@ -63,6 +64,7 @@ const operations: Generator = {
       ['spec/vectors/library.ndjson', await libraryExamples()],
       ['spec/requirements.json', requirementsJson()],
       ['spec/features.json', featuresJson()],
+      ...typeFiles(),
     ]),
 };
 

@@ -147,6 +147,26 @@ the library.
 
 In the tables, \`a[].b\` is the field \`b\` of each entry of the list \`a\`. \`spec/schemas/library-line.schema.json\` has the JSON Schemas.`;
 
+const largeNumbers = `## Large numbers
+
+After an example has passed, \`ktck\` repeats it with other offsets, epochs, ids and timestamps, also inside its record batches. Neighbouring numbers then lie on both sides of a power of ten, of 2³¹ and of 2³²
+(2¹⁵ and 2¹⁶ for an int32, 2⁷ and 2⁸ for an int16). Ids and epochs also begin at 0, timestamps near it, and an int64 also lies above 2⁶². If only such an example fails, look for a number that is compared as text or stored in a narrower type.
+
+A library that counts with JavaScript numbers can return \`unsupported\` above 2⁵³, as the reference does.
+
+An adapter may rely on a log that begins at offset 0, or on the brokers 1 to 3. \`ktck\` therefore probes the following operations with numbers from 100 first. If the probe fails,
+the run goes on without these large numbers, and the report says so. The last column skips the probe, so that every wrong answer counts. Name a feature in the list \`features\` of \`defineLibrary\`, or of the answer to \`hello\`.
+
+| large numbers | the probe passes if your adapter | to skip the probe |
+|---|---|---|
+| offsets in \`log.open\`, \`log.append\`, \`log.read\` and \`log.truncate\` | stores plain batches in a file, and opens a directory that has only such a file from \`ktck\`. The first batch has the log start offset, which also replaces 20 zeros in the file's name | offer \`log.restartAt\` |
+| offsets in \`leader.replicate\` and \`follower.applyFetch\` | answers the vectors for a log that begins at \`config.epochs[0].startOffset\`, and does not slow down or throw as that offset rises | name \`any-log-start\` |
+| broker ids in \`broker.leaderAndIsr\` | treats every broker in the request as alive | name \`any-broker-id\` |
+
+Offsets above 2⁵³ are probed separately, and are left out if only they fail.
+
+\`log/every-offset-timestamps\` appends batches with timestamps, producer ids and producer epochs of every magnitude. It leaves out those that your log refuses, such as timestamps in the future.`;
+
 /** The reference answers the requests for which no case names an answer. */
 async function answeredExamples(): Promise<Record<string, Example>> {
   const options = { seed: 1, allowRemote: [], workDirectory: '', progress: () => undefined };
@@ -175,6 +195,7 @@ export async function operationsPage(root: string): Promise<string> {
     introduction,
     librarySection('hello', hello, greeting),
     ...library,
+    largeNumbers,
     broker,
     ...brokerSections(root),
   ];

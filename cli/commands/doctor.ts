@@ -11,7 +11,6 @@ import type { CaseDefinition } from '../../conformance/case.ts';
 import type { Claims } from '../../conformance/claims.ts';
 import { clientCases } from '../../conformance/client/client-cases.ts';
 import { checkedAnswer, requireForm } from '../../conformance/driver/library/check-answer.ts';
-import { type LibraryOperationName, libraryOperations } from '../../conformance/driver/library/operations.ts';
 import { AdapterFault, type LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import { clientFeatures, clientOperations } from '../../conformance/driver/subject/client-adapter.ts';
 import type { AdapterOptions, Subject } from '../../conformance/driver/subject/operations.ts';
@@ -32,6 +31,7 @@ import { assess } from '../../conformance/verdict/assessment.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { wrap } from '../explain/layout.ts';
+import { offerRows } from '../explain/library-offer.ts';
 import { helpText } from '../help.ts';
 import { readReport } from '../io/read-report.ts';
 import { refuseLoginFor } from '../login/with-access.ts';
@@ -112,12 +112,9 @@ const row = (name: string, text: string): void => tell(`  ${name.padEnd(12)}${te
 
 /** Sends one request for each operation that needs no other before it, and checks the form of the answers. */
 async function examineLibrary(subject: LibrarySubject): Promise<boolean> {
-  const all = Object.keys(libraryOperations) as LibraryOperationName[];
-  const lacking = all.filter((name) => !subject.operations.has(name));
   const applicable = libraryCases.filter((each) => lackingFor(each, subject).length === 0);
   tell(`${subject.name} ${subject.version} answers.`);
-  row('offers', [...subject.operations].join(', ') || 'no operation that ktck knows');
-  row('lacks', lacking.join(', ') || 'nothing');
+  for (const [name, text] of offerRows(subject.operations)) row(name, text);
   row('cases', `${applicable.length} of ${libraryCases.length} apply`);
   const requests = await exampleRequests(applicable);
   let isSound = subject.operations.size > 0;

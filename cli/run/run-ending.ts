@@ -9,6 +9,7 @@ import {
   faultsShownBy,
   withoutKnownFault,
 } from '../../conformance/reports/known-faults.ts';
+import { isOfLibrary, mechanismTable } from '../../conformance/reports/mechanism-results.ts';
 import {
   leftOutText,
   nothingTestedText,
@@ -47,7 +48,8 @@ export function endingText(run: SubjectRun, screen: Screen, options: EndingOptio
   if (report === undefined) return totalLines(run, screen);
   const detail = verbose ? 'all' : summary.exitCode === 0 ? 'brief' : 'usual';
   return [
-    rows ?? `${options.shown?.size ? '' : '\n'}${featureTable(report, screen)}`,
+    rows ??
+      `${options.shown?.size ? '' : '\n'}${(isOfLibrary(report) ? mechanismTable : featureTable)(report, screen)}`,
     '\n',
     verbose ? clientsText(summary.clients, screen) : '',
     findingsText(findingsOf(report), screen, detail, options.shown),

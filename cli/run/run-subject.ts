@@ -311,7 +311,7 @@ async function runOnLibrary(
     },
     judged: report.judged,
     store: (bytes) => report.folder.store(bytes),
-    keepScenario: report.keepScenario,
+    keepScenario: (scenario) => report.folder.scenario(scenario),
   });
   return report.finish(budget ? endedInTime(outcome, cases, budget) : outcome);
 }

@@ -4,6 +4,7 @@
  * relative to their file.
  */
 import type { Requirement } from '../../spec/requirements/define.ts';
+import { caseIndex } from '../runner/case-index.ts';
 import type { CaseEntry, Chapter, Ledger } from './model.ts';
 import { casesOfRequirement } from './own-cases.ts';
 
@@ -70,6 +71,17 @@ function casesText({ cases, mutants }: Ledger, id: string): string {
   return `${list(own)}\n\nIt is also checked by:\n\n${list(others)}`;
 }
 
+/** Lists the cases that check the requirement on a library, each with its operations. */
+function libraryCasesText(id: string): string {
+  const cases = caseIndex.libraries.filter(({ checks }) => checks.some((each) => each === id));
+  const items = cases.map(
+    ({ id: name, operations, why }) =>
+      `\`${name}\`${operations.length === 1 ? ` (\`${operations[0]}\`)` : ''}: ${flowed(why)}`,
+  );
+  const lead = `[Without a broker](${fromPage('docs/guides/write-an-adapter.md')}) it is checked by:`;
+  return cases.length === 0 ? '' : `\n\n${lead}\n\n${bullets(items, 'none')}`;
+}
+
 /** The page of one requirement. */
 export function requirementPage(ledger: Ledger, id: string, requirement: Requirement): Page {
   const chapter = chapterOf(ledger, id);
@@ -97,7 +109,7 @@ ${withdrawn}
   } |
 
 ## Cases
-${casesText(ledger, id)}
+${casesText(ledger, id)}${libraryCasesText(id)}
 
 ## Code
 ${bullets(

@@ -141,6 +141,14 @@ export const freeDecisionFields: readonly FreeDecisionFields[] = [
       ),
   ),
   free(
+    ['controller.registerBroker', 'controller.heartbeats'],
+    ['state.partition.partitionEpoch'],
+    'Another order of the same eligible leader replicas may count as a change, as it does in Apache Kafka for some broker ids.',
+    ({ state: { partition }, actual }) =>
+      partition.eligibleLeaderReplicas.length > 1 &&
+      actual.state.partition.partitionEpoch === partition.partitionEpoch + 1,
+  ),
+  free(
     ['controller.heartbeats'],
     ['response.isCaughtUp', 'response.isFenced', 'response.shouldShutDown'],
     'After an error the flags of a response have no meaning.',

@@ -45,10 +45,18 @@ export interface LibraryContext extends LibraryCalls {
   readonly axis: Readonly<Record<string, string>>;
 }
 
+/** What a report shows about a failure, besides the last request. */
+export interface FailureFacts {
+  /** The compared value, without the request or the steps that the label of its check has. */
+  readonly about?: string;
+  /** The steps that have led to the request. By default they are the earlier operations on a log. */
+  readonly history?: readonly string[];
+  /** The number of steps in the scenario, and its file if it was saved. */
+  readonly scenario?: { readonly steps: number; readonly path: string | undefined };
+}
+
 /** What the runner adds for models, and for other cases that adapt to the library. */
-export interface ModelContext
-  extends LibraryContext,
-    Pick<CaseContext, 'random' | 'enforces' | 'keepScenario' | 'leaveOut'> {
+export interface ModelContext extends LibraryContext, Pick<CaseContext, 'random' | 'enforces' | 'leaveOut'> {
   readonly expect: CaseExpect;
   offers(operation: LibraryOperationName): boolean;
   hasFeature(feature: LibraryFeature): boolean;
@@ -57,7 +65,9 @@ export interface ModelContext
    */
   once<Value>(key: string, work: () => Promise<Value>): Promise<Value>;
   /** The returned function makes the last request so far the evidence of the next failed check. */
-  markExchange(): () => void;
+  markExchange(): (facts: FailureFacts) => void;
+  /** Saves a scenario, and returns its path if it has one. */
+  keepScenario(scenario: { readonly model: string }): string | undefined;
 }
 
 export const defineLibraryCase = (definition: LibraryCase): LibraryCase => definition;

@@ -50,6 +50,7 @@ function recorder(definition: LibraryCase, codec: string, examples: RecordedExam
       failing = { case: definition.id, operation, args, error: true };
       return undefined;
     },
+    noteDamage: () => undefined,
     // Its answer is compared in parts: there is more than one correct one.
     call: async () => ({ batches: [] }) as never,
     expect: (requirement) => {

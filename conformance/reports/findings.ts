@@ -148,6 +148,7 @@ function worstFirst(broken: readonly Feature[]): (a: Unranked, b: Unranked) => n
     ({ verdict }) => verdict !== 'crash',
     ({ cells }) => -cells.length,
     severityOf,
+    ({ call }) => call?.steps ?? 0,
     ({ failures }) => -failures,
   ];
   return (a, b) => keys.map((key) => Number(key(a)) - Number(key(b))).find(Boolean) ?? 0;
@@ -264,6 +265,7 @@ const simplerFirst = (a: Failure, b: Failure): number =>
   needsFault(a) - needsFault(b) ||
   Number(!a.cell) - Number(!b.cell) ||
   Number(a.result?.isDrawn ?? false) - Number(b.result?.isDrawn ?? false) ||
+  (a.call?.steps ?? 0) - (b.call?.steps ?? 0) ||
   isIncidental(a) - isIncidental(b) ||
   (a.result?.reqs.length ?? 0) - (b.result?.reqs.length ?? 0);
 

@@ -25,7 +25,7 @@ export const foundIn = (check: CheckResult): string =>
 /** The label of a case may be a plural or a whole phrase, so no verb follows it. */
 function comparisonIn(check: CheckResult): string {
   const { message, difference } = check;
-  const label = check.path?.replace(/,$/, '') ?? 'the value';
+  const label = (check.call?.about ?? check.path)?.replace(/,$/, '') ?? 'the value';
   if (difference === undefined || label === faultOfTheClient || label === theApplication) return message;
   if (isOfChecker(check)) return `${label} is ${check.actual}`;
   const statement = statementOfQuestion(label, check.actual);

@@ -21,8 +21,9 @@ import { isKnownFailure } from '../verdict/exit-code.ts';
 import { wholeRowOf } from './baseline/whole-rows.ts';
 import { durabilityOf } from './durability.ts';
 import { faultTitle } from './known-faults.ts';
+import { isOfLibrary, type MechanismResult, mechanismResults } from './mechanism-results.ts';
 import { unfinishedText } from './not-run.ts';
-import { listed } from './phrases.ts';
+import { counted, listed } from './phrases.ts';
 
 export const standings = [
   'conforms',
@@ -59,6 +60,8 @@ export interface Statement {
   readonly origin: string;
   readonly command: string;
   readonly features: readonly (FeatureResult & { readonly items: readonly Item[] })[];
+  /** A library has these in place of features. */
+  readonly mechanisms: readonly MechanismResult[];
   /** For each client, the features of each standing, and then those that the broker does not offer. */
   readonly clients: readonly { readonly client: string; readonly columns: readonly string[] }[];
   readonly sections: readonly { readonly title: string; readonly groups: readonly Reasoned[] }[];
@@ -74,6 +77,7 @@ export const featureHeads = [
   'other violations',
   'not tested',
 ];
+export const mechanismHeads = ['mechanism', 'operations', 'result'];
 export const clientHeads = [
   'client',
   'works',
@@ -208,6 +212,7 @@ function summaryOf(
 ): string {
   const { header, summary } = report;
   const { release, profiles } = header.subject.claims;
+  const scope = `Kafka ${release} (${profiles.join(', ')})`;
   const offered = offeredItems(items, features);
   const [conforming, onPurpose, known, others, untested] = countsOf(offered);
   const notOffered = items.length - offered.length;
@@ -215,7 +220,9 @@ function summaryOf(
 
   return [
     ...(alarm ? [alarm] : []),
-    `Of the ${items.length} requirements of Kafka ${release} (${profiles.join(', ')}), the subject meets ${conforming}.`,
+    isOfLibrary(report)
+      ? `The subject is a library with ${counted(header.subject.claims.capabilities.length, 'operation')}. Its cases check ${counted(items.length, 'requirement')} of ${scope}, of which it meets ${conforming}.`
+      : `Of the ${items.length} requirements of ${scope}, the subject meets ${conforming}.`,
     `Different on purpose: ${onPurpose}. Known bugs: ${known}. Other violations: ${others}. Not tested: ${untested}.`,
     ...(notOffered > 0 ? [`Not offered: ${notOffered}.`] : []),
     ...(crashes > 0
@@ -229,11 +236,16 @@ export function statementOf(report: Report): Statement {
   const { tool, startedAt, invocation, baseline } = report.header;
   const rows = baseline?.wholeRows ?? [];
   const assessment = assess(report);
-  const results = assessment.features;
-  const titles = results.map(({ title }) => title);
-  const items = requirementItems(report, assessment).sort(
-    (a, b) => titles.indexOf(a.feature) - titles.indexOf(b.feature),
+  const isLibrary = isOfLibrary(report);
+  const results = isLibrary ? [] : assessment.features;
+  const mechanisms = isLibrary ? mechanismResults(report) : [];
+  const ofMechanisms = new Set<string | undefined>(
+    mechanisms.flatMap((each) => each.requirements.map(({ id }) => id)),
   );
+  const titles = results.map(({ title }) => title);
+  const items = requirementItems(report, assessment)
+    .filter(({ id }) => !isLibrary || ofMechanisms.has(id))
+    .sort((a, b) => titles.indexOf(a.feature) - titles.indexOf(b.feature));
   const crashes = crashItems(report);
   const clients = [...grouped(report.summary.clients ?? [], ({ client }) => client)].map(
     ([client, cells]) => {
@@ -255,6 +267,7 @@ export function statementOf(report: Report): Statement {
       .map((result) => ({ ...result, items: items.filter(({ feature }) => feature === result.title) }))
       .filter(({ items: own, state }) => own.length > 0 || state === 'failing' || state === 'not claimed')
       .map((result) => ({ ...result, items: offeredItems(result.items, results) })),
+    mechanisms,
     clients,
     sections: sections.filter(({ groups }) => groups.length > 0),
   };

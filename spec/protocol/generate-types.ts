@@ -16,12 +16,14 @@ const scalars: Readonly<Record<string, string>> = {
   records: 'Uint8Array',
 };
 
+const keyOf = (name: string): string => name.charAt(0).toLowerCase() + name.slice(1);
+
 function typesOf({ name, validVersions, fields }: MessageSchema): string {
   const structs = new Map<string, string>();
   const bodyOf = (members: readonly FieldSchema[], versions: string, parent: string): string =>
     `{ ${members.map((field) => memberOf(field, versions, parent)).join(' ')} }`;
   const memberOf = (field: FieldSchema, versions: string, parent: string): string => {
-    const key = field.name.charAt(0).toLowerCase() + field.name.slice(1);
+    const key = keyOf(field.name);
     const element = elementOf(field, parent);
     const type = field.type.startsWith('[]') ? `readonly ${element}[]` : element;
     return `readonly ${key}${field.versions === versions ? '' : '?'}: ${type}${field.nullableVersions ? ' | null' : ''};`;
@@ -40,6 +42,27 @@ function typesOf({ name, validVersions, fields }: MessageSchema): string {
   return inner === '' ? message : `${message}export declare namespace ${name} {\n${inner}}\n`;
 }
 
+/** Writes versions such as `1-3` or `0, 2` as a union of numbers. */
+function unionOf(versions: string): string {
+  const numbers = versions.split(', ').flatMap((range) => {
+    const [first = 0, last = first] = range.split('-').map(Number);
+    return Array.from({ length: last - first + 1 }, (_, at) => first + at);
+  });
+  return numbers.join(' | ');
+}
+
+/**
+ * Writes the versions of each field that is optional or has optional fields, followed by those of the latter.
+ */
+function versionsOf(fields: readonly FieldSchema[], ofParent: string): string {
+  const members = fields.flatMap(({ name, versions, fields: inner = [] }) => {
+    const below = versionsOf(inner, versions);
+    if (versions === ofParent && below === '{}') return [];
+    return `${keyOf(name)}: [${unionOf(versions)}${below === '{}' ? '' : `, ${below}`}]`;
+  });
+  return members.length === 0 ? '{}' : `{ ${members.join('; ')} }`;
+}
+
 export function messageTypes(schemas: readonly MessageSchema[]): string {
   const apis = schemas
     .filter(({ type }) => type === 'request')
@@ -47,7 +70,11 @@ export function messageTypes(schemas: readonly MessageSchema[]): string {
   const byApi = (kind: string): string =>
     `export interface ${kind}s {\n${apis.map((api) => `  ${api}: ${api}${kind};\n`).join('')}}\n`;
   const byName = `export interface Messages {\n${schemas.map(({ name }) => `  ${name}: ${name};\n`).join('')}}\n`;
-  return [...schemas.map(typesOf), byApi('Request'), byApi('Response'), byName].join('\n');
+  const versions = schemas.map(
+    ({ name, fields, validVersions }) => `  ${name}: ${versionsOf(fields, validVersions)};\n`,
+  );
+  const byField = `export interface FieldVersions {\n${versions.join('')}}\n`;
+  return [...schemas.map(typesOf), byApi('Request'), byApi('Response'), byName, byField].join('\n');
 }
 
 export const errorConstants = (errors: readonly { name: string; code: number }[]): string =>

@@ -46,6 +46,16 @@ const examples: readonly Example[] = [
     bug: ['entries[middle][0] <= target', 'entries[middle][0] < target', 'index/offset-lookup'],
   },
   {
+    file: 'python/follower.py',
+    tool: ['python3', '--version'],
+    passes: ['decisions/high-watermark-of-follower', 'decisions/truncation', 'properties/cluster'],
+    bug: [
+      'end = min(end, int(diverging["endOffset"]))',
+      'end = int(diverging["endOffset"])',
+      'decisions/truncation',
+    ],
+  },
+  {
     file: 'python/controller.py',
     tool: ['python3', '--version'],
     passes: [

@@ -22,7 +22,22 @@ const { fixtures } = require('kafka-tck/fixtures');
 if (!checkModel || fixtures('HeartbeatRequest').length === 0) process.exit(1);
 `;
 
+/** The compiler knows the fields of a version, and the steps of a model. */
+const typedCalls = `import { checkModel, messageArbitrary, type ModelOptions } from 'kafka-tck/properties';
+import adapter from './adapter.ts';
+declare const options: ModelOptions;
+messageArbitrary('LeaderAndIsrRequest', 7).map(({ topicStates }) => topicStates.map(({ topicId }) => topicId.length));
+// @ts-expect-error
+messageArbitrary('LeaderAndIsrRequest', 1).map(({ topicStates }) => topicStates.length);
+declare const anyModel: Parameters<typeof checkModel>[1];
+void checkModel(adapter, anyModel, options);
+void checkModel(adapter, 'log', { steps: [{ do: 'roll' }, { do: 'cut-tail', bytes: 1 }] });
+// @ts-expect-error
+void checkModel(adapter, 'log', { steps: [{ do: 'rol' }] });
+`;
+
 export function runVitestProject(folder: string, run: Run): void {
+  writeFileSync(join(folder, 'typed-calls.ts'), typedCalls);
   run('npm', 'run', 'check');
   run('npm', 'test');
   const withBug = run('sh', '-c', '! TOY_LOG_BUG=1 npx vitest run model 2>&1');

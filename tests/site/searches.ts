@@ -41,6 +41,9 @@ const expected: Readonly<Record<string, string>> = {
   'when are old messages thrown away': 'chapters/15-retention#when-old-records-are-deleted',
   'what happens when a disk breaks': 'chapters/18-directories#what-happens-when-a-disk-fails',
   'how does a new server join': '~chapters/20-membership#how-a-broker-joins-the-cluster',
+  'which APIs do I need to implement first': 'guides/build-a-broker#which-apis-to-implement-first',
+  'format of the .index file': 'chapters/13-index#the-format-of-the-index-files',
+  'when does the high watermark advance': 'chapters/24-isr#when-the-high-watermark-advances',
   'What is the purgatory?': 'chapters/03-purgatory',
 };
 

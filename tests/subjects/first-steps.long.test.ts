@@ -25,7 +25,7 @@ test('a new adapter works at once, and its mistakes are explained', limits, () =
 
   const sound = ktck('doctor', '--adapter', './adapter.ts');
   expect(sound).toMatchObject({ status: 0, stderr: '' });
-  expect(sound.stdout).toContain('offers      varint.decode, checksum.crc32c\n');
+  expect(sound.stdout).toContain('offers      Record codec: checksum.crc32c, varint.decode\n');
   expect(sound.stdout).toMatch(/Next: {2}.* run --adapter \.\/adapter\.ts\n$/);
 
   const smoke = ktck('smoke', '--adapter', './adapter.ts');

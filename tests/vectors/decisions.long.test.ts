@@ -92,11 +92,16 @@ test('after an error a leader may wait only if its metadata is out of date', () 
 });
 
 // tests/external/examples.external.ts runs the example.
-test('the guide quotes the example of a controller, and a vector', () => {
+test('the program in the guide becomes the example by its fix, and its failure names a vector', () => {
   const read = (path: string) => readFileSync(join(import.meta.dirname, '../..', path), 'utf8');
   const guide = read('docs/guides/write-an-adapter.md');
-  expect(read('examples/python/controller.py')).toContain(/```python\n([^`]+)```/.exec(guide)![1]);
-  expect(vectors.map(({ title }) => title)).toContain(/voteGranted of "([^"]+)"/.exec(guide)![1]);
+  const [, wrong, right] = /```diff\n-(.+)\n\+(.+)/.exec(guide)!;
+  expect(/```python\n([^`]+)```/.exec(guide)![1].replace(wrong, right)).toBe(
+    read('examples/python/follower.py'),
+  );
+  expect(vectors.map(({ title }) => title)).toContain(
+    /logEndOffset of "([^"]+)"/.exec(guide.replace(/\s+/g, ' '))![1],
+  );
 });
 
 // tests/external/decision-mutants.external.ts tries all mutants of these requirements, one at a time.

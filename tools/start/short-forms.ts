@@ -81,7 +81,7 @@ const mechanisms: ShortForm = {
   title: 'mechanisms alone',
   async run(hasAllCases) {
     const { path: workDirectory, remove } = temporaryDirectory('ktck-');
-    const ignore = (): void => undefined;
+    const ignore = (): undefined => undefined;
     const subject = await referenceLibrary.open('builtin:library', {
       seed: 1,
       allowRemote: [],

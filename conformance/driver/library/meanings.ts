@@ -10,8 +10,7 @@ export const libraryMeanings: Readonly<Record<string, string>> = {
   name: 'The name of the library in reports.',
   'hello version': 'Its release or commit.',
   operations: 'The names of the operations that it offers.',
-  features:
-    '`any-log-start` and `any-broker-id`, to get [large numbers](../guides/write-an-adapter.md#large-numbers) without a probe.',
+  features: '`any-log-start` and `any-broker-id`, to get [large numbers](#large-numbers) without a probe.',
   'args.bytes': 'The input.',
   'ok.bytes': 'The result.',
   checksum: 'From 0 to 2³² − 1.',

@@ -7,21 +7,9 @@
  */
 import type { OperationError } from '../subject/operations.ts';
 import { decisionOperations } from './decisions.ts';
+import type { OperationTypes } from './generated/operation-types.ts';
 import { operation } from './operation.ts';
-import {
-  bytes,
-  flag,
-  int64,
-  list,
-  object,
-  objectWith,
-  oneOf,
-  orNull,
-  text,
-  tree,
-  type ValueOf,
-  whole,
-} from './shapes.ts';
+import { bytes, flag, int64, list, object, objectWith, oneOf, orNull, text, tree, whole } from './shapes.ts';
 
 /** The version of the contract between the runner and a library. */
 export const libraryProtocol = 1;
@@ -278,13 +266,11 @@ export const libraryOperations = {
 } as const;
 
 /** The name of an operation on a library, such as `log.append`. */
-export type LibraryOperationName = keyof typeof libraryOperations;
+export type LibraryOperationName = keyof OperationTypes;
 /** The arguments of an operation on a library. */
-export type LibraryArgs<Name extends LibraryOperationName> = ValueOf<
-  (typeof libraryOperations)[Name]['args']
->;
+export type LibraryArgs<Name extends LibraryOperationName> = OperationTypes[Name]['args'];
 /** The result of an operation on a library that succeeds. */
-export type LibraryOk<Name extends LibraryOperationName> = ValueOf<(typeof libraryOperations)[Name]['ok']>;
+export type LibraryOk<Name extends LibraryOperationName> = OperationTypes[Name]['ok'];
 
 /** What the library has answered, or its error. */
 export type LibraryOutcome<Name extends LibraryOperationName> =

@@ -47,6 +47,8 @@ export interface LibraryCalls {
   readonly directory: string;
   /** Ends the process of the library by SIGKILL. */
   kill(): Promise<void>;
+  /** Says what the case has done to the files of the log. A later failure shows it among its steps. */
+  noteDamage(text: string): void;
 }
 
 /** The adapter, not the library, is broken. The message is a sentence that names its file or command. */

@@ -6,6 +6,7 @@
  * Errors  an adapter may throw: the run reports it as a fault of the file, not of the subject.
  */
 import { unknownOperation, unknownOption } from '../../../spec/protocol/similar-name.ts';
+import type { OperationTypes } from '../library/generated/operation-types.ts';
 import {
   type LibraryAnswer,
   type LibraryArgs,
@@ -41,7 +42,7 @@ export const defineAdapter = (adapter: Adapter): PlugIn => ({ adapterVersion, ..
 
 /** One function for each operation that the library offers. */
 export type LibraryFunctions = {
-  readonly [Name in LibraryOperationName]?: (
+  readonly [Name in keyof OperationTypes]?: (
     args: LibraryArgs<Name>,
   ) => LibraryOk<Name> | Promise<LibraryOk<Name>>;
 };

@@ -67,12 +67,25 @@ function confusableRecords(): LibraryArgs<'log.compact'> {
   };
 }
 
+/** The only closed segment has a timestamp in the future, which does not protect it without a lag. */
+function futureSegment(): LibraryArgs<'log.compact'> {
+  const records = ['old', 'new'].map((value) => ({ key: 'k', value, timestamp: 1_600_000_000_700n }));
+  const segments = [
+    { baseOffset: '0', log: toBase64(buildBatch({ records })) },
+    { baseOffset: '2', log: '' },
+  ];
+  return { ...confusableRecords(), segments, firstDirtyOffset: '0', now: '1600000000000' };
+}
+
 async function cleanAll({ call, expect, example, axis }: LibraryContext): Promise<void> {
   const examples = rounds()
     .filter((row) => codecOf(row) === axis.codec)
     .map((row) => ({ name: row.id, args: argsOf(row) }));
   if (axis.codec === undefined)
-    examples.push({ name: 'an empty value and binary keys', args: confusableRecords() });
+    examples.push(
+      { name: 'an empty value and binary keys', args: confusableRecords() },
+      { name: 'a timestamp in the future', args: futureSegment() },
+    );
   await forAllMagnitudes('log.compact', examples, async ({ name, args }, suffix) => {
     const title = `the example "${name}"${suffix}`;
     return await example('CMP-019', title, async () => {

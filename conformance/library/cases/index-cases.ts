@@ -44,8 +44,13 @@ const built = defineLibraryCase({
       const at = `of the segment at offset ${args.baseOffset} with ${size} bytes${suffix}`;
       return await example('IDX-001', `the indexes ${at}`, async () => {
         const { faults, tooNear } = inspectIndexes(args, await call('index.build', args));
-        for (const requirement of ['IDX-001', 'IDX-003'] as const)
-          expect(requirement, faults(requirement), `what is wrong with the indexes ${at}`).equals([]);
+        for (const [requirement, field] of [
+          ['IDX-001', '/offsetIndex'],
+          ['IDX-003', '/timeIndex'],
+        ] as const)
+          expect(requirement, faults(requirement), `what is wrong with the indexes ${at}`, { field }).equals(
+            [],
+          );
         expect('IDX-002', tooNear.length === 0, `the distance of the entries ${at}`).equals(true);
       });
     });

@@ -195,6 +195,7 @@ const torn = largeLog(
     const last = log.batches.pop()!;
     const path = fileEndingWith(log.stage.directory, last);
     damageFile(path?.endsWith('.log') ? path : notStored(), damages.cut, last, 5);
+    log.stage.noteDamage(damages.cut.event);
     await recover(log, 'RCV-002');
   },
 );
@@ -225,6 +226,7 @@ const damaged = largeLog(
     await crash(log);
     const batch = log.batches.splice(-44)[0]!;
     const flip = flipBitOf(log.stage.directory, batch) ?? notStored();
+    log.stage.noteDamage(`a bit of the batch at offset ${batch.baseOffset} is flipped`);
     if (!flip.isInLastSegment && (await trustsSegment(log, batch.baseOffset)) && flip.remains())
       untestable(
         'declined',

@@ -152,6 +152,7 @@ const tornWrite = defineLibraryCase({
     if (!write.hasBegun) await call('log.flush', {});
     if (!(await write.tear(kill, lostBytes[axis.lost!]!)))
       untestable('capability', 'no write could be torn: the library does more than append to a file');
+    context.noteDamage('the end of the last write is lost');
     const recovered = await reopened();
     // The batch is complete if only bytes behind it were lost.
     const kept = recovered.length > records.length ? [...records, ['6', 'torn']] : records;

@@ -10,7 +10,7 @@ import type { CaseEnded } from '../../driver/endings.ts';
 import type { LibraryModel, LibraryStage } from '../../properties/library/library-model.ts';
 import { libraryModels } from '../../properties/library/library-models.ts';
 import { drawSteps } from '../../properties/scenarios/draw.ts';
-import { hasFaults, type Step, stepsText } from '../../properties/scenarios/model.ts';
+import { hasFaults, type Scenario, type Step, stepsText } from '../../properties/scenarios/model.ts';
 import { type Failure, playFrom } from '../../properties/scenarios/play-steps.ts';
 import {
   counts,
@@ -24,7 +24,7 @@ import { comparisonsOf } from '../../situations/workload/comparisons.ts';
 import type { Checks } from '../../situations/workload/judge.ts';
 import { sorted } from '../decision-vectors.ts';
 import { directoryWith } from '../given-log.ts';
-import { isUnsupported, type LibraryCase, type ModelContext } from '../library-case.ts';
+import { type FailureFacts, isUnsupported, type LibraryCase, type ModelContext } from '../library-case.ts';
 import { Renumbering } from '../renumbering.ts';
 
 const mostAttempts = 2_000;
@@ -60,12 +60,20 @@ function withLargeNumbers(
 }
 
 function venueOf(context: ModelContext, model: LibraryModel): Venue {
-  const marks = new WeakMap<Failure, () => void>();
+  const marks = new WeakMap<Failure, (facts: FailureFacts) => void>();
+  const paths = new WeakMap<object, string | undefined>();
+  const keepScenario = (scenario: { readonly model: string }): void =>
+    void paths.set((scenario as Scenario).steps, context.keepScenario(scenario));
   const recorder = { leaveOut: context.leaveOut, recentExchanges: () => [] };
   return {
-    context,
+    context: { ...context, keepScenario },
     model,
-    beforeCheck: (failure) => marks.get(failure)?.(),
+    beforeCheck: (failure) =>
+      marks.get(failure)?.({
+        about: failure.error.message,
+        scenario: { steps: failure.steps.length, path: paths.get(failure.steps) },
+        ...(model.showsSteps && { history: failure.shown.map((step) => stepsText([step])) }),
+      }),
     async play(how) {
       const directory = mkdtempSync(join(context.directory, `${how.attempt}-`));
       const onFailure = (failure: Failure): void => {

@@ -1,6 +1,7 @@
 /** Checksums, varints and record batches, with the bytes that Apache Kafka wrote. */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { LibraryOk } from '../../driver/library/operations.ts';
+import { buildBatch } from '../../wire/build-batch.ts';
 import { fixtureRows, specJson } from '../../wire/fixtures.ts';
 import { defineLibraryCase, type LibraryCase } from '../library-case.ts';
 import { type Answered, answersAtAllMagnitudes } from '../magnitudes.ts';
@@ -63,6 +64,29 @@ const decoded = (batch: FixtureBatch): DecodedBatch => ({
   })),
 });
 
+/** A batch without a leader epoch and a producer, whose key, value and header value are null. */
+function rowWithNulls(): BatchRow {
+  const nulls = { key: null, value: null };
+  const timestamp = 1_700_000_000_000n;
+  const bytes = buildBatch({
+    partitionLeaderEpoch: -1,
+    records: [{ ...nulls, timestamp, headers: [{ key: 'h', value: null }] }],
+  });
+  const batch: FixtureBatch = {
+    codec: 'none',
+    timestampType: 'CreateTime',
+    baseOffset: '0',
+    partitionLeaderEpoch: -1,
+    producerId: '-1',
+    producerEpoch: -1,
+    baseSequence: -1,
+    transactional: false,
+    control: false,
+    records: [{ ...nulls, offset: '0', timestamp: String(timestamp), headers: [['h', null]] }],
+  };
+  return { id: 'nulls', hex: Buffer.from(bytes).toString('hex'), batches: [batch] };
+}
+
 /** The requirement that a row tests, by what is special in it. */
 function requirementOf({ id }: BatchRow): RequirementId {
   if (/offset-gaps|emptied|nulls/.test(id)) return 'BAT-004';
@@ -122,7 +146,7 @@ const decodedBatches = defineLibraryCase({
   operations: ['batch.decode'],
   async run(context) {
     const plain = rows().filter((each) => codecOf(each) === 'none');
-    await answersAtAllMagnitudes(context, 'batch.decode', plain, (row) => ({
+    await answersAtAllMagnitudes(context, 'batch.decode', [...plain, rowWithNulls()], (row) => ({
       requirement: requirementOf(row),
       args: { bytes: fromHex(row.hex) },
       ok: { batches: row.batches.map(decoded) },
@@ -158,9 +182,9 @@ const encodedBatches = defineLibraryCase({
         others.length === 0 &&
         batch!.codec === 'none' &&
         batch!.timestampType === 'CreateTime' &&
-        /one$|headers|idempotent|transactional|random/.test(id),
+        /one$|headers|idempotent|transactional|random|no-timestamp|marker-commit-0/.test(id),
     );
-    await answersAtAllMagnitudes(context, 'batch.encode', plain, ({ hex, batches }) => ({
+    await answersAtAllMagnitudes(context, 'batch.encode', [...plain, rowWithNulls()], ({ hex, batches }) => ({
       requirement: 'BAT-001',
       args: decoded(batches[0]!),
       ok: { bytes: fromHex(hex) },

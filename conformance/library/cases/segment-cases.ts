@@ -127,6 +127,20 @@ interface ChangeRow {
   readonly lists: readonly Epochs[];
 }
 
+/**
+ * Makes a row of each change to a short list of epochs, so that a failure has only the changes that matter.
+ */
+function singleChanges(rows: readonly ChangeRow[]): ChangeRow[] {
+  const all = rows.flatMap(({ operations, lists }) =>
+    operations.map((operation, at): ChangeRow => {
+      const earlier = (lists[at - 1] ?? []).map(([epoch, offset]) => ['assign', epoch, offset] as const);
+      return { operations: [...earlier, operation], lists: [lists[at]!] };
+    }),
+  );
+  const distinct = [...new Map(all.map((row) => [String(row.operations), row])).values()];
+  return [2, 3].flatMap((length) => distinct.filter(({ operations }) => operations.length === length));
+}
+
 const changes = defineLibraryCase({
   id: 'log/leader-epochs',
   why: 'A wrong list of epochs makes followers truncate records that are committed.',
@@ -134,14 +148,19 @@ const changes = defineLibraryCase({
   operations: ['leaderEpochs.update'],
   async run(context) {
     const rows = rowsOf<ChangeRow>('storage/leader-epochs.json');
-    await answersAtAllMagnitudes(context, 'leaderEpochs.update', rows, ({ operations, lists }) => {
-      const all = operations.map((operation) =>
-        operation[0] === 'assign'
-          ? { change: operation[0], leaderEpoch: operation[1], offset: operation[2] }
-          : { change: operation[0], leaderEpoch: -1, offset: operation[1] },
-      );
-      return { requirement: 'CKP-006', args: { changes: all }, ok: { epochs: epochList(lists.at(-1)!) } };
-    });
+    await answersAtAllMagnitudes(
+      context,
+      'leaderEpochs.update',
+      [...singleChanges(rows), ...rows],
+      ({ operations, lists }) => {
+        const all = operations.map((operation) =>
+          operation[0] === 'assign'
+            ? { change: operation[0], leaderEpoch: operation[1], offset: operation[2] }
+            : { change: operation[0], leaderEpoch: -1, offset: operation[1] },
+        );
+        return { requirement: 'CKP-006', args: { changes: all }, ok: { epochs: epochList(lists.at(-1)!) } };
+      },
+    );
   },
 });
 

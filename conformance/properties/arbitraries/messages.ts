@@ -1,9 +1,30 @@
 /** Generates messages from the schemas of spec/protocol, in the form of the runner's codec. */
 import fc from 'fast-check';
+import type { FieldVersions } from '../../../spec/protocol/generated/message-types.ts';
 import { defaultOf, type Field, type Message } from '../../wire/schema.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import { knownMessage, type MessageName, type MessageValue } from '../../wire/typed-codec.ts';
 import { uuidText } from '../../wire/uuid.ts';
+
+/** The fields of a table of `FieldVersions` that the version has. */
+type FieldsIn<Table, Version> = {
+  [Key in keyof Table]: Table[Key] extends [infer Versions, ...unknown[]]
+    ? [Version] extends [Versions]
+      ? Key
+      : never
+    : never;
+}[keyof Table];
+
+/** A part of a message in which the fields of this version are no longer optional. */
+type InVersion<Part, Table, Version> = Part extends readonly (infer Item)[]
+  ? readonly InVersion<Item, Table, Version>[]
+  : Part extends object
+    ? Omit<Part, FieldsIn<Table, Version>> & {
+        readonly [Key in FieldsIn<Table, Version> & keyof Part]: Table[Key] extends [unknown, infer Inner]
+          ? InVersion<Exclude<Part[Key], undefined>, Inner, Version>
+          : Exclude<Part[Key], undefined>;
+      }
+    : Part;
 
 /**
  * Generates values of a message with every field of the version, over the whole range of each type. They can
@@ -17,10 +38,14 @@ import { uuidText } from '../../wire/uuid.ts';
  * }));
  * ```
  */
-export function messageArbitrary<Name extends MessageName>(
+export function messageArbitrary<Name extends MessageName, Version extends number = number>(
   message: Name,
-  version: number,
-): fc.Arbitrary<MessageValue<Name>> {
+  version: Version,
+): fc.Arbitrary<
+  number extends Version
+    ? MessageValue<Name>
+    : InVersion<MessageValue<Name>, FieldVersions[Name], Version> & MessageValue<Name>
+> {
   const { fields } = knownMessage(message, version ?? Number.NaN);
   return aStruct(fields, { version, isDraft: false, hasUnknownTags: false }, 0) as fc.Arbitrary<never>;
 }

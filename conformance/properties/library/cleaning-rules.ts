@@ -5,6 +5,7 @@
  *         delete horizon, and what happens exactly at a horizon.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
+import { type Compared, type Meaning, meaningOf } from '../../driver/checks/meaning.ts';
 import type { LibraryArgs, LibraryOk } from '../../driver/library/operations.ts';
 import type { Comparisons } from '../../situations/workload/comparisons.ts';
 import {
@@ -20,10 +21,12 @@ import { without } from './lists.ts';
 import { bytesText, recordText } from './record-text.ts';
 
 export interface Round {
+  readonly segments: readonly (readonly ParsedBatch[])[];
   readonly before: readonly ParsedBatch[];
   readonly after: readonly ParsedBatch[];
   readonly invalidData: string | undefined;
   readonly nowMs: bigint;
+  readonly lagMs: bigint;
   readonly deleteRetentionMs: bigint;
   readonly mostKeys: number;
   readonly firstDirtyOffset: bigint;
@@ -71,6 +74,16 @@ const missing = ({ after }: Round, records: readonly ParsedRecord[]): bigint[] =
 const remaining = (round: Round, records: readonly ParsedRecord[]): bigint[] =>
   without(offsetsOf(records), missing(round, records)).filter((offset) => offset < round.cleanedOffset);
 
+/** Makes a failure mark the batch with this offset. */
+const marking = (offset: bigint | undefined, stated?: Meaning | Compared): Meaning => ({
+  ...meaningOf(stated),
+  ...(offset !== undefined && { field: `/batches/${offset}` }),
+});
+
+/** The arguments of a check that no offset is wrong. */
+const none = (offsets: readonly bigint[], stated?: Compared) =>
+  [offsets, [], marking(offsets[0], stated)] as const;
+
 /** The horizon that the batch has, or else would get in this round. */
 const horizonOf = ({ nowMs, deleteRetentionMs }: Round, batch: ParsedBatch): bigint =>
   deleteHorizonMs(batch) ?? nowMs + deleteRetentionMs;
@@ -97,10 +110,12 @@ export function roundOf(args: LibraryArgs<'log.compact'>, answer: LibraryOk<'log
   const uncleanableOffset = higher(firstDirtyOffset, limits.reduce(lower));
   const { batches: after, error } = readBatches(Buffer.from(answer.batches, 'base64'));
   return {
+    segments,
     before,
     after,
     invalidData: error ?? after.find((each) => each.error)?.error,
     nowMs,
+    lagMs,
     deleteRetentionMs: BigInt(args.deleteRetentionMs),
     mostKeys: args.mostKeys,
     firstDirtyOffset,
@@ -116,13 +131,40 @@ const dirtyKeysBelow = ({ before, firstDirtyOffset }: Round, endOffset: bigint):
 
 const fillsMap = (round: Round): boolean => dirtyKeysBelow(round, round.uncleanableOffset) >= round.mostKeys;
 
+/** Whether the cleaner has ended, with room in its map, at a cleanable segment with a future timestamp. */
+function stopsAtFutureSegment(round: Round): boolean {
+  const { segments, cleanedOffset, wholeSegmentsOffset, nowMs } = round;
+  const next = segments.find((batches) => batches.some((batch) => lastOffset(batch) >= cleanedOffset)) ?? [];
+  return (
+    round.lagMs === 0n &&
+    !fillsMap(round) &&
+    cleanedOffset < wholeSegmentsOffset &&
+    next.some(({ maxTimestamp }) => maxTimestamp > nowMs)
+  );
+}
+
 function expectProgress({ check, advise }: Comparisons, round: Round): void {
   const { cleanedOffset, firstDirtyOffset, uncleanableOffset, wholeSegmentsOffset, mostKeys } = round;
   const what = 'the first dirty offset';
-  check.atMost('CMP-003', what, cleanedOffset, uncleanableOffset);
+  const end = { field: `/firstDirtyOffset/${lower(cleanedOffset, uncleanableOffset)}` };
+  check.atMost('CMP-003', what, cleanedOffset, uncleanableOffset, end);
+  if (stopsAtFutureSegment(round))
+    check(
+      'CMP-019',
+      `${what}, as a lag of 0 protects no segment (CMP-003),`,
+      cleanedOffset,
+      wholeSegmentsOffset,
+      end,
+    );
   // A cleaner may work on whole segments.
-  check.atLeast('CMP-019', what, cleanedOffset, fillsMap(round) ? firstDirtyOffset : wholeSegmentsOffset);
-  advise.atLeast('CMP-013', what, cleanedOffset, lower(firstDirtyOffset + 1n, wholeSegmentsOffset));
+  check.atLeast(
+    'CMP-019',
+    what,
+    cleanedOffset,
+    fillsMap(round) ? firstDirtyOffset : wholeSegmentsOffset,
+    end,
+  );
+  advise.atLeast('CMP-013', what, cleanedOffset, lower(firstDirtyOffset + 1n, wholeSegmentsOffset), end);
   const keys = dirtyKeysBelow(round, cleanedOffset);
   advise.atMost('CMP-013', 'the number of keys in one round', keys, mostKeys);
 }
@@ -134,10 +176,12 @@ function expectKept(
 ): void {
   const { before, after, uncleanableOffset, reachedOffset } = round;
   const keeps = (requirement: RequirementId, what: string, records: readonly ParsedRecord[]): void =>
-    check(requirement, what, missing(round, records), [], 'lost-records');
+    check(requirement, what, ...none(missing(round, records), 'lost-records'));
   const offsets = offsetsOf(recordsOf(after));
   const kept = recordsOf(before).filter(({ offset }) => offsets.includes(offset));
-  check('CMP-002', 'the records', recordsOf(after).map(recordText), kept.map(recordText), 'records');
+  const [found, wanted] = [recordsOf(after).map(recordText), kept.map(recordText)];
+  const changed = offsets.find((_, index) => found[index] !== wanted[index]);
+  check('CMP-002', 'the records', found, wanted, marking(changed, 'records'));
   keeps('CMP-003', `the offsets that are missing from ${uncleanableOffset} on`, [
     ...rowsIn(before, reachedOffset).filter(({ offset }) => offset >= uncleanableOffset),
     ...recordsOf(before).filter(({ offset }) => offset >= reachedOffset),
@@ -157,13 +201,17 @@ function expectKept(
   const needed = transactionsIn(before)
     .filter(({ batches }) => lostBatches(round, batches).length < batches.length)
     .flatMap(({ marker }) => marker?.records ?? []);
-  check('CMP-006', 'the offsets of needed markers that are missing', missing(round, needed), [], 'records');
+  check(
+    'CMP-006',
+    'the offsets of needed markers that are missing',
+    ...none(missing(round, needed), 'records'),
+  );
 }
 
 function expectRemoved({ advise }: Comparisons, round: Round): void {
   const { before, cleanedOffset, firstDirtyOffset, nowMs } = round;
   const removes = (requirement: RequirementId, what: string, records: readonly ParsedRecord[]): void =>
-    advise(requirement, `the offsets of ${what} that remain`, remaining(round, records), []);
+    advise(requirement, `the offsets of ${what} that remain`, ...none(remaining(round, records)));
   removes('CMP-019', 'overwritten records', overwritten(cleanedRows(round)));
   removes('CMP-006', 'aborted records', recordsOf(abortedIn(before)));
   removes('CMP-021', 'records without a key', recordsOf(before).filter(hasNoKey));
@@ -194,9 +242,15 @@ function expectHeader({ check, advise }: Comparisons, round: Round, batch: Parse
   const { baseOffset, records, maxTimestamp, codec, control } = batch;
   const old = before.findLast((each) => each.baseOffset <= baseOffset) ?? before[0]!;
   const of = `of the batch at ${baseOffset}`;
-  check(records.length === 0 ? 'CMP-008' : 'CMP-016', `the header ${of}`, keptOf(batch), keptOf(old));
+  check(
+    records.length === 0 ? 'CMP-008' : 'CMP-016',
+    `the header ${of}`,
+    keptOf(batch),
+    keptOf(old),
+    marking(baseOffset),
+  );
   if (records.length === 0) {
-    advise('CMP-008', `the max timestamp ${of}`, maxTimestamp, old.maxTimestamp);
+    advise('CMP-008', `the max timestamp ${of}`, maxTimestamp, old.maxTimestamp, marking(baseOffset));
     return;
   }
   advise(
@@ -204,8 +258,15 @@ function expectHeader({ check, advise }: Comparisons, round: Round, batch: Parse
     `the max timestamp ${of}`,
     maxTimestamp,
     records.map(({ timestamp }) => timestamp).reduce(higher),
+    marking(baseOffset),
   );
-  advise('CMP-017', `the codec ${of}`, codec, old.codec, { isVacuous: old.codec === 'none' });
+  advise(
+    'CMP-017',
+    `the codec ${of}`,
+    codec,
+    old.codec,
+    marking(baseOffset, { isVacuous: old.codec === 'none' }),
+  );
   const isCleaned = lastOffset(batch) < cleanedOffset && cleanedOffset > firstDirtyOffset;
   const expires = control
     ? !transactionsIn(before).some(({ marker }) => marker === old)
@@ -216,6 +277,7 @@ function expectHeader({ check, advise }: Comparisons, round: Round, batch: Parse
       `the delete horizon ${of}`,
       deleteHorizonMs(batch) ?? 'none',
       horizonOf(round, old),
+      marking(baseOffset),
     );
 }
 
@@ -223,7 +285,7 @@ function expectHeader({ check, advise }: Comparisons, round: Round, batch: Parse
 function expectLastBatches({ advise }: Comparisons, round: Round): void {
   const { before, after, nowMs, cleanedOffset, reachedOffset } = round;
   const keeps = (requirement: RequirementId, what: string, batches: readonly ParsedBatch[]): void =>
-    advise(requirement, `the base offsets of ${what} that are missing`, lostBatches(round, batches), []);
+    advise(requirement, `the base offsets of ${what} that are missing`, ...none(lostBatches(round, batches)));
   const newest = new Map(
     before.filter(({ producerId }) => producerId >= 0n).map((each) => [each.producerId, each]),
   );
@@ -249,15 +311,13 @@ function expectLastBatches({ advise }: Comparisons, round: Round): void {
   advise(
     'CMP-008',
     'the base offsets of empty batches with a codec or a base timestamp',
-    baseOffsetsOf(malformed),
-    [],
+    ...none(baseOffsetsOf(malformed)),
   );
   const markers = recordsOf(before.filter((batch) => batch.control && horizonOf(round, batch) > nowMs));
   advise(
     'CMP-032',
     'the offsets of markers that are missing before their horizon',
-    missing(round, markers),
-    [],
+    ...none(missing(round, markers)),
   );
 }
 

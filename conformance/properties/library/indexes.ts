@@ -97,21 +97,22 @@ export function inspectIndexes(args: LibraryArgs<'index.build'>, built: LibraryO
       .map(({ message }) => message);
   const positions = offsetEntries(index).map(({ position }) => position);
   const tooNear = positions.slice(1).filter((each, at) => each - positions[at]! <= args.indexIntervalBytes);
-  const times = timeEntries(timeIndex).map(({ timestamp, relative }) => `${timestamp} at ${relative}`);
+  const times = timeEntries(timeIndex).map(
+    ({ timestamp, relative }) => `${timestamp} at offset ${BigInt(args.baseOffset) + BigInt(relative)}`,
+  );
   return { faults, positions, tooNear, times };
 }
 
 /** The entries that Apache Kafka adds. */
 function entriesOfApache(
-  { baseOffset, batches }: Segment,
+  { batches }: Segment,
   intervalBytes: number,
 ): { positions: number[]; times: string[] } {
   const positions: number[] = [];
   const times = new Set<string>();
   let newest: ParsedBatch = batches[0]!;
   let position = 0;
-  const addTime = (): void =>
-    void times.add(`${newest.maxTimestamp} at ${Number(lastOffset(newest)) - baseOffset}`);
+  const addTime = (): void => void times.add(`${newest.maxTimestamp} at offset ${lastOffset(newest)}`);
   for (const batch of batches) {
     if (batch.maxTimestamp > newest.maxTimestamp) newest = batch;
     if (position - (positions.at(-1) ?? 0) > intervalBytes) {
@@ -139,19 +140,18 @@ const build = stepKind(
     if (built === undefined) return;
     const { faults, positions, tooNear, times } = inspectIndexes(args, built);
     stage.check('IDX-001', 'what is wrong with the offset index', faults('IDX-001'), []);
-    stage.check('IDX-003', 'what is wrong with the time index', faults('IDX-003'), []);
+    stage.check('IDX-003', 'what is wrong with the time index', faults('IDX-003'), [], {
+      field: '/timeIndex',
+    });
     stage.occurred({
       'IDX-001': positions.length > 0,
       'IDX-002': positions.length > 1,
       'IDX-003': times.length > 0,
     });
     stage.advise('IDX-002', 'the positions that are too near to the one before', tooNear, []);
-    stage.advise(
-      'IDX-007',
-      'the entries',
-      { positions, times },
-      entriesOfApache(segment, indexIntervalBytes),
-    );
+    const ofApache = entriesOfApache(segment, indexIntervalBytes);
+    stage.advise('IDX-007', 'the positions in the offset index', positions, ofApache.positions);
+    stage.advise('IDX-007', 'the entries of the time index', times, ofApache.times, { field: '/timeIndex' });
   },
 );
 

@@ -46,6 +46,8 @@ export interface LibraryModel<State = unknown>
    * always counts.
    */
   readonly conditional: readonly RequirementId[];
+  /** A failure lists its steps, because the last request has the state of only one of several nodes. */
+  readonly showsSteps?: boolean;
   readonly optional?: OptionalParts;
   begin(stage: LibraryStage): Promise<State>;
 }

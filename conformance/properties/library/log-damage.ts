@@ -52,6 +52,8 @@ export function fileEndingWith(directory: string, { bytes }: ParsedBatch): strin
 
 interface Damage {
   readonly title: string;
+  /** The step in a report. */
+  readonly event: string;
   readonly requirement: RequirementId;
   readonly losesBatch: boolean;
   apply(file: Uint8Array, batchBytes: number, amount: number): Uint8Array;
@@ -63,18 +65,21 @@ export const damageFile = (path: string, { apply }: Damage, last: ParsedBatch, a
 export const damages: Readonly<Record<'cut' | 'zeros' | 'flip', Damage>> = {
   cut: {
     title: 'cut tails',
+    event: 'the end of the last batch is cut off',
     requirement: 'RCV-002',
     losesBatch: true,
     apply: (file, batchBytes, amount) => file.subarray(0, -1 - ((amount - 1) % (batchBytes - 1))),
   },
   zeros: {
     title: 'zero-filled tails',
+    event: 'zeros are appended to the last batch',
     requirement: 'RCV-006',
     losesBatch: false,
     apply: (file, _, amount) => Buffer.concat([file, Buffer.alloc(amount)]),
   },
   flip: {
     title: 'flipped bits',
+    event: 'a bit of the last batch is flipped',
     requirement: 'RCV-003',
     losesBatch: true,
     apply: (file, batchBytes, amount) => flipped(file, -1 - ((amount - 1) % (batchBytes - checksumAt))),

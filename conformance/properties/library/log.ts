@@ -93,8 +93,10 @@ const damaging = (name: keyof typeof damages) =>
     await crash(state);
     const file = fileEndingWith(stage.directory, last);
     const isDamaged = file !== undefined && (!isBuffered || file.endsWith('.log'));
-    if (isDamaged) damageFile(file, damages[name], last, bytes);
-    else
+    if (isDamaged) {
+      damageFile(file, damages[name], last, bytes);
+      stage.noteDamage(damages[name].event);
+    } else
       stage.leaveOut(`some ${title}: the last batch was not the end of a ${isBuffered ? '.log ' : ''}file`);
     if (isDamaged && losesBatch) batches.pop();
     state.flushed = Math.min(state.flushed, batches.length);
@@ -109,8 +111,9 @@ const tearWrite = stepKind(2, { bytes: between(1, 100) }, async (state: State, {
   const lastWrite = new LastWrite(stage.directory);
   await append(state, 2);
   if (!lastWrite.hasBegun) await stage.ask('log.flush', {});
-  if (!(await lastWrite.tear(async () => await crash(state), bytes)))
-    stage.leaveOut('some torn writes: the library did more than append to a file');
+  if (await lastWrite.tear(async () => await crash(state), bytes))
+    stage.noteDamage('the end of the last write is lost');
+  else stage.leaveOut('some torn writes: the library did more than append to a file');
   await open(state);
   await append(state);
 });

@@ -289,6 +289,7 @@ export const quorum: LibraryModel<State> = {
   conditional,
   operations: [],
   anyOperations: ['quorum.vote', 'quorum.commit'],
+  showsSteps: true,
   steps: {
     'new-quorum': form,
     campaign,

@@ -1,7 +1,8 @@
 /** Records as text, for comparisons and reports. Different bytes have different texts. */
-import { controlTypeOf, type ParsedBatch, type ParsedRecord } from '../../wire/batch.ts';
+import { controlTypeOf, deleteHorizonMs, type ParsedBatch, type ParsedRecord } from '../../wire/batch.ts';
 import { crc32c } from '../../wire/crc32c.ts';
 
+const mostRecords = 6;
 const mostBytes = 24;
 const abbreviatedBytes = 8;
 
@@ -27,26 +28,26 @@ export function recordText({ offset, timestamp, key, value, headers }: ParsedRec
   return `${offset}${time} ${bytesText(key)}=${bytesText(value)}${named.join('')}`;
 }
 
-/** The offset, key and value of each record, and what is special about the batch. */
-export function batchText({
-  baseOffset,
-  records,
-  control,
-  transactional,
-  producerId,
-  crcValid,
-  error,
-}: ParsedBatch): string {
+/** The offset, key and value of each record, followed by the fields of the header and by `remarks`. */
+export function batchText(batch: ParsedBatch, remarks: readonly string[] = []): string {
+  const { baseOffset, records, control, transactional, producerId, maxTimestamp, codec } = batch;
   const texts = records.map(
     (record) =>
       `${record.offset}: ${control ? controlTypeOf(record) : `${bytesText(record.key)}=${bytesText(record.value)}`}`,
   );
+  const shown = texts.length > mostRecords ? [...texts.slice(0, mostRecords - 1), '…', texts.at(-1)] : texts;
+  const horizon = deleteHorizonMs(batch);
   const notes = [
+    maxTimestamp >= 0n && `max timestamp ${maxTimestamp}`,
+    batch.timestampType === 'LogAppendTime' && 'LogAppendTime',
+    horizon !== undefined && `delete horizon ${horizon}`,
+    codec !== 'none' && codec,
     producerId >= 0n && `${transactional ? 'transaction of ' : ''}producer ${producerId}`,
-    !crcValid && 'wrong checksum',
-    error,
+    ...remarks,
+    !batch.crcValid && 'wrong checksum',
+    batch.error,
   ].filter(Boolean);
-  return `${texts.join(', ') || `${baseOffset}: no records`}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`;
+  return `${shown.join(', ') || `${baseOffset}: no records`}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`;
 }
 
 /** Records in the form of an operation, with text in place of base64. The key of a header is text already. */

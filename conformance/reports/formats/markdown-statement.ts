@@ -9,6 +9,7 @@ import {
   countsOf,
   featureHeads,
   type Item,
+  mechanismHeads,
   type Reasoned,
   type Statement,
   statementOf,
@@ -34,8 +35,20 @@ const headLines = (statement: Statement): string[] => [
   ...featureLines(statement),
 ];
 
-/** A table with a row for each feature. Those that the run has not touched share the last row. */
-export function featureLines({ features }: Statement): string[] {
+const mechanismLines = (mechanisms: Statement['mechanisms']): string[] => [
+  tableRow(mechanismHeads),
+  tableRow(mechanismHeads.map(() => '---')),
+  ...mechanisms.map(({ title, operations, text }) => tableRow([title, operations.join(', '), text])),
+  '',
+];
+
+/**
+ * A table with a row for each mechanism of a library, or for each feature. Those that the run has not touched
+ * share the last row.
+ */
+export function featureLines({ features, mechanisms }: Statement): string[] {
+  if (mechanisms.length > 0) return mechanismLines(mechanisms);
+
   const rowOf = (title: string, result: string, items: readonly Item[]): string =>
     tableRow([title, result, ...countsOf(items).map((count) => count || '')]);
   const shown = features.filter((each) => !isUntouched(each));

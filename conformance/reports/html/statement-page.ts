@@ -8,6 +8,7 @@ import {
   countsOf,
   featureHeads,
   type Item,
+  mechanismHeads,
   type Reasoned,
   type Statement,
   statementOf,
@@ -37,8 +38,15 @@ export function statementPage(report: Report): VNode {
   ]);
 }
 
-/** The features with a result, and the others in a folded table. */
-export function featureView({ features }: Statement): VNode[] {
+function mechanismView(mechanisms: Statement['mechanisms']): VNode[] {
+  const rows = mechanisms.map(({ title, operations, text }) => row([title, operations.join(', '), text]));
+  return [h('h3', {}, 'By mechanism'), table('By mechanism', mechanismHeads, rows)];
+}
+
+/** The mechanisms of a library, or else the features with a result, and the others in a folded table. */
+export function featureView({ features, mechanisms }: Statement): VNode[] {
+  if (mechanisms.length > 0) return mechanismView(mechanisms);
+
   const shown = features.filter((each) => !isUntouched(each));
   const folded = features.filter(isUntouched);
   const title = `${counted(folded.length, 'feature')} not tested`;

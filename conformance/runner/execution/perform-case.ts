@@ -17,7 +17,7 @@ import type {
   LibraryOutcome,
 } from '../../driver/library/operations.ts';
 import { AdapterFault, type LibrarySubject } from '../../driver/library/subject.ts';
-import type { LibraryCase, ModelContext } from '../../library/library-case.ts';
+import type { FailureFacts, LibraryCase, ModelContext } from '../../library/library-case.ts';
 import { withReadableRecords } from '../../properties/library/record-text.ts';
 import type { Trace } from '../../verdict/attempt.ts';
 import { WireError } from '../../wire/wire-error.ts';
@@ -27,6 +27,11 @@ export interface Exchange {
   readonly operation: LibraryOperationName;
   readonly args: object;
   readonly answer: unknown;
+}
+
+/** The exchange before a failed check, with what has led to it. */
+export interface CheckedExchange extends Exchange, Omit<FailureFacts, 'history'> {
+  readonly history: readonly (Exchange | string)[];
   /** The part of the answer that has failed a check, as a JSON Pointer. */
   readonly field?: string | undefined;
 }
@@ -36,7 +41,7 @@ export interface Performed {
   /** The last exchange before each failed expectation, or before an early end. */
   readonly exchanges: readonly Exchange[];
   /** That of each failed expectation, by its label. */
-  readonly checked: ReadonlyMap<string | undefined, Exchange>;
+  readonly checked: ReadonlyMap<string | undefined, CheckedExchange>;
 }
 
 interface Execution extends Pick<ModelContext, 'random' | 'enforces' | 'keepScenario'> {
@@ -51,10 +56,13 @@ class CaseRun {
   readonly leftOut = new Set<string>();
   readonly observations: Observation[] = [];
   readonly exchanges = new Set<Exchange>();
-  readonly checked = new Map<string | undefined, Exchange>();
+  readonly checked = new Map<string | undefined, CheckedExchange>();
   /** Those of the examples that have ended early. */
   readonly endings: Ending[] = [];
-  last: Exchange | undefined;
+  last: CheckedExchange | undefined;
+  /** What has happened to the log in `#directory`, without its reads. */
+  #history: CheckedExchange['history'] = [];
+  #directory: unknown;
   readonly #subject: LibrarySubject;
 
   constructor(subject: LibrarySubject) {
@@ -69,10 +77,22 @@ class CaseRun {
     operation: Name,
     args: LibraryArgs<Name>,
   ): Promise<LibraryOutcome<Name>> {
-    this.last = { operation, args, answer: undefined };
+    if ('directory' in args && args.directory !== this.#directory) {
+      this.#directory = args.directory;
+      this.#history = [];
+    }
+
+    const history = this.#history;
+    this.last = { operation, args, answer: undefined, history };
     const answer = await this.#subject.call(operation, args);
-    this.last = { operation, args, answer };
+    this.last = { operation, args, answer, history };
+    if (this.#directory !== undefined && operation !== 'log.read') this.note({ operation, args, answer });
     return requireSupported(checkedAnswer(operation, answer, this.#subject.source));
+  }
+
+  /** Adds a step to the history of the log. */
+  note(step: Exchange | string): void {
+    this.#history = [...this.#history, step];
   }
 
   /** Records a check, and keeps the last exchange if it has failed. */
@@ -145,9 +165,9 @@ function contextOf(run: CaseRun, { definition, subject, ...given }: Execution): 
       const title = hasRecords ? `example ${++decodings} of ${operation}` : `${operation}(${shown(args)})`;
       const compared = (answer: object): unknown => (hasRecords ? withReadableRecords(answer) : answer);
       return await run.example(requirement, title, async () => {
-        expect(requirement, compared(await call(operation, args)), `the answer to ${title}`).equals(
-          compared(expected),
-        );
+        const answer = await call(operation, args);
+        run.last = { ...run.last!, about: `the answer to ${operation}` };
+        expect(requirement, compared(answer), `the answer to ${title}`).equals(compared(expected));
       });
     },
     expect,
@@ -157,11 +177,15 @@ function contextOf(run: CaseRun, { definition, subject, ...given }: Execution): 
     leaveOut: (part) => void run.leftOut.add(part),
     markExchange: () => {
       const marked = run.last;
-      return () => {
-        run.last = marked;
+      return (facts) => {
+        run.last = marked && { ...marked, ...facts };
       };
     },
-    kill: async () => await subject.kill!(),
+    kill: async () => {
+      run.note('the process is killed');
+      await subject.kill!();
+    },
+    noteDamage: (text) => run.note(text),
   };
 }
 

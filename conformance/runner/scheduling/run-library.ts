@@ -18,7 +18,7 @@ import type { LibraryCase } from '../../library/library-case.ts';
 import type { CaseResult, Evidence } from '../../result.ts';
 import { judge } from '../../verdict/attempt.ts';
 import { caseResult } from '../case-result.ts';
-import { callOf } from '../execution/call-text.ts';
+import { callOf } from '../execution/calls/call-text.ts';
 import { type Exchange, performCase } from '../execution/perform-case.ts';
 import type { Refusal } from '../plan.ts';
 import type { RunOutcome } from './run.ts';
@@ -30,7 +30,7 @@ export interface LibraryRunOptions extends EachOptions<LibraryCase> {
   readonly subject: LibrarySubject;
   readonly workDirectory: string;
   readonly store: (bytes: Uint8Array) => { path: string; sha256: string };
-  readonly keepScenario: (scenario: { readonly model: string }) => void;
+  readonly keepScenario: (scenario: { readonly model: string }) => string | undefined;
 }
 
 /** Runs the selected cases on a library, one after the other. */

@@ -7,7 +7,7 @@ import { runLibrary } from '../../../conformance/runner/scheduling/run-library.t
 import { newestRelease } from '../../../spec/protocol/releases.ts';
 import type { LibraryTrial, TrialResult } from './trial.ts';
 
-const ignore = (): void => undefined;
+const ignore = (): undefined => undefined;
 let opened: Promise<LibrarySubject> | undefined;
 
 export async function runTrial(trial: LibraryTrial): Promise<Omit<TrialResult, 'reached' | 'cpuMs'>> {

@@ -229,7 +229,7 @@ const unconditional = [
 
 function modelOf(
   keepsEligibleLeaders: boolean,
-): Pick<LibraryModel<State>, 'checks' | 'conditional' | 'steps' | 'begin' | 'end'> {
+): Pick<LibraryModel<State>, 'checks' | 'conditional' | 'showsSteps' | 'steps' | 'begin' | 'end'> {
   const form = stepKind(
     6,
     {
@@ -258,6 +258,7 @@ function modelOf(
       ...(keepsEligibleLeaders ? (['ELE-016', 'ELE-029'] as const) : (['ELE-004'] as const)),
     ],
     conditional: [...conditional, 'ELE-004', 'ELE-029'],
+    showsSteps: true,
     steps: {
       'new-cluster': form,
       produce,

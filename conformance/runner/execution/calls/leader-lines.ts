@@ -1,20 +1,13 @@
-/** The lines with which a report shows the events of a leader, and the records in an operation. */
-import { errorName } from '../../../spec/protocol/errors.ts';
-import type { LibraryArgs, LibraryOk } from '../../driver/library/operations.ts';
-import { batchText } from '../../properties/library/record-text.ts';
-import type { LibraryCall } from '../../result.ts';
-import { readBatches } from '../../wire/batch.ts';
+/** The lines with which a report shows the events of a leader. */
+import type { LibraryArgs, LibraryOk } from '../../../driver/library/operations.ts';
+import { errorText, type Line } from './lines.ts';
 
-export type Line = NonNullable<LibraryCall['lines']>[number];
 type Args = LibraryArgs<'leader.replicate'>;
 type Ok = LibraryOk<'leader.replicate'>;
 
 const mostEvents = 30;
-const mostBatches = 12;
-const mostCharacters = 300;
 
 const idsText = (ids: readonly number[]): string => `[${ids.join(', ')}]`;
-const errorText = (code: number): string => errorName(code) ?? `error ${code}`;
 const stateText = ({ isr, logEndOffset, highWatermark }: Args['state']): string =>
   `ISR ${idsText(isr)}, log end ${logEndOffset}, high watermark ${highWatermark}`;
 
@@ -95,22 +88,4 @@ export function eventLines(args: Args, { response, state }: Ok, field = ''): Lin
     ...lines.slice(-mostEvents),
     ...(part === 'state' ? [{ label: 'After', text: `${stateText(state)} <- here` }] : []),
   ];
-}
-
-/** One line for each batch in the base64, and one for the bytes behind them. */
-export function batchLines(label: string, base64: string): Line[] {
-  const {
-    batches,
-    error = 'an incomplete batch',
-    restIgnoredBytes,
-  } = readBatches(Buffer.from(base64, 'base64'));
-  const texts = [
-    ...batches.slice(0, mostBatches).map(batchText),
-    ...(batches.length > mostBatches ? [`… and ${batches.length - mostBatches} more batches`] : []),
-    ...(restIgnoredBytes > 0 ? [`${restIgnoredBytes} bytes: ${error}`] : []),
-  ];
-  return (texts.length > 0 ? texts : ['no batches']).map((text) => ({
-    label,
-    text: text.length > mostCharacters ? `${text.slice(0, mostCharacters)}…` : text,
-  }));
 }
