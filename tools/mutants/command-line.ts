@@ -5,7 +5,7 @@ import { flagsOf, refuse, wholeNumber } from '../flags.ts';
 
 const help = `Runs the cases on faulty brokers, which have either changed source or changed messages.
 
-Mutants have changed source, and a case that must fail on them:
+Mutants have changed source, and a case that must fail on them and pass on the unchanged reference:
 
   npm run mutants                         the whole kill matrix (about three quarters of an hour)
   npm run mutants -- --own                each mutant against its own case only (some minutes)

@@ -12,9 +12,21 @@ import type { Kill } from './kill-result.ts';
 
 const hungAfterMs = 20_000;
 
+/** For each file of vectors that has been played, its first difference on the unchanged server. */
+const controls = new Map<string, string | undefined>();
+
 export const isKilledByVectors = ({ killedBy }: Mutant): boolean => killedBy.startsWith('spec/vectors/');
 
 export async function tryOnVectors(mutant: Mutant): Promise<Kill> {
+  if ((await differenceOn(mutant)) === undefined) return { killers: [], killed: false, kitFaults: [] };
+  if (!controls.has(mutant.killedBy))
+    controls.set(mutant.killedBy, await differenceOn({ ...mutant, to: mutant.from, also: [] }));
+  const failedControl = controls.get(mutant.killedBy);
+  return { killers: [mutant.killedBy], killed: failedControl === undefined, failedControl, kitFaults: [] };
+}
+
+/** Plays the vectors in a thread of their own, and returns the first difference. */
+async function differenceOn(mutant: Mutant): Promise<string | undefined> {
   const worker = new Worker(new URL('../../tests/vectors/mutant-worker.ts', import.meta.url), {
     workerData: mutant,
   });
@@ -24,6 +36,5 @@ export async function tryOnVectors(mutant: Mutant): Promise<Kill> {
     once(worker, 'exit', { signal }).then(() => ['its thread ended']),
   ]).catch((error: Error) => [error.message]);
   await worker.terminate();
-  const killed = difference !== undefined;
-  return { killers: killed ? [mutant.killedBy] : [], killed, kitFaults: [] };
+  return difference;
 }

@@ -7,25 +7,39 @@ import { join } from 'node:path';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import type { Mutant } from '../../conformance/mutants/source/format.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
+import { type CaseResult, caseName } from '../../conformance/result.ts';
+import { quoted } from '../../conformance/runner/command-line.ts';
+import { lineOf } from '../../tests/support/sim-run.ts';
 import type { Kill } from './kill-result.ts';
 
 export const isOfClient = ({ killedBy }: Mutant): boolean => killedBy.startsWith('clients/');
 
-export async function tryOnClient({ id, requirement, killedBy, axis }: Mutant): Promise<Kill> {
+const example = join(import.meta.dirname, '../../conformance/client/example/adapter.ts');
+const unchangedClient = `client:${quoted(process.execPath)} ${quoted(example)}`;
+
+async function resultsOf(address: string, test: string): Promise<readonly CaseResult[]> {
   const out = mkdtempSync(join(tmpdir(), 'ktck-mutant-'));
   const { report } = await runSubject({
-    address: `builtin:mutant/${id}`,
-    selection: { select: [axis ? `${killedBy}[${axis}]` : killedBy], skip: [], reqs: [], levels: [] },
+    address,
+    selection: { select: [test], skip: [], reqs: [], levels: [] },
     out,
     progress: new Progress({ columns: 80, isTTY: false, colour: false, write: () => undefined }),
     argv: [],
   }).finally(() => rmSync(out, { recursive: true, force: true }));
-  const { cases } = report!;
-  const killed = cases.some(({ checks }) =>
+  return report!.cases;
+}
+
+export async function tryOnClient({ id, requirement, killedBy, axis }: Mutant): Promise<Kill> {
+  const cases = await resultsOf(`builtin:mutant/${id}`, axis ? `${killedBy}[${axis}]` : killedBy);
+  const failed = cases.find(({ checks }) =>
     checks.some(({ req, verdict }) => req === requirement && (verdict === 'fail' || verdict === 'warn')),
   );
   const kitFaults = cases
     .filter(({ verdict }) => verdict === 'kit-fault')
     .map(({ caseId, reason }) => `${caseId}: ${reason}`);
-  return { killers: killed ? [killedBy] : [], killed, kitFaults };
+  if (!failed) return { killers: [], killed: false, kitFaults };
+
+  const control = await resultsOf(unchangedClient, caseName(failed.caseId, failed.axes));
+  const [failedControl] = control.filter(({ verdict }) => verdict !== 'pass').map(lineOf);
+  return { killers: [killedBy], killed: failedControl === undefined, failedControl, kitFaults };
 }

@@ -39,7 +39,7 @@ function isShare(share: string): boolean {
 }
 
 /** How many mutants one process loads at the most. */
-const perProcess = 40;
+const perProcess = 100;
 
 /** The mutants of share `1/1`, `2/4` … */
 function ofShare(mutants: readonly Mutant[], share: string): Mutant[] {
@@ -101,6 +101,7 @@ function progress(total: number): (outcome: Outcome) => void {
     process.stderr.write(
       `${done}/${total} ${mutant.id} ${verdict} in ${seconds} s, ${result.disturbed} others notice\n`,
     );
+    if (result.failedControl) process.stderr.write(`  without the mutant: ${result.failedControl}\n`);
     for (const fault of result.kitFaults) process.stderr.write(`  kit fault: ${fault}\n`);
   };
 }
@@ -129,8 +130,11 @@ async function tryAll(mutants: readonly Mutant[]): Promise<Outcome[] | null> {
 
 function say(outcomes: readonly Outcome[]): void {
   process.stdout.write(`${summary(outcomes).join('\n')}\n`);
-  for (const { mutant } of outcomes.filter(({ result }) => !result.killed))
+  for (const { mutant, result } of outcomes.filter((each) => !each.result.killed)) {
     process.stdout.write(`survived: ${mutant.id} (${mutant.killedBy}): ${repeating(mutant)}\n`);
+    if (result.failedControl)
+      process.stdout.write(`  Its test must first pass without the mutant: ${result.failedControl}\n`);
+  }
 }
 
 /** The command that runs a mutant on its own case again. */

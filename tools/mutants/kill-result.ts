@@ -2,10 +2,14 @@
 export interface Kill {
   /** Ids of cases that failed, crashed or timed out. */
   readonly killers: readonly string[];
-  /** True when its own case is among them and the mutant's requirement is what failed there. */
+  /**
+   * True when its own case is among them, has failed the mutant's requirement, and passes without the mutant.
+   */
   readonly killed: boolean;
   /** The first test of its own case that kills it, such as `produce/acks[version=3]`. */
   readonly test?: string;
+  /** The result of the failed test without the mutant, if that is not a pass. */
+  readonly failedControl?: string | undefined;
   readonly kitFaults: readonly string[];
 }
 

@@ -1,19 +1,22 @@
 /**
  * Runs cases on a mutant and finds out which of them notice its fault.
  *
- * Shape   `tryMutant(mutant, cases)` runs the cases on a fresh thread with the mutant loaded and returns the
- *         ids of those that fail.
+ * Shape   `tryMutant(mutant, cases)` runs the cases on the mutant and returns the ids of those that fail.
+ *         A failure kills the mutant only if the same test passes on the unchanged reference.
  * Units   `elapsedMs` is real time.
  * Errors  a mutant that cannot be loaded throws; a bug in ktck is not counted as a kill.
  */
-import { openMutant } from '../../adapters/reference/mutant-adapter.ts';
+
+import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import { isViolation, readableResponse } from '../../conformance/checks/checks.ts';
 import type { Mutant } from '../../conformance/mutants/source/format.ts';
 import { type CaseResult, caseName } from '../../conformance/result.ts';
+import type { RunOptions } from '../../conformance/runner/execution/run-options.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
-import { allProfiles, simRun } from '../../tests/support/sim-run.ts';
+import { openInSharedThread } from '../../tests/support/shared-thread.ts';
+import { allProfiles, lineOf, simRun } from '../../tests/support/sim-run.ts';
 import { isKilledByVectors, tryOnVectors } from './kill-by-vectors.ts';
 import { isOfClient, tryOnClient } from './kill-client.ts';
 import type { Kill, KillResult } from './kill-result.ts';
@@ -45,37 +48,44 @@ export async function tryMutant(
 ): Promise<KillResult> {
   const beganMs = performance.now();
   const kill = await killOf(mutant, cases, options);
-  const killed =
-    kill.killed && (await failsSecondCase(mutant, options)) && (await failsFallback(mutant, cases, options));
+  let last = kill;
+  for (const further of [killBySecondCase, killByFallback])
+    if (last.killed) last = (await further(mutant, cases, options)) ?? last;
+
+  const { killed, failedControl } = last;
   const disturbed = kill.killers.filter((id) => id !== mutant.killedBy).length;
-  return { ...kill, killed, disturbed, elapsedMs: performance.now() - beganMs };
+  return { ...kill, killed, failedControl, disturbed, elapsedMs: performance.now() - beganMs };
 }
 
-async function failsSecondCase({ axis: _, ...mutant }: Mutant, options: Options): Promise<boolean> {
+async function killBySecondCase(
+  { axis: _, ...mutant }: Mutant,
+  _cases: readonly CaseDefinition[],
+  options: Options,
+): Promise<Kill | undefined> {
   const killedBy = mutant.secondCase;
-  if (killedBy === undefined) return true;
+  if (killedBy === undefined) return undefined;
   const cases = (await loadSuite()).filter(({ id }) => id === killedBy);
-  return (await killOf({ ...mutant, killedBy }, cases, options)).killed;
+  return await killOf({ ...mutant, killedBy }, cases, options);
 }
 
 /** A fallback meets the requirements of its case too, unless it names them in `cannotMeet`. */
-async function failsFallback(
+async function killByFallback(
   mutant: Mutant,
   cases: readonly CaseDefinition[],
   options: Options,
-): Promise<boolean> {
+): Promise<Kill | undefined> {
   const own = cases.find(({ id }) => id === mutant.killedBy);
-  if (own?.fallback === undefined) return true;
+  if (own?.fallback === undefined) return undefined;
   const form = { id: own.id, why: own.why, checks: own.checks, run: own.run, ...own.fallback };
   const meets = form.checks.some((id) => id === mutant.requirement && !form.cannotMeet?.includes(id));
-  return !meets || (await killOf(mutant, [form], options)).killed;
+  return meets ? await killOf(mutant, [form], options) : undefined;
 }
 
 async function killOf(mutant: Mutant, cases: readonly CaseDefinition[], options: Options): Promise<Kill> {
   if (isKilledByVectors(mutant)) return await tryOnVectors(mutant);
   if (isOfClient(mutant)) return await tryOnClient(mutant);
   const { untilKilled, seed = 1 } = options;
-  const subject = await openMutant(mutant, `builtin:mutant/${mutant.id}`, seed);
+  const subject = await openInSharedThread(mutant, `builtin:mutant/${mutant.id}`, seed);
   const claims = { ...allProfiles, release: mutant.release ?? newestRelease };
   const select = cases.map(({ id }) =>
     id === mutant.killedBy && mutant.axis ? `${id}[${mutant.axis}]` : id,
@@ -94,10 +104,27 @@ async function killOf(mutant: Mutant, cases: readonly CaseDefinition[], options:
   // An earlier axis value has failed under another requirement.
   if (!first && own.length > 0 && untilKilled)
     return await killOf(mutant, cases, { seed, untilKilled: false });
+
+  const test = first && caseName(first.caseId, first.axes);
+  const failedControl = test && (await failureWithout(mutant, cases, { ...settings, select: [test] }));
   return {
     killers: [...new Set(failed.map((result) => result.caseId))],
-    killed: first !== undefined,
-    ...(first && { test: caseName(first.caseId, first.axes) }),
+    killed: test !== undefined && failedControl === undefined,
+    ...(test && !failedControl && { test }),
+    failedControl,
     kitFaults: results.filter((r) => r.verdict === 'kit-fault').map((r) => `${r.caseId}: ${r.reason ?? ''}`),
   };
+}
+
+/** Runs the selected test on the unchanged reference, and describes its result unless it passes. */
+async function failureWithout(
+  mutant: Mutant,
+  cases: readonly CaseDefinition[],
+  settings: Partial<RunOptions>,
+): Promise<string | undefined> {
+  const reference = await openSimulated({ release: newestRelease, ...mutant }, undefined, settings.seed);
+  const own = cases.filter(({ id }) => id === mutant.killedBy);
+  const { results } = await simRun(reference, own, {}, settings);
+  if (results.length === 0) return `${mutant.killedBy} did not run`;
+  return results.filter(({ verdict }) => verdict !== 'pass').map(lineOf)[0];
 }

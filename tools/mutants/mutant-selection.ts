@@ -33,7 +33,7 @@ function hasChangedFile(mutant: Mutant, { paths }: Changes): boolean {
 }
 
 /** Returns the ids of the entries that are new or edited. */
-function editedIds({ paths, textBefore }: Changes): Set<string> {
+export function editedIds({ paths, textBefore }: Changes): Set<string> {
   const lists = [...paths].filter((path) => /^conformance\/mutants\/source\/.*\.json$/.test(path));
   const entriesOf = (text: string | undefined): Mutant[] => (text ? JSON.parse(text).mutants : []);
   const before = new Set(

@@ -1,7 +1,6 @@
 /** Runs cases on the simulated reference, or on a mutant, behind limitations. */
 
 import { limitationsOf } from '../../../adapters/reference/limited-adapter.ts';
-import { openMutant } from '../../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
 import type { Axis, CaseDefinition } from '../../../conformance/case.ts';
 import type { Claims } from '../../../conformance/claims.ts';
@@ -19,6 +18,7 @@ import type { RunOptions } from '../../../conformance/runner/execution/run-optio
 import { VersionProbe } from '../../../conformance/runner/execution/version-probe.ts';
 import { refusalOf } from '../../../conformance/runner/plan.ts';
 import { newestRelease } from '../../../spec/protocol/releases.ts';
+import { openInSharedThread } from '../../../tests/support/shared-thread.ts';
 import { simRun } from '../../../tests/support/sim-run.ts';
 
 const release = newestRelease;
@@ -85,7 +85,7 @@ export async function runLimited(
 ): Promise<readonly CaseResult[]> {
   const claims = claimsOf(names);
   const limitations = [...limitationsOf(names), ...(observer ? [observer] : [])];
-  const inner = await (mutant ? openMutant(mutant, 'builtin:mutant', 1) : openSimulated(claims));
+  const inner = await (mutant ? openInSharedThread(mutant, 'builtin:mutant', 1) : openSimulated(claims));
   const subject = withLimitations(inner, limitations, brokers);
   const cases = [selected].flat();
   const probe = limitations.some(({ unserved, frame }) => unserved ?? frame) ? new VersionProbe() : undefined;
