@@ -102,6 +102,15 @@ test('a finished result gets a fault that was recorded later, only on a release 
   expect(withKnownFault(result, 'apache-kafka@3.9.2')).toBe(result);
 });
 
+/** A header takes long to build, because it has a digest of all requirements. */
+const anyHeader = headerOf(
+  { name: 'Apache Kafka', version: '4.3.1', kind: 'started', capabilities: [] },
+  [],
+  claims,
+  { argv: ['run'], seed: 1, jobs: 1, select: [], skip: [], timeoutScale: 1 },
+  { version: '0.0.0', commit: 'x' },
+);
+
 describe.each(knownFaults)('$id', async (fault) => {
   const { default: definition } = await import(`../suites/${fault.case}.case.ts`);
   const observations = fault.failures.map(({ req, key, difference, actual }) => ({
@@ -123,9 +132,7 @@ describe.each(knownFaults)('$id', async (fault) => {
     const timing = { startedAt: 0, durationMs: 1, attempt: 1 };
     const run = { subject: { ...stated, address }, seed: 1, claims };
     const cases = [caseResult({ definition, axis: {}, judgement, evidence: [], timing, counters: {}, run })];
-    const subject = { name: 'Apache Kafka', version: '4.3.1', address, kind: 'started', capabilities: [] };
-    const invocation = { argv: ['run', address], seed: 1, jobs: 1, select: [], skip: [], timeoutScale: 1 };
-    const header = headerOf(subject, [], claims, invocation, { version: '0.0.0', commit: 'x' });
+    const header = { ...anyHeader, subject: { ...anyHeader.subject, address } };
     const footer = { complete: true, finishedAt: header.startedAt, eventCount: 3, digest: '' };
     return { header, cases, summary: summarise(cases, [], false), footer };
   }
