@@ -51,6 +51,21 @@ const help = `Builds the site in docs/site, and looks for dead links in it.
   npm run docs
   npm run docs -- --serve               then serves it at http://127.0.0.1:4000; --port takes another port
   npm run docs -- --without-code        leaves out the documentation of the code, which takes most of the time
+  npm run test:external -- --only site  tests it in Chromium
+
+The site includes listings of the linked source files, and the pages of the products, which are not committed.
+
+  To change                              edit
+  the order of the chapters              conformance/ledger/parts.ts
+  the order of the guides                the table in docs/index.md
+  the place of a page in the sidebar     docs/builder/pages.ts
+  the redirect of a page that has moved  docs/builder/former-pages.ts
+  the groups of the package's exports    docs/builder/package-api.ts
+  what an API, field or setting means    docs/builder/meanings
+  the ranking of the search              docs/builder/section-search.ts; its synonyms are in keywords.ts
+  a scenario                             docs/simulator/scenarios
+  a counterexample                       docs/simulator/scenarios/counterexamples; then renew its picture with
+                                         npm test -- docs/simulator/counterexamples.long.test.ts --update
 `;
 const { values: asked } = flagsOf(help, {
   options: {

@@ -16,11 +16,13 @@ import tests from './start/generated/tests.json' with { type: 'json' };
 import { address, type Job } from './start/jobs.ts';
 import { StartReport } from './start/start-report.ts';
 
-const help = `Tests the reference broker: for each requirement, one test that its mutant fails.
+const help = `Tests the reference broker: for each requirement, one test that its mutant fails. npm run update chooses these
+tests, which cover both modes and the old message formats.
 It also tests the storage and the single mechanisms, with short versions of the longer campaigns.
 
   npm start
-  npm start -- --all                also runs all other cases, the long ones in part
+  npm start -- --all                also runs all other cases, and more power cuts; a long case takes the first value
+                                    of each parameter, a quarter of the states, or two faults of a history
   npm start -- --verbose            prints each test, and the checks that it skips
   npm run ktck -- run --help        how to test any other broker
 `;

@@ -9,7 +9,8 @@ import { flagsOf, refuse } from './flags.ts';
 import { renewFiles } from './generated-files.ts';
 
 const root = join(import.meta.dirname, '..');
-const help = `Writes the generated files of the project, and wraps comments that are wider than the code.
+const help = `Writes the generated files of the project, except measurements, and the texts of the requirements in the chapters.
+It also wraps comments that are wider than the code.
 
   npm run update                              writes the files that are out of date
   npm run update -- --check                   only lists them

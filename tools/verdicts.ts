@@ -28,14 +28,16 @@ import { type ExternalSubject, externalSubjects } from './products/external-subj
 import { readVerdicts, verdictsFolder } from './products/verdict-files.ts';
 
 const help = `Measures products, and writes docs/generated/verdicts, the matrix and the page of known bugs.
-Without --all it runs only the cases whose own file or requirements have changed.
+Without --all it runs only the cases whose digests have changed. A digest covers the code in the file of a case, and
+the level, profile, modes and releases of its requirements. It does not cover helpers, the runner or the reference.
 
   npm run verdicts                                   every product; after Ctrl-C the same command continues at the same commit
   npm run verdicts -- --list                         how many cases each product has to run
   npm run verdicts -- --only kfake --only tansu      these products
   npm run verdicts -- --all                          every case: before a release, to cover test kit, runner and reference
   npm run verdicts -- --pages                        writes the pages from the committed verdicts, and runs nothing
-  npm run verdicts -- --only kfake --from REPORT     commits a report of ktck run that was made with today's cases, and runs nothing
+  npm run verdicts -- --only kfake --from REPORT     commits a report of ktck run that was made with today's cases, and runs nothing;
+                                                     it applies the known bugs of today
 `;
 const { values: flags } = flagsOf(help, {
   options: {

@@ -171,7 +171,7 @@ const lockedSentences: Gate = (ledger) => {
   }
   for (const id of ledger.lock.keys()) {
     if (!ledger.requirements.has(id)) {
-      const message = `${id} was removed: ids are never reused, so mark it as withdrawn instead`;
+      const message = `${id} was removed: ids are never reused, so mark it as withdrawn instead; if it was never on the branch main, delete its line in spec/requirements/lock.json`;
       findings.push({ gate: 'id-removed', id, message });
     }
   }

@@ -2,19 +2,18 @@
  * Sends valid requests with extreme values, of every API and version that a node advertises, to simulated
  * clusters. No node may end, and each must start again on what the requests have stored.
  *
- *     npm run fuzz -- --clusters 300 --seed 7 [--shape single|kraft|zk|secured|secured-zk] [--shrink]
- *
  * Shape   each cluster has its own seed. The program prints one line for each, and its counts at the end.
  * Units   waits are virtual milliseconds.
  * Errors  exit 1. Each failure has a command that repeats it and looks for the fewest requests that cause it.
  */
-import { inspect, parseArgs } from 'node:util';
+import { inspect } from 'node:util';
 import { shrink } from '../../conformance/properties/shrink.ts';
 import { planMessage } from '../../reference/core/protocol/schema.ts';
 import { seededRandom } from '../../reference/testing/disk-random.ts';
 import { ask } from '../../reference/testing/sim-client.ts';
 import { type ApiName, apiKeys } from '../../spec/protocol/api-keys.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
+import { flagsOf } from '../../tools/flags.ts';
 import { hasError } from '../support/has-error.ts';
 import { boundaryValues } from './boundary-values.ts';
 import { ExtremeValues, invalidated, type Vocabulary } from './extreme-values.ts';
@@ -190,7 +189,14 @@ async function reportOf(
 }
 
 const text = { type: 'string' } as const;
-const { values: flags } = parseArgs({
+const help = `Sends valid requests with extreme values to simulated clusters of the reference.
+
+  npm run fuzz                               300 clusters, beginning with a random seed
+  npm run fuzz -- --clusters 20 --seed 7     the clusters of the seeds 7 to 26
+  npm run fuzz -- --shape zk                 only one kind of cluster: ${shapes.join(', ')}
+  npm run fuzz -- --shrink                   looks for the fewest requests that cause each failure
+`;
+const { values: flags } = flagsOf(help, {
   options: { clusters: text, seed: text, shape: text, shrink: { type: 'boolean', default: false } },
 });
 const firstSeed = Number(flags.seed ?? Math.floor(Math.random() * 1e9));
