@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
-import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { SlowFilesFirst } from './tools/test/sequencer.ts';
 
 /** It only ends a test that hangs, so it is several times what a busy machine needs. */
 const testTimeout = 600_000;
@@ -13,9 +12,6 @@ const long = `${folders}/**/*.long.test.ts`;
 /** They replace a module of Node.js, which only Vite's module runner can do. */
 const withMocks = `${folders}/**/*.mocks.long.test.ts`;
 const allCases = 'tests/subjects/reference.long.test.ts';
-/** The files for which `.ci/run` has no time. */
-const skipped =
-  process.env.KTCK_SKIP_SLOW === '1' ? readFileSync('.ci/slow-tests', 'utf8').trim().split('\n') : [];
 /** `npm test` runs these and the unit tests. */
 const smoke = 'tests/smoke/*.test.ts';
 
@@ -26,34 +22,6 @@ const native = { experimental: { viteModuleRunner: false, nodeLoader: false }, i
 
 /** kafkajs sets a timer with a negative delay whenever a connection is not throttled. */
 const withoutTimerWarning = '--disable-warning=TimeoutNegativeWarning';
-
-const slowest = [
-  'subjects/clients.',
-  'subjects/reference.',
-  'installed-package.',
-  'same-verdicts.',
-  'short-soak.',
-  'io/output.',
-  'cli/shards.',
-  'known-bugs.',
-  'daily-loop.',
-  'mutants.long',
-  'replication.long',
-  'soak-endings.',
-  'several-brokers.',
-];
-
-/**
- * In a fresh clone vitest starts the largest files first. Some of the slowest are small, such as the test of
- * the package, and would run alone at the end.
- */
-class SlowFilesFirst extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const sorted = await super.sort(files);
-    const slow = sorted.filter(({ moduleId }) => slowest.some((part) => moduleId.includes(part)));
-    return [...slow, ...sorted.filter((file) => !slow.includes(file))];
-  }
-}
 
 /** Tests lie beside what they test. */
 export default defineConfig({
@@ -81,7 +49,7 @@ export default defineConfig({
       { extends: true, test: { name: 'cases', include: [allCases], ...native } },
       {
         extends: true,
-        test: { name: 'long', include: [long], exclude: [allCases, withMocks, ...skipped], ...native },
+        test: { name: 'long', include: [long], exclude: [allCases, withMocks], ...native },
       },
       { extends: true, test: { name: 'mocks', include: [withMocks] } },
     ],

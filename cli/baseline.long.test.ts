@@ -1,14 +1,14 @@
 /**
  * Goal    a list of known failures makes a run succeed until something changes; a damaged list or one of
  *         another version is refused with a sentence that names the file.
- * Method  real processes with a broker that fails one case; its baseline is edited as a user would.
+ * Method  the commands of ktck, with a broker that fails one case; its baseline is edited as a user would.
  */
-import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Parser } from 'tap-parser';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { runInProcess } from '../tests/support/in-process.ts';
 import { readBaseline } from './io/baseline-file.ts';
 import { readReport } from './io/read-report.ts';
 
@@ -16,10 +16,8 @@ const folder = mkdtempSync(join(tmpdir(), 'ktck-baseline-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const list = join(folder, 'ktck.baseline.yaml');
 
-function ktck(...args: string[]) {
-  const all = [join(import.meta.dirname, 'ktck.ts'), ...args];
-  return spawnSync(process.execPath, all, { encoding: 'utf8', cwd: folder });
-}
+const ktck = (...args: string[]) => runInProcess(folder, args);
+
 function firstPointIn(tap: string): unknown {
   const points: unknown[] = [];
   const parser = new Parser({ strict: true });
@@ -39,56 +37,55 @@ const run = (...args: string[]) =>
     ...args,
   );
 
-test('records the failures of a run, accepts them, and notices another cause', () => {
-  expect(run().status).toBe(1);
-  const updated = ktck('baseline', 'update', 'report', '--reason', 'answers are "reordered": #1');
+test('records the failures of a run, accepts them, and notices another cause', async () => {
+  expect((await run()).status).toBe(1);
+  const updated = await ktck('baseline', 'update', 'report', '--reason', 'answers are "reordered": #1');
   expect([updated.status, updated.stdout]).toEqual([0, expect.stringMatching(/^\+ WIRE-\d+ .* protocol\//m)]);
-  const known = run('--baseline', list, '--format', 'tap=-');
+  const known = await run('--baseline', list, '--format', 'tap=-');
   expect([known.status, known.stderr]).toEqual([0, expect.stringMatching(/: [1-9]\d* known, 0 new, /)]);
   expect(firstPointIn(known.stdout)).toMatchObject({
     ok: false,
     todo: expect.stringMatching(/^known failure/),
   });
-  expect(ktck('baseline', 'show').stdout).toContain('answers are "reordered": #1');
+  expect((await ktck('baseline', 'show')).stdout).toContain('answers are "reordered": #1');
 
   writeFileSync(list, readFileSync(list, 'utf8').replace(/diagnosis: .*/, 'diagnosis: other'));
-  const changed = run('--baseline', list);
+  const changed = await run('--baseline', list);
   expect([changed.status, changed.stdout]).toEqual([1, expect.stringMatching(/^ {2}changed protocol\//m)]);
   expect(readReport(join(folder, 'report')).cases[0]!.expectation).toBe('unexpected');
 });
 
-test('open entries outlive a narrow run, and a case names its entries', { timeout: 180_000 }, () => {
+test('open entries outlive a narrow run, and a case names its entries', { timeout: 180_000 }, async () => {
   const subject = 'builtin:mutant/PRD-002-a';
-  expect(ktck('run', subject, '--select', 'produce/invalid-acks[version=9]').status).toBe(1);
-  const narrow = ktck('run', subject, '--select', 'protocol/correlation-ids');
+  expect((await ktck('run', subject, '--select', 'produce/invalid-acks[version=9]')).status).toBe(1);
+  const narrow = await ktck('run', subject, '--select', 'protocol/correlation-ids');
   expect([narrow.status, narrow.stdout]).toEqual([0, expect.stringContaining('earlier runs: 1 failure.')]);
   for (const names of [[], ['produce/invalid-acks']]) {
-    const { status, stdout } = ktck('verify', subject, ...names);
+    const { status, stdout } = await ktck('verify', subject, ...names);
     expect([status, stdout]).toEqual([1, expect.stringContaining('not fixed  PRD-002')]);
   }
 });
 
-test('verify finds a report of --out, and writes into its folder if it cannot write to .ktck', () => {
+test('verify finds a report of --out, and writes into its folder if it cannot write to .ktck', async () => {
   const cwd = mkdtempSync(join(tmpdir(), 'ktck-read-only-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   writeFileSync(join(cwd, '.ktck'), '');
   cpSync(join(folder, 'report'), join(cwd, 'own'), { recursive: true });
-  const words = [join(import.meta.dirname, 'ktck.ts'), 'verify', 'builtin:self/out-of-order'];
-  const { status, stdout } = spawnSync(process.execPath, words, { encoding: 'utf8', cwd });
+  const { status, stdout } = await runInProcess(cwd, ['verify', 'builtin:self/out-of-order']);
   expect([status, stdout]).toEqual([1, expect.stringMatching(/^not fixed.*own\/verify\/report.html/ms)]);
 });
 
-test('the rows of libraries, clients and directories stay if their cases did not run', () => {
+test('the rows of libraries, clients and directories stay if their cases did not run', async () => {
   const cases = ['clients/mixed-faults', 'log/directory-log-001', 'log/flipped-bit', 'no/such-case'];
   const row = { requirement: 'RCV-001', diagnosis: 'equals', reason: 'later', cases };
   writeFileSync(join(folder, 'others.yaml'), JSON.stringify({ schemaVersion: 1, failures: [row] }));
-  ktck('baseline', 'prune', 'report', '--baseline', 'others.yaml');
+  await ktck('baseline', 'prune', 'report', '--baseline', 'others.yaml');
   expect(readBaseline(join(folder, 'others.yaml')).failures).toMatchObject([
     { ...row, cases: cases.slice(0, 3) },
   ]);
 });
 
-test('notices a version that is no longer advertised, until the list is updated', () => {
+test('notices a version that is no longer advertised, until the list is updated', async () => {
   const recorded = ['--baseline', 'versions.yaml'];
   const upTo = (version: number, ...args: string[]): ReturnType<typeof ktck> =>
     ktck(
@@ -100,12 +97,12 @@ test('notices a version that is no longer advertised, until the list is updated'
       'versions',
       ...args,
     );
-  upTo(5);
-  ktck('baseline', 'update', 'versions', ...recorded);
-  const { status, stdout } = upTo(4, ...recorded);
+  await upTo(5);
+  await ktck('baseline', 'update', 'versions', ...recorded);
+  const { status, stdout } = await upTo(4, ...recorded);
   expect([status, stdout]).toEqual([2, expect.stringContaining('no longer offers Produce v5')]);
-  ktck('baseline', 'update', 'versions', ...recorded);
-  expect(upTo(4, ...recorded).status).toBe(0);
+  await ktck('baseline', 'update', 'versions', ...recorded);
+  expect((await upTo(4, ...recorded)).status).toBe(0);
 });
 
 test('refuses a folder and a missing file', () => {

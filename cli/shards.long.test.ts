@@ -1,7 +1,7 @@
 /**
  * Goal    parts of a run do what they say: all shards merged are the whole, failed cases run again, and a run
  *         without time is no success.
- * Method  real processes with a broker that fails some cases of one suite.
+ * Method  the commands of ktck, with a broker that fails some cases of one suite.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,15 +9,21 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { caseName } from '../conformance/result.ts';
+import { runInProcess } from '../tests/support/in-process.ts';
 import { readReport } from './io/read-report.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-shards-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-function ktck(...args: string[]) {
-  const all = [join(import.meta.dirname, 'ktck.ts'), ...args];
-  return spawnSync(process.execPath, all, { encoding: 'utf8', cwd: folder });
-}
+const ktck = (...args: string[]) =>
+  // A budget counts from the start of the process.
+  args.includes('--budget')
+    ? spawnSync(process.execPath, [join(import.meta.dirname, 'ktck.ts'), ...args], {
+        encoding: 'utf8',
+        cwd: folder,
+      })
+    : runInProcess(folder, args);
+
 /** These start clusters of their own, or send many requests. */
 const slow = [
   'fields-*',
@@ -36,40 +42,42 @@ const verdicts = (path: string): string[] =>
     .cases.map(({ caseId, axes, verdict }) => `${caseName(caseId, axes)} ${verdict}`)
     .sort();
 
-test('three shards are the whole', () => {
-  const whole = run('whole');
-  for (const index of [1, 2, 3]) run(`part-${index}`, '--shard', `${index}/3`);
-  const merged = ktck('merge', 'part-1', 'part-2', 'part-3', '--out', 'all', '--format', 'tap=all.tap');
+test('three shards are the whole', async () => {
+  const whole = await run('whole');
+  for (const index of [1, 2, 3]) await run(`part-${index}`, '--shard', `${index}/3`);
+  const merged = await ktck('merge', 'part-1', 'part-2', 'part-3', '--out', 'all', '--format', 'tap=all.tap');
   expect(merged.status, merged.stderr).toBe(whole.status);
   expect(verdicts('all')).toEqual(verdicts('whole'));
-  expect(ktck('diff', 'whole', 'all').stdout).toBe('Failures: 0 new, 0 with a changed cause, 0 gone\n');
+  expect((await ktck('diff', 'whole', 'all')).stdout).toBe(
+    'Failures: 0 new, 0 with a changed cause, 0 gone\n',
+  );
   expect(readFileSync(join(folder, 'all.tap'), 'utf8')).toMatch(/^not ok/m);
   expect(readFileSync(join(folder, 'all/report.html'), 'utf8')).toContain('class="hex"');
 
-  const partial = ktck('merge', 'part-1', 'part-3');
+  const partial = await ktck('merge', 'part-1', 'part-3');
   expect([partial.status, partial.stderr]).toEqual([
     65,
     'The report of shard 2/3 is missing beside part-1, part-3.\n',
   ]);
 });
 
-test('runs failed cases again, and none if none failed', () => {
-  const again = run('again', '--rerun-failed', 'whole');
+test('runs failed cases again, and none if none failed', async () => {
+  const again = await run('again', '--rerun-failed', 'whole');
   expect([again.status, again.stderr]).toEqual([
     64,
     expect.stringContaining("cannot be used with option '--select"),
   ]);
-  const only = ktck('run', 'builtin:self/out-of-order', '--out', 'again', '--rerun-failed', 'whole');
+  const only = await ktck('run', 'builtin:self/out-of-order', '--out', 'again', '--rerun-failed', 'whole');
   expect(only.status).toBe(1);
   expect(verdicts('again')).toEqual(verdicts('whole').filter((line) => / (fail|inconclusive)$/.test(line)));
 
-  ktck('run', 'builtin:reference', '--select', 'protocol/answers-in-order', '--out', 'good');
-  const none = ktck('run', 'builtin:reference', '--rerun-failed', 'good');
+  await ktck('run', 'builtin:reference', '--select', 'protocol/answers-in-order', '--out', 'good');
+  const none = await ktck('run', 'builtin:reference', '--rerun-failed', 'good');
   expect([none.status, none.stdout]).toEqual([0, 'No case failed in good: nothing has to run again.\n']);
 });
 
-test('completes a report with the cases that it lacks', () => {
-  ktck('run', 'builtin:reference', ...selected, '--out', 'complete');
+test('completes a report with the cases that it lacks', async () => {
+  await ktck('run', 'builtin:reference', ...selected, '--out', 'complete');
   const file = join(folder, 'complete/report.json');
   const report = JSON.parse(readFileSync(file, 'utf8'));
   const lacking = 'protocol/answers-in-order';
@@ -85,7 +93,7 @@ test('completes a report with the cases that it lacks', () => {
   const leftOut = { reason: '--budget 1s', cases: [], partly, requirements: [] };
   writeFileSync(file, JSON.stringify({ ...report, cases, summary: { ...report.summary, leftOut } }));
 
-  const continued = ktck('run', 'builtin:reference', '--continue', 'complete', '--out', 'complete');
+  const continued = await ktck('run', 'builtin:reference', '--continue', 'complete', '--out', 'complete');
   expect(continued.status, continued.stderr).toBe(0);
   expect(continued.stderr).toMatch(/\d+ cases have their results in complete; 4 run now\./);
   expect(verdicts('complete')).toEqual(
@@ -93,16 +101,16 @@ test('completes a report with the cases that it lacks', () => {
   );
   expect(readReport(join(folder, 'complete')).header.invocation.select).toEqual(['protocol/*']);
 
-  const other = ktck('run', 'builtin:self/out-of-order', '--continue', 'complete', '--out', 'other');
+  const other = await ktck('run', 'builtin:self/out-of-order', '--continue', 'complete', '--out', 'other');
   expect([other.status, other.stderr]).toEqual([
     65,
     expect.stringContaining('complete and this run differ in the subject, so they were not joined'),
   ]);
 });
 
-test('decides an open attempt, and replaces a failure only if its case has changed', () => {
+test('decides an open attempt, and replaces a failure only if its case has changed', async () => {
   const flags = ['builtin:reference', '--out', 'replaced'];
-  ktck('run', ...flags, '--select', 'produce/invalid-acks[version=9]');
+  await ktck('run', ...flags, '--select', 'produce/invalid-acks[version=9]');
   const file = join(folder, 'replaced/report.json');
   const report = readReport(file);
   const continued = (verdict, more) => {
@@ -112,58 +120,58 @@ test('decides an open attempt, and replaces a failure only if its case has chang
     );
     return ktck('run', ...flags, '--continue', 'replaced');
   };
-  expect(continued('inconclusive').status).toBe(0);
-  expect(continued('timeout').status).toBe(1);
-  expect(continued('inconclusive', { whyUnread: 'unavailable' }).status).toBe(2);
-  expect(continued('timeout', { caseDigest: '0'.repeat(64) }).stderr).toContain(
+  expect((await continued('inconclusive')).status).toBe(0);
+  expect((await continued('timeout')).status).toBe(1);
+  expect((await continued('inconclusive', { whyUnread: 'unavailable' })).status).toBe(2);
+  expect((await continued('timeout', { caseDigest: '0'.repeat(64) })).stderr).toContain(
     'now has the result "passed". Before: timed out (gone).',
   );
   expect(readReport(file).cases).toMatchObject([{ verdict: 'pass', replaces: { verdict: 'timeout' } }]);
-  expect(continued('crash').status).toBe(1);
+  expect((await continued('crash')).status).toBe(1);
   expect(readReport(file).cases).toMatchObject([
     { verdict: 'crash', otherAttempts: [{ attempt: 2, verdict: 'pass' }] },
   ]);
 });
 
-test('continues within a budget, first with the cases that have not run, and keeps what it had no time for', () => {
+test('continues within a budget, first with the cases that have not run, and keeps what it had no time for', async () => {
   const [tried, fresh] = ['produce/invalid-acks[version=9]', 'protocol/correlation-ids'];
   const flags = ['builtin:reference', '--out', 'parts'];
-  ktck('run', ...flags, '--select', tried, '--select', fresh);
+  await ktck('run', ...flags, '--select', tried, '--select', fresh);
   const file = join(folder, 'parts/report.json');
   const report = readReport(file);
   const cases = [{ ...report.cases.find(({ caseId }) => caseId !== fresh), verdict: 'inconclusive' }];
   writeFileSync(file, JSON.stringify({ ...report, cases }));
-  expect(ktck('run', ...flags, '--continue', 'parts', '--budget', '1s').status).toBe(2);
+  expect((await ktck('run', ...flags, '--continue', 'parts', '--budget', '1s')).status).toBe(2);
   expect(verdicts('parts')).toEqual([`${tried} inconclusive`]);
-  expect(ktck('run', ...flags, '--continue', 'parts', '--budget', '1h').status).toBe(0);
+  expect((await ktck('run', ...flags, '--continue', 'parts', '--budget', '1h')).status).toBe(0);
   const order = readReport(file).cases.toSorted((a, b) => a.startedAt - b.startedAt);
   expect([order[0].caseId, order.at(-1).caseId]).toEqual([fresh, 'produce/invalid-acks']);
 });
 
-test('completes the report of a run that was killed', () => {
-  ktck('run', 'builtin:reference', ...selected, '--out', 'killed');
+test('completes the report of a run that was killed', async () => {
+  await ktck('run', 'builtin:reference', ...selected, '--out', 'killed');
   const whole = verdicts('killed');
   rmSync(join(folder, 'killed/report.json'));
   const events = join(folder, 'killed/events.ndjson');
   const bytes = readFileSync(events);
   writeFileSync(events, bytes.subarray(0, bytes.length / 2)); // In the middle of a line.
 
-  const continued = ktck('run', 'builtin:reference', '--continue', 'killed', '--out', 'killed');
+  const continued = await ktck('run', 'builtin:reference', '--continue', 'killed', '--out', 'killed');
   expect(continued.status, continued.stderr).toBe(0);
   expect(continued.stderr).toMatch(/[1-9]\d* cases have their results in killed; [1-9]\d* run now\./);
   expect(verdicts('killed')).toEqual(whole);
 
   rmSync(join(folder, 'killed/report.json'));
   writeFileSync(events, bytes.subarray(0, 9));
-  const nothing = ktck('run', 'builtin:reference', '--continue', 'killed');
+  const nothing = await ktck('run', 'builtin:reference', '--continue', 'killed');
   expect([nothing.status, nothing.stderr]).toEqual([
     65,
     expect.stringContaining('killed has no results: the run was killed before its subject had answered.'),
   ]);
 });
 
-test('a time limit that is too short for any case is undecided', () => {
-  const short = run('short', '--budget', '1s', '--format', 'tap=-');
+test('a time limit that is too short for any case is undecided', async () => {
+  const short = await run('short', '--budget', '1s', '--format', 'tap=-');
   expect([short.status, short.stdout]).toEqual([
     2,
     expect.stringMatching(/^not ok .* every selected case was decided$/m),
@@ -171,14 +179,14 @@ test('a time limit that is too short for any case is undecided', () => {
   expect(short.stderr).toContain('not run: the --budget time ran out.');
 });
 
-test('a time limit beyond the range of timers does not end the run', () => {
+test('a time limit beyond the range of timers does not end the run', async () => {
   const flags = ['--select', 'produce/invalid-acks[version=9]', '--budget', '999h', '--out', 'long'];
-  const { status, stderr } = ktck('run', 'builtin:reference', ...flags);
+  const { status, stderr } = await ktck('run', 'builtin:reference', ...flags);
   expect([status, stderr]).toEqual([0, expect.not.stringContaining('TimeoutOverflowWarning')]);
 });
 
-test('failures are judged again without the broker', () => {
-  const again = ktck('recheck', 'whole', '--out', 'rechecked');
+test('failures are judged again without the broker', async () => {
+  const again = await ktck('recheck', 'whole', '--out', 'rechecked');
   expect([again.status, again.stdout]).toEqual([
     1,
     expect.stringMatching(/^Re-evaluated: \d+, of which 0 have/),

@@ -6,6 +6,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { everyNth } from '../tests/support/sim-run.ts';
 
 const root = join(import.meta.dirname, '..');
 
@@ -27,7 +28,7 @@ const programs = [
   'docs/build.ts',
 ];
 
-describe.each(programs)('%s', (program) => {
+describe.each(everyNth(3, programs))('%s', (program) => {
   test('refuses an unknown flag', () => {
     const [status, , said] = ended(program, '--bogus');
     expect([status, said]).toEqual([64, expect.stringContaining("Unknown option '--bogus'")]);

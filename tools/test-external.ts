@@ -21,6 +21,7 @@ import { continuedRun, settledVerdicts } from '../cli/run/continued-run.ts';
 import { type RunRequest, runSubject } from '../cli/run/run-subject.ts';
 import type { CaseDefinition } from '../conformance/case.ts';
 import { isClaimed } from '../conformance/claims.ts';
+import { chanceOf } from '../conformance/driver/chance.ts';
 import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
 import {
   type CommittedVerdicts,
@@ -28,10 +29,13 @@ import {
   differences,
 } from '../conformance/ledger/verdict-file.ts';
 import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
+import { recordedDurations } from '../conformance/runner/durations.ts';
+import { clusterKeyOf } from '../conformance/runner/plan.ts';
 import { loadSuite } from '../conformance/runner/suite.ts';
+import { newestRelease, releasesWith } from '../spec/protocol/releases.ts';
 import type { Profile } from '../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../spec/requirements/index.ts';
-import { lotOf } from '../tests/support/sim-run.ts';
+import { isThorough, lotOf, seed } from '../tests/support/sim-run.ts';
 import { flagsOf, refuse } from './flags.ts';
 import { commitVerdicts } from './products/commit-verdicts.ts';
 import { type ExternalSubject, externalSubjects } from './products/external-subjects.ts';
@@ -40,15 +44,35 @@ import { readVerdicts, verdictsFolder } from './products/verdict-files.ts';
 const root = join(import.meta.dirname, '..');
 const folder = verdictsFolder(root);
 const screen = standardScreen();
+const measured = releasesWith('measured')
+  .map(({ name }) => name)
+  .join(', ');
 const help = `Runs the suite on Apache Kafka, the products of tests/products and the reference, and the scripts of tests/external.
 
   npm run test:external                          everything, every value of every parameter (about an hour)
   npm run test:external -- --brief               everything, the first value of each parameter
-  npm run test:external -- --quick               Apache Kafka 4.3.1 alone, briefly, on few clusters
+  npm run test:external -- --quick               a sample on Apache Kafka ${newestRelease}, which KTCK_SEED chooses;
+                                                 with KTCK_ALL_CASES=1 every case that stops no broker
   npm run test:external -- --only 3.9.2          steps whose name contains 3.9.2
   npm run test:external -- --write               also updates docs/generated/verdicts; then run npm run verdicts -- --pages
   npm run test:external -- --only 3.9.2 --continue      only cases that the last run lacks, that changed or did not pass
   npm run test:external -- --only kfake --budget 20m     runs for 20 minutes; cases that check the most come first
+
+It tests Apache Kafka ${measured}, also in ZooKeeper mode and with changed defaults, and the directories
+of 2.8.2. The scripts test the ZooKeeper server of the reference with Apache Kafka, secured clusters, S3 and HDFS as
+remote tiers, real clients, the examples of adapters, the site and the guides. For example:
+
+  --only cluster-services   runs the guide's subject file with services: etcd, the AWS CLI and the S3 server of rclone.
+                            The reference finds its peers in etcd, and has its remote tier in the bucket.
+  --only cluster-compose    checks the Compose file and its flags with the real Docker Compose. The commands run against
+                            a stand-in that follows Docker's documentation: containers are local processes, and networks
+                            carry no traffic.
+  --only secured-cluster    logs in to Apache Kafka with each kind of file, and runs the cases over SASL_SSL twice: as a
+                            super user, and on three brokers with ACLs for one prefix, quotas, and a topic policy that
+                            requires three replicas and large segments.
+
+All steps together need JDK 17, Maven, micromamba, kcat, librdkafka-dev, Go, Rust and Python.
+A step whose tool is missing is skipped. npm run court is another name for this command.
 `;
 
 const { values: asked } = flagsOf(help, {
@@ -82,12 +106,25 @@ function milliseconds(text: string): number {
 
 type Ending = { readonly passed: string } | { readonly failed: string } | { readonly skipped: string };
 
+/** On real processes, the cases that need longer take two thirds of the time. */
+const slowMs = 5_000;
+
 /**
- * Most time goes into starting JVMs. So no case stops a broker, and `KTCK_SEED` chooses a sixth of those with
- * broker settings of their own.
+ * Whether the case is in the sample of `--quick`. Most time goes into starting JVMs, so no case stops a
+ * broker. Beside the plain clusters of one and of three brokers, `KTCK_SEED` chooses a twelfth of the kinds
+ * of clusters, and a sixth of the slow cases.
  */
-const isOfQuickRun = (one: CaseDefinition): boolean =>
-  !one.destructive && (one.config === undefined || lotOf(one, 'quick run', 6) === 0);
+function isOfQuickRun(one: CaseDefinition): boolean {
+  if (one.destructive) return false;
+  if (isThorough) return true;
+
+  const cluster = clusterKeyOf(one);
+  const isPlain = [1, 3].some(
+    (nodes) => cluster === clusterKeyOf({ id: one.id, why: '', checks: [], run: one.run, nodes }),
+  );
+  const hasCluster = isPlain || chanceOf(seed, `quick run ${cluster}`)(12) === 0;
+  return hasCluster && (recordedDurations.of(one.id) <= slowMs || lotOf(one, 'quick run', 6) === 0);
+}
 
 /**
  * A product is spared cases that cannot fail, because it claims no profile of theirs; some of them wait for

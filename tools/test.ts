@@ -10,6 +10,31 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseCLI } from 'vitest/node';
 import { withCompileCache } from './compile-cache.ts';
+import { committedTimings, measuredTimings } from './test/timings.ts';
+
+const help = `Runs tests with vitest, which gets all other arguments (npx vitest --help). They need nothing but npm.
+
+  npm test                            the unit tests, the tests of npm start for the core mechanisms, kafkajs on sockets,
+                                      and up to five cases and mutants that differ from the branch main
+  npm test -- FILE                    one file, also a long one
+  npm run test:unit                   only the unit tests
+  npm run test:long                   the files *.long.test.ts
+  npm run test:long -- --shard=1/4    a quarter of these, by their timings
+
+The long tests run the ordinary cases with all their versions on the reference, and test commands, guides and the
+packed package. They take samples of the cases situations/*, random histories, campaigns and large tables, and of the cases in
+ZooKeeper mode, on sockets and on several brokers. They try 15 mutants, new and changed ones first.
+
+  KTCK_SEED=2         takes other samples; by default 1
+  KTCK_ALL_CASES=1    runs everything instead of samples, and also the few tests that take about a minute or more
+
+Each run writes the timings of its files to ${measuredTimings}. Copy that file to ${committedTimings}
+to renew the order of the files and their shards.
+`;
+if (process.argv.includes('--help')) {
+  process.stdout.write(help);
+  process.exit();
+}
 
 const root = join(import.meta.dirname, '..');
 const out = mkdtempSync(join(tmpdir(), 'ktck-test-'));
@@ -19,14 +44,17 @@ const given = process.argv.slice(2);
 const { filter, options } = parseCLI(['vitest', 'run', ...given], { allowUnknownOptions: true });
 const isChosen = filter.length > 0 || options.project !== undefined;
 const projects = isChosen ? [] : ['--project=smoke', '--project=unit'];
-const quiet = [`--reporter=${join(root, 'tools/quiet-reporter.ts')}`, '--silent=passed-only'];
+const quiet = [`--reporter=${join(root, 'tools/test/quiet-reporter.ts')}`, '--silent=passed-only'];
 const shown = given.length > 0 ? ['--reporter=default'] : quiet;
-const reporters = [...shown, '--reporter=json', `--outputFile.json=${summaryPath}`];
+const timing = `--reporter=${join(root, 'tools/test/timing-reporter.ts')}`;
+const reporters = [...shown, timing, '--reporter=json', `--outputFile.json=${summaryPath}`];
 const args = [vitest, 'run', ...reporters, ...projects, ...given];
 const run = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit', env: withCompileCache() });
 
 const others = `
-These were the unit tests, cases of the core mechanisms in both modes, and kafkajs on sockets. The other tests:
+These were the unit tests, one test for each requirement of the core mechanisms, and kafkajs on sockets.
+The other tests:
+  npm start               one test for each requirement, also of groups, transactions and security
   npm run test:long       most cases with all versions, commands, guides, campaigns and the packed package
   npm run test:external   Apache Kafka, other products and real clients
   npm run mutants         all mutants

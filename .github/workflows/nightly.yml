@@ -38,3 +38,17 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm run mutants -- --own --jobs 4
+  apache-kafka:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+          cache: npm
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+      - run: npm run test:external -- --quick

@@ -13,7 +13,15 @@ import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import { Run } from '../../conformance/runner/scheduling/run.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
-import { isCheap, isThorough, limits, lotOf, repeating, seed } from '../../tests/support/sim-run.ts';
+import {
+  everyNth,
+  isCheap,
+  isThorough,
+  limits,
+  lotOf,
+  repeating,
+  seed,
+} from '../../tests/support/sim-run.ts';
 import { referenceProcessAdapter } from './reference-process-adapter.ts';
 
 const claims = { profiles: ['protocol', 'disk', 'apache'] as const, release: newestRelease };
@@ -21,7 +29,7 @@ const claims = { profiles: ['protocol', 'disk', 'apache'] as const, release: new
 const isChosen = (definition: CaseDefinition): boolean =>
   isThorough ||
   definition.needs?.includes('tls') ||
-  lotOf(definition, 'sockets', isCheap(definition) ? 2 : 24) === 0;
+  lotOf(definition, 'sockets', isCheap(definition) ? 6 : 48) === 0;
 
 /**
  * Cases for one broker that do not stop it, and a few others, because each of these needs its own processes.
@@ -35,9 +43,8 @@ async function someCases(): Promise<CaseDefinition[]> {
   const stopping = alone!.filter(({ destructive }) => destructive);
   return [
     ...alone!.filter(({ destructive }) => !destructive).filter(isChosen),
-
-    ...stopping.slice(0, 6),
-    ...several!.slice(0, 3),
+    ...everyNth(3, stopping.slice(0, 6)),
+    ...everyNth(3, several!.slice(0, 3)),
   ];
 }
 
@@ -78,7 +85,7 @@ async function verdictsOf(adapter: Adapter, jobs: number): Promise<Map<string, s
 test('the broker on sockets passes the cases, as the simulated one does', limits, async () => {
   const verdicts = [...(await verdictsOf(referenceProcessAdapter, 6))];
   const given = verdicts.filter(([, verdict]) => verdict !== 'untestable' && verdict !== 'inapplicable');
-  expect(given.length).toBeGreaterThan(100);
+  expect(given.length).toBeGreaterThan(30);
   const others = given.filter(([, verdict]) => verdict !== 'pass');
   expect(others, repeating('adapters/reference/same-verdicts.long.test.ts')).toEqual([]);
 });

@@ -9,6 +9,7 @@ import { expect, test } from 'vitest';
 import { soak, soakCluster } from '../../conformance/campaigns/soak/soak.ts';
 import { startForSoak } from '../../conformance/campaigns/soak/start-cluster.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
+import { isThorough } from '../../tests/support/sim-run.ts';
 import { referenceProcessAdapter } from './reference-process-adapter.ts';
 
 const release = newestRelease;
@@ -39,21 +40,26 @@ test('nothing that was acknowledged is lost when a leader and the active control
   }
 });
 
-test('a cluster without InitProducerId gets plain producers', { timeout: 480_000 }, async () => {
-  const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-soak-'));
-  const progress = (): void => undefined;
-  const options = { seed, release, allowRemote: [], workDirectory, progress };
-  const subject = await referenceProcessAdapter.open('reference-process', options);
-  try {
-    const session = await startForSoak(subject, { brokers: 3, release, progress });
-    const common = (api) => (api === 'InitProducerId' ? undefined : session.common(api));
-    const result = await soakCluster({ ...session, common }, { kills: 1, records: 500, seed, progress });
-    expect(result).toMatchObject({ problems: [], isIdempotent: false, transactions: 0 });
-    expect(result.undecided).toBeUndefined();
-    expect(result.beforeLastFault).toBeGreaterThanOrEqual(500);
-    expect(result.audits).toBeGreaterThan(0);
-  } finally {
-    await subject.stop();
-    rmSync(workDirectory, { recursive: true, force: true });
-  }
-});
+// A second cluster under load takes most of a minute, so this runs only with KTCK_ALL_CASES=1.
+test.runIf(isThorough)(
+  'a cluster without InitProducerId gets plain producers',
+  { timeout: 480_000 },
+  async () => {
+    const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-soak-'));
+    const progress = (): void => undefined;
+    const options = { seed, release, allowRemote: [], workDirectory, progress };
+    const subject = await referenceProcessAdapter.open('reference-process', options);
+    try {
+      const session = await startForSoak(subject, { brokers: 3, release, progress });
+      const common = (api) => (api === 'InitProducerId' ? undefined : session.common(api));
+      const result = await soakCluster({ ...session, common }, { kills: 1, records: 500, seed, progress });
+      expect(result).toMatchObject({ problems: [], isIdempotent: false, transactions: 0 });
+      expect(result.undecided).toBeUndefined();
+      expect(result.beforeLastFault).toBeGreaterThanOrEqual(500);
+      expect(result.audits).toBeGreaterThan(0);
+    } finally {
+      await subject.stop();
+      rmSync(workDirectory, { recursive: true, force: true });
+    }
+  },
+);

@@ -14,6 +14,8 @@ import { documentOf } from '../../conformance/reports/html/html.ts';
 import { isOwnPage, saveFile } from '../../conformance/reports/own-files.ts';
 import { takeLock } from '../../reference/hosts/node/ports/node-disk-lock.ts';
 import { start } from '../../tests/support/children.ts';
+import { runInProcess } from '../../tests/support/in-process.ts';
+import { everyNth } from '../../tests/support/sim-run.ts';
 
 const cwd = fs.mkdtempSync(join(tmpdir(), 'ktck-output-'));
 afterAll(() => fs.rmSync(cwd, { recursive: true, force: true }));
@@ -23,6 +25,13 @@ const files = (): string[] => fs.readdirSync(cwd, { recursive: true, encoding: '
 function sh(line: string): SpawnSyncReturns<string> {
   const ktck = `ktck() { "${process.execPath}" "${join(import.meta.dirname, '../ktck.ts')}" "$@"; }`;
   return spawnSync('sh', ['-c', `${ktck}; ${line}`], { cwd, encoding: 'utf8' });
+}
+
+/** Runs commands that need no shell in this process, until one of them fails. */
+async function ktck(commands: string, folder = cwd) {
+  const [first, ...others] = commands.split(' && ');
+  const ended = await runInProcess(folder, first.replaceAll("'", '').split(' ').slice(1));
+  return ended.status === 0 && others.length > 0 ? await ktck(others.join(' && '), folder) : ended;
 }
 
 const oneCase = 'produce/invalid-acks[version=9]';
@@ -110,9 +119,10 @@ test.each([
   'ktck run builtin:reference --continue own --out own',
   `${run} --shard 1/1 --out shard && ktck merge shard --out own`,
   `ktck fuzz builtin:reference --select '${oneCase}' --time 1s --out own`,
-])("the user's files in the folder of a report stay: %s", (line) => {
+])("the user's files in the folder of a report stay: %s", async (line) => {
   sh(`for file in ${usersFiles.join(' ')}; do mkdir -p $(dirname $file); echo mine >$file; done`);
-  const { status, stderr } = sh(line);
+  // fuzz ends its process when its time is up.
+  const { status, stderr } = line.includes('fuzz') ? sh(line) : await ktck(line);
   expect(status, stderr).toBe(0);
   expect(usersFiles.map(read)).toEqual(usersFiles.map(() => 'mine\n'));
 });
@@ -138,8 +148,9 @@ test.each([
   ['start-node', 'ktck init broker'],
   ['ktck.subject.yaml', 'ktck init cluster'],
   ['adapter.py', 'ktck init --lang python'],
-])("the user's %s is not replaced by %s", (name, line) => {
-  const { status, stderr } = sh(`mkdir with-${name}; cd with-${name}; echo mine >${name}; ${line}`);
+])("the user's %s is not replaced by %s", async (name, line) => {
+  sh(`mkdir with-${name}; echo mine >with-${name}/${name}`);
+  const { status, stderr } = await ktck(line, join(cwd, `with-${name}`));
   expect([status, stderr]).toEqual([64, expect.stringContaining(name)]);
   expect([fs.readdirSync(join(cwd, `with-${name}`)), read(`with-${name}/${name}`)]).toEqual([
     [name],
@@ -173,17 +184,17 @@ test('--rerun-failed without a failure writes its formats, also through a link',
 test.each([
   [`${run} --profile isr`, 0],
   [`${run} --profile isr --strict`, 2],
-  [`for i in 2 1; do ${run} --profile isr --strict --shard $i/2 --out part-$i || exit; done`, 0],
+  [[2, 1].map((at) => `${run} --profile isr --strict --shard ${at}/2 --out part-${at}`).join(' && '), 0],
   ['ktck merge part-1 part-2', 2],
-])('the output says that no case applies: %s gives %i', (line, exitCode) => {
-  const { status, stdout } = sh(line);
+])('the output says that no case applies: %s gives %i', async (line, exitCode) => {
+  const { status, stdout } = await ktck(line);
   expect([status, stdout]).toEqual([
     exitCode,
     expect.stringMatching(/Nothing was tested.*\n +Tests +\d+ skipped/s),
   ]);
 });
 
-test.each(['saved', 'saved/*.json'])('--cases %s runs each scenario', (files) => {
+test.each(everyNth(2, ['saved', 'saved/*.json']))('--cases %s runs each scenario', (files) => {
   const scenario = JSON.stringify({ schemaVersion: 1, model: 'one-partition', steps: [] });
   sh(`mkdir -p saved; echo '${scenario}' | tee saved/a.json >saved/b.json`);
   expect(sh(`ktck run --cases ${files} builtin:reference --select 'own/*'`).stdout).toContain('2 passed\n');

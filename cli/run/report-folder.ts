@@ -75,8 +75,11 @@ function lock(folder: string): boolean {
   return true;
 }
 
-function releaseLocks(): void {
+/** Releases all folders of this process. Its exit does that too. */
+export function releaseLocks(): void {
   for (const taken of locks.values()) taken.release();
+  locks.clear();
+  process.off('exit', releaseLocks);
 }
 
 function opening<Result>(path: string, open: () => Result): Result {

@@ -5,6 +5,7 @@
  *         with all clients.
  */
 import { expect, test } from 'vitest';
+import { everyNth } from '../../tests/support/sim-run.ts';
 import { faultKinds, tieredFaultKinds } from './planned-fault.ts';
 import type { PowerLoss } from './power-loss.ts';
 import { planRun } from './run-plan.ts';
@@ -30,7 +31,7 @@ const losses: readonly (readonly [PowerLoss['victim'], PowerLoss['at'], number])
   ['ZooKeeper', 'SYNC_KRAFT_TO_ZK', 0],
 ];
 
-test.each(losses)(
+test.each(everyNth(2, losses))(
   `a migration survives that the %s fails in %s, seed ${seed}`,
   LONG,
   (victim, at, afterChanges) => {

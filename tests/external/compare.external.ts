@@ -7,8 +7,9 @@
  */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 
-const words = 'compare apache-kafka@4.3.1 --seed 1 --sequences 1';
+const words = `compare apache-kafka@${newestRelease} --seed 1 --sequences 1`;
 const { status, stdout, stderr } = spawnSync(process.execPath, ['cli/ktck.ts', ...words.split(' ')], {
   cwd: join(import.meta.dirname, '../..'),
   encoding: 'utf8',

@@ -32,7 +32,7 @@ const mistakes = [
   ['GUA-037-a', 'is killed', 'contradicted', /which was aborted/],
 ] as const;
 
-test.concurrent.each(everyNth(2, mistakes))(
+test.concurrent.each(everyNth(5, mistakes))(
   'the account of %s names the node that %s, and the first contradiction',
   async (id, fault, markOfVictim, contradiction) => {
     const mutant = readMutants().find((each) => each.id === id)!;

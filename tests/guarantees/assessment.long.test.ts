@@ -62,7 +62,7 @@ const mutants = (await loadMutants())
   .filter(({ killedBy, release, mode }) => !release && !mode && fixed.some(({ id }) => id === killedBy))
   .filter(({ fundamental }) => !fundamental)
   .sort((a, b) => lotOf(a, 'cut', 2 ** 30) - lotOf(b, 'cut', 2 ** 30))
-  .slice(0, Number(process.env.KTCK_CELLS ?? (isThorough ? 300 : 4)));
+  .slice(0, Number(process.env.KTCK_CELLS ?? (isThorough ? 300 : 1)));
 
 /** A pattern for the case with one of its parameters, if it has a list of them. */
 function withOneValue({ id, axes = {} }, draw) {

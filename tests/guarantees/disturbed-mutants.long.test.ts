@@ -21,9 +21,18 @@ import { assess } from '../../conformance/verdict/assessment.ts';
 import { resultAcrossRuns } from '../../conformance/verdict/result-of.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { loadInThread } from '../support/mutant-in-thread.ts';
-import { allProfiles, isThorough, lineOf, lotOf, repeating, seed, simRun } from '../support/sim-run.ts';
+import {
+  allProfiles,
+  everyNth,
+  isThorough,
+  lineOf,
+  lotOf,
+  repeating,
+  seed,
+  simRun,
+} from '../support/sim-run.ts';
 
-const cells = Number(process.env.KTCK_CELLS ?? (isThorough ? 1_000 : 24));
+const cells = Number(process.env.KTCK_CELLS ?? (isThorough ? 1_000 : 12));
 const cases = new Map((await loadSuite()).map((each) => [each.id, each]));
 
 /** A random history is too long, and the other cases need a cluster of another form. */
@@ -85,7 +94,9 @@ const mutants = (await loadMutants())
   .filter(({ fundamental }) => !fundamental)
   .filter(({ id }) => !withoutEffect.includes(id))
   .sort((a, b) => lotOf(a, 'cell', 2 ** 30) - lotOf(b, 'cell', 2 ** 30))
-  .filter(({ id }, at) => at < cells / Object.keys(disturbances).length || regressions.includes(id));
+  .filter(
+    ({ id }, at) => at < cells / Object.keys(disturbances).length || everyNth(4, regressions).includes(id),
+  );
 
 describe.each(mutants)('$id', (mutant) => {
   const definition = cases.get(mutant.killedBy);

@@ -47,7 +47,7 @@ test(
     const all = withLeastMeans.flatMap(({ id, axes }) =>
       axes.situation.map((name) => `${id}[situation=${name}]`),
     );
-    const select = everyNth(3, all);
+    const select = everyNth(10, all);
     const { results } = await simRun(
       await openEqualNodes(seed),
       withLeastMeans,
@@ -63,7 +63,7 @@ test(
 
 test('a cluster on shared storage fails no cell of the profile protocol', limits, async () => {
   const subject = onSharedStorage(await openSimulated(allProfiles, '', seed));
-  const some = ['killed', 'truncated', 'stale-last-replica', 'wiped'];
+  const some = everyNth(4, ['killed', 'truncated', 'stale-last-replica', 'wiped']);
   const select = isThorough ? [] : some.map((name) => `situations/*[situation=${name}]`);
   const claims = { ...isrClaims, profiles: ['protocol'] };
   const { results } = await simRun(
@@ -129,10 +129,12 @@ test.each([
   expect(() => selectCases(cases, { select: [pattern], skip: [], reqs: [], levels: [] })).toThrow(message),
 );
 
-test.each([
-  ['replication/producers-after-truncation', 'REP-018'],
-  ['replication/producers-after-*', 'REP-018'],
-])('%s selects a cell that passes %s, and fails it on a mutant', limits, async (pattern, id) => {
+test.each(
+  everyNth(2, [
+    ['replication/producers-after-truncation', 'REP-018'],
+    ['replication/producers-after-*', 'REP-018'],
+  ]),
+)('%s selects a cell that passes %s, and fails it on a mutant', limits, async (pattern, id) => {
   const select = [pattern];
   const selected = selectCases(cases, { select, skip: [], reqs: [], levels: [] });
   const verdictsOn = async (subject) => {

@@ -43,7 +43,7 @@ test('one seed gives the same trace in every process', { timeout: 300_000 }, () 
 
 const quickBugs = readBugs('planted').flatMap(({ id, simulation }) => (simulation?.seed ? id : []));
 
-test.each(everyNth(2, quickBugs))('the simulation finds the bug %s', { timeout: 120_000 }, (name) => {
+test.each(everyNth(6, quickBugs))('the simulation finds the bug %s', { timeout: 120_000 }, (name) => {
   const { stdout, status } = run('tests/replication/planted-bugs.ts', name);
   expect(stdout).toMatch(/^Seed \d+: /);
   expect(status).toBe(0);

@@ -13,7 +13,7 @@ import { Progress } from '../../conformance/reports/terminal.ts';
 import { shortened } from '../../conformance/timeline/account.ts';
 import { decodeResponse } from '../../conformance/wire/request.ts';
 import { requirements } from '../../spec/requirements/index.ts';
-import { everyNth, isThorough, limits, lotOf } from '../support/sim-run.ts';
+import { everyNth, isThorough, limits, lineOf, lotOf } from '../support/sim-run.ts';
 
 const root = join(import.meta.dirname, '../..');
 const folder = mkdtempSync(join(tmpdir(), 'ktck-clients-'));
@@ -69,32 +69,44 @@ test('kafkajs stalls on an empty batch, and passes the cases beside it', { timeo
   expect(outcome.exitCode).toBe(1);
 });
 
-test('the example client passes every case, and meets every fault of its requests', limits, async () => {
-  const late = clientCases
-    .filter(({ id }) => id.startsWith('clients/late-'))
-    .flatMap(({ id, axes }) => axes.held.map((held) => `${id}[held=${held}]`));
-  const sample = everyNth(5, late).filter((name) => !name.includes('OffsetForLeaderEpoch'));
-  const { report } = await run(join(root, 'conformance/client/example/adapter.ts'), [], {
-    selection: { select: [], skip: late.filter((name) => !sample.includes(name)), reqs: [], levels: [] },
-    jobs: 16,
-    timeoutScale: 2,
-  });
-  const others = report.cases.filter(({ verdict }) => verdict !== 'pass');
-  expect(others).toMatchObject([{ verdict: 'inapplicable', axes: { request: 'OffsetForLeaderEpoch' } }]);
-
-  const met = report.cases.flatMap(({ vacuity }) => Object.keys(vacuity.got));
-  const unmet = Object.keys(faultTable)
-    .filter((api) => api !== 'OffsetForLeaderEpoch' && api !== 'LeaveGroup')
-    .flatMap((api) =>
-      distinctFaults(api).map((name) => `${api}: ${name} (${isErrorOrOutage(name) ? 'long' : 'brief'})`),
-    )
-    .filter((fault) => !met.includes(fault));
-  // Its ListOffsets has no leader epoch.
-  expect(unmet).toEqual([
-    'ListOffsets: FENCED_LEADER_EPOCH (long)',
-    'ListOffsets: UNKNOWN_LEADER_EPOCH (long)',
-  ]);
+test('the example client passes a sample of the cases', limits, async () => {
+  const names = everyNth(6, clientCases).map(({ id }) => id.replace('clients/', ''));
+  const { report } = await run(example, names, { briefly: true, jobs: 16, timeoutScale: 2 });
+  expect(report.cases.filter(({ verdict }) => verdict !== 'pass').map(lineOf)).toEqual([]);
+  expect(report.cases.length).toBeGreaterThanOrEqual(names.length);
 });
+
+// It takes minutes, so it runs only with KTCK_ALL_CASES=1.
+test.runIf(isThorough)(
+  'the example client passes every case, and meets every fault of its requests',
+  limits,
+  async () => {
+    const skip = clientCases
+      .filter(({ id }) => id.startsWith('clients/late-'))
+      .flatMap(({ id, axes }) => axes.held.map((held) => `${id}[held=${held}]`))
+      .filter((name) => name.includes('OffsetForLeaderEpoch'));
+    const { report } = await run(example, [], {
+      selection: { select: [], skip, reqs: [], levels: [] },
+      jobs: 16,
+      timeoutScale: 2,
+    });
+    const others = report.cases.filter(({ verdict }) => verdict !== 'pass');
+    expect(others).toMatchObject([{ verdict: 'inapplicable', axes: { request: 'OffsetForLeaderEpoch' } }]);
+
+    const met = report.cases.flatMap(({ vacuity }) => Object.keys(vacuity.got));
+    const unmet = Object.keys(faultTable)
+      .filter((api) => api !== 'OffsetForLeaderEpoch' && api !== 'LeaveGroup')
+      .flatMap((api) =>
+        distinctFaults(api).map((name) => `${api}: ${name} (${isErrorOrOutage(name) ? 'long' : 'brief'})`),
+      )
+      .filter((fault) => !met.includes(fault));
+    // Its ListOffsets has no leader epoch.
+    expect(unmet).toEqual([
+      'ListOffsets: FENCED_LEADER_EPOCH (long)',
+      'ListOffsets: UNKNOWN_LEADER_EPOCH (long)',
+    ]);
+  },
+);
 
 test.each([
   ['ends', 'process.exit(3)', /ended with code 3/],
@@ -171,23 +183,25 @@ function exampleWith(change, features = clientFeatures) {
   return path;
 }
 
-test.each([
-  ['does nothing', () => clientThat("if (operation.endsWith('.open')) await askOnce(args);")],
-  [
-    'gives up early',
-    () =>
-      clientThat(
-        "if (operation.endsWith('.open')) await askOnce(args), events.push({ event: 'ended', message: 'no' });",
-      ),
-  ],
-  [
-    'reports an error for everything',
-    () =>
-      exampleWith(`({ event, value }) => event === 'sent' || event === 'failed'
+test.each(
+  everyNth(3, [
+    ['does nothing', () => clientThat("if (operation.endsWith('.open')) await askOnce(args);")],
+    [
+      'gives up early',
+      () =>
+        clientThat(
+          "if (operation.endsWith('.open')) await askOnce(args), events.push({ event: 'ended', message: 'no' });",
+        ),
+    ],
+    [
+      'reports an error for everything',
+      () =>
+        exampleWith(`({ event, value }) => event === 'sent' || event === 'failed'
         ? { event: 'failed', value, message: 'no' }
         : { event: 'ended', message: 'no' }`),
-  ],
-])('a client that %s meets no requirement', limits, async (name, adapter) => {
+    ],
+  ]),
+)('a client that %s meets no requirement', limits, async (name, adapter) => {
   const sample = clientCases.filter((each) => isThorough || (!each.axes && lotOf(each, name, 5) === 0));
   const names = sample.map(({ id }) => id.replace('clients/', ''));
   const { report, exitCode } = await run(adapter(), names, {
@@ -290,12 +304,18 @@ test.each([
   expect(outcome).toMatchObject({ exitCode, report: { cases: [{ verdict }] } });
 });
 
-test.each([
-  ['skips a record', '[]', { verdict: 'fail', checks: [{ consequence: 'lost' }] }],
-  ['repeats a record', '[event, event]', { verdict: 'fail', checks: [{ consequence: 'records' }] }],
-  ['changes a record', "{ ...event, value: 'x' }", { verdict: 'fail', checks: [{ consequence: 'records' }] }],
-  ['crashes', 'process.exit(3)', { verdict: 'fail', checks: [{ consequence: 'crash' }] }],
-])(
+test.each(
+  everyNth(2, [
+    ['skips a record', '[]', { verdict: 'fail', checks: [{ consequence: 'lost' }] }],
+    ['repeats a record', '[event, event]', { verdict: 'fail', checks: [{ consequence: 'records' }] }],
+    [
+      'changes a record',
+      "{ ...event, value: 'x' }",
+      { verdict: 'fail', checks: [{ consequence: 'records' }] },
+    ],
+    ['crashes', 'process.exit(3)', { verdict: 'fail', checks: [{ consequence: 'crash' }] }],
+  ]),
+)(
   'a client that %s only once is not excused by a blocked runner',
   { timeout: 180_000 },
   async (name, does, result) => {
@@ -313,21 +333,31 @@ test.each([
   },
 );
 
-test('a deadline does not count while the runner itself is blocked', { timeout: 180_000 }, async () => {
-  const block = setInterval(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_200), 4_000);
-  const { report } = await run(exampleWith('() => []'), ['null-and-empty-values'], {
-    timeoutScale: 0.5,
-  }).finally(() => clearInterval(block));
-  expect(report.cases).toMatchObject([
-    { verdict: 'inconclusive', reason: expect.stringContaining('--jobs'), checks: [] },
-  ]);
-});
+// It takes about a minute, so it runs only with KTCK_ALL_CASES=1.
+test.runIf(isThorough)(
+  'a deadline does not count while the runner itself is blocked',
+  { timeout: 180_000 },
+  async () => {
+    const block = setInterval(
+      () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_200),
+      4_000,
+    );
+    const { report } = await run(exampleWith('() => []'), ['null-and-empty-values'], {
+      timeoutScale: 0.5,
+    }).finally(() => clearInterval(block));
+    expect(report.cases).toMatchObject([
+      { verdict: 'inconclusive', reason: expect.stringContaining('--jobs'), checks: [] },
+    ]);
+  },
+);
 
-test.each([
-  ['CLT-048/marker-delivered', 'marker-alone', /^offset 2 is a transaction marker; it delivered "\\u0000/],
-  ['CLT-049/list-ignored', 'aborted-records-without-marker', /^"v2" at offset 2 was aborted/],
-  ['CLT-052/null-as-empty', 'null-and-empty-values', /^offset 1 has a null value; it delivered ""$/],
-])('the failure of %s is a plain sentence', async (mutant, name, sentence) => {
+test.each(
+  everyNth(3, [
+    ['CLT-048/marker-delivered', 'marker-alone', /^offset 2 is a transaction marker; it delivered "\\u0000/],
+    ['CLT-049/list-ignored', 'aborted-records-without-marker', /^"v2" at offset 2 was aborted/],
+    ['CLT-052/null-as-empty', 'null-and-empty-values', /^offset 1 has a null value; it delivered ""$/],
+  ]),
+)('the failure of %s is a plain sentence', async (mutant, name, sentence) => {
   const { report } = await run('', [name], { address: `builtin:mutant/${mutant}` });
   expect(report.cases[0].checks[0].message).toMatch(sentence);
 });

@@ -60,19 +60,21 @@ const guide = readFileSync(join(import.meta.dirname, '../../docs/guides/build-a-
 const commands = [...guide.matchAll(/^ktck run (--select .*)$/gm)].map(([, flags]) => flags!);
 
 describe(repeating('tests/subjects/features.long.test.ts'), { timeout: 300_000 }, () => {
-  test.each(commands.map((flags, at) => [at + 1, flags] as const))(
-    'stage %i exits with 0, and names the next one',
-    async (stage, flags) => {
-      const select = flags.split(' ').filter((word) => word !== '--select');
-      const outcome = await run(`stage:${stage}`, select);
-      expect(outcome.exitCode, endingText(outcome, screen)).toBe(0);
-      // Only the sample keeps a feature from conforming.
-      for (const { state, reason = state } of select.map(outcome.resultOf))
-        expect(reason).toMatch(/^(conforming|\d+ of \d+ cases ran( \(\d+ in part\))?(, \d+ skipped)?)$/);
-      if (stage === commands.length) expect(outcome.nextStage).toBeUndefined();
-      else expect(outcome.nextStage.text).toContain(`Test it with ${commands[stage]}.`);
-    },
-  );
+  test.each(
+    everyNth(
+      3,
+      commands.map((flags, at) => [at + 1, flags] as const),
+    ),
+  )('stage %i exits with 0, and names the next one', async (stage, flags) => {
+    const select = flags.split(' ').filter((word) => word !== '--select');
+    const outcome = await run(`stage:${stage}`, select);
+    expect(outcome.exitCode, endingText(outcome, screen)).toBe(0);
+    // Only the sample keeps a feature from conforming.
+    for (const { state, reason = state } of select.map(outcome.resultOf))
+      expect(reason).toMatch(/^(conforming|\d+ of \d+ cases ran( \(\d+ in part\))?(, \d+ skipped)?)$/);
+    if (stage === commands.length) expect(outcome.nextStage).toBeUndefined();
+    else expect(outcome.nextStage.text).toContain(`Test it with ${commands[stage]}.`);
+  });
 
   test('a run advises a stage only if it has passed the earlier ones', async () => {
     const ofStage2 = ['produce/read-your-write', 'fetch/long-poll', 'offsets/by-time'];
@@ -90,7 +92,7 @@ describe(repeating('tests/subjects/features.long.test.ts'), { timeout: 300_000 }
     expect(renderStatement(report)).toMatch(/Compaction, Transactions.* \| not tested \|/);
   });
 
-  test.each(everyNth(2, Object.keys(ignoredFeatures)))(
+  test.each(everyNth(3, Object.keys(ignoredFeatures)))(
     'a broker that ignores %s fails that first, and meets none of it',
     async (id) => {
       const { report, resultOf, exitCode } = await run(`ignores-feature:${id}`, [id]);

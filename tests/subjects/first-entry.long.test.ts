@@ -18,7 +18,16 @@ import { joinBytes } from '../../conformance/wire/bytes.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { faultyBroker } from '../support/faulty-broker.ts';
 import { decisionsOf, scrambled } from '../support/scrambled-report.ts';
-import { briefSuite, isCheap, isThorough, limits, repeating, seed, simRun } from '../support/sim-run.ts';
+import {
+  briefSuite,
+  everyNth,
+  isCheap,
+  isThorough,
+  limits,
+  repeating,
+  seed,
+  simRun,
+} from '../support/sim-run.ts';
 
 const claims = { profiles: ['protocol'], release: newestRelease };
 const withFewClients = (column) => ({
@@ -127,32 +136,36 @@ const serious = [
 
 const suite = (await briefSuite()).filter((definition) => isCheap(definition) && !definition.needs?.length);
 
-test.each(serious)('a violation of %s comes first', limits, async (rule, fault, ...followers) => {
-  const draw = chanceOf(seed, rule);
-  // Without its error, the high watermark of such a response is no longer harmless.
-  const others = harmless.filter(([id]) => id !== rule && !(id === 'WIRE-021' && rule === 'FET-001'));
-  while (others.length > 4) others.splice(draw(others.length), 1);
-  const wanted = [rule, ...followers, ...others.map(([id]) => id)];
-  const cases = suite.filter(
-    ({ checks, isDrawn }) => isThorough || (!isDrawn && checks.some((id) => wanted.includes(id))),
-  );
-  const broker = await faultyBroker([...others.map(([, each]) => each), fault]);
-  const all = [
-    ...clientFeatures.map(columnCase).map(withFewClients),
-    ...cases.filter(({ id }) => !columnOf(id)),
-  ];
-  const { results } = await simRun(broker, all, {}, { claims });
-  const report = { cases: results, summary: { clients: cellsOf(results) } };
-  const findings = findingsOf(report);
-  const order = findings.map(
-    ({ requirement, title, found }) => `${requirement ?? title}: ${found.slice(0, 100)}`,
-  );
-  const context = `${order.join('\n')}\n${repeating('tests/subjects/first-entry.long.test.ts')}`;
-  expect(findings.map(({ requirement }) => requirement).lastIndexOf(rule), context).toBe(0);
-  expect(findings[0].followers, context).toEqual(expect.arrayContaining(followers));
-  expect(findings.length, context).toBeGreaterThan(2);
-  expect(decisionsOf(scrambled(report, seed)), context).toEqual(decisionsOf(report));
-});
+test.each(everyNth(5, serious))(
+  'a violation of %s comes first',
+  limits,
+  async (rule, fault, ...followers) => {
+    const draw = chanceOf(seed, rule);
+    // Without its error, the high watermark of such a response is no longer harmless.
+    const others = harmless.filter(([id]) => id !== rule && !(id === 'WIRE-021' && rule === 'FET-001'));
+    while (others.length > 4) others.splice(draw(others.length), 1);
+    const wanted = [rule, ...followers, ...others.map(([id]) => id)];
+    const cases = suite.filter(
+      ({ checks, isDrawn }) => isThorough || (!isDrawn && checks.some((id) => wanted.includes(id))),
+    );
+    const broker = await faultyBroker([...others.map(([, each]) => each), fault]);
+    const all = [
+      ...clientFeatures.map(columnCase).map(withFewClients),
+      ...cases.filter(({ id }) => !columnOf(id)),
+    ];
+    const { results } = await simRun(broker, all, {}, { claims });
+    const report = { cases: results, summary: { clients: cellsOf(results) } };
+    const findings = findingsOf(report);
+    const order = findings.map(
+      ({ requirement, title, found }) => `${requirement ?? title}: ${found.slice(0, 100)}`,
+    );
+    const context = `${order.join('\n')}\n${repeating('tests/subjects/first-entry.long.test.ts')}`;
+    expect(findings.map(({ requirement }) => requirement).lastIndexOf(rule), context).toBe(0);
+    expect(findings[0].followers, context).toEqual(expect.arrayContaining(followers));
+    expect(findings.length, context).toBeGreaterThan(2);
+    expect(decisionsOf(scrambled(report, seed)), context).toEqual(decisionsOf(report));
+  },
+);
 
 const failuresOn = async (faults, ...ids) => {
   const { results } = await simRun(

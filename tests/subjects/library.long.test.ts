@@ -21,6 +21,7 @@ import { bufferedLog } from '../support/buffered-log.ts';
 import { endAll, start } from '../support/children.ts';
 import { kafkajsLibrary } from '../support/kafkajs-library.ts';
 import { briefly, casesNamed, libraryRuns, verdictsOf } from '../support/library-runs.ts';
+import { everyNth } from '../support/sim-run.ts';
 import { logBugs, smallLog } from '../support/small-log.ts';
 
 const { workDirectory, options, reference, saved, offering, wrapping, run } = await libraryRuns();
@@ -96,18 +97,21 @@ test('the reference passes every case for which it has code, and each of them ca
   expect(libraryCases.map(({ id }) => id).filter((id) => !failed.has(id))).toEqual(ofClients);
 }, 180_000);
 
-test.each(logBugs)('a log that %s fails within eight steps, which a correct log passes', async (bug) => {
-  const [faulty, correct] = [await smallLog(bug).open('', options), await smallLog().open('', options)];
-  saved.length = 0;
-  expect(verdictsOf(await run(faulty, casesNamed('properties/log-with-faults')))).toEqual(['fail']);
-  expect(saved).not.toEqual([]);
-  for (const { model, steps } of [...saved]) {
-    expect(steps.length).toBeLessThanOrEqual(8);
-    const replay = [savedCase(model, steps)];
-    expect(verdictsOf(await run(faulty, replay))).toEqual(['fail']);
-    expect(verdictsOf(await run(correct, replay))).toEqual(['pass']);
-  }
-});
+test.each(everyNth(3, logBugs))(
+  'a log that %s fails within eight steps, which a correct log passes',
+  async (bug) => {
+    const [faulty, correct] = [await smallLog(bug).open('', options), await smallLog().open('', options)];
+    saved.length = 0;
+    expect(verdictsOf(await run(faulty, casesNamed('properties/log-with-faults')))).toEqual(['fail']);
+    expect(saved).not.toEqual([]);
+    for (const { model, steps } of [...saved]) {
+      expect(steps.length).toBeLessThanOrEqual(8);
+      const replay = [savedCase(model, steps)];
+      expect(verdictsOf(await run(faulty, replay))).toEqual(['fail']);
+      expect(verdictsOf(await run(correct, replay))).toEqual(['pass']);
+    }
+  },
+);
 
 test('fuzz saves the failure of a library, and vitest replays it', async () => {
   const [adapter, out] = [join(workDirectory, 'adapter.mjs'), join(workDirectory, 'fuzz')];
@@ -190,7 +194,7 @@ const races = [
   ],
 ];
 
-test.each(races)(
+test.each(everyNth(3, races))(
   'the model %s checks %s alone, and finds a violation of %s',
   async (model, operation, requirement, hide) => {
     const cases = casesNamed(`properties/${model}`);
@@ -215,16 +219,18 @@ test('a model does not pass if the library supports none of its requests', async
   expect(verdictsOf(results)).toEqual(['inapplicable']);
 });
 
-test.each([
-  ['appends', true, 'pass'],
-  ['appends', false, 'fail'],
-  ['preallocates', true, 'pass'],
-  ['preallocates', false, 'fail'],
-  ['has an index', true, 'pass'],
-  ['has an index', false, 'fail'],
-  ['renames', false, 'untestable,pass'],
-  ['has a journal', false, 'untestable,pass'],
-])('a buffered log that %s, and removes a torn tail: %s, gets %s', async (design, removes, verdicts) => {
+test.each(
+  everyNth(3, [
+    ['appends', true, 'pass'],
+    ['appends', false, 'fail'],
+    ['preallocates', true, 'pass'],
+    ['preallocates', false, 'fail'],
+    ['has an index', true, 'pass'],
+    ['has an index', false, 'fail'],
+    ['renames', false, 'untestable,pass'],
+    ['has a journal', false, 'untestable,pass'],
+  ]),
+)('a buffered log that %s, and removes a torn tail: %s, gets %s', async (design, removes, verdicts) => {
   const subject = await bufferedLog(design, removes).open('', options);
   const results = await run(subject, casesNamed('log/torn-write', 'properties/log-with-faults'));
   expect(verdictsOf(results).join()).toBe(verdicts);

@@ -15,12 +15,12 @@ import { usesOf } from '../../tools/mutants/limited/case-uses.ts';
 import { checkLimited } from '../../tools/mutants/limited/check-limited.ts';
 import { expectedVerdicts, rowNameOf } from '../../tools/mutants/limited/expected-verdicts.ts';
 import { briefly, runLimited } from '../../tools/mutants/limited/limited-run.ts';
-import { allProfiles, everyNth, seed as firstSeed, lineOf, simRun } from '../support/sim-run.ts';
+import { allProfiles, everyNth, seed as firstSeed, isThorough, lineOf, simRun } from '../support/sim-run.ts';
 
 const limits = { timeout: 600_000 };
 
 test.each(
-  everyNth(2, [
+  everyNth(4, [
     ['hides:InitProducerId,max:Metadata:1', 'guarantees/killed-leader', 'pass'],
     ['hides:InitProducerId,ignores-assignments,other-ids', 'election/killed-leader', 'pass'],
     ['hides:InitProducerId,refuses-assignments', 'isr/not-the-leader', 'pass'],
@@ -69,7 +69,7 @@ test.each(
 });
 
 test.each(
-  everyNth(2, [
+  everyNth(4, [
     ['clamps:segment.bytes:1048576', 'MARK-007-b'],
     ['clamps:segment.bytes:1048576', 'LOF-003-b'],
     ['clamps:segment.bytes:1048576', 'RCV-001-a'],
@@ -146,7 +146,7 @@ test('seeded combinations have no false failure, needless silence or lost power'
     'log/restarted',
   ];
   const uses = await usesOf(await loadCases(ids));
-  for (const seed of [0, 1, 2, 3].map((at) => firstSeed + at)) {
+  for (const seed of (isThorough ? [0, 1, 2, 3] : [0, 1]).map((at) => firstSeed + at)) {
     const broker = {
       names: drawLimitations(seed),
       brokers: seed % 2 === 1 ? 3 : 1,

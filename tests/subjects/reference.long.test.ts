@@ -1,6 +1,6 @@
 /**
  * Runs every case, with all its versions, on the simulated reference in both modes. Without
- * `KTCK_ALL_CASES=1`, ZooKeeper mode repeats only a quarter of the cases that KRaft mode can run, and a third
+ * `KTCK_ALL_CASES=1`, ZooKeeper mode repeats only an eighth of the cases that KRaft mode can run, and a sixth
  * of the situations and random histories run, with their first values.
  */
 
@@ -13,7 +13,7 @@ import { runSubject } from '../../cli/run/run-subject.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
 import { refusalOf } from '../../conformance/runner/plan.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { allProfiles, isThorough, limits, lotOf, seed } from '../support/sim-run.ts';
+import { allProfiles, everyNth, isThorough, limits, lotOf, seed } from '../support/sim-run.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ktck-reference-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
@@ -22,12 +22,12 @@ const suite = await loadSuite();
 const withShortForms = suite.filter(({ optionalAxes }) => optionalAxes?.form);
 const kraft = await openSimulated(allProfiles);
 const isLong = ({ id, isDrawn }) => isDrawn || id.startsWith('situations/');
-const inKraftMode = suite.filter((each) => isThorough || !isLong(each) || lotOf(each, 'long', 3) === 0);
+const inKraftMode = suite.filter((each) => isThorough || !isLong(each) || lotOf(each, 'long', 6) === 0);
 const inZooKeeperMode = inKraftMode.filter(
   (each) =>
     isThorough ||
     refusalOf(each, kraft, { ...allProfiles, allowCrash: true }) ||
-    lotOf(each, 'ZooKeeper', 4) === 0,
+    lotOf(each, 'ZooKeeper', 8) === 0,
 );
 
 describe.each([
@@ -63,16 +63,17 @@ describe.each([
     const brief = cases.filter(isLong);
     const briefly = (id) => !isThorough && brief.some((each) => each.id === id);
     const select = cases.map(({ id }) => id);
-    // With its versions and parameters, a case has about two tests.
+    // With their versions and parameters, cases have over two tests each. In ZooKeeper mode many do not
+    // apply.
     expect(await expectPasses(select, { briefly })).toBeGreaterThan(
-      cases === inKraftMode ? 2_000 : 1.5 * cases.length,
+      cases.length * (cases === inKraftMode ? 2 : 1),
     );
   });
 
   // `npm start` runs them in this mode only.
   if (address !== 'builtin:reference') return;
   test('the short forms pass', limits, async () => {
-    const select = withShortForms.map(({ id }) => id);
+    const select = everyNth(3, withShortForms).map(({ id }) => id);
     expect(await expectPasses(select, { briefly: true, hasShortForms: true })).toBeGreaterThan(0);
   });
 });

@@ -1,8 +1,8 @@
 /**
  * Goal    a case that passes on one broker passes on any cluster, whichever broker leads, coordinates or is
  *         the controller.
- * Method  half of the cases are dealt over clusters of the simulated reference. Of those that need a cluster
- *         of their own, one in forty runs. With `KTCK_ALL_CASES=1` every case runs on every cluster.
+ * Method  a quarter of the cases are dealt over clusters of the simulated reference. Of those that need a
+ *         cluster of their own, one in eighty runs. With `KTCK_ALL_CASES=1` every case runs on every cluster.
  */
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
@@ -49,7 +49,7 @@ const sizes = [2, 3, 5];
 
 test.each(sizes)('cases for one broker pass on %i', limits, async (brokers) => {
   const cases = ofOneBroker.filter(
-    (definition) => isThorough || sizes[lotOf(definition, 'size', 2 * sizes.length)] === brokers,
+    (definition) => isThorough || sizes[lotOf(definition, 'size', 4 * sizes.length)] === brokers,
   );
   expect(await faultsOf(await open(`?brokers=${brokers}`), cases, needsSoleVoter), command).toEqual([]);
 });

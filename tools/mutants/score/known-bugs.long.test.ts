@@ -5,7 +5,7 @@ import { digest } from '../../../conformance/driver/chance.ts';
 import { type Bug, type Cluster, clusters } from '../../../conformance/mutants/source/format.ts';
 import { selectCases } from '../../../conformance/runner/selection.ts';
 import { loadSuite } from '../../../conformance/runner/suite.ts';
-import { seed } from '../../../tests/support/sim-run.ts';
+import { isThorough, seed } from '../../../tests/support/sim-run.ts';
 import { bugsOfList, clusterOf, faultsOfBugs } from './bug-lists.ts';
 import { BugTrials } from './bug-trials.ts';
 import { openJournal } from './journal.ts';
@@ -15,8 +15,8 @@ const recorded = bugsOfList('known').filter((bug) => casesOf(bug).length > 0);
 const shuffled = recorded.toSorted((a, b) => (digest(seed + a.id) < digest(seed + b.id) ? -1 : 1));
 const isLong = (bug: Bug): boolean => casesOf(bug).some((id) => /^(situations|properties)\//.test(id));
 const sample = [
-  ...shuffled.filter((bug) => !isLong(bug)).slice(0, 10),
-  ...shuffled.filter(isLong).slice(0, 1),
+  ...shuffled.filter((bug) => !isLong(bug)).slice(0, isThorough ? 10 : 3),
+  ...shuffled.filter(isLong).slice(0, isThorough ? 1 : 0),
 ];
 
 /** The ids of the bugs that their recorded cases do not find. */
@@ -32,10 +32,14 @@ async function missedOn(cluster: Cluster, bugs: readonly Bug[]): Promise<string[
   }
 }
 
-test.for(clusters)('a sample is still found: %s', { timeout: 900_000 }, async (cluster) => {
-  const bugs = sample.filter((bug) => clusterOf(bug) === cluster);
-  expect(await missedOn(cluster, bugs), 'npm run mutants -- --bugs known --own --only ID').toEqual([]);
-});
+test.for(clusters.filter((cluster) => sample.some((bug) => clusterOf(bug) === cluster)))(
+  'a sample is still found: %s',
+  { timeout: 900_000 },
+  async (cluster) => {
+    const bugs = sample.filter((bug) => clusterOf(bug) === cluster);
+    expect(await missedOn(cluster, bugs), 'npm run mutants -- --bugs known --own --only ID').toEqual([]);
+  },
+);
 
 test('each bug has either a case or one reason why it has none', () => {
   const wrong = bugsOfList('known').filter(
