@@ -44,6 +44,11 @@ export const thresholds = {
    * For a leader, a coordinator, and the return of data after the last repair: "eventually" in chapter 39.
    */
   recoveryMs: 60_000,
+  /**
+   * For a replica of a small log to rejoin the ISR, while all brokers answer promptly and no ISR changes. The
+   * requests between the nodes of Apache Kafka time out after 30 s.
+   */
+  rejoinMs: 40_000,
   /** The default of `waits.failoverMs`. Apache Kafka fences a broker after 9 s. */
   failoverMs: 15_000,
   /** A stall is certain after so many of the longest failover that was seen. Split votes need a few. */

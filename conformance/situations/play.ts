@@ -10,6 +10,7 @@ import { endAfterTimeout, preparation, promised } from '../driver/waits.ts';
 import type { Question, Scene, Situation } from './scene.ts';
 import { durableLogs, untilFailedOver } from './steps/failover.ts';
 import { moveLeaders } from './steps/moves.ts';
+import { watchRejoining } from './steps/rejoining.ts';
 import { endTransactions, openTransactions } from './workload/progress.ts';
 import { describe, ledBy } from './workload/requests.ts';
 import { afterLoss, undisturbed } from './workload/rules.ts';
@@ -59,7 +60,8 @@ export async function play(
     await scene.askSettled();
     if (isHealthy(workload) && !workload.hasLostRecords)
       await askVictimAsLeader(scene, first.needs.length > 0);
-    if (workload.hasLostRecords) return;
+    // A replica that is known to stay away would only make the following waits time out.
+    if (workload.hasLostRecords || workload.endings.get('recovery')?.ending.kind === 'stopped') return;
 
     await awaitStalled(workload);
     await endTransactions(workload, 'commit');
@@ -160,7 +162,7 @@ async function recover(scene: Scene): Promise<void> {
   await scene.ask('anyTime');
   await workload.attempt('recovery', async () => {
     const wasInSync = !brokers.hasIncompleteIsr;
-    await workload.untilInSync();
+    await workload.untilInSync(wasInSync ? watchRejoining(workload) : undefined);
     if (wasInSync && brokers.hasIncompleteIsr)
       endAfterTimeout(preparation('all replicas in sync'), 'after the fault');
   });

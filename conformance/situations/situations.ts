@@ -7,6 +7,7 @@
 import type { Client } from '../driver/client/client.ts';
 import type { Situation } from './scene.ts';
 import * as fault from './steps/faults.ts';
+import { isolate } from './steps/isolation.ts';
 import { holdDuring, moveBetweenDirectories, restartVictim } from './steps/late-messages.ts';
 
 /** A kill also makes the broker the leader afterwards, where no request can do that. */
@@ -67,7 +68,7 @@ export const situations = {
   'lost-power': { needs: power, make: (scene) => fault.losePower(scene, 'after the failover') },
   'lost-power-briefly': { needs: power, make: (scene) => fault.losePower(scene, 'at once') },
   'new-controller': { needs: controllers, isBrief: true, make: fault.replaceController },
-  isolated: { needs: links, make: fault.isolate },
+  isolated: { needs: links, make: isolate },
   'slow-link': { needs: links, make: (scene) => fault.disturbLink(scene, 'slow') },
   'cut-link': { needs: links, make: (scene) => fault.disturbLink(scene, 'cut') },
   'late-after-restart': { needs: late, make: (scene) => holdDuring(scene, 'to-peer', restartVictim) },

@@ -39,10 +39,10 @@ export const plainState = state('plain', { producers: 'plain' });
 
 export const states: readonly State[] = [
   plainState,
-  state('three-of-three', { minimum: 3, producers: 'plain' }),
-  state('idempotent', { configs: indexed }),
+  state('three-of-three', { minimum: 3, producers: 'plain', isInRounds: true }),
+  state('idempotent', { configs: indexed, isInRounds: true }),
   state('idle', { configs: indexed, isIdle: true }),
-  state('transactions', { producers: 'transactional', configs: rolled, codec: 'gzip' }),
+  state('transactions', { producers: 'transactional', configs: rolled, codec: 'gzip', isInRounds: true }),
   state('trimmed', {
     producers: 'transactional',
     cleanup: 'delete-records',
@@ -55,6 +55,7 @@ export const states: readonly State[] = [
     configs: compacted,
     unlessBug: smallSegments,
     codec: 'gzip',
+    isInRounds: true,
   }),
   // Retention may remove the state of a producer at any time, so that a retry would be stored twice.
   state('limited', {
@@ -91,6 +92,7 @@ export const states: readonly State[] = [
   }),
   state('one-of-two', { replicas: 2, minimum: 1, requiredConfigs: flushed }),
   state('two-of-two', { replicas: 2, minimum: 2, producers: 'plain' }),
+  state('one-of-three', { minimum: 1, producers: 'plain', requiredConfigs: flushed, isInRounds: true }),
 ];
 
 /**

@@ -105,13 +105,15 @@ const hasCaughtUp = (log: KnownLog, found: Snapshot | string, stableFrom: bigint
  * idle.
  */
 async function awaitCaughtUpSnapshot(
-  { judge, plain }: Workload,
+  { judge, plain, hasLostRecords }: Workload,
   log: KnownLog,
   stableFrom: bigint | undefined,
 ): Promise<Snapshot | string> {
   const read = async (): Promise<Snapshot | string> => await snapshotOf(log);
   const isDone = (found: Snapshot | string): boolean => log.isRetired || hasCaughtUp(log, found, stableFrom);
   const early = await judge.client.within(quietMs, read, isDone, { intervalMs: 200 });
+  // A long wait would only delay the report of a loss in another partition.
+  log.isRetired ||= hasLostRecords && !isDone(early);
   if (isDone(early)) return early;
   if (!log.state.isIdle) await plain.write(log, 1);
   return await judge.eventually(read, isDone);

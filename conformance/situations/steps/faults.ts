@@ -13,7 +13,7 @@ import { afterLoss, afterRestart } from '../workload/rules.ts';
 import { sendAll } from '../workload/writers.ts';
 import { areLedSoon, durableLogs, expectHandOver, hold, mayHold } from './failover.ts';
 import { changeReplicas, electWhereLeaderless, moveLeaders, toNext } from './moves.ts';
-import { loseWithRequests, noteDivergence, strand, writeOnce, writeUnreplicated } from './unreplicated.ts';
+import { loseWithRequests, noteDivergence, strand, writeOnce } from './unreplicated.ts';
 
 /** Longer than voters wait for their leader, and shorter than a session. */
 const awayMs = 2_500;
@@ -143,29 +143,6 @@ export async function diverge(
   noteDivergence(scene, leader);
   await scene.bringBack(...followers);
   if (await mayHold(scene)) await hold(scene);
-}
-
-/**
- * Cuts the victim off from the other nodes, and writes to it before and after its replacement. Where the cut
- * also hits the metadata, no progress is required until it ends.
- */
-export async function isolate(scene: Scene): Promise<void> {
-  const { workload, brokers, judge, victim } = scene;
-  const logs = await ledBy(brokers, durableLogs(scene), victim);
-  await scene.lose('isolate', victim);
-  const { acknowledged } = await writeUnreplicated(scene, victim, logs, 'GUA-016');
-
-  const isReplaced = await mayHold(scene);
-  // A leader that acknowledges too early shows the cut only by being replaced.
-  if (!isReplaced && acknowledged.length > 0) scene.miss(effectiveCut);
-  if (isReplaced && !judge.cluster.linksCarryMetadata) await hold(scene);
-  else {
-    for (let count = 0; count < 3; count++) await writeOnce(scene);
-    await scene.ask('anyTime');
-  }
-
-  const unsequenced = logs.filter((log) => workload.writerFor(log, 1) === workload.plain);
-  await writeUnreplicated(scene, victim, unsequenced, 'GUA-016');
 }
 
 /**

@@ -63,7 +63,8 @@ export interface BatchOptions {
   /** The size of a header of each record. */
   readonly paddingBytes?: number;
   /**
-   * Its timestamps are above those of later batches, so that a replica shows whether it has forgotten them.
+   * The batch will probably be truncated. Its timestamps are above those of later batches, and it updates old
+   * keys, so that a replica shows whether it has forgotten both.
    */
   readonly isLate?: boolean;
   /** The batch breaks the sequence of its producer, which goes on as if it had not been made. */
@@ -79,7 +80,9 @@ function recordOf(log: KnownLog, number: number, now: bigint, isLate = false): R
   const least = state.timestamps === 'old' ? now - ageMs : now + aheadMs;
   if (number % 7 === 0) log.newest = 100n + (log.newest > least ? log.newest : least);
   const earlierMs = number % 3 === 1 ? BigInt((number * 7_919) % 500) : 0n;
-  const key = number % 4 === 0 ? `once-${number}` : `k${number % keys}`;
+  // A cleaner that trusts a late record removes the only committed value of its key.
+  const keyNumber = isLate ? 4 * Math.floor(number / 12) : number;
+  const key = number % 4 === 0 ? `once-${keyNumber}` : `k${number % keys}`;
   const value = `${state.name}-${partition.index}-${number}`;
   // A segment that begins with a late timestamp would not roll by time.
   const laterMs = isLate && state.cleanup !== 'compaction' ? aheadMs : 0n;

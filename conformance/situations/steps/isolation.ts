@@ -1,0 +1,90 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { describedMs } from '../../testkit/cluster/broker-timers.ts';
+import type { Scene } from '../scene.ts';
+import { describe, type Logs, ledBy, logsWhere } from '../workload/requests.ts';
+import { isDurable } from '../workload/state.ts';
+import { sendAll } from '../workload/writers.ts';
+import { hold, mayHold } from './failover.ts';
+import { effectiveCut } from './faults.ts';
+import { writeOnce, writeUnreplicated } from './unreplicated.ts';
+
+/** Apache Kafka looks for lagging followers twice in `replica.lag.time.max.ms`. */
+const lagsUntilShrunk = 1.5;
+/** Without that setting the timers of a leader are taken to be like those of its followers. */
+const failoversUntilExpired = 2;
+const shortestCutMs = 6_000;
+/** Enough for the default of Apache Kafka. */
+const longestCutMs = 45_000;
+const reactionMs = 1_000;
+const mostPausesInCut = 6;
+const shortTimeoutMs = 100;
+
+const nowMs = async ({ judge }: Scene): Promise<number> => (await judge.client.now()).monotonicMs;
+
+/**
+ * Cuts the victim off from the other nodes, and writes to it and to its successors until its timers have
+ * expired. Where the cut also hits the metadata, no progress is required until it ends.
+ */
+export async function isolate(scene: Scene): Promise<void> {
+  const { workload, brokers, judge, victim } = scene;
+  const replicated = workload.intact.filter(({ state }) => state.replicas > 1);
+  const logs = await ledBy(brokers, replicated, victim);
+  const lagMs = await describedMs(brokers, victim, 'replica.lag.time.max.ms');
+
+  await scene.lose('isolate', victim);
+  const beganMs = await nowMs(scene);
+  const { acknowledged } = await writeUnreplicated(scene, victim, logs, 'GUA-016');
+
+  const isReplaced = await mayHold(scene);
+  const failoverMs = isReplaced ? (await nowMs(scene)) - beganMs : 0;
+  // A leader that acknowledges too early shows the cut only by being replaced.
+  if (!isReplaced && acknowledged.some(({ state }) => isDurable(state))) scene.miss(effectiveCut);
+  if (isReplaced && !judge.cluster.linksCarryMetadata) await hold(scene);
+  else for (let count = 0; count < 3; count++) await writeOnce(scene);
+
+  if (!scene.missed) await keepWriting(scene, logs, beganMs + cutMsOf(scene, lagMs, failoverMs));
+  await scene.ask('anyTime');
+
+  const unsequenced = logs.filter((log) => workload.writerFor(log, 1) === workload.plain);
+  await writeUnreplicated(scene, victim, unsequenced, 'GUA-016');
+}
+
+/** Returns how long the cut lasts. The result of the case says so if the victim's timers take longer. */
+function cutMsOf({ judge }: Scene, lagMs: number | undefined, failoverMs: number): number {
+  const wantedMs = lagMs
+    ? lagsUntilShrunk * lagMs
+    : Math.max(shortestCutMs, failoversUntilExpired * failoverMs);
+  if (wantedMs > longestCutMs)
+    judge.leaveOut(`the timers of a leader that expire more than ${longestCutMs / 1000} s after a cut`);
+  return Math.min(wantedMs, longestCutMs) + reactionMs;
+}
+
+/** Writes to the victim and to the other leaders in turn, for the last time at `endMs`. */
+async function keepWriting(scene: Scene, logs: Logs, endMs: number): Promise<void> {
+  const pauseMs = Math.max(reactionMs, (endMs - (await nowMs(scene))) / mostPausesInCut);
+
+  for (let leftMs = Infinity; leftMs > 0 && !scene.workload.hasLostRecords; ) {
+    leftMs = endMs - (await nowMs(scene));
+    await writeToReplaced(scene, logs);
+    await writeOnce(scene);
+    if (leftMs > 0) await scene.judge.client.sleep(Math.ceil(Math.min(pauseMs, leftMs)));
+  }
+}
+
+/**
+ * Sends the victim a batch for each partition that another broker now leads. With an ISR it must acknowledge
+ * none, because its successor is in that ISR.
+ */
+async function writeToReplaced({ workload, brokers, judge, victim }: Scene, logs: Logs): Promise<void> {
+  const replaced = logsWhere(await describe(brokers, logs), ({ leader }) => brokers.running.includes(leader));
+  const errors = await sendAll(victim, await workload.plain.nextAll(replaced, 1), shortTimeoutMs, 'GUA-016');
+
+  const [wrong] = logsWhere(errors, (errorCode) => errorCode === NONE);
+  if (!wrong || !judge.enforces('ISR-004')) return;
+  const what = `whether broker ${victim} acknowledges a record of ${wrong.name} while it is cut off from its successor`;
+  judge.advise('ISR-004', what, true, false, {
+    // The timeouts of other partitions in the same response do not explain it.
+    after: [],
+    partition: `${wrong.partition.topic}-${wrong.partition.index}`,
+  });
+}
