@@ -164,8 +164,10 @@ export interface OpenEnded {
   runLeftMs(): number;
   /** The number of violations that the checker of acknowledged data has found so far. */
   findings(): number;
-  /** Whether it has failed under `--fail-fast`. */
-  mustEnd(): boolean;
+  /** Whether it has failed under `--fail-fast`, by a check or by wrong data. */
+  mustEnd(hasWrongData: boolean): boolean;
+  /** Prints what the checker of acknowledged data has found so far. */
+  announce(): void;
   /** Keeps the run from passing if its time ends before the case does, or the returned function is called. */
   noteLate(wait: { readonly requirement: string; readonly text: string }): () => void;
   /** The case sets it. The report gets it if that checker fails the case. */

@@ -107,6 +107,11 @@ export class Stream {
     return this.#isHeldAlone || (isCut && apiKey === this.apiKey);
   }
 
+  /** Whether its source has ended the connection, and this news is still held. */
+  get holdsEnd(): boolean {
+    return this.#pieces.some(({ content }) => !Buffer.isBuffer(content));
+  }
+
   get heldBytes(): number {
     return this.#heldBytes;
   }

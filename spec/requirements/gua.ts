@@ -434,7 +434,7 @@ export const gua = area('GUA', {
     text: `A new coordinator MUST accept the heartbeats of members whose sessions have not expired, with their member
       epochs, and MUST NOT give one of their partitions to another member before they have given it up.`,
     why: `The members keep reading while they look for the coordinator. A client cannot choose its session timeout, so the
-      cases assume that group.consumer.session.timeout.ms is at least the default of 45 s.`,
+      rounds of faults read group.consumer.session.timeout.ms. Otherwise the default of 45 s is assumed.`,
     profile: 'protocol',
     harm: 'data',
     trigger: 'node-loss',
@@ -733,5 +733,19 @@ export const gua = area('GUA', {
     applies: both,
     seenBy: withoutFault,
     source: ['kafka@1eb7644:core/src/main/scala/kafka/network/SocketServer.scala#ConnectionQuotas', 'KIP-98'],
+  }),
+  'GUA-100': should({
+    title: 'A broker gives up a silent connection to a service',
+    text: `If a broker has sent a request to a service on which it depends, such as an object store, and receives nothing on that
+      connection, it SHOULD close the connection within a minute.`,
+    why: 'A firewall or a load balancer can drop a connection without telling either end. Requests on it then hang, although a new one would work.',
+    profile: 'protocol',
+    harm: 'client',
+    trigger: 'fault',
+    applies: both,
+    seenBy: withFault,
+    source: [
+      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/clients/NetworkClient.java#handleTimedOutRequests',
+    ],
   }),
 });

@@ -24,11 +24,11 @@ import { seed, simRun } from '../support/sim-run.ts';
 const stepsOf = (...faults) => faults.map((fault) => ({ do: 'boundary', fault, at: 'next', choice: 0 }));
 
 /** Plays one round on simulated brokers, on which a fault does only what `onFault` does. */
-async function play(fault, offered, onFault, limitations = []) {
+async function play(fault, offered, onFault, limitations = [], hasStruck = true) {
   const inner = await openSimulated(isrClaims, '?brokers=3', seed);
   const call = async (name, args) => {
     if (name === 'fault.begin') await onFault(inner, args.node);
-    return name.startsWith('fault.') ? { ok: {} } : await inner.call(name, args);
+    return name.startsWith('fault.') ? { ok: { hasStruck } } : await inner.call(name, args);
   };
   const subject = {
     ...withLimitations({ ...inner, call }, limitations, 3),
@@ -62,7 +62,16 @@ test('a node may exit when it loses a service, and a fault without effect is nam
   expect(await play('held-bytes', { service: 'store' }, exit)).toMatchObject({
     verdict: 'pass',
     readBack: { withoutEffect: ['held service link'] },
+    leftOut: [expect.stringContaining('exits of nodes (1)')],
   }));
+
+test.each([
+  ['closes', true, 'pass'],
+  ['keeps', false, 'warn'],
+])('a node that %s a silent connection', async (_, hasStruck, verdict) => {
+  const result = await play('silent-connections', { service: 'store' }, () => undefined, [], hasStruck);
+  expect(result.verdict).toBe(verdict);
+});
 
 test('a node that exits because of a held connection has crashed', async () =>
   expect((await play('held-connection', {}, exit)).verdict).toBe('crash'));

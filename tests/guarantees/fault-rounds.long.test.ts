@@ -71,7 +71,7 @@ test('a correct cluster passes, with a burst of the stated size, and the run cou
   );
 });
 
-test('lost records end the rounds with one failure, and their scenario fails again', async () => {
+test('lost records are one failure, whose scenario ends with their round and fails again', async () => {
   const request = (sent) => ({ ...sent, body: { ...sent.body, acks: 1 } });
   const early = () => ({ apis: ['Produce'], request });
   const { failed, scenarios } = await run(roundsCase(onThree), early);
@@ -198,6 +198,65 @@ test.each([
   const { checks, faults } = await run(playing({}, {}), (hasStopped) => refusal(() => hasStopped(stops)));
   const check = checks.find(({ verdict }) => verdict === 'fail');
   expect([check.req, check.isTransient, faults.kill]).toEqual(['GUA-003', isTransient, stops]);
+});
+
+test('the rounds go on after lost records, and find a second bug', async () => {
+  const request = (sent) => (sent.api === 'Produce' ? { ...sent, body: { ...sent.body, acks: 1 } } : sent);
+  const forget = (body) => withRows(body, 'groups', (row) => ({ ...row, members: [] }));
+  const { failed } = await run(playing({ how: 'cut', writes: 1 }, { out: 'last' }), (hasStopped) => ({
+    apis: ['Produce', 'DescribeGroups'],
+    request,
+    response: (body) => (hasStopped() && body.groups ? forget(body) : body),
+  }));
+  expect(failed.sort()).toEqual(['ACK-002', 'GRP-022']);
+});
+
+test('a fenced write counts if it is accepted only once', async () => {
+  let left = 1;
+  const { failed } = await run(playing({ out: 'last', how: 'restart' }), (hasStopped) => ({
+    apis: ['InitProducerId'],
+    response: (body) =>
+      hasStopped() && body.errorCode === 90 && left-- > 0 ? { ...body, errorCode: 0 } : body,
+  }));
+  expect(failed).toContain('TXN-014');
+});
+
+test('two questions fail separately under one requirement', async () => {
+  const refuse = (row) => ({ ...row, errorCode: 42 });
+  const left = new Set(['ListOffsets', 'OffsetCommit']);
+  const { checks } = await run(playing({}), (hasStopped) => ({
+    apis: [...left],
+    response: (body, { api }) =>
+      hasStopped() && left.delete(api) ? withRows(body, 'topics.partitions', refuse) : body,
+  }));
+  expect(checks.filter(({ req, verdict }) => req === 'GUA-094' && verdict === 'fail')).toHaveLength(2);
+});
+
+test('a broker with a short session timeout for consumers passes', async () => {
+  const config = {
+    'group.consumer.min.session.timeout.ms': '6000',
+    'group.consumer.session.timeout.ms': '6000',
+  };
+  expect((await run({ ...playing({ out: 'next' }, { out: 'last' }, {}), config })).verdict).toBe('pass');
+});
+
+test('a situation is played on the cluster of the rounds, and looks up old records', async () => {
+  const steps = [
+    { do: 'round', ...simplest, until: 'clients' },
+    { do: 'situation', situation: 'isolated' },
+  ];
+  const definition = savedCase('own/situation', onThree, steps);
+  expect(await run(definition)).toMatchObject({ verdict: 'pass', faults: { kill: 1, partition: 1 } });
+
+  const miss = (row) => (row.timestamp > 0n ? { ...row, offset: row.offset + 1n } : row);
+  const { failed } = await run(definition, (hasStopped) => ({
+    apis: ['ListOffsets'],
+    response: (body) =>
+      hasStopped() && body.topics[0].name.endsWith('compacted')
+        ? withRows(body, 'topics.partitions', miss)
+        : body,
+  }));
+  expect(failed).toEqual(['LOF-003']);
 });
 
 test('a saved scenario of majorities is played as rounds', async () => {

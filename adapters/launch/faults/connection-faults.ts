@@ -37,8 +37,8 @@ export function holdStreams(streams: readonly Stream[]): ActiveFault {
 }
 
 /**
- * Lets the open connections of the node carry nothing more, while new ones work. The end of the fault closes
- * the silenced connections.
+ * Lets the open connections of the node carry nothing more, while new ones work. It has struck once the node
+ * has closed those on which it has sent something. The end of the fault closes the others.
  */
 export function silenceConnections(links: Links, node: number): ActiveFault {
   const connections = links.connectionsOf(node);
@@ -46,6 +46,7 @@ export function silenceConnections(links: Links, node: number): ActiveFault {
   for (const stream of streams) stream.hold(true);
 
   return {
+    hasStruck: async () => connections.every(({ requests }) => requests.heldBytes === 0 || requests.holdsEnd),
     async end() {
       const effect = describeHeld(streams, 'are dropped');
       // A proxy acknowledges TCP keepalives, so a node that relies on them would wait for ever.

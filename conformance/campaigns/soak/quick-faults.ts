@@ -43,11 +43,12 @@ export class QuickFaults {
       await rounds.begin(hasFailover);
       for (const round of drawSequence(judge, hasFailover, chanceOf(this.#options.seed, `rounds ${first}`))) {
         if ('fault' in round) await rounds.playAtBoundary(round);
+        else if ('situation' in round) await rounds.playSituation(round);
         else await (hasFailover ? rounds.play(round) : rounds.restartAll(round));
         tell(`round ${++this.played}: ${happened}`);
         if (rounds.progress.hasWrongData || !this.isDue) break;
       }
-      await rounds.progress.end();
+      await rounds.end();
     } catch (error) {
       const isLate = error instanceof CaseEnded && 'awaited' in error.ending;
       throw isLate ? new Stalled(`the cluster did not recover: ${error.message}`) : error;

@@ -83,6 +83,8 @@ export type Excuse =
   | 'early-read';
 
 export interface Meaning {
+  /** @internal A model keeps one failure of a requirement for each value of this field. */
+  readonly question?: string;
   /** By default the values decide; see difference.ts. */
   readonly compares?: Compared;
   /** By default it follows from the difference and from the harm of the requirement. */

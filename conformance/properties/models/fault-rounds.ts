@@ -4,15 +4,16 @@
  */
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { thresholds } from '../../driver/thresholds.ts';
 import { boundaryNames } from '../../situations/rounds/boundary-table.ts';
 import { afterFailover, afterRestart } from '../../situations/rounds/requirements.ts';
 import { type Round, roundValues, simplestRound } from '../../situations/rounds/round.ts';
-import { Rounds } from '../../situations/rounds/rounds.ts';
-import { boundaryChoices, boundaryRoles } from '../../situations/rounds/sequence.ts';
+import type { Rounds } from '../../situations/rounds/rounds.ts';
+import { boundaryChoices, boundaryRoles, roundSituations } from '../../situations/rounds/sequence.ts';
+import { faultChecks, workloadChecks } from '../../situations/table.ts';
 import { partitionApis } from '../../testkit/cluster/partition-requests.ts';
-import { between, type Field, oneOf } from '../scenarios/fields.ts';
-import { type Model, type StepKinds, stepKind } from '../scenarios/model.ts';
+import { between, type Field, type Fields, oneOf, type ValuesOf } from '../scenarios/fields.ts';
+import { type Model, type StepKind, type StepKinds, stepKind } from '../scenarios/model.ts';
+import { RoundSeries } from './round-series.ts';
 
 const fields = Object.fromEntries(
   Object.entries(roundValues).map(([name, values]) => [name, oneOf<unknown>(...values)]),
@@ -20,9 +21,12 @@ const fields = Object.fromEntries(
 
 const ofFailover = ['GUA-011', 'GUA-015', 'GUA-022', 'GUA-030', 'GUA-094', 'GUA-010', 'TOP-006'] as const;
 
-function modelOf(name: string, nodes: number, steps: StepKinds<Rounds>): Model<Rounds> {
+function modelOf(name: string, nodes: number, steps: StepKinds<RoundSeries>): Model<RoundSeries> {
   const checks: RequirementId[] = [...ofAcknowledgedData, 'GUA-097', ...(nodes > 1 ? ofFailover : [])];
-  const compared = [...afterFailover, ...(nodes > 1 ? [] : Object.values(afterRestart))];
+  const compared = [
+    ...afterFailover,
+    ...(nodes > 1 ? [...workloadChecks, ...faultChecks] : Object.values(afterRestart)),
+  ];
   return {
     name,
     why: 'Most bugs of replication and recovery need several faults in a row, writes under way, or state that is older than a snapshot.',
@@ -35,39 +39,44 @@ function modelOf(name: string, nodes: number, steps: StepKinds<Rounds>): Model<R
     steps: {},
     faults: { checks, steps },
     async begin(stage) {
-      const rounds = new Rounds(stage, () => stage.openEnded?.findings() ?? 0);
-      rounds.leftMs = () => stage.openEnded?.leftMs?.() ?? stage.openEnded?.runLeftMs() ?? Infinity;
-      rounds.progress.isShortOfTime = () =>
-        (stage.openEnded?.leftMs?.() ?? Infinity) < 3 * thresholds.recoveryMs;
-      rounds.onRound = (how, { out, restarted }) =>
-        stage.showAs({ do: how, node: out.join(' and '), ...(restarted.length > 0 && { restarted }) });
-      rounds.progress.onStall = (requirement, text) => stage.openEnded?.noteLate({ requirement, text });
-      stage.atTimeLimit(() => rounds.progress.report());
-      await rounds.begin(nodes > 1);
-      return rounds;
+      const series = new RoundSeries(stage, nodes > 1);
+      await series.begin();
+      return series;
     },
-    end: (rounds) => rounds.progress.end().finally(() => rounds.close()),
-    restore: (rounds) => rounds.close(),
+    isOver: (series) => series.isOver,
+    end: (series) => series.end(),
+    restore: (series) => series.close(),
   };
 }
 
-const round = { ...stepKind(1, fields, (rounds: Rounds, step) => rounds.play(step)), showsRequests: true };
+/** Makes a kind of step that plays one round of the series. */
+const roundKind = <Of extends Fields>(
+  stepFields: Of,
+  play: (rounds: Rounds, step: ValuesOf<Of>) => Promise<void>,
+): StepKind<RoundSeries> =>
+  stepKind(1, stepFields, (series: RoundSeries, step) => series.play((rounds) => play(rounds, step)));
+
+const round = { ...roundKind(fields, (rounds, step) => rounds.play(step)), showsRequests: true };
 const boundaryFields = {
   fault: oneOf(...boundaryNames),
   at: oneOf(...boundaryRoles),
   choice: between(0, boundaryChoices - 1),
 };
 const boundary = {
-  ...stepKind(1, boundaryFields, (rounds: Rounds, step) => rounds.playAtBoundary(step)),
+  ...roundKind(boundaryFields, (rounds, step) => rounds.playAtBoundary(step)),
+  showsRequests: true,
+};
+const situation = {
+  ...roundKind({ situation: oneOf(...roundSituations) }, (rounds, step) => rounds.playSituation(step)),
   showsRequests: true,
 };
 const { busy, hasBurst } = fields;
 
-export const faultRounds: readonly Model<Rounds>[] = [
-  modelOf('fault-rounds', 3, { round, boundary }),
-  modelOf('fault-rounds-on-five-brokers', 5, { round, boundary }),
+export const faultRounds: readonly Model<RoundSeries>[] = [
+  modelOf('fault-rounds', 3, { round, boundary, situation }),
+  modelOf('fault-rounds-on-five-brokers', 5, { round, boundary, situation }),
   modelOf('fault-rounds-on-one-broker', 1, {
-    kill: stepKind(1, { busy, hasBurst }, (rounds: Rounds, step) => rounds.restartAll(step)),
+    kill: roundKind({ busy, hasBurst }, (rounds, step) => rounds.restartAll(step)),
     boundary,
   }),
 ];
@@ -75,8 +84,8 @@ export const faultRounds: readonly Model<Rounds>[] = [
 const how = oneOf('kill', 'pause');
 
 /** @deprecated It only replays the scenarios that `properties/majorities` has saved. */
-export const majorities: Model<Rounds> = modelOf('majorities', 3, {
-  'leave-controller': stepKind(1, { how }, (rounds: Rounds, step) =>
+export const majorities: Model<RoundSeries> = modelOf('majorities', 3, {
+  'leave-controller': roundKind({ how }, (rounds, step) =>
     rounds.play({
       ...simplestRound,
       ...step,
@@ -86,7 +95,7 @@ export const majorities: Model<Rounds> = modelOf('majorities', 3, {
       until: 'clients',
     }),
   ),
-  'leave-two': stepKind(1, { how, without: oneOf('controller', 'next', 'last') }, (rounds: Rounds, step) =>
+  'leave-two': roundKind({ how, without: oneOf('controller', 'next', 'last') }, (rounds, step) =>
     rounds.play({ ...simplestRound, ...step, out: step.without, until: 'clients' }),
   ),
 });

@@ -7,6 +7,7 @@
  * Units   milliseconds of the subject's clock.
  */
 
+import { splitClause } from '../../../spec/requirements/clauses.ts';
 import type { CaseContext, CaseDefinition } from '../../case.ts';
 import type { Expect } from '../../driver/checks/expect.ts';
 import { drawSequence } from '../../situations/rounds/sequence.ts';
@@ -105,7 +106,7 @@ function venueOf(context: CaseContext, model: Model, isWhole = true): Venue {
     return steps.map(withCleanStop);
   };
   const expect: Expect = (id, ...check) =>
-    model.mayViolate?.some((each) => each === id)
+    model.mayViolate?.some((each) => each === splitClause(id).requirement)
       ? context.expect.undeclared(id, ...check)
       : context.expect(id, ...check);
 
@@ -158,14 +159,11 @@ async function playDrawn(context: CaseContext, model: Model, withFaults: boolean
 function roundsOf(context: CaseContext, { faults, nodes = 1 }: Model): Step[] {
   const { axis, client, random } = context;
   const [name, { fields }] = Object.entries(faults!.steps)[0]!;
-  const steps = drawSequence(context, nodes > 1, random).map((round) =>
-    'fault' in round
-      ? { do: 'boundary', ...round }
-      : {
-          do: name,
-          ...Object.fromEntries(Object.entries(round).filter(([field]) => field in fields)),
-        },
-  );
+  const steps = drawSequence(context, nodes > 1, random).map((round): Step => {
+    if ('fault' in round) return { do: 'boundary', ...round };
+    if ('situation' in round) return { do: 'situation', ...round };
+    return { do: name, ...Object.fromEntries(Object.entries(round).filter(([field]) => field in fields)) };
+  });
   if (axis.form === 'short') return steps.slice(0, roundsInShortForm);
   return client.clock === 'real' || axis.length === 'whole'
     ? steps
@@ -179,19 +177,22 @@ function medianInterval(timesMs: readonly number[]): number {
 }
 
 /**
- * It ends at the first wrong data after a fault, so that the timeline and the scenario end with their cause.
+ * Plays rounds for as long as there is time. The saved scenario ends with the first round that has shown
+ * wrong data.
  */
 async function playRounds(context: CaseContext, model: Model): Promise<void> {
   const { client, axis, evidence, openEnded } = context;
   const steps = roundsOf(context, model);
   const timesMs: number[] = [];
   let hasEnded = false;
+  let hasWrongData = false;
   let earlierFindings: number | undefined;
   const isOver = async (): Promise<boolean> => {
     const played = timesMs.push((await client.now()).monotonicMs) - 1;
     const findings = openEnded?.findings() ?? 0;
     earlierFindings ??= findings;
-    if (findings > earlierFindings || openEnded?.mustEnd()) return true;
+    hasWrongData = findings > earlierFindings;
+    if (openEnded?.mustEnd(hasWrongData)) return true;
     if (played === 0 || client.clock === 'virtual' || axis.length === 'whole') return false;
     const spentMs = timesMs.at(-1)! - timesMs[0]!;
     // The next round, the last repair and the final read must fit into a budget.
@@ -206,7 +207,8 @@ async function playRounds(context: CaseContext, model: Model): Promise<void> {
   };
   const beforeStep = (index: number): void => {
     if (index > 0) evidence('rounds');
-    if (openEnded) openEnded.scenario = scenarioOf(model, steps.slice(0, hasEnded ? index : index + 1));
+    if (openEnded && !hasWrongData)
+      openEnded.scenario = scenarioOf(model, steps.slice(0, hasEnded ? index : index + 1));
   };
   const noteEnd = async (): Promise<boolean> => {
     hasEnded = await isOver();

@@ -77,6 +77,8 @@ export interface Model<State = unknown>
    */
   readonly mayViolate?: CaseDefinition['checks'];
   begin(stage: Stage): Promise<State>;
+  /** @internal Whether the remaining steps cannot be played. */
+  isOver?(state: State): boolean;
   /** The checks after the last step. */
   end(state: State): Promise<void>;
   /** Brings back the brokers that a failed scenario has left stopped or paused. */
@@ -88,7 +90,7 @@ export interface Model<State = unknown>
 /** What is needed to draw, play, shrink and save steps, on a broker or on a library. */
 export type AnyModel<State = unknown> = Pick<
   Model<State>,
-  'name' | 'steps' | 'faults' | 'limits' | 'end' | 'restore' | 'discard'
+  'name' | 'steps' | 'faults' | 'limits' | 'isOver' | 'end' | 'restore' | 'discard'
 >;
 
 export const stepKind = <State, Of extends Fields>(

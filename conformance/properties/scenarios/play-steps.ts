@@ -92,7 +92,7 @@ export interface Played {
  */
 export function causeOf({ error }: Pick<Failure, 'error'>): string | undefined {
   if (error instanceof Violation)
-    return `${error.requirement} ${isAboutData(error.consequence) ? error.consequence : ''}`;
+    return `${error.requirement} ${isAboutData(error.consequence) ? error.consequence : ''}${error.meaning.question ?? ''}`;
   return error.ending.kind === 'unexpected' ? error.ending.diagnosis : undefined;
 }
 
@@ -169,7 +169,7 @@ export async function playFrom(
   try {
     state = await begin({ check, advise: comparing(note, holds), timedOut, showAs: shown.replace });
     for (const step of steps) {
-      if (await play.isOver?.()) break;
+      if ((await play.isOver?.()) || model.isOver?.(state)) break;
       if (await play.isTimeUp?.()) {
         context.leaveOut(`${shareText(model, steps.slice(begun), steps)}, for lack of time`, 'time');
         break;

@@ -225,7 +225,8 @@ export class CaseAttempts {
       leftMs: endMs === undefined ? undefined : () => endMs - performance.now(),
       leastRounds: options.leastRounds?.[definition.id],
       findings: () => data.data.acknowledged.findings.length,
-      mustEnd: () => options.failFast && data.isAnnounced,
+      mustEnd: (hasWrongData) => options.failFast && (hasWrongData || data.isAnnounced),
+      announce: () => data.announce({ observations: [], counters: {} }),
       noteLate: waitWatcher.noteLate,
     };
 

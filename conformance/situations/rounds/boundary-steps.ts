@@ -16,6 +16,7 @@ import type { LastingFaults } from '../../testkit/cluster/lasting-faults.ts';
 import type { Clients } from './clients.ts';
 import type { Progress } from './progress.ts';
 import type { RoundSession } from './session.ts';
+import type { Storage } from './storage-failures.ts';
 
 /** The repair must come before the start of a node times out. */
 const startMs = 20_000;
@@ -24,6 +25,10 @@ const strikeMs = 6_000;
 const statedStrikeMs = 60_000;
 /** The client of a service may back off after an outage, so that counts as a failover of this length. */
 const serviceRecoveryMs = 3_000;
+
+/** See GUA-100. */
+const silenceMs = 60_000;
+const shareOfTimeForSilence = 0.2;
 
 interface Strike {
   /** With `only burst` the other clients rest. Their new topics would create files before any new segment. */
@@ -141,23 +146,44 @@ export class BoundarySteps {
   }
 
   /**
-   * Runs an action that makes storage fail. Meanwhile, and for the time of a failover afterwards, a node may
-   * answer with any error. After the failure of a service it may also exit, and is then started again.
+   * Runs an action that makes storage fail, and excuses the nodes meanwhile. After the failure of a service a
+   * node stays excused until it acknowledges a write, for the time of a failover at most.
    */
-  async withFailingStorage(storage: 'disk' | 'service', action: () => Promise<unknown>): Promise<void> {
-    const { session, faults } = this;
-    const count = (change: number): void => {
-      session.storageFailures += change;
-      if (storage === 'service') faults.reasonsToExit += change;
+  async withFailingStorage(storage: Storage, action: () => Promise<unknown>): Promise<void> {
+    const { session, cluster } = this;
+    if (storage === 'service') this.progress.stalls.noteRecovery(serviceRecoveryMs);
+
+    session.storage.begin(storage);
+    await action().finally(() => {
+      const endExcuse = session.storage.end([...cluster.nodes, ...cluster.controllers]);
+      const haveRecovered = (): boolean => !session.storage.excusesAnyNode;
+      session.spawn(() =>
+        session.within(session.partition.brokers.failoverMs, haveRecovered).then(endExcuse),
+      );
+    });
+    session.storage.repairedMs = await session.nowMs();
+  }
+
+  /**
+   * Waits until the nodes have closed the silent connections on which they have sent requests. A node that
+   * does not gets a warning, unless the budget has cut the wait short.
+   */
+  async untilGivenUp(faults: readonly BoundaryFault[]): Promise<void> {
+    const { session, cluster } = this;
+    const timeoutMs = Math.min(silenceMs, shareOfTimeForSilence * this.progress.leftMs());
+    const stillOpen = async (): Promise<BoundaryFault | undefined> => {
+      for (const fault of faults) if (!(await cluster.hasStruck(fault))) return fault;
+      return undefined;
     };
 
-    if (storage === 'service') this.progress.stalls.noteRecovery(serviceRecoveryMs);
-    count(1);
-    await action().finally(() => {
-      const lingerMs = storage === 'service' ? session.partition.brokers.failoverMs : 0;
-      session.spawn(() => session.within(lingerMs, () => false).then(() => count(-1)));
-    });
-    session.storageRepairedMs = await session.nowMs();
+    const limits = { intervalMs: 10 * session.intervalMs, pause: session.sleep };
+    const open = await session.judge.client.within(timeoutMs, stillOpen, (fault) => !fault, limits);
+    if (!open) return;
+    if (timeoutMs < silenceMs)
+      return session.judge.leaveOut('the end of a silent connection, for lack of time');
+
+    const what = `a silent connection of node ${open.node} to ${open.service}`;
+    session.judge.advise('GUA-100', what, `open after ${silenceMs / 1000} s`, 'closed', { after: [] });
   }
 
   /**

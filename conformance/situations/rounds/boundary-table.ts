@@ -81,9 +81,13 @@ const atServices = (kind: BoundaryKind, place: Placement, durationMs: number): B
     const usable = await steps.usableFaults(kind);
     const services = usable.map((_, at) => usable[(at + choice) % usable.length]!.service!);
     const faults = place([node, ...partners, ...spares], services).map((each) => ({ ...each, kind, choice }));
+    const last = async (): Promise<void> => {
+      await steps.session.sleep(durationMs);
+      if (kind === 'silent-connections') await steps.untilGivenUp(faults);
+    };
 
     await steps.withFailingStorage('service', async () => {
-      await steps.underLoad(() => steps.withFaults(faults, () => steps.session.sleep(durationMs)));
+      await steps.underLoad(() => steps.withFaults(faults, last));
       await steps.settle();
     });
 

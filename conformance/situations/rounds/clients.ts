@@ -2,6 +2,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { preparation } from '../../driver/waits.ts';
+import { describedMs } from '../../testkit/cluster/broker-timers.ts';
 import { createTopic, durability, tryCreateTopic } from '../../testkit/cluster/durable-topics.ts';
 import { type ClientState, clientTable, cycleTable, type RoundClient, works } from './client-table.ts';
 import { StaggeredClients } from './cycles/staggered-clients.ts';
@@ -49,6 +50,12 @@ export class Clients implements ClientState {
 
     this.#session.durableTopics.push(name);
     for (const client of this.#all) await client.begin?.(leader);
+    if (judge.client.versions('ConsumerGroupHeartbeat'))
+      this.#session.consumerSessionMs = await describedMs(
+        brokers,
+        leader,
+        'group.consumer.session.timeout.ms',
+      );
     await this.#beginCycles(replicationFactor);
     await this.work(leader, nodes);
     for (const node of nodes) await works(this.#session, async () => !(await this.topics.differenceAt(node)));

@@ -3,14 +3,16 @@
  *
  * Shape   a node that lags, or has not noticed its replacement, may answer from an old state. So a wrong
  *         answer counts only if it lasts after all faults have ended: for a few seconds at the leader or
- *         coordinator that all nodes name, and otherwise for as long as a stall.
+ *         coordinator that all nodes name, and otherwise for as long as a stall. A fenced write that was
+ *         accepted counts at once.
  */
 import { show } from '../../driver/checks/values.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { promised } from '../../driver/waits.ts';
 import { Routes } from './cycles/routes.ts';
 import type { StaggeredClients } from './cycles/staggered-clients.ts';
-import { type Answer, isRight } from './cycles/stepping-client.ts';
+import { type Answer, isRight, type SteppingClient } from './cycles/stepping-client.ts';
+import { lastingAnswers } from './lasting-answers.ts';
 import type { RoundSession } from './session.ts';
 import type { Stalls } from './stalls.ts';
 
@@ -25,9 +27,6 @@ interface Recovery {
  */
 const mostUnservedRounds = 3;
 const longestPauseMs = 1_000;
-
-const isSame = (a: Answer, b: Answer): boolean =>
-  a.client === b.client && a.node === b.node && a.question.what === b.question.what;
 
 /** The comparison of one round. */
 export class StateComparison {
@@ -48,11 +47,11 @@ export class StateComparison {
   async compareAndAdvance(nodes: readonly number[]): Promise<void> {
     const session = this.#session;
     let routes = new Routes(session, nodes);
-    const answers = (await Promise.all(this.#active.map((kind) => kind.ask(routes)))).flat();
+    const answers = await this.#ask(routes);
     for (const answer of answers.filter(isRight)) this.#report(answer);
 
     this.#nodes = nodes;
-    this.#lasting = answers.filter((answer) => this.#isWrong(answer));
+    this.#lasting = this.#ofActiveKinds(answers).filter((answer) => this.#isWrong(answer));
     if (this.#lasting.length > 0) {
       await this.#decide();
       routes = new Routes(session, this.#nodes);
@@ -63,6 +62,17 @@ export class StateComparison {
       Promise.all(this.#active.map((kind) => kind.advance(routes, answers))),
     );
     await session.within(longestPauseMs, isDone);
+  }
+
+  /** Asks the questions of all clients or of the given ones, and reports the fenced writes that succeed. */
+  async #ask(routes: Routes, clients?: readonly SteppingClient[]): Promise<Answer[]> {
+    const answers = (await Promise.all(this.#active.map((kind) => kind.ask(routes, clients)))).flat();
+    this.#retire(answers.filter(({ question, actual }) => question.isFencedWrite && actual === 'accepted'));
+    return answers;
+  }
+
+  #ofActiveKinds(answers: readonly Answer[]): Answer[] {
+    return answers.filter(({ client }) => this.#active.some((kind) => kind.has(client)));
   }
 
   get #active(): StaggeredClients[] {
@@ -87,8 +97,8 @@ export class StateComparison {
   }
 
   /**
-   * Waits for the wrong answers to become right, and ends all faults if they do not. It reports the first
-   * that lasts of each kind of client, and retires that kind.
+   * Waits for the wrong answers to become right, and ends all faults if they do not. It reports those that
+   * last.
    */
   async #decide(): Promise<void> {
     if (await this.#settles()) return;
@@ -97,7 +107,11 @@ export class StateComparison {
     if (await this.#settles()) return;
 
     const final = this.#lasting.filter(({ isFinal }) => isFinal);
-    const wrong = final.length > 0 ? final : await this.#outlastingStall();
+    this.#retire(final.length > 0 ? final : await this.#outlastingStall());
+  }
+
+  /** Reports the first of these answers for each kind of client, and retires that kind. */
+  #retire(wrong: readonly Answer[]): void {
     for (const kind of this.#active) {
       // The first wrong answer of a kind may explain the others, and its later state is unknown.
       const first = wrong.find(({ client }) => kind.has(client));
@@ -142,11 +156,9 @@ export class StateComparison {
     const routes = new Routes(this.#session, this.#nodes);
     const before = this.#lasting;
     const clients = before.map(({ client }) => client);
-    const answers = (await Promise.all(this.#active.map((kind) => kind.ask(routes, clients)))).flat();
+    const answers = await this.#ask(routes, clients);
 
-    this.#lasting = answers.filter(
-      (answer) => !isRight(answer) && before.some((each) => isSame(each, answer)),
-    );
+    this.#lasting = this.#ofActiveKinds(lastingAnswers(before, answers));
     return this.#lasting.length === 0;
   }
 
@@ -157,6 +169,7 @@ export class StateComparison {
       node,
       api: question.request[0],
       what: subjectOf(answer),
+      question: question.what,
       actual,
       expected: question.expected,
       after,

@@ -33,6 +33,10 @@ export class Progress {
   onStall: ((requirement: string, text: string) => (() => void) | undefined) | undefined;
   /** Whether the time is better spent on further faults than on waiting for a replica. */
   isShortOfTime = (): boolean => false;
+  /** The time that is left for rounds. */
+  leftMs = (): number => Infinity;
+  /** Called with the serving nodes when the clients begin the work of a round. */
+  onWork: ((nodes: readonly number[]) => void) | undefined;
   /** The node that has last taken writes. */
   leader = -1;
   readonly stalls: Stalls;
@@ -67,7 +71,9 @@ export class Progress {
     this.stalls = new Stalls(session, faults, () => this.hasWrongData);
   }
 
-  /** Whether acknowledged data has gone wrong since the first fault. The rounds end then. */
+  /**
+   * Whether acknowledged data has gone wrong since the first fault. These topics then get no further round.
+   */
   get hasWrongData(): boolean {
     return this.#findings() > this.#findingsBeforeFaults;
   }
@@ -180,6 +186,7 @@ export class Progress {
     if (until === 'write') await clients.addTopic(nodes);
     if (until !== 'clients') return;
 
+    this.onWork?.(nodes);
     await clients.work(this.leader, nodes);
     await this.#expectReads();
     if (!this.hasWrongData)
@@ -211,12 +218,17 @@ export class Progress {
     endStall?.();
   }
 
-  /** Ends all faults, and requires an acknowledged record. */
-  async repair(): Promise<void> {
+  /** Ends all faults, and waits until the nodes have started. */
+  async endFaults(): Promise<void> {
     await this.#faults.endAtBoundaries();
     await this.#faults.cutOff([]);
     await this.bringBackExcept([]);
     await this.#session.within(Infinity, () => this.#faults.haveStarted);
+  }
+
+  /** Ends all faults, and requires an acknowledged record. */
+  async repair(): Promise<void> {
+    await this.endFaults();
 
     const clients = this.#clients;
     const beganMs = await this.#session.nowMs();

@@ -11,6 +11,7 @@ const general = [
   'GRP-034',
   'GRP-039',
   'GUA-097',
+  'GUA-100',
   'IDM-001',
   'IDM-002',
   'IDM-003',

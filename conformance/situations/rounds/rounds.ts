@@ -9,25 +9,25 @@ import { ofMetadataLog } from '../../testkit/cluster/controllers.ts';
 import type { PartitionView } from '../../testkit/cluster/durable-topics.ts';
 import { followerFetchMs } from '../../testkit/cluster/held-followers.ts';
 import { type DelayOf, LastingFaults } from '../../testkit/cluster/lasting-faults.ts';
+import { situations } from '../situations.ts';
 import type { Judge } from '../workload/judge.ts';
 import { BoundaryRounds } from './boundary-rounds.ts';
 import { BoundarySteps } from './boundary-steps.ts';
 import type { Cast } from './boundary-table.ts';
 import { Clients } from './clients.ts';
 import { type Aftermath, faultTable, offeredRound, type Roles } from './faults.ts';
+import { LogStates } from './log-states.ts';
 import { Progress } from './progress.ts';
 import { type Round, simplestRound } from './round.ts';
-import type { BoundaryRound } from './sequence.ts';
+import type { BoundaryRound, SituationRound } from './sequence.ts';
 import { RoundSession } from './session.ts';
 
-/** A round at a boundary waits for progress up to so many times. */
-const waitsAtBoundary = 4;
+/** A round at a boundary, or with a situation, waits for progress up to so many times. */
+const waitsInLongRound = 4;
 
 export class Rounds {
-  /** The time that is left for rounds. */
-  leftMs = (): number => Infinity;
   /** Gets each round as it is played on this subject. */
-  onRound: ((how: string, roles: Roles) => void) | undefined;
+  onRound: ((how: string, roles: Pick<Roles, 'out' | 'restarted'>) => void) | undefined;
   readonly progress: Progress;
   readonly #judge: Judge;
   readonly #nodes: readonly number[];
@@ -35,6 +35,7 @@ export class Rounds {
   readonly #clients: Clients;
   readonly #faults: LastingFaults;
   readonly #boundaries: BoundaryRounds;
+  readonly #states: LogStates;
   #replicas: readonly number[] = [];
 
   /** `findings` counts those of the checker of acknowledged data. */
@@ -45,6 +46,9 @@ export class Rounds {
     this.#clients = new Clients(this.#session);
     this.#faults = new LastingFaults(judge, this.#session);
     this.progress = new Progress(this.#session, this.#clients, this.#faults, findings);
+    this.#faults.mayExit = (node) => this.#session.storage.excusesExit(node);
+    this.#states = new LogStates(this.#session, () => this.progress.hasWrongData);
+    this.progress.onWork = (nodes) => this.#states.write(nodes);
     this.#boundaries = new BoundaryRounds(
       new BoundarySteps(this.#session, this.#clients, this.#faults, this.progress),
     );
@@ -53,6 +57,7 @@ export class Rounds {
   /** Makes the first state of the clients. With `hasFailover`, single nodes can be left out. */
   async begin(hasFailover: boolean): Promise<void> {
     await this.#clients.begin();
+    if (hasFailover) await this.#states.begin();
     const { leader, replicas } = await this.#session.partition.untilLed();
     this.#replicas = replicas;
     await this.progress.begin(leader, hasFailover);
@@ -121,13 +126,51 @@ export class Rounds {
       };
     };
 
-    const hasTime = this.leftMs() > waitsAtBoundary * this.progress.patienceMs;
-    if (hasTime && (await this.#boundaries.play(fault, castFor))) return;
+    if (this.#hasTimeForLongRound && (await this.#boundaries.play(fault, castFor))) return;
     await (this.progress.hasFailover ? this.play(plain) : this.restartAll(plain));
+  }
+
+  /**
+   * Repairs the cluster and plays a situation on it, after which its victim leads again. A pause replaces a
+   * cut that the subject does not offer, and a plain kill any situation that is impossible now.
+   */
+  async playSituation({ situation: wanted }: SituationRound): Promise<void> {
+    const { progress } = this;
+    const name = wanted === 'isolated' && !this.#faults.canCut ? 'truncated' : wanted;
+    const isOffered = this.#nodes.length === 3 && (name === 'isolated' || this.#judge.offers('pause'));
+
+    await this.#faults.expectRunning();
+    if (!isOffered || !this.#states.isActive || !this.#hasTimeForLongRound || !(await progress.recover(true)))
+      return await this.play({ ...simplestRound, until: 'clients' });
+    if (progress.hasWrongData) return;
+
+    this.#session.phase++;
+    const show = (victim: number): void => this.onRound?.(name, { out: [victim], restarted: [] });
+    for (const node of await this.#states.play(situations[name], show)) {
+      this.#clients.records.rewind(node);
+      await this.#session.disconnect(node);
+    }
+
+    await progress.repair();
+    await progress.finishRound({ until: 'clients', hasBurst: false }, this.#nodes);
+  }
+
+  /** Ends all faults, and asks for everything once more. */
+  async end(): Promise<void> {
+    await this.progress.end();
+    this.#session.phase++;
+    if (!this.progress.hasWrongData) await this.#states.audit();
+  }
+
+  get #hasTimeForLongRound(): boolean {
+    return this.progress.leftMs() > waitsInLongRound * this.progress.patienceMs;
   }
 
   /** Reports the pending checks and stops the clients. It repairs no fault. */
   async close(): Promise<void> {
+    const { excusedExits } = this.#faults;
+    if (excusedExits > 0)
+      this.#judge.leaveOut(`the verdict on exits of nodes (${excusedExits}), because a service had failed`);
     this.progress.report();
     await this.#session.close();
   }
@@ -179,7 +222,7 @@ export class Rounds {
     await this.#faults.pause(others);
     this.#clients.watch(out, []);
     await this.#session.sleep(followerFetchMs);
-    this.#clients.send(out[0]!, writes, isController);
+    this.#sendUnreplicated(out[0]!, writes, isController);
     await this.#session.sleep(aloneMs);
   }
 
@@ -194,15 +237,21 @@ export class Rounds {
     await this.#faults.cutOff(isCutOff ? out : [], delayOf);
     await this.progress.bringBackExcept(returnsAtOnce ? [] : out);
 
-    if (round.aloneMs === 0 && !laterCut) this.#clients.send(out[0]!, round.writes, isController);
+    if (round.aloneMs === 0 && !laterCut) this.#sendUnreplicated(out[0]!, round.writes, isController);
     for (const node of others) this.#clients.send(node, round.otherWrites);
+  }
+
+  /** Sends writes to the node that is left out. Several writes also go to the partitions in other states. */
+  #sendUnreplicated(node: number, writes: number, isController = false): void {
+    this.#clients.send(node, writes, isController);
+    if (writes > 1) this.#states.writeUnreplicated(node);
   }
 
   /** Cuts links for as long as an election takes. It waits for all starts, which may need these links. */
   async #cutLater(delayOf: DelayOf, { writes }: Round, { out: [node] }: Roles): Promise<void> {
     await this.#session.within(Infinity, () => this.#faults.haveStarted);
     await this.#faults.cutOff([], delayOf);
-    this.#clients.send(node!, writes);
+    this.#sendUnreplicated(node!, writes);
     await this.#session.sleep(Math.ceil(this.progress.patienceMs / 2));
     this.#clients.watch(this.#nodes, this.#nodes);
   }

@@ -1,4 +1,7 @@
-/** Draws the rounds for one subject: those of round.ts, and between them those of boundary-table.ts. */
+/**
+ * Draws the rounds for one subject: those of round.ts, and between them situations and those of
+ * boundary-table.ts.
+ */
 import type { Judge } from '../workload/judge.ts';
 import { type BoundaryName, entryOf, offeredEntries } from './boundary-table.ts';
 import { drawRoundGroups, mostRounds, type Round } from './round.ts';
@@ -14,6 +17,25 @@ export interface BoundaryRound {
   readonly fault: BoundaryName;
   readonly at: (typeof boundaryRoles)[number];
   readonly choice: number;
+}
+
+/** The situations that outlast the failover, and leave records to truncate. */
+export const roundSituations = ['isolated', 'truncated'] as const;
+
+/** One round that plays a situation, as data. */
+export interface SituationRound {
+  readonly situation: (typeof roundSituations)[number];
+}
+
+/** A run has played the situations on new topics before, so here they wait until the state has grown old. */
+const groupsPerSituation = 12;
+
+/** Appends a situation to some of the groups. */
+function withSituations(groups: readonly Round[][]): (Round | SituationRound)[][] {
+  return groups.map((group, at) => {
+    const situation = roundSituations[Math.floor(at / groupsPerSituation) % roundSituations.length]!;
+    return (at + 1) % groupsPerSituation === 0 ? [...group, { situation }] : group;
+  });
 }
 
 /** A round at a boundary takes about as long as so many groups of other rounds. */
@@ -37,9 +59,10 @@ export function drawSequence(
   subject: Pick<Judge, 'cluster' | 'offers'>,
   hasFailover: boolean,
   random: Random,
-): (Round | BoundaryRound)[] {
+): (Round | BoundaryRound | SituationRound)[] {
   const { design } = subject.cluster;
-  const groups = drawRoundGroups(random);
+  const drawn = drawRoundGroups(random);
+  const groups = hasFailover ? withSituations(drawn) : drawn;
   const hasBoundaries = design.offeredFaults.length > 0 || design.survivesWipedVoter;
   const names = hasBoundaries ? offeredEntries(subject, hasFailover) : [];
   if (names.length === 0) return groups.flat().slice(0, mostRounds);
@@ -48,7 +71,10 @@ export function drawSequence(
   const hasServices = design.offeredFaults.some(({ service }) => service !== undefined);
   const gap = hasServices || !hasFailover ? 1 : usualGap;
   const inserted = boundaryRounds(names, random);
-  return groups
-    .flatMap((group, at) => (at % gap === 0 ? [...group, inserted.next().value] : group))
-    .slice(0, mostRounds);
+  const rounds = groups.flatMap((group, at) => (at % gap === 0 ? [...group, inserted.next().value] : group));
+
+  // No other case can make one node behind a single address take over from another.
+  const first = rounds.findIndex((round) => 'fault' in round && round.fault === 'hidden-kill');
+  if (first > 0) rounds.unshift(...rounds.splice(first, 1));
+  return rounds.slice(0, mostRounds);
 }

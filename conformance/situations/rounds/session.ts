@@ -9,7 +9,7 @@ import type { Meaning } from '../../driver/checks/meaning.ts';
 import { firstErrorOf } from '../../driver/responses/wrong-response.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { ConcurrentClient } from '../../testkit/cluster/concurrent-client.ts';
-import { byName } from '../../testkit/cluster/metadata.ts';
+import { withoutCreation } from '../../testkit/cluster/metadata.ts';
 import { Partition } from '../../testkit/cluster/partition-requests.ts';
 import type { ProducerId } from '../../testkit/producers/idempotent-producer.ts';
 import { producerIdRequest } from '../../testkit/producers/producer-ids.ts';
@@ -17,6 +17,7 @@ import type { RecordSpec } from '../../wire/batch.ts';
 import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { Judge } from '../workload/judge.ts';
+import { StorageFailures } from './storage-failures.ts';
 
 export interface Comparison extends Meaning {
   /** Absent if no node has answered. */
@@ -47,10 +48,9 @@ export class RoundSession extends ConcurrentClient {
   stops = 0;
   /** Rises with each fault and each repair. */
   phase = 0;
-  /** The faults that make a disk or a service fail. While there is one, a node may answer with any error. */
-  storageFailures = 0;
-  /** When the last of them has ended. */
-  storageRepairedMs = -Infinity;
+  readonly storage = new StorageFailures();
+  /** `group.consumer.session.timeout.ms`, if the brokers describe it. */
+  consumerSessionMs: number | undefined;
   /** The comparisons of this round. They wait, because lost records would explain them. */
   readonly pending: Parameters<Judge['advise']>[] = [];
   readonly #producerIds = new Set<bigint>();
@@ -116,7 +116,11 @@ export class RoundSession extends ConcurrentClient {
   /** Builds a Metadata request for these topics, or for all. Before version 4 a name may create its topic. */
   metadataRequest(names?: readonly string[]): Request<'Metadata'> {
     const version = this.judge.client.version('Metadata', 12);
-    return ['Metadata', version, names && version >= 4 ? byName(version, names) : { topics: null }];
+    return [
+      'Metadata',
+      version,
+      names && version >= 4 ? withoutCreation(this.judge.client, version, names) : { topics: null },
+    ];
   }
 
   /** Sends the request, and returns the response if it has no error. */
@@ -147,9 +151,12 @@ export class RoundSession extends ConcurrentClient {
     return recent.filter(([sent]) => sent?.node === node && sent.api === api).slice(0, 1);
   }
 
-  /** After the first fault, keeps the first comparison that holds and the first that does not. */
+  /**
+   * After the first fault, keeps for each question the first comparison that holds and the first that does
+   * not.
+   */
   compare(requirement: RequirementId, { node, what, actual, expected, ...meaning }: Comparison): void {
-    const outcome = `${requirement} ${isDeepStrictEqual(actual, expected)}`;
+    const outcome = `${requirement} ${meaning.question} ${isDeepStrictEqual(actual, expected)}`;
     if (this.phase === 0 || this.#reported.has(outcome)) return;
     this.#reported.add(outcome);
 
@@ -164,8 +171,9 @@ export class RoundSession extends ConcurrentClient {
   #checkError(node: number, api: Api, response: Tree): void {
     const listed: readonly unknown[] | undefined = faultErrors[api as keyof typeof faultErrors];
     const code = listed && firstErrorOf(response);
+    if (api === 'Produce' && !code) this.storage.noteWrite(node);
     if (this.phase === 0) this.#usualErrors.add(`${api} ${code}`);
-    if (!code || this.storageFailures > 0 || this.#usualErrors.has(`${api} ${code}`)) return;
+    if (!code || this.storage.excusesError(node) || this.#usualErrors.has(`${api} ${code}`)) return;
     if (api === 'SyncGroup' && this.judge.cluster.hasKnownBug('FAULT-23')) return;
 
     const actual = errorName(Number(code)) ?? code;
@@ -175,6 +183,7 @@ export class RoundSession extends ConcurrentClient {
       node,
       api,
       what: `the error of ${api}`,
+      question: api,
       actual,
       expected,
       consequence: 'stall',

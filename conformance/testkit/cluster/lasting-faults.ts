@@ -18,8 +18,10 @@ export class LastingFaults {
   readonly paused = new Set<number>();
   /** It can set single links. */
   hasLinks = false;
-  /** The faults because of which a node may exit or fail to start, such as the loss of a service. */
-  reasonsToExit = 0;
+  /** Whether a fault permits the node to exit or to fail to start, such as the loss of a service. */
+  mayExit = (_node: number): boolean => false;
+  /** How often a node has made use of that. */
+  excusedExits = 0;
   readonly #context: Pick<CaseContext, 'offers' | 'leaveOut'>;
   readonly #cluster: Cluster;
   readonly #client: ConcurrentClient;
@@ -57,9 +59,10 @@ export class LastingFaults {
     for (const node of this.haveStarted ? [...nodes, ...controllers] : [])
       if (!this.stopped.has(node) && !this.paused.has(node) && !(await isAlive(node))) ended.push(node);
 
-    const [node] = ended;
-    if (node !== undefined && this.reasonsToExit === 0)
+    const node = ended.find((each) => !this.mayExit(each));
+    if (node !== undefined)
       throw new CaseEnded({ kind: 'gone', how: 'crash', node, message: `node ${node} has ended by itself` });
+    this.excusedExits += ended.length;
     await Promise.all(ended.map((each) => this.#start(each)));
   }
 
@@ -68,7 +71,7 @@ export class LastingFaults {
       if (this.stopped.has(node)) return;
       this.stopped.add(node);
       if (this.paused.delete(node)) await this.#cluster.resume(node);
-      if (this.reasonsToExit > 0 && !(await this.#cluster.isAlive(node))) return;
+      if (this.mayExit(node) && !(await this.#cluster.isAlive(node))) return void this.excusedExits++;
       if (how === 'kill' || !(await this.#isSupported('clean stops', this.#cluster.stop(node, how))))
         await this.#cluster.stop(node, 'kill', powerLoss);
       await this.#client.disconnect(node);
@@ -126,7 +129,7 @@ export class LastingFaults {
   async #start(node: number): Promise<void> {
     await this.#cluster.start(node).catch((error: unknown) => {
       if (!(error instanceof OperationFailed) || error.error.code !== 'START_REFUSED') throw error;
-      if (this.reasonsToExit > 0) return;
+      if (this.mayExit(node)) return;
       const message = `a node did not start again: ${error.error.message}`;
       throw new CaseEnded({ kind: 'gone', how: 'crash', message });
     });

@@ -94,6 +94,7 @@ class Membership implements Cycle {
       request: member.commitRequest(judge.client.version('OffsetCommit', 8), partition.topic, 0n, earlier),
       read: acceptance,
       expected: 'refused',
+      isFencedWrite: true,
     });
     return [
       heartbeat,

@@ -7,11 +7,13 @@ import { type Cycle, type CycleKind, outcome, type Question, question, type Step
 
 /** The length of a uuid as Kafka writes it. */
 const memberIdLength = 22;
+const defaultSessionMs = 45_000;
+const assumption = `, whose session timeout is assumed to be ${defaultSessionMs / 1000} s or more`;
 
 class ConsumerMembership implements Cycle {
   readonly steps: readonly Step[];
-  /** Well below the default of group.consumer.session.timeout.ms, which a client cannot choose. */
-  readonly expiresAfterMs = 30_000;
+  /** Well below the session timeout, which a client cannot choose. */
+  readonly expiresAfterMs: number;
   readonly #session: RoundSession;
   readonly #at: { readonly keyType: 'group'; readonly key: string };
   #memberId: string;
@@ -24,6 +26,7 @@ class ConsumerMembership implements Cycle {
     const at = { keyType: 'group', key } as const;
     this.#session = session;
     this.#at = at;
+    this.expiresAfterMs = (2 / 3) * (session.consumerSessionMs ?? defaultSessionMs);
     this.#memberId = digest(key).slice(0, memberIdLength);
 
     const joining = {
@@ -43,7 +46,7 @@ class ConsumerMembership implements Cycle {
 
     const heartbeat = question({
       requirement: 'GUA-033',
-      what: 'the heartbeat of a member with the consumer protocol',
+      what: `the heartbeat of a member with the consumer protocol${this.#session.consumerSessionMs ? '' : assumption}`,
       at: this.#at,
       request: this.#request({ topicPartitions: [] }),
       read: (response) => {

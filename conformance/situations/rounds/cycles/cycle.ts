@@ -44,6 +44,8 @@ export interface Question<Name extends Api = Api> {
   readonly expected: unknown;
   /** The cluster may acknowledge the step before this answer is right. */
   readonly mayLag?: true;
+  /** It must be refused, and a node has to store it to accept it. So no old state explains a success. */
+  readonly isFencedWrite?: true;
 }
 
 /** Infers the type of the response from the request. */

@@ -25,7 +25,15 @@ function fencedProducer(session: RoundSession, key: string): Cycle {
     const what = 'InitProducerId with the epoch of a fenced producer';
     const request = producer.initRequest(version, first);
     questions.push(
-      question({ requirement: 'TXN-014', what, at, request, read: acceptance, expected: 'refused' }),
+      question({
+        requirement: 'TXN-014',
+        what,
+        at,
+        request,
+        read: acceptance,
+        expected: 'refused',
+        isFencedWrite: true,
+      }),
     );
     return true;
   };

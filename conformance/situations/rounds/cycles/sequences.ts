@@ -81,7 +81,10 @@ class Sequences implements Cycle {
             request: await this.#twoRecords(0, 4),
           } as const);
 
-    this.#questions = [retry, question({ ...invalid, at, read: acceptance, expected: 'refused' })];
+    this.#questions = [
+      retry,
+      question({ ...invalid, at, read: acceptance, expected: 'refused', isFencedWrite: true }),
+    ];
     return true;
   }
 

@@ -98,7 +98,8 @@ export class SteppingClient {
     const askNode = async (node: number): Promise<Answer[]> => {
       const response = await this.#session.ask(node, request, thresholds.stallMs);
       const error = response && firstErrorOf(response as Tree);
-      const mayPass = protocolRetriableErrors.has(error) || (error && this.#session.storageFailures > 0);
+      const mayPass =
+        protocolRetriableErrors.has(error) || (error && this.#session.storage.excusesError(node));
       if (!response || (at !== 'broker' && mayPass)) return [];
 
       // The rule for retries would take an error in the exchange for a passing one, although it has lasted.

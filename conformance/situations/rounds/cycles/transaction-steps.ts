@@ -130,7 +130,7 @@ class TransactionSteps {
     if (!response) return false;
 
     const mayHaveExpired = (await session.nowMs()) - this.#initializedMs > timeoutMs / 2;
-    const hasMetFailure = session.storageFailures > 0 || session.storageRepairedMs >= this.#initializedMs;
+    const hasMetFailure = session.storage.excusesAnyNode || session.storage.repairedMs >= this.#initializedMs;
     if (!mayHaveExpired && !hasMetFailure && !this.#mayBeFenced) {
       const what = `the transaction of ${this.#producer.transactionalId} before its timeout`;
       const actual = errorsAfterAbort.includes(response.errorCode) ? outcome(response) : 'open';

@@ -1,0 +1,116 @@
+/**
+ * Lets the rounds go on after a failure, with new topics and groups, so that a known bug hides no other one.
+ *
+ * Shape   the failure may have left the old topics with a single replica, so no later round destroys data. It
+ *         may also explain a later timeout, which therefore only ends the series.
+ */
+import { CaseEnded } from '../../driver/endings.ts';
+import { thresholds } from '../../driver/thresholds.ts';
+import { Rounds } from '../../situations/rounds/rounds.ts';
+import type { Stage } from '../scenarios/model.ts';
+import { Violation } from '../scenarios/play-steps.ts';
+
+/** Each start leaves about twenty topics behind. */
+const mostNewStarts = { real: 8, virtual: 2 };
+
+export class RoundSeries {
+  /** Whether the remaining rounds cannot be played. */
+  isOver = false;
+  readonly #stage: Stage;
+  readonly #hasFailover: boolean;
+  #rounds: Rounds;
+  #newStarts = 0;
+  #hasStalled = false;
+
+  constructor(stage: Stage, hasFailover: boolean) {
+    this.#stage = stage;
+    this.#hasFailover = hasFailover;
+    this.#rounds = this.#newRounds();
+    stage.atTimeLimit(() => this.#rounds.progress.report());
+  }
+
+  async begin(): Promise<void> {
+    await this.#rounds.begin(this.#hasFailover);
+  }
+
+  /** Plays one round, on new topics if the round before has failed. */
+  async play(round: (rounds: Rounds) => Promise<void>): Promise<void> {
+    await this.#attempt(async () => {
+      if (this.#hasFailed) await this.#startAgain();
+      await round(this.#rounds);
+    });
+    if (this.#hasFailed && this.#newStarts === mostNewStarts[this.#stage.client.clock])
+      this.#giveUp(`they have failed ${this.#newStarts + 1} times`);
+  }
+
+  /** Makes the last checks unless the last round has failed, and stops the clients. */
+  async end(): Promise<void> {
+    try {
+      if (!this.#hasFailed && !this.isOver) await this.#attempt(() => this.#rounds.end());
+    } finally {
+      await this.close();
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.#rounds.close();
+  }
+
+  get #hasFailed(): boolean {
+    return this.#hasStalled || this.#rounds.progress.hasWrongData;
+  }
+
+  /** Does the work, and catches the failures after which the series can go on or end in order. */
+  async #attempt(work: () => Promise<void>): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      const ending = error instanceof CaseEnded ? error.ending : undefined;
+      const isTimeout =
+        ending && ('awaited' in ending || ('cause' in ending && ending.cause === 'not-reached'));
+      // The stage has already recorded these failures.
+      if (error instanceof Violation || ending?.kind === 'stopped') this.#hasStalled = true;
+      else if (isTimeout && this.#newStarts > 0)
+        this.#giveUp('the cluster has not recovered from the failure');
+      else throw error;
+    }
+  }
+
+  #giveUp(reason: string): void {
+    this.isOver = true;
+    this.#stage.leaveOut(`the remaining rounds, because ${reason}`);
+  }
+
+  async #startAgain(): Promise<void> {
+    const { openEnded, offers, leaveOut } = this.#stage;
+    openEnded?.announce();
+    if (offers('wipe') || offers('powerLoss')) leaveOut('wipes and power losses after the first failure');
+
+    this.#newStarts++;
+    await this.#rounds.progress.endFaults();
+    await this.close();
+    this.#hasStalled = false;
+    this.#rounds = this.#newRounds();
+    await this.begin();
+  }
+
+  /** Makes rounds with names of their own, which know the time that is left and report to the stage. */
+  #newRounds(): Rounds {
+    const stage = this.#stage;
+    const { openEnded } = stage;
+    const start = this.#newStarts;
+    const later: Stage = {
+      ...stage,
+      topicName: (suffix = 't') => stage.topicName(`${start}-${suffix}`),
+      offers: (capability) => capability !== 'wipe' && capability !== 'powerLoss' && stage.offers(capability),
+    };
+
+    const rounds = new Rounds(start === 0 ? stage : later, () => openEnded?.findings() ?? 0);
+    rounds.progress.leftMs = () => openEnded?.leftMs?.() ?? openEnded?.runLeftMs() ?? Infinity;
+    rounds.progress.isShortOfTime = () => (openEnded?.leftMs?.() ?? Infinity) < 3 * thresholds.recoveryMs;
+    rounds.onRound = (how, { out, restarted }) =>
+      stage.showAs({ do: how, node: out.join(' and '), ...(restarted.length > 0 && { restarted }) });
+    rounds.progress.onStall = (requirement, text) => openEnded?.noteLate({ requirement, text });
+    return rounds;
+  }
+}
