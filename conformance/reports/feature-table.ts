@@ -3,48 +3,69 @@
  * skipped ones.
  */
 
-import type { FeatureId } from '../../spec/features/index.ts';
 import { grouped } from '../driver/grouped.ts';
 import type { Report } from '../result.ts';
 import { assess, type FeatureResult } from '../verdict/assessment.ts';
+import { coreMechanisms } from '../verdict/core-faults.ts';
 import { harmless } from '../wire/harmless.ts';
 import { counted, someOf } from './phrases.ts';
 import { paint, paragraph, type Screen } from './terminal.ts';
 import { resultText } from './verdict-words.ts';
 
-/** For the reference these come first. */
-export const coreMechanisms: readonly FeatureId[] = [
-  'membership',
-  'fencing',
-  'leader-and-isr',
-  'replication',
-  'requests',
-  'storage',
-  'indexing',
-  'compaction',
-];
+export { coreMechanisms };
 
+const isCore = ({ feature }: FeatureResult): boolean => !!feature && coreMechanisms.includes(feature.id);
+
+/**
+ * Returns the lines of all features. The core mechanisms come first, each with the faults that it has met.
+ */
 export function featureTable(report: Report, screen: Screen): string {
-  const results = assess(report).features;
-  const isReference = /^(builtin:reference|reference-process)/.test(report.header.subject.address);
-  const core = coreMechanisms.flatMap((id) =>
-    results.filter(({ feature }) => isReference && feature?.id === id),
-  );
-  // Cases of other features can decide some requirements of a skipped one.
-  const hasLine = ({ state, isUnmetClaim, met, warned }: FeatureResult): boolean =>
-    ['failing', 'partial', 'conforming'].includes(state) || isUnmetClaim || met + warned > 0;
-  const shown = [...new Set([...core, ...results])].filter(hasLine);
+  const { features } = assess(report);
+  const core = coreMechanisms.flatMap((id) => features.filter(({ feature }) => feature?.id === id));
+  const results = [...new Set([...core, ...features])];
+
+  const shown = results.filter(hasLine);
   const width = Math.max(...shown.map(({ title }) => title.length));
-  const skipped = results.filter((each) => each.isSelected && !hasLine(each));
-  const notRun = results.filter((each) => !each.isSelected && !hasLine(each)).map(({ title }) => title);
+  const rest = results.filter((each) => !hasLine(each));
+  const leftOut = rest.filter(({ isLeftOut }) => isLeftOut);
+  const skipped = rest.filter((each) => each.isSelected && !leftOut.includes(each));
+  const notRun = rest.filter((each) => !each.isSelected && !leftOut.includes(each));
+
+  const grey = (lead: string, text: string): string =>
+    text && paint(screen, 'grey', paragraph(harmless(text), screen, lead));
+  const titlesOf = (some: readonly FeatureResult[]): string[] => some.map(({ title }) => title);
   return [
-    ...shown.map((result) => featureLine(result, width, screen)),
-    ...[...grouped(skipped, ({ state }) => state)].map(([state, own]) => {
-      const names = own.length === 1 ? nameWithReason(own[0]!) : own.map(({ title }) => title).join(', ');
-      return paint(screen, 'grey', paragraph(harmless(names), screen, `  - skipped, ${state}: `));
-    }),
-    notRun.length > 0 ? paint(screen, 'grey', paragraph(someOf(notRun), screen, '  - not run: ')) : '',
+    ...shown.map(
+      (result) => featureLine(result, width, screen) + grey(' '.repeat(width + 10), faultsText(result)),
+    ),
+    ...[...grouped(skipped, ({ state }) => state)].map(([state, own]) =>
+      grey(`  - skipped, ${state}: `, own.length === 1 ? nameWithReason(own[0]!) : titlesOf(own).join(', ')),
+    ),
+    grey(`  - left out by ${report.summary.leftOut?.reason}: `, titlesOf(leftOut).join(', ')),
+    grey('  - not run: ', notRun.length > 0 ? someOf(titlesOf(notRun)) : ''),
   ].join('');
+}
+
+/**
+ * Whether the feature gets a line of its own. Cases of other features can decide some of its requirements.
+ */
+function hasLine(result: FeatureResult): boolean {
+  const { state, isUnmetClaim, isSelected, met, warned } = result;
+  if (['failing', 'partial', 'conforming'].includes(state)) return true;
+  return isUnmetClaim || met + warned > 0 || (isCore(result) && isSelected);
+}
+
+/** Says which faults a feature has met, or why it has met none. */
+function faultsText({ faults, state, isAbsent, isLeftOut, isSelected }: FeatureResult): string {
+  if (faults.length === 0 || isAbsent || !isSelected || (state === 'not tested' && !isLeftOut)) return '';
+
+  const played = faults.filter((fault) => fault.state === 'passed' || fault.state === 'not passed');
+  const names = played.map((fault) => (fault.state === 'passed' ? fault.name : `${fault.name} (not passed)`));
+  if (played.length > 0) return `faults: ${names.join(', ')}`;
+
+  const open = faults.filter((fault) => fault.state === 'not run');
+  if (!open[0]) return `faults skipped: ${faults.at(-1)!.reason}`;
+  return `faults left out by ${open[0].reason ?? 'the selection'}: ${open.map(({ name }) => name).join(', ')}`;
 }
 
 const nameWithReason = ({ title, reason }: FeatureResult): string =>

@@ -7,6 +7,7 @@ import { type Feature, featureNamed, featureOf, featureOfCase } from '../../spec
 import type { Level } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import type { CaseDefinition, CaseFacts, CaseOutline } from '../case.ts';
+import { type CoreFault, faultsOfFeature, playsFault } from '../verdict/core-faults.ts';
 import { originalOf } from './case-needs.ts';
 import type { AxisValues } from './plan.ts';
 import { formerAxes, replacedCases } from './replaced-cases.ts';
@@ -99,6 +100,10 @@ export function wantsFeature(
   return patterns.some(({ feature }) => feature !== undefined && isAbout(feature));
 }
 
+/** Returns the faults that test the features which the patterns name. */
+const wantedFaults = (patterns: readonly Pattern[]): CoreFault[] =>
+  patterns.flatMap(({ feature }) => faultsOfFeature(feature?.id));
+
 /**
  * The values that the patterns select, each with the optional axes that its pattern names. Without patterns,
  * or with one for the case's feature, all values are selected.
@@ -116,7 +121,10 @@ export function selectedAxes(
         known.filter((value) => value === pattern.axes.get(name)).map((value) => [name, value]),
       );
       const narrowed: AxisValues = { ...axis, ...Object.fromEntries(named) };
-      return wantsAxis([pattern], id, narrowed) ? [narrowed] : [];
+      const isOfFeature = wantedFaults([pattern]).some((fault) =>
+        playsFault({ caseId: id, axes: axis }, fault),
+      );
+      return isOfFeature || wantsAxis([pattern], id, narrowed) ? [narrowed] : [];
     }),
   );
   return [...new Map(selected.map((axis) => [JSON.stringify(axis), axis])).values()];
@@ -155,9 +163,12 @@ export function selectCases<Case extends CaseOutline>(all: readonly Case[], sele
       throw new BadSelection(`The pattern "${text}" matches no case.`);
   }
 
+  const ofFaults = wantedFaults(select).map(({ caseId }) => caseId);
+  const isNamed = (definition: Case): boolean =>
+    matchesId(select, definition.id) || wantsFeature(select, definition) || ofFaults.includes(definition.id);
   const chosen = all.filter(
     (definition) =>
-      (select.length === 0 || matchesId(select, definition.id) || wantsFeature(select, definition)) &&
+      (select.length === 0 || isNamed(definition)) &&
       !skip.some((pattern) => pattern.axes.size === 0 && pattern.id.test(definition.id)) &&
       (reqs.length === 0 || definition.checks.some((id) => reqs.includes(id))) &&
       (selection.levels.length === 0 || selection.levels.includes(levelOf(definition))),

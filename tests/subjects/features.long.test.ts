@@ -128,7 +128,7 @@ describe(repeating('tests/subjects/features.long.test.ts'), { timeout: 300_000 }
     const { exitCode, report } = await run('stage:5', select, { features: ['idempotence', 'compaction'] });
     expect(exitCode).toBe(1);
     expect(featureTable(report, screen)).toMatch(
-      /~ Records.*✗ Idempotence.*claimed, but not offered: the broker lacks InitProducerId.*✗ Compaction.*claimed, but not tested: .*waits\.compactionMs/s,
+      /✗ Compaction.*claimed, but not tested: .*waits\.compactionMs.*~ Records.*✗ Idempotence.*claimed, but not offered: the broker lacks InitProducerId/s,
     );
   });
 

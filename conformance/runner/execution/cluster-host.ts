@@ -46,11 +46,15 @@ export class ClusterHost {
   leftovers = 0;
   /** See `Session.answered`. */
   readonly answered = new Set<string>();
+  /** Its cluster has been used, and keeps running for further cases of the opening of the run. */
+  isPassedOn = false;
   onStarted: (() => void) | undefined;
   readonly #options: HostOptions;
   #session: Session | undefined;
   #config: Config = {};
   #brokers = 1;
+  /** The number of brokers that the subject has started last, which may be more than were asked for. */
+  #size = 0;
   #controllers: number | undefined;
   #isSecured = false;
   #isUnused = false;
@@ -135,6 +139,7 @@ export class ClusterHost {
         isWatched && this.#hasServed ? { ...session, hasServed: true } : session,
       );
 
+      this.#size = nodes.length;
       this.#isUnused = true;
       this.#hasStarted = true;
       this.onStarted?.();
@@ -162,14 +167,19 @@ export class ClusterHost {
     await this.start(this.#config, this.#brokers);
   }
 
-  /** Whether an unused cluster of this configuration runs. */
-  isReadyFor(config: Config, brokers = 1, controllers?: number, secured = false): boolean {
-    const isSame =
+  /** Whether its present or last cluster has this configuration. */
+  fits(config: Config, brokers = 1, controllers?: number, secured = false): boolean {
+    return (
       secured === this.#isSecured &&
-      (brokers === this.#brokers || brokers === this.#session?.nodes.length) &&
+      (brokers === this.#brokers || brokers === this.#size) &&
       controllers === this.#controllers &&
-      JSON.stringify(config) === JSON.stringify(this.#config);
-    return this.#isUnused && isSame;
+      JSON.stringify(config) === JSON.stringify(this.#config)
+    );
+  }
+
+  /** Whether an unused cluster of this configuration runs. */
+  isReadyFor(...cluster: Parameters<ClusterHost['fits']>): boolean {
+    return this.#isUnused && this.fits(...cluster);
   }
 
   /**
@@ -241,6 +251,7 @@ export class ClusterHost {
     if (!this.#session) return;
     this.#session = undefined;
     this.#isUnused = false;
+    this.isPassedOn = false;
     if (!this.subject.reusesClusters) await this.subject.call('cluster.stop', {});
   }
 

@@ -56,6 +56,8 @@ export interface Pass {
   readonly cases: readonly CaseDefinition[];
   /** Only the best values of each case. */
   readonly isBrief: boolean;
+  /** Its cases run beside the fixed sequence of faults, on the same clusters. */
+  readonly isOpening?: boolean;
 }
 
 export interface RunOptions {

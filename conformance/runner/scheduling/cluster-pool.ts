@@ -20,6 +20,8 @@ const settleMs = 200;
  * start.
  */
 const longestIdleMs = 30_000;
+/** A task may overtake so many others of its pass if that saves the start of a cluster. */
+const mostOvertaken = 16;
 
 /**
  * Work for one cluster. `run` returns `false` if it has done nothing, because the host cannot start a cluster
@@ -31,6 +33,12 @@ export interface Task {
   readonly pass: number;
   /** See `preferUrgent`. */
   readonly isUrgent?: boolean;
+  /** No further cluster starts while it runs. */
+  readonly runsAlone?: boolean;
+  /** Whether it can use the cluster that this host already runs. */
+  fits?(host: ClusterHost): boolean;
+  /** No other task overtakes it. */
+  readonly keepsPlace?: boolean;
   /** Whether other tasks have done its work meanwhile. */
   isDone?(): boolean;
   run(host: ClusterHost): Promise<boolean>;
@@ -49,7 +57,7 @@ export class ClusterPool {
   #openAnother: Subject['openAnother'];
   #isClosed = false;
   #prefersUrgent = false;
-  #urgentRunning = 0;
+  readonly #begun = new Set<Task>();
   #settledAtMs = 0;
   #starting = 0;
 
@@ -97,8 +105,9 @@ export class ClusterPool {
     while (hasNext() || this.#running.size > 0) {
       if (this.#prefersUrgent) queue.sort((a, b) => Number(!a.isUrgent) - Number(!b.isUrgent));
       while (queue[0]?.isDone?.()) queue.shift();
-      if (hasNext() && this.#admits(queue[0]!)) {
-        this.#start(queue.shift()!);
+      const next = this.#nextIndex();
+      if (hasNext() && this.#admits(queue[next]!)) {
+        this.#start(queue.splice(next, 1)[0]!);
         continue;
       }
       await this.#stopIdle(hasNext() ? longestIdleMs : 0);
@@ -114,12 +123,27 @@ export class ClusterPool {
     await Promise.all([this.first.stop(), ...[...this.#others].map(async (host) => await this.#drop(host))]);
   }
 
+  /** Returns the place of the first task in the queue, or of a near one that fits an idle cluster. */
+  #nextIndex(): number {
+    const [head] = this.#queue;
+    if (!head || head.keepsPlace || (head.isUrgent && this.#prefersUrgent)) return 0;
+
+    const savesStart = ({ pass, fits, isDone }: Task): boolean =>
+      pass === head.pass && !isDone?.() && this.#idle.some((host) => fits?.(host));
+    return Math.max(0, this.#queue.slice(0, mostOvertaken + 1).findIndex(savesStart));
+  }
+
   /** Whether the task may start now, by the free hosts, the number of nodes and the load of the machine. */
-  #admits({ nodes, isUrgent }: Task): boolean {
+  #admits({ nodes, isUrgent, keepsPlace, fits }: Task): boolean {
     if (this.#running.size === 0) return true;
     if (this.#idle.length === 0 && !this.hasSeveralClusters) return false;
+    const begun = [...this.#begun];
+    if (begun.some(({ runsAlone }) => runsAlone) && !this.#prefersUrgent) return false;
+    if (keepsPlace && this.#idle.some((host) => fits?.(host))) return true;
+
     const total = this.#nodes + nodes;
-    const isDue = total <= this.#jobs || (isUrgent && this.#prefersUrgent && this.#urgentRunning === 0);
+    const isOnlyUrgent = isUrgent && this.#prefersUrgent && !begun.some((task) => task.isUrgent);
+    const isDue = total <= this.#jobs || isOnlyUrgent;
     if (isDue && (this.#starting === 0 || this.#idle.length > 0)) return true;
     const isSettled = performance.now() >= this.#settledAtMs;
     return isSettled && total <= mostNodesPerJob * this.#jobs && (this.#options.hasRoom?.() ?? false);
@@ -131,12 +155,12 @@ export class ClusterPool {
    */
   #start(task: Task): void {
     this.#nodes += task.nodes;
-    if (task.isUrgent) this.#urgentRunning++;
+    this.#begun.add(task);
     this.#settledAtMs = performance.now() + settleMs * task.nodes;
     const running: Promise<void> = this.#run(task).then((isDone) => {
       if (!isDone) this.runNext(task);
       this.#nodes -= task.nodes;
-      if (task.isUrgent) this.#urgentRunning--;
+      this.#begun.delete(task);
       this.#running.delete(running);
     });
     running.catch(() => undefined);
@@ -148,13 +172,14 @@ export class ClusterPool {
    * no further one is opened. Otherwise the host stops its cluster, if that was used, and becomes idle.
    */
   async #run(task: Task): Promise<boolean> {
-    // The first host is never dropped, so it has priority. Otherwise the index is -1: the one that was used
+    // The first host is never dropped, so it comes next. Otherwise the index is -1: the one that was used
     // last.
-    const [idle] = this.#idle.splice(this.#idle.indexOf(this.first), 1);
+    const wanted = this.#idle.find((each) => task.fits?.(each)) ?? this.first;
+    const [idle] = this.#idle.splice(this.#idle.indexOf(wanted), 1);
     const host = idle ?? (await this.#open());
     if (await task.run(host).finally(() => host.onStarted?.())) {
       // The first work leaves its cluster to the first cases.
-      if (!host.isUnused) await host.stop();
+      if (!host.isUnused && !host.isPassedOn) await host.stop();
       this.#idleSinceMs.set(host, performance.now());
       this.#idle.push(host);
       return true;

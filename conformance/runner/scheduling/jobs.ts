@@ -11,28 +11,20 @@ import type { Subject } from '../../driver/subject/operations.ts';
 
 const sampleMs = 100;
 const samplesOfWaiting = 3;
-/** Twice the time of a failover with Kafka's defaults. */
-const longWaitMs = 20_000;
 const pauses: readonly string[] = ['time.advance', 'node.stop', 'node.start', 'wire.accept'];
 
 export class Jobs {
   readonly #permits: Permits;
   readonly #hasRoom: () => boolean;
-  readonly #onLongWait: () => void;
 
-  /**
-   * `onLongWait` is called while a case still waits long after its beginning, or after its last stop or start
-   * of a node.
-   */
-  constructor(count: number, hasRoom: () => boolean, onLongWait: () => void) {
-    this.#onLongWait = onLongWait;
+  constructor(count: number, hasRoom: () => boolean) {
     this.#permits = new Permits(count);
     this.#hasRoom = hasRoom;
   }
 
   /** Returns a separate pool with a single job. */
   single(): Jobs {
-    return new Jobs(1, this.#hasRoom, this.#onLongWait);
+    return new Jobs(1, this.#hasRoom);
   }
 
   /** Waits for a free job, runs the work with it, and releases it. */
@@ -72,7 +64,7 @@ export class Jobs {
   /** Waits for a free job, which the caller must release. */
   async #take(): Promise<Job> {
     return await new Promise((resolve) => {
-      void this.#permits.use(() => new Promise<void>((free) => resolve(new Job(free, this.#onLongWait))));
+      void this.#permits.use(() => new Promise<void>((free) => resolve(new Job(free))));
     });
   }
 }
@@ -81,22 +73,19 @@ export class Job {
   /** Whether it was released because its case only waited. */
   wasPassedOn = false;
   readonly #free: () => void;
-  readonly #onLongWait: () => void;
-  #waitingSinceMs = performance.now();
   #timer: NodeJS.Timeout | undefined;
   #isReleased = false;
   #pausing = 0;
   #hasCalled = false;
   #waitedSamples = 0;
 
-  constructor(free: () => void, onLongWait: () => void) {
+  constructor(free: () => void) {
     this.#free = free;
-    this.#onLongWait = onLongWait;
   }
 
   /**
-   * Wraps the subject, so that this job is released when its case only waits, and a long wait calls
-   * `onLongWait`. In a simulation, or after the release, it returns the subject as it is.
+   * Wraps the subject, so that this job is released when its case only waits. In a simulation, or after the
+   * release, it returns the subject as it is.
    */
   watching(subject: Subject): Subject {
     if (subject.clock === 'virtual' || this.#isReleased) return subject;
@@ -109,8 +98,6 @@ export class Job {
         return await subject.call(operation, args);
       } finally {
         this.#pausing -= pause;
-        if (operation === 'node.stop' || operation === 'node.start') this.#waitingSinceMs = performance.now();
-        if (performance.now() - this.#waitingSinceMs > longWaitMs) this.#onLongWait();
       }
     };
     return { ...subject, call };

@@ -15,6 +15,8 @@ import { usualWaitMsOf } from '../background-work.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 
 export class LateWaits {
+  /** Called when any wait becomes late. */
+  onLate: (() => void) | undefined;
   readonly #options: RunOptions;
   readonly #open = new Set<OpenWait>();
 
@@ -39,6 +41,7 @@ export class LateWaits {
       noteLate: ({ requirement, text }) => {
         const ids = requirement === undefined ? definition.checks : [requirement as RequirementId];
         const wait = { test, requirements: ids.filter(canFail), text };
+        this.onLate?.();
         if (wait.requirements.length > 0) {
           this.#open.add(wait);
           listener.late?.(wait);

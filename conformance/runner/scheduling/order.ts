@@ -6,9 +6,11 @@
  * Units   milliseconds.
  */
 
+import { featureOfCase } from '../../../spec/features/index.ts';
 import type { CaseDefinition, CaseFacts } from '../../case.ts';
 import { grouped } from '../../driver/grouped.ts';
 import { columnOf } from '../../emulated-clients/columns.ts';
+import { coreMechanisms } from '../../verdict/core-faults.ts';
 import { isFirstTest } from '../../verdict/first-tests.ts';
 import { type AxisValues, type Group, sizeOf } from '../plan.ts';
 import { parsePatterns, wantsAxis } from '../selection.ts';
@@ -20,6 +22,7 @@ import { isOtherVersion } from './long-waits.ts';
  * one.
  */
 const mutantsPerBug = 10;
+const coreWeight = 4;
 /** What a node adds to the time of a group, by its start and its stop. */
 const nodeMs = 1_000;
 /** A column of the table of clients says more about ordinary applications than any other case. */
@@ -61,15 +64,22 @@ export type TimeOf = (definition: CaseDefinition) => number;
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
+export const isOfCoreMechanism = ({ checks }: CaseFacts): boolean =>
+  coreMechanisms.some((id) => id === featureOfCase(checks)?.id);
+
 /**
- * Scores a case by the known bugs and mutants that it finds. A column of the table of clients has a high
- * fixed score.
+ * Scores a case by the known bugs and mutants that it finds, and higher if it tests a core mechanism. A
+ * column of the table of clients has a high fixed score.
  */
-function worthOf({ id }: CaseFacts): number {
-  if (columnOf(id)) return worthOfColumn;
-  const rows = findsByCase.get(id) ?? [];
-  return Math.max(1, sum(rows.map(([, { bugs, mutants }]) => mutantsPerBug * bugs + mutants)));
+function worthOf(definition: CaseFacts): number {
+  if (columnOf(definition.id)) return worthOfColumn;
+  const rows = findsByCase.get(definition.id) ?? [];
+  const finds = Math.max(1, sum(rows.map(([, { bugs, mutants }]) => mutantsPerBug * bugs + mutants)));
+  return isOfCoreMechanism(definition) ? coreWeight * finds : finds;
 }
+
+export const knownBugsOf = ({ id }: CaseFacts): number =>
+  sum((findsByCase.get(id) ?? []).map(([, { bugs }]) => bugs));
 
 /** The results of the case that find known bugs, as patterns. */
 export const productiveResults = ({ id }: CaseFacts): string[] =>
@@ -137,18 +147,9 @@ export const isOrdinary = ({ config, controllers, secured }: Group): boolean =>
 /**
  * Moves the groups to the front that matter most in a short run. With a time limit, two clusters may be all
  * that start. So a failover comes first, and then the many cases that share an ordinary cluster. On the only
- * cluster nothing can run beside a failover that never comes, so there the restart precedes it. The rounds of
- * faults keep their cluster for long: they run beside the first tests, or after them.
+ * cluster nothing can run beside a failover that never comes, so there the restart precedes it.
  */
 export function withQuickStart(ordered: readonly Group[], hasSeveralClusters: boolean): Group[] {
-  const rounds = ordered.filter(({ cases }) => cases.some(({ id }) => id === faultRounds));
-  if (rounds.length > 0) {
-    const others = descending(
-      ordered.filter((group) => !rounds.includes(group)),
-      ({ shared }) => Number(shared),
-    );
-    return hasSeveralClusters ? [...rounds, ...others] : [...others, ...rounds];
-  }
   const wanted = hasSeveralClusters ? [firstFailover] : [firstRestart, firstFailover];
   const faults = ordered.filter(({ cases }) => cases.some(({ id }) => wanted.includes(id)));
   const quick = ordered.find((group) => group.shared && isOrdinary(group) && !mayDamage(group));

@@ -3,6 +3,7 @@
  * Method  the order for durations made here, and a run that is stopped after its second case.
  */
 import { expect, test } from 'vitest';
+import { featureOfCase } from '../../../spec/features/index.ts';
 import { type CaseDefinition, defineCase } from '../../case.ts';
 import { durationsIn, recordedDurations } from '../durations.ts';
 import { groupCases } from '../plan.ts';
@@ -11,7 +12,7 @@ import { outlineSuite } from '../suite.ts';
 import { crashingSubject } from '../testing/crashing.ts';
 import finds from './finds.json' with { type: 'json' };
 import { endedInTime } from './left-out.ts';
-import { bestValues, faultRounds, firstCases, groupsInOrder, withQuickStart, withShortEnd } from './order.ts';
+import { bestValues, faultRounds, firstCases, groupsInOrder, withShortEnd } from './order.ts';
 import { mostRequirementsFirst, passesOf } from './passes.ts';
 import { Run } from './run.ts';
 import { timeIsUp } from './run-record.ts';
@@ -31,20 +32,24 @@ test('cases that check more in less time come first, repeated checks last', () =
   expect(ordered.map(({ id }) => id)).toEqual(['a/short', 'a/both', 'a/long', 'a/again']);
 });
 
-test('the first passes have each harmless case once, and begin with quick faults and the first tests', async () => {
+test('the first passes have each harmless case but those of quotas, and begin with quick faults and the first tests', async () => {
   const suite = await outlineSuite();
   const passes = passesOf(suite, recordedDurations, '4.3.1', (id) => id === 'guarantees/agreement');
   const brief = passes.filter(({ isBrief }) => isBrief).flatMap(({ cases }) => cases);
   expect(brief.map(({ id }) => id).sort()).toEqual(
-    suite.filter(({ mayDamage }) => !mayDamage).map(({ id }) => id),
+    suite
+      .filter(({ mayDamage, checks }) => !mayDamage && featureOfCase(checks)?.id !== 'quotas')
+      .map(({ id }) => id),
   );
   expect(passes.at(-1)).toEqual({ cases: suite, isBrief: false });
-  const opening = (hasSeveralClusters) =>
-    withQuickStart(groupCases(passes[0].cases), hasSeveralClusters).flatMap(({ cases }) =>
-      cases.map(({ id }) => id),
-    );
-  expect([opening(true)[0], opening(false).at(-1)]).toEqual([faultRounds, faultRounds]);
-  expect(opening(true)).toEqual(expect.arrayContaining(['guarantees/agreement', 'produce/read-your-write']));
+  expect(passes[0].cases.map(({ id }) => id)).toEqual(
+    expect.arrayContaining([
+      faultRounds,
+      'guarantees/agreement',
+      'produce/read-your-write',
+      'compaction/tombstones',
+    ]),
+  );
   const groups = groupsInOrder(groupCases(brief), ({ id }) => recordedDurations.of(id), 8);
   expect(groups.slice(0, firstCases.length).map(({ cases }) => cases[0].id)).toEqual(firstCases);
 });

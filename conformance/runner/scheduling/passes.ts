@@ -2,24 +2,35 @@
  * The passes of a run that may end at any moment.
  *
  * Shape   pure functions. First each case runs with its best axis values, and the last pass has all other
- *         values. Quick cases have a pass of their own, so that their cluster is restarted in time. On a
- *         cluster, the rounds of faults and the first tests precede them. Within a pass, order.ts decides.
+ *         values. Quick cases have a pass of their own, so that their cluster is restarted in time.
+ *         Within a pass, order.ts decides.
  * Units   milliseconds
  */
 
+import { featureOfCase } from '../../../spec/features/index.ts';
 import type { Axis, CaseDefinition, CaseFacts } from '../../case.ts';
 import { specifiedRange } from '../../driver/subject/ranges.ts';
 import { isFirstTest } from '../../verdict/first-tests.ts';
 import type { Durations } from '../durations.ts';
 import type { Pass } from '../execution/run-options.ts';
 import { hasOnlyLowest } from '../plan.ts';
-import { faultRounds, firstFailover, isFirst, productiveResults } from './order.ts';
+import {
+  faultRounds,
+  firstFailover,
+  isFirst,
+  isOfCoreMechanism,
+  knownBugsOf,
+  productiveResults,
+} from './order.ts';
 
 const quickMs = 1_000;
+/** Enough for a few cleanings. A case that needs its own cluster gets it for each known bug that it finds. */
+const shortMs = 12_000;
 
 /**
- * Divides the cases into the passes of a run with a time limit: the rounds of faults with the first tests,
- * the quick cases and the slow ones, each with their best values, and finally all other values.
+ * Divides the cases into the passes of a run with a time limit: the quick cases, and then the slow ones, each
+ * with their best values. On a cluster the quick cases open the run together with the short tests of the core
+ * mechanisms, a failover and the rounds of faults. Quotas and all other values come last.
  */
 export function passesOf(
   cases: readonly CaseDefinition[],
@@ -27,21 +38,27 @@ export function passesOf(
   release: string,
   provesClaim: (caseId: string) => boolean = () => false,
 ): readonly Pass[] {
+  const isLast = (each: CaseDefinition): boolean =>
+    each.mayDamage === true || (featureOfCase(each.checks)?.id === 'quotas' && !provesClaim(each.id));
+  const brief = cases.filter((each) => !isLast(each));
+  const takesLessThan = (ms: number, each: CaseDefinition): boolean =>
+    !needsStart(each) && briefMsOf(each, durations, release) < ms;
+
   const isOfFeature = (each: CaseDefinition): boolean =>
     provesClaim(each.id) || (isFirstTest(each.id) && !needsStart(each));
-  const opening = cases.some(({ id }) => id === faultRounds)
-    ? cases.filter((each) => isOfFeature(each) || each.id === faultRounds || each.id === firstFailover)
-    : [];
+  const isQuick = (each: CaseDefinition): boolean => isOfFeature(each) || takesLessThan(quickMs, each);
+  const opens = (each: CaseDefinition): boolean =>
+    isQuick(each) ||
+    [faultRounds, firstFailover].includes(each.id) ||
+    (isOfCoreMechanism(each) && takesLessThan(shortMs, each)) ||
+    (isOfCoreMechanism(each) && briefMsOf(each, durations, release) < shortMs * knownBugsOf(each));
+  const opening = cases.some(({ id }) => id === faultRounds) ? brief.filter(opens) : [];
 
-  const isEarly = (each: CaseDefinition): boolean =>
-    isFirst(each) ||
-    isOfFeature(each) ||
-    (!needsStart(each) && briefMsOf(each, durations, release) < quickMs);
-  // A case that may damage the cluster waits for the last pass.
-  const harmless = cases.filter((each) => !each.mayDamage && !opening.includes(each));
+  const isEarly = (each: CaseDefinition): boolean => isFirst(each) || isQuick(each);
+  const harmless = brief.filter((each) => !opening.includes(each));
 
   return [
-    ...(opening.length > 0 ? [{ cases: opening, isBrief: true }] : []),
+    ...(opening.length > 0 ? [{ cases: opening, isBrief: true, isOpening: true }] : []),
     { cases: harmless.filter(isEarly), isBrief: true },
     { cases: harmless.filter((each) => !isEarly(each)), isBrief: true },
     { cases, isBrief: false },

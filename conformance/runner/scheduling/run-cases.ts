@@ -175,7 +175,7 @@ export class CaseRunner {
     if (this.#parts.options.skipsRestarts) return [...planned];
     const fitting = planned.filter((each) => isWorkload(each.definition, session));
     const last = new Set(new Map(fitting.map((each) => [each.definition, each])).values());
-    return planned.map((each) => ({ ...each, isWorkload: each.isWorkload || last.has(each) }));
+    return planned.map((each) => ({ ...each, isWorkload: each.isWorkload ?? last.has(each) }));
   }
 
   /** Runs destructive cases in cohorts that share each fault, and repeats alone those that do not pass. */

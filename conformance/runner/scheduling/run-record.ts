@@ -28,6 +28,9 @@ const unremarkable: readonly CaseResult['verdict'][] = ['pass', 'warn', 'untesta
 /** Why a run with a time limit ends; the reason of its abort signal. */
 export const timeIsUp = 'the --budget time ran out';
 const interrupted = 'interrupted';
+const failedFast = 'the first failure (--fail-fast)';
+/** With `--fail-fast`, the cases under way get this time to end by themselves. */
+const afterFailureMs = 1_000;
 
 /** Why a run was stopped by its signal. */
 export const stopReason = ({ reason }: AbortSignal): string =>
@@ -42,6 +45,9 @@ export class RunRecord {
   readonly leftovers = new Set<string>();
   readonly overdue: OverdueStates;
   readonly lateWaits: LateWaits;
+  /** Cuts off the cases under way: at an interruption, at the end of the budget, or with `--fail-fast`. */
+  readonly signal: AbortSignal;
+  readonly #afterFailure = new AbortController();
   readonly #options: RunOptions;
   readonly #beganMs = performance.now();
   #stoppedEarly: string | undefined;
@@ -58,6 +64,7 @@ export class RunRecord {
 
   constructor(options: RunOptions) {
     this.#options = options;
+    this.signal = AbortSignal.any([this.#afterFailure.signal, options.signal ?? []].flat());
     this.lateWaits = new LateWaits(options);
     this.overdue = new OverdueStates(options.subject.waits);
   }
@@ -69,11 +76,12 @@ export class RunRecord {
 
   /** Whether the run was interrupted or its time is up. */
   get isCutOff(): boolean {
-    return this.#stoppedEarly === timeIsUp || this.#stoppedEarly === interrupted;
+    return this.isTimeUp || this.#stoppedEarly === interrupted;
   }
 
+  /** Whether the budget has ended, or the time that `--fail-fast` leaves. */
   get isTimeUp(): boolean {
-    return this.#stoppedEarly === timeIsUp;
+    return this.#stoppedEarly === timeIsUp || (this.#stoppedEarly === failedFast && this.signal.aborted);
   }
 
   /** The cases that have begun and not ended. */
@@ -199,7 +207,7 @@ export class RunRecord {
       : hasFailed(result) && result.checks.some(showsWrongData);
     if (subject.clock === 'real' && !result.knownFault) {
       const last = resultOfAttempt(attempts.at(-1)!);
-      if (isCertain) listener.failing?.(result);
+      if (isCertain) this.announce(result);
       else if (hasFailed(last) && (isGone(last) || needsRetry(attempts))) listener.failedOnce?.(last);
     }
     if (isComplete) this.overdue.noteResult(result);
@@ -214,8 +222,32 @@ export class RunRecord {
     this.#names.add(name);
     this.overdue.noteResult(result);
     this.#options.listener.judged(result);
-    if (this.#options.failFast && failures.includes(result.verdict) && !result.knownFault)
-      this.#stoppedEarly ??= 'the first failure (--fail-fast)';
+    if (failures.includes(result.verdict) && !result.knownFault) this.#noteFailure();
+  }
+
+  /** Tells the listener about a failure that is certain before its case has a result. */
+  readonly announce = (result: CaseResult): void => {
+    this.#options.listener.failing?.(result);
+    this.#noteFailure();
+  };
+
+  /**
+   * With `--fail-fast`, lets no further case begin, and soon cuts off the others. They may end by themselves
+   * where the user wants their data or their cluster.
+   */
+  #noteFailure(): void {
+    const { failFast, subject, debugging } = this.#options;
+    if (!failFast || this.#stoppedEarly !== undefined) return;
+
+    this.#stoppedEarly = failedFast;
+    if (subject.clock === 'real' && !debugging)
+      setTimeout(() => this.#afterFailure.abort(failedFast), afterFailureMs).unref();
+  }
+
+  /** Whether the test has a result, which is a pass or a warning. */
+  hasPassed(caseId: string, axis: AxisValues): boolean {
+    const { verdict } = this.results.findLast((result) => nameOf(result) === caseName(caseId, axis)) ?? {};
+    return verdict === 'pass' || verdict === 'warn';
   }
 
   /** Records a case as skipped, with the verdict and reason of the refusal. */

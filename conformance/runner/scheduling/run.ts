@@ -14,7 +14,9 @@ import { prefixOf } from '../../driver/subject/operations.ts';
 import type { CaseResult, ClientCell, LeftOut, NotRun, OpenWait } from '../../result.ts';
 import { caseName } from '../../result.ts';
 import { type FaultsByKind, faultsByKind } from '../../timeline/fault-counts.ts';
-import { formFor } from '../case-needs.ts';
+import { playsFault } from '../../verdict/core-faults.ts';
+import { isFirstTest } from '../../verdict/first-tests.ts';
+import { formFor, lackOf } from '../case-needs.ts';
 import { recordedDurations } from '../durations.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';
 import { AttemptsUnderWay } from '../execution/cut-off.ts';
@@ -34,12 +36,21 @@ import type { Planned } from './case-attempts.ts';
 import { ClusterPool, type Task } from './cluster-pool.ts';
 import { Jobs } from './jobs.ts';
 import {
+  faultSequence,
+  isCoveredBy,
+  leavesClusterIntact,
+  type OpeningGroup,
+  openingOrder,
+  selectedSituations,
+} from './opening.ts';
+import {
   bestValues,
   casesInOrder,
   faultRounds,
   firstFailover,
   groupsInOrder,
   isFirst,
+  isOfCoreMechanism,
   isOrdinary,
   isRestartOrWipe,
   longestFirst,
@@ -69,7 +80,9 @@ export interface RunOutcome {
 }
 
 /** A group of a pass. */
-interface PlannedGroup extends Group {
+interface PlannedGroup extends OpeningGroup {
+  /** It may use the cluster that another group of the opening has left, and leaves its own to them. */
+  readonly isOpening?: boolean;
   readonly isBrief: boolean;
   readonly pass: number;
 }
@@ -83,6 +96,10 @@ const mayBeProbed = ({ cases, controllers, secured }: Group): boolean =>
   controllers === undefined &&
   !secured &&
   cases.every(({ config, needs }) => !config && !needs?.includes('remote'));
+
+/** A first cluster that takes more of the budget than this share is too costly to start others beside it. */
+const slowStartShare = 0.12;
+const shortRunMs = 300_000;
 
 export class Run {
   readonly #options: RunOptions;
@@ -98,6 +115,7 @@ export class Run {
   /** Some subjects have several brokers even if one is asked for. */
   #leastNodes = 1;
   #lastBriefPass = 0;
+  #startsSlowly = false;
 
   constructor(options: RunOptions) {
     const { subject, seed } = options;
@@ -109,9 +127,10 @@ export class Run {
     // simulated one only the seed counts.
     const salt = subject.clock === 'real' && !subject.virtualMs ? `${Date.now()}-${process.pid}` : '';
     const prefix = `${prefixOf(subject.limits)}${digest(`${seed}${salt}`).slice(0, 8)}-`;
-    const jobs = new Jobs(this.#jobs, options.hasRoom ?? (() => false), () => this.#pool.preferUrgent());
+    const jobs = new Jobs(this.#jobs, options.hasRoom ?? (() => false));
+    this.#record.lateWaits.onLate = () => this.#pool.preferUrgent();
     this.#cases = new CaseRunner({
-      options,
+      options: { ...options, listener: { ...options.listener, failing: this.#record.announce } },
       record: this.#record,
       jobs,
       underWay: this.#underWay,
@@ -139,8 +158,10 @@ export class Run {
     const { subject, claims, allowCrash, cases } = this.#options;
     const refused: [CaseDefinition, Refusal][] = [];
     const forms = cases.map((definition) => formFor(definition, subject));
-    const admitted = forms.filter((definition) => {
-      const refusal = refusalOf(definition, subject, { ...claims, allowCrash });
+    const admitted = forms.filter((definition, at) => {
+      const refusal =
+        refusalOf(definition, subject, { ...claims, allowCrash }) ??
+        this.#refusalOfFallback(definition, cases[at]!);
       if (refusal) refused.push([definition, refusal]);
       return refusal === undefined;
     });
@@ -149,7 +170,7 @@ export class Run {
     try {
       const passes = this.#options.plan?.(admitted) ?? [{ cases: admitted, isBrief: false }];
       this.#lastBriefPass = passes.findLastIndex(({ isBrief }) => isBrief);
-      await this.#runGroups(passes.flatMap((pass, number) => this.#groupsOf(pass, number)));
+      await this.#runGroups(this.#groupsOfAll(passes));
 
       const openWaits = this.#record.lateWaits.open;
       if (subject.clock === 'real' && this.#record.isCutOff) await this.#underWay.end();
@@ -174,6 +195,35 @@ export class Run {
     }
   }
 
+  /** Refuses the fallback of a case if it has none of the selected situations. */
+  #refusalOfFallback(form: CaseDefinition, original: CaseDefinition): Refusal | undefined {
+    const reason = form.axes?.situation && lackOf(original, this.#options.subject);
+    return reason && selectedSituations(form, this.#options).length === 0
+      ? { verdict: 'untestable', cause: 'capability', reason }
+      : undefined;
+  }
+
+  /**
+   * Returns the groups of all passes, with the fixed sequence of faults. That comes first in a whole run, and
+   * otherwise belongs to the first pass.
+   */
+  #groupsOfAll(passes: readonly Pass[]): PlannedGroup[] {
+    const { subject, plan } = this.#options;
+    if (subject.clock === 'virtual' && !plan) return this.#groupsOf(passes[0]!);
+
+    const { isBrief } = passes[0]!;
+    const { cases } = passes.find((pass) => !pass.isBrief) ?? passes[0]!;
+    const sequence = faultSequence(cases, this.#options);
+    const faults = sequence.map((group) => ({ ...group, isBrief, pass: 0, isOpening: true }));
+
+    // The last pass keeps these cases, for a cluster that does not start in a brief one.
+    const hasOtherTests = (each: CaseDefinition): boolean => !isCoveredBy(sequence, each, this.#options);
+    const [first = [], ...later] = passes
+      .map((pass) => (pass.isBrief === isBrief ? { ...pass, cases: pass.cases.filter(hasOtherTests) } : pass))
+      .map((pass, number) => this.#groupsOf(pass, number));
+    return [...(isBrief ? [...first, ...faults] : [...faults, ...first]), ...later.flat()];
+  }
+
   /** Returns the ids of the begun cases that lack a result for some of their selected values. */
   #partlyRunCases(): string[] {
     const lacking = [...this.#values].filter(([id, values]) =>
@@ -186,7 +236,7 @@ export class Run {
    * Groups the cases of a pass by cluster, in the order in which they run. A whole simulated run keeps the
    * order of the suite, so that new records change no events of a seed.
    */
-  #groupsOf({ cases, isBrief }: Pass, pass = 0): PlannedGroup[] {
+  #groupsOf({ cases, isBrief, isOpening = false }: Pass, pass = 0): PlannedGroup[] {
     const { subject, plan, claims, durations = recordedDurations } = this.#options;
     if (subject.clock === 'virtual' && !plan)
       return groupCases(cases, subject).map((group) => ({ ...group, isBrief, pass }));
@@ -199,7 +249,7 @@ export class Run {
     const ordered = this.#jobs > 1 && !plan ? longestFirst(others, msOf) : casesInOrder(others, msOf);
     // Histories are long. On a cluster of their own, a crash in another case does not make them begin again.
     const parts = grouped(ordered, ({ isDrawn }) =>
-      isDrawn && this.#pool.hasSeveralClusters ? 'drawn' : 'others',
+      isDrawn && this.#pool.hasSeveralClusters && !isOpening ? 'drawn' : 'others',
     );
     const groups = [
       ...groupCases(apart, subject),
@@ -209,7 +259,7 @@ export class Run {
     const ranked = groupsInOrder(groups, msOf, this.#jobs);
     const whole = this.#pool.hasSeveralClusters ? withShortEnd(ranked, msOf, this.#jobs) : ranked;
     const all = plan ? withQuickStart(ranked, this.#pool.hasSeveralClusters) : whole;
-    return all.map((group) => ({ ...group, isBrief, pass }));
+    return all.map((group) => ({ ...group, isBrief, pass, isOpening }));
   }
 
   /** Returns how many cases of the group may run at the same time. */
@@ -223,7 +273,7 @@ export class Run {
    */
   async #runGroups(groups: readonly PlannedGroup[]): Promise<void> {
     const { first } = this.#pool;
-    const { probe, failFast } = this.#options;
+    const { probe, failFast, endMs = Infinity, subject } = this.#options;
     const smallest = groups.toSorted(
       (a, b) => sizeOf(a) - sizeOf(b) || Number(isOrdinary(b)) - Number(isOrdinary(a)),
     );
@@ -239,8 +289,13 @@ export class Run {
     this.#options.listener.opened(first.session, roundTripMs);
     if ((begin?.nodes ?? 1) === 1) this.#leastNodes = first.session.nodes.length;
 
-    const tasks = this.#orderForRunningCluster(groups, begin).map((group) => ({
+    this.#startsSlowly = subject.clock === 'real' && performance.now() > slowStartShare * endMs;
+
+    const tasks = this.#orderForRunningCluster(this.#withOpeningOrder(groups), begin).map((group) => ({
       ...this.#taskOf(group, async (host) => await this.#runGroup(host, group)),
+      fits: (host: ClusterHost) => this.#needsNoStart(host, group),
+      keepsPlace: group.isOpening === true,
+      runsAlone: this.#startsSlowly && group.isOpening === true && group.shared,
       isUrgent: group.isBrief && group.cases.some(isRestartOrWipe),
       isDone: () => group.cases.every(({ id }) => this.#isTaken(id)),
     }));
@@ -249,6 +304,27 @@ export class Run {
     // A small fault must not end the run before the selected cases.
     const all = failFast ? [...tasks, ...ofProbe] : [...tasks.slice(0, 1), ...ofProbe, ...tasks.slice(1)];
     await this.#orInterrupted(this.#pool.runAll(all, () => this.#record.mayGoOn()));
+  }
+
+  /**
+   * Orders the opening of a run with a time limit, which depends on how quickly the first cluster has
+   * started.
+   */
+  #withOpeningOrder(groups: readonly PlannedGroup[]): readonly PlannedGroup[] {
+    if (!groups[0]?.isOpening || !groups[0].isBrief) return groups;
+
+    const opening = groups.filter(({ isOpening }) => isOpening);
+    const isParallel = this.#pool.hasSeveralClusters && !this.#startsSlowly;
+    return [...new Set([...openingOrder(opening, isParallel), ...groups])];
+  }
+
+  /** Whether the group can run on the cluster that the host already has. */
+  #needsNoStart(
+    host: ClusterHost,
+    { config, nodes, controllers, secured, isOpening }: PlannedGroup,
+  ): boolean {
+    const isUsable = host.isUnused || host.subject.reusesClusters || (host.isPassedOn && isOpening);
+    return isUsable === true && host.fits(config, Math.max(nodes, this.#leastNodes), controllers, secured);
   }
 
   /**
@@ -386,7 +462,9 @@ export class Run {
       return true;
     }
 
-    const why = await host.prepare(config, nodes, controllers, secured);
+    const takesOver = host.isPassedOn && !host.subject.reusesClusters && this.#needsNoStart(host, group);
+    host.isPassedOn = false;
+    const why = takesOver ? undefined : await host.prepare(config, nodes, controllers, secured);
     if (why !== undefined && !host.hasStarted) {
       // The first cluster has started without settings. If this one cannot, the subject may have a fixed port
       // or folder.
@@ -403,14 +481,26 @@ export class Run {
       return true;
     }
 
-    const planned = open.flatMap((definition) => this.#takeOpenValues(host, definition, isBrief));
+    const planned = open.flatMap((definition) => this.#takeOpenValues(host, definition, group));
     const elsewhere = this.#elsewhereOf(group);
     if (group.sharesFaults) await this.#cases.runWithSharedFaults(host, planned, elsewhere);
     else
       await this.#cases.runAll(host, planned, this.#widthOf(group), elsewhere, (queue) =>
         this.#spreadOverClusters(group, queue),
       );
+
+    host.isPassedOn = this.#mayPassOn(host, group, planned);
     return true;
+  }
+
+  /** Whether the cluster on which these tests of the opening have run can serve its next group. */
+  #mayPassOn(host: ClusterHost, group: PlannedGroup, planned: readonly Planned[]): boolean {
+    const isRunning = host.subject.clock === 'real' && host.runs() && !host.loss;
+    if (!isRunning || !group.isOpening || !leavesClusterIntact(group)) return false;
+
+    // The topics of the short tests slow a cluster down, so a quick start is the better choice.
+    if (group.shared) return this.#startsSlowly;
+    return planned.every(({ definition, axis }) => this.#record.hasPassed(definition.id, axis));
   }
 
   /** Whether all selected values of the case have been taken to run, or it was recorded without running. */
@@ -424,7 +514,8 @@ export class Run {
    * Returns the selected values of a case that are still to run, in a brief pass only the best, and marks
    * them as taken. A case that has none on this subject is recorded as skipped.
    */
-  #takeOpenValues(host: ClusterHost, definition: CaseDefinition, isBrief: boolean): Planned[] {
+  #takeOpenValues(host: ClusterHost, definition: CaseDefinition, group: PlannedGroup): Planned[] {
+    const { isBrief, fault } = group;
     const values = expandAxes(definition, host.session);
     if (!Array.isArray(values)) {
       this.#options.listener.expanded?.(definition.id, 0);
@@ -439,18 +530,26 @@ export class Run {
     this.#options.listener.expanded?.(definition.id, wanted.length);
     const isOpen = (axis: AxisValues): boolean => !this.#taken.has(caseName(definition.id, axis));
     this.#values.set(definition.id, wanted);
-    const open = (isBrief ? bestValues(definition, wanted) : wanted).filter(isOpen);
+    const ofFault = fault && wanted.filter((axes) => playsFault({ caseId: definition.id, axes }, fault));
+    const open = (ofFault ?? (isBrief ? bestValues(definition, wanted) : wanted)).filter(isOpen);
     for (const axis of open) this.#taken.add(caseName(definition.id, axis));
-    return open.map((axis) => ({ definition, axis }));
+    const withoutRestart = group.isOpening && !this.#hasTimeForRestartOf(definition);
+    return open.map((axis) => ({ definition, axis, ...(withoutRestart && { isWorkload: false }) }));
+  }
+
+  /** Whether a short test of the opening keeps its data for a restart, which takes time from the faults. */
+  #hasTimeForRestartOf(definition: CaseDefinition): boolean {
+    const { endMs = Infinity } = this.#options;
+    if (this.#startsSlowly) return false;
+    return endMs > shortRunMs || isFirstTest(definition.id) || isOfCoreMechanism(definition);
   }
 
   /**
-   * Waits for the work, or until the run's signal aborts, which it notes in the record. It does not cancel
+   * Waits for the work, or until the run is cut off, which it notes in the record. It does not cancel
    * the work.
    */
   async #orInterrupted(working: Promise<unknown>): Promise<void> {
-    const { signal } = this.#options;
-    if (!signal) return void (await working);
+    const { signal } = this.#record;
     let interrupted = (): void => undefined;
     await new Promise<void>((resolve, reject) => {
       interrupted = resolve;

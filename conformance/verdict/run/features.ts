@@ -10,9 +10,11 @@ import { isEnforced } from '../../claims.ts';
 import { grouped } from '../../driver/grouped.ts';
 import type { RequirementState, Summary } from '../../result.ts';
 import { type CaseOutcomes, hasOnly } from '../case-outcomes.ts';
+import { coreFaults } from '../core-faults.ts';
 import { casesOfFeature, decidingCases } from '../deciding-cases.ts';
 import { isKnownFailure } from '../exit-code.ts';
 import { featureOfResult, firstResultsOf, isSkipped } from '../first-tests.ts';
+import { type PlayedFault, playedFaults } from './played-faults.ts';
 import { type QuickOutcome, quickRunText } from './quick-run.ts';
 import { type Advertised, cutsOf, hasMutants, type RunFacts, stopOf } from './run-facts.ts';
 
@@ -32,8 +34,12 @@ export interface FeatureResult {
   readonly warned: number;
   /** The MUSTs and SHOULDs that apply to the subject, and are neither met nor violated. */
   readonly untested: number;
+  /** The faults that test it. Only a run on a broker has them, and `npm start` has none. */
+  readonly faults: readonly PlayedFault[];
   /** Whether one of its cases has a result. */
   readonly isSelected: boolean;
+  /** The subject may have it, and the budget has left out some of its cases. */
+  readonly isLeftOut: boolean;
   /** The subject does not claim it, does not offer it, or lacks what its first test needs. */
   readonly isAbsent: boolean;
   /**
@@ -97,7 +103,9 @@ export function featureResults(run: Run): FeatureResult[] {
       crashes: crashes.length,
       warned: having('covered-warn').length,
       untested: own.filter(({ id, state }) => !state.startsWith('covered') && isDemanded(id, run)).length,
+      faults: faultsOf(feature, run),
       isSelected: ran.length > 0,
+      isLeftOut: !absence && whyLeftOut(feature, run) !== undefined,
       isAbsent: !!absence && (absence.state !== 'not tested' || first?.ending?.cause === 'capability'),
       isUnmetClaim: !!first && !!absence && !!header?.subject.claims.features?.includes(feature!.id),
     };
@@ -107,6 +115,9 @@ export function featureResults(run: Run): FeatureResult[] {
     isSelected || state !== 'not tested' || met + warned > 0;
   return all.filter((each) => (advertisedBy(run) && each.feature?.firstTest) || hasResult(each));
 }
+
+const faultsOf = (feature: Feature | undefined, run: Run): PlayedFault[] =>
+  advertisedBy(run) && !run.quick && run.cases.length > 0 ? playedFaults(feature, run) : [];
 
 /** Whether the requirement is a MUST or SHOULD that is enforced under the subject's claims. */
 function isDemanded(id: string, { header }: RunFacts): boolean {
@@ -126,7 +137,7 @@ function progressOf(feature: Feature | undefined, ran: readonly string[], run: R
   const begun =
     run.summary?.leftOut?.unfinished?.filter((id) => casesOfFeature(feature?.id ?? '').includes(id)) ?? [];
   if (begun.length === 0 && ran.every((id) => hasOnly(outcomes.get(id)!, 'inapplicable', 'untestable')))
-    return { state: 'not tested' };
+    return { state: 'not tested', reason: whyLeftOut(feature, run) };
 
   const needed = [...new Set([...(feature && hasMutants(run) ? neededCases(feature, run) : []), ...ran])];
   const unfinished = needed.filter((id) => outcomes.get(id)?.isPartial ?? true);
@@ -138,15 +149,24 @@ function progressOf(feature: Feature | undefined, ran: readonly string[], run: R
   const lacking = feature && advertised ? lackingVersions([feature], advertised) : [];
 
   const own = [...new Set([...(feature && hasMutants(run) ? casesOfFeature(feature.id) : []), ...ran])];
+  const fault = faultsOf(feature, run).find(({ state }) => state === 'not run' || state === 'not passed');
   const reason = [
     unfinished[0] && extentText(own, begun, unfinished, run),
     undecided[0] && `${undecided[0]}${undecided[1] ? ` and ${undecided.length - 1} more` : ''} did not pass`,
+    fault && !unfinished[0] && `the fault "${fault.name}" has ${fault.state}`,
     lacking[0] && `the broker lacks ${lacking.join(', ')}`,
     !hasMutants(run) && !unfinished[0] && stopOf(run) && 'the run was cut short',
   ]
     .filter(Boolean)
     .join('; ');
   return reason ? { state: 'partial', reason } : { state: 'conforming' };
+}
+
+/** Names the budget if it has left out cases of the feature. */
+function whyLeftOut(feature: Feature | undefined, { summary }: Run): string | undefined {
+  const own = casesOfFeature(feature?.id ?? '');
+  const { cases = [], reason } = summary?.leftOut ?? {};
+  return cases.some((id) => own.includes(id)) ? `${reason} ended before its cases` : undefined;
 }
 
 /**
@@ -199,7 +219,10 @@ function neededCases(feature: Feature, run: Run): string[] {
   const deciding = run.requirements.flatMap(({ id, state }) =>
     state !== 'covered-pass' && state !== 'excluded' ? (decidingCases[id] ?? []).flat() : [],
   );
-  return [...casesOfFeature(feature.id), ...deciding.filter((id) => !isAskedFor || run.outcomes.has(id))];
+  // A feature selects only single tests of the cases that have its faults.
+  const wasSelected = (id: string): boolean =>
+    run.outcomes.has(id) && !coreFaults.some(({ caseId }) => caseId === id);
+  return [...casesOfFeature(feature.id), ...deciding.filter((id) => !isAskedFor || wasSelected(id))];
 }
 
 /**

@@ -1,0 +1,90 @@
+/**
+ * The beginning of a run: the fixed sequence of the faults in `verdict/core-faults.ts`.
+ *
+ * Shape   pure functions. Each fault is a group of its own, so that it can run on any cluster that has become
+ *         free.
+ */
+import type { CaseDefinition } from '../../case.ts';
+import { type CoreFault, coreFaults, playsFault } from '../../verdict/core-faults.ts';
+import { isFirstTest } from '../../verdict/first-tests.ts';
+import type { RunOptions } from '../execution/run-options.ts';
+import { type AxisValues, type Group, groupCases } from '../plan.ts';
+import { parsePatterns, selectedAxes, wantsAxis } from '../selection.ts';
+import { faultRounds, firstFailover, isOrdinary } from './order.ts';
+
+export interface OpeningGroup extends Group {
+  /** Of the tests of its case, it has only the one that plays this fault. */
+  readonly fault?: CoreFault;
+}
+
+type Options = Pick<RunOptions, 'subject' | 'select' | 'skip' | 'endMs'>;
+
+/** The first faults test every mechanism, and precede the random rounds if several clusters can run. */
+const faultsBeforeRounds = 3;
+
+/** Returns the selected tests of a case that has no other parameter than `situation`. */
+export function selectedSituations(definition: CaseDefinition, { select, skip = [] }: Options): AxisValues[] {
+  const situations = definition.axes?.situation;
+  const all = Array.isArray(situations) ? situations.map((situation) => ({ situation })) : [{}];
+  const skipped = parsePatterns(skip, 'result');
+  return selectedAxes(parsePatterns(select), definition, all).filter(
+    (axis) => !wantsAxis(skipped, definition.id, axis),
+  );
+}
+
+/**
+ * Returns a group for each selected fault of the sequence. Under a time limit the faults do without their
+ * optional settings if the subject cleans its logs anyway, so that they fit the clusters that already run.
+ */
+export function faultSequence(cases: readonly CaseDefinition[], options: Options): OpeningGroup[] {
+  const { subject, endMs } = options;
+  const usesOrdinaryCluster = endMs !== undefined && subject.waits?.compactionMs !== undefined;
+
+  return coreFaults.flatMap((fault) => {
+    const { caseId } = fault;
+    const definition = cases.find(({ id }) => id === caseId);
+    const tests = definition ? selectedSituations(definition, options) : [];
+    if (!definition || !tests.some((axes) => playsFault({ caseId, axes }, fault))) return [];
+
+    const [group] = groupCases([definition], subject);
+    return [{ ...group!, ...(usesOrdinaryCluster && { config: {} }), shared: false, fault }];
+  });
+}
+
+/** Whether the sequence has all selected tests of the case, which then needs no further cluster. */
+export function isCoveredBy(
+  sequence: readonly OpeningGroup[],
+  definition: CaseDefinition,
+  options: Options,
+): boolean {
+  const count = sequence.filter(({ cases }) => cases.includes(definition)).length;
+  return count > 0 && count === selectedSituations(definition, options).length;
+}
+
+/**
+ * Orders the first groups of a run with a time limit. Where clusters start quickly and side by side, the long
+ * faults begin at once. Otherwise the short tests and a failover come first, and only one fault precedes the
+ * rounds, which keep their cluster for long.
+ */
+export function openingOrder<Each extends OpeningGroup>(
+  groups: readonly Each[],
+  isParallel: boolean,
+): Each[] {
+  const withCase = (caseId: string): Each[] => groups.filter(({ cases }) => cases[0]?.id === caseId);
+  const faults = groups.filter(({ fault }) => fault);
+  const short = groups.filter((group) => group.shared && isOrdinary(group));
+  const firstTests = groups.filter(({ cases }) => cases.some(({ id }) => isFirstTest(id)));
+  const [first, failover, rounds] = [faults.slice(0, 1), withCase(firstFailover), withCase(faultRounds)];
+
+  const early = isParallel
+    ? [...first, ...failover, ...short, ...faults.slice(1, faultsBeforeRounds)]
+    : [...short, ...failover, ...first];
+  // Cases that aim at one rule find more bugs in a second than the last faults do.
+  const aimed = groups.filter(({ fault }) => !fault);
+  const further = faults.slice(0, faultsBeforeRounds + 1);
+  return [...new Set([...early, ...firstTests, ...rounds, ...further, ...aimed, ...faults])];
+}
+
+/** Whether the group leaves its cluster fit for other groups of the opening, if its tests pass. */
+export const leavesClusterIntact = ({ shared, fault, cases }: OpeningGroup): boolean =>
+  shared || fault !== undefined || cases[0]?.id === firstFailover;

@@ -1,0 +1,60 @@
+/**
+ * Tests that the first fault of a run finds textbook bugs, and that a feature gets no tick without its
+ * faults.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { openMutant } from '../../adapters/reference/mutant-adapter.ts';
+import { runSubject } from '../../cli/run/run-subject.ts';
+import { readMutants } from '../../conformance/mutants/source/catalogue.ts';
+import { featureTable } from '../../conformance/reports/feature-table.ts';
+import { Progress } from '../../conformance/reports/terminal.ts';
+import links from '../../conformance/suites/situations/links.case.ts';
+import { bugsOfList } from '../../tools/mutants/score/bug-lists.ts';
+import { isrClaims } from '../support/equal-nodes.ts';
+import { simRun } from '../support/sim-run.ts';
+
+const screen = { columns: 200, isTTY: false, colour: false, write() {} };
+
+test.each([
+  ['isr-hw-on-proposed-shrink', 'one-of-three', 'ISR-004'],
+  ['public-fixes-02', 'old-and-preallocated', 'CMP-001'],
+  ['REP-001-a', 'plain', 'GUA-064'],
+])('an isolated leader shows %s in the state %s, without a retry', async (id, state, requirement) => {
+  const bug = [...readMutants(), ...bugsOfList('known')].find((each) => each.id === id);
+  const subject = await openMutant(bug, `builtin:mutant/${id}`, 1);
+  onTestFinished(() => subject.stop());
+
+  const select = [`situations/links[situation=isolated,state=${state},question=ends]`];
+  const { results } = await simRun(subject, [links], {}, { claims: isrClaims, select, seed: 1 });
+  const certain = results[0].checks.filter(({ verdict, isTransient }) => verdict === 'fail' && !isTransient);
+  expect(certain.map(({ req }) => req)).toContain(requirement);
+});
+
+test('a feature runs its faults, and has a tick only if they have passed', async () => {
+  const out = mkdtempSync(join(tmpdir(), 'ktck-core-faults-'));
+  onTestFinished(() => rmSync(out, { recursive: true, force: true }));
+  const { report } = await runSubject({
+    address: 'builtin:reference',
+    release: isrClaims.release,
+    out,
+    selection: { select: ['fencing'], skip: [], reqs: [], levels: [] },
+    progress: new Progress(screen),
+    argv: [],
+  });
+  const tableWith = (change) => {
+    const cases = report.cases.flatMap((each) => (each.caseId === links.id ? change(each) : each));
+    return featureTable({ ...report, cases }, screen);
+  };
+
+  expect(tableWith((same) => same)).toMatch(
+    /✓ Epoch fencing.*\n +faults: isolated leader, diverged log, moved leader\n/,
+  );
+  expect(tableWith(() => [])).toMatch(/~ Epoch fencing.*the fault "isolated leader" has not run/);
+  expect(tableWith((each) => ({ ...each, verdict: 'inconclusive' }))).toMatch(
+    /~ Epoch fencing.*has not passed/,
+  );
+  expect(tableWith((each) => ({ ...each, verdict: 'untestable' }))).toMatch(/✓ Epoch fencing/);
+});
