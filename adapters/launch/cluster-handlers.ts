@@ -134,7 +134,10 @@ export function nodeHandlers(
     'node.resume': async ({ node }) =>
       await emptyResultAfter(clusterAllowing('pause', node).member(node).resume()),
     'node.wipe': async ({ node }) => {
-      const { unchecked, ...result } = await clusterAllowing('wipe').member(node).checkedWipe();
+      const wipe = clusterAllowing('wipe').member(node).checkedWipe();
+      // The result of a case with acknowledged data has only the code of this error.
+      wipe.catch((error: Error) => note(`The wipe has failed: ${error.message}`));
+      const { unchecked, ...result } = await wipe;
       const doubt = unchecked ?? result.noEffect;
       if (doubt !== undefined) note(`ktck could not check that the wipe emptied a disk: ${doubt}.`);
       return result;
