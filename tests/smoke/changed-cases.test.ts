@@ -10,8 +10,7 @@ import { caseFile } from '../../tools/case-sources.ts';
 import { changesIn } from '../../tools/changed-files.ts';
 import { tryMutant } from '../../tools/mutants/kill.ts';
 import { editedIds } from '../../tools/mutants/mutant-selection.ts';
-import { runBatch } from '../../tools/start/run-batch.ts';
-import { lineOf } from '../support/sim-run.ts';
+import { expectPasses } from './expect-passes.ts';
 
 /** `npm test` has to stay short after a large change too. */
 const most = 5;
@@ -28,12 +27,7 @@ const mutants = new Map(readMutants().map((mutant) => [mutant.id, mutant]));
 const changedMutants = [...editedIds(changes)].filter((id) => mutants.has(id));
 
 test.each(firstOf(changedCases, 'produce/invalid-acks'))('the reference passes %s', async (id) => {
-  const results = [];
-  await runBatch({ caseIds: [id], tests: [id] }, ({ judged }) => judged && results.push(judged));
-
-  const others = results.filter(({ verdict }) => verdict !== 'pass' && verdict !== 'inapplicable');
-  expect(others.map((result) => `${lineOf(result)}\n${result.repro.command}`)).toEqual([]);
-  expect(results.map(({ verdict }) => verdict)).toContain('pass');
+  await expectPasses({ caseIds: [id], tests: [id] });
 });
 
 test.each(firstOf(changedMutants, 'PRD-002-a'))('its case kills the mutant %s', async (id) => {

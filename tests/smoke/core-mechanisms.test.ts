@@ -2,13 +2,12 @@
  * Runs the tests of `npm start` for the core mechanisms: for each requirement one test that its mutant fails,
  * on the simulated reference, in the mode and release that the test needs.
  */
-import { expect, test } from 'vitest';
+import { test } from 'vitest';
 import { coreMechanisms } from '../../conformance/reports/feature-table.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
 import { batchesOf } from '../../tools/start/batches.ts';
 import tests from '../../tools/start/generated/tests.json' with { type: 'json' };
-import { runBatch } from '../../tools/start/run-batch.ts';
-import { lineOf } from '../support/sim-run.ts';
+import { expectPasses } from './expect-passes.ts';
 
 const rows = [...coreMechanisms, 'controllers'];
 const batches = batchesOf({ tests, hasAllCases: false }, await outlineSuite())
@@ -19,11 +18,5 @@ const batches = batchesOf({ tests, hasAllCases: false }, await outlineSuite())
   });
 
 test.each(batches)('%s: %s', async (_row, _cases, batch) => {
-  const results = [];
-  await runBatch(batch, ({ judged }) => judged && results.push(judged));
-
-  const others = results.filter(({ verdict }) => verdict !== 'pass' && verdict !== 'inapplicable');
-  expect(others.map((result) => `${lineOf(result)}\n${result.repro.command}`)).toEqual([]);
-  const passed = results.filter(({ verdict }) => verdict === 'pass').map(({ caseId }) => caseId);
-  expect(passed).toEqual(expect.arrayContaining(batch.caseIds));
+  await expectPasses(batch);
 });

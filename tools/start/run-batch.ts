@@ -49,7 +49,11 @@ function listenerOf(tell: (news: News) => void): RunListener {
   };
 }
 
-export async function runBatch({ caseIds, tests, isRest }: Batch, tell: (news: News) => void): Promise<void> {
+export async function runBatch(
+  { caseIds, tests, isRest }: Batch,
+  tell: (news: News) => void,
+  { allowCrash = false } = {},
+): Promise<void> {
   const listener = listenerOf(tell);
   // The simulator has its disks in memory.
   const opening = {
@@ -68,7 +72,7 @@ export async function runBatch({ caseIds, tests, isRest }: Batch, tell: (news: N
     claims,
     seed,
     listener,
-    allowCrash: false,
+    allowCrash,
     failFast: false,
     jobs: 1,
     timeoutScale: 1,
