@@ -47,12 +47,12 @@ export interface ModelOptions {
   readonly steps?: readonly { readonly do: string; readonly [field: string]: unknown }[];
 }
 
-type StepOf<Model> = Model extends keyof ModelSteps ? ModelSteps[Model] : never;
-
-/** Makes the compiler check steps that are written in the call. Others are checked when they run. */
-interface TypedSteps<Model extends keyof ModelSteps, Kind extends string> {
-  readonly steps?: readonly ({ readonly do: Kind } & (string extends Kind ? unknown : StepOf<Model>))[];
-}
+/** Makes the compiler check the steps that are written in a call. Others are checked when they run. */
+type TypedOptions<Model extends keyof ModelSteps, Kind extends string> = Omit<ModelOptions, 'steps'> & {
+  readonly steps?: string extends Kind
+    ? readonly { readonly do: Kind; readonly [field: string]: unknown }[]
+    : ModelSteps[Model];
+};
 
 const defaultRuns = 10;
 
@@ -70,7 +70,7 @@ const defaultRuns = 10;
 export async function checkModel<Model extends keyof ModelSteps, Kind extends string = string>(
   adapter: PlugIn,
   model: Model,
-  options: ModelOptions & TypedSteps<Model, Kind> = {},
+  options: TypedOptions<Model, Kind> = {},
 ): Promise<void> {
   requireValid(options);
   const definition = caseOf(model, options.steps);

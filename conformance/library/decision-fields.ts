@@ -161,13 +161,6 @@ export const freeDecisionFields: readonly FreeDecisionFields[] = [
     ({ expected }) => expected.response.errorCode !== 0,
   ),
   free(
-    ['quorum.vote'],
-    ['state'],
-    'A pre-vote, and a Vote for another voter, need not move the voter to a later epoch.',
-    ({ state, input, expected, actual }) =>
-      (input.preVote || expected.response.errorCode !== 0) && isDeepStrictEqual(actual.state, state),
-  ),
-  free(
     ['quorum.commit'],
     ['state.followers'],
     'The leader need not remember an observer.',

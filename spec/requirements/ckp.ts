@@ -83,8 +83,8 @@ export const ckp = area('CKP', {
       with the offset of its first batch or, if that is higher, the log start. Epochs and start offsets MUST increase
       from line to line. While the broker runs and after a crash, an epoch that begins above the recovery point MAY be
       missing. If a log start was moved and a crash lost the new value, batches between the older and the newer log
-      start MAY have no entry. A new entry replaces those whose epoch or start offset is not below its own, unless the
-      last entry has the same epoch and begins no later.`,
+      start MAY have no entry. A new entry MUST replace those whose epoch or start offset is not below its own, unless
+      the last entry has the same epoch and begins no later.`,
     why: 'After a leader change, leader-epoch-checkpoint determines where replicas truncate their logs.',
     profile: 'disk',
     harm: 'data',

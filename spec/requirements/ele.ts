@@ -106,7 +106,7 @@ export const ele = area('ELE', {
   'ELE-005': must({
     title: 'Each election raises the leader epoch by one',
     text: `When the leader of a partition changes, even to none, the leader epoch in Metadata MUST be one larger than
-      before. In KRaft mode of release 4, a change that keeps the leader and all replicas keeps the leader epoch.`,
+      before. In KRaft mode of release 4, a change that keeps the leader and all replicas MUST keep the leader epoch.`,
     why: 'Replicas compare epochs to find the records that only a lost leader had.',
     profile: 'apache',
     harm: 'data',
@@ -331,7 +331,7 @@ export const ele = area('ELE', {
     text: `An unclean election by ElectLeaders for a partition without a leader MUST elect a replica whose broker is not
       fenced, and MUST make it the whole ISR. The partition MUST be recovering until this leader reports that it has
       recovered. Without such a replica it MUST return ELIGIBLE_LEADERS_NOT_AVAILABLE (83). Every other unclean
-      election also begins a recovery, and a clean election does not.`,
+      election MUST also begin a recovery, and other changes MUST NOT.`,
     why: 'The replicas that had all records may never return.',
     profile: 'internal',
     harm: 'client',
@@ -370,8 +370,8 @@ export const ele = area('ELE', {
       has fewer replicas than the effective minimum (ISR-005). While its broker keeps its registration it MUST stay
       eligible until it rejoins the ISR, the ISR reaches that minimum again, or the minimum changes (ELE-030). While
       the partition has no leader, its last leader MUST be its last known leader. DescribeTopicPartitions MUST show
-      both the eligible leader replicas and the last known leader. An unclean election ends the eligibility of all
-      replicas, and every election clears the last known leader.`,
+      both the eligible leader replicas and the last known leader. An unclean election MUST end the eligibility of all
+      replicas, and every election MUST clear the last known leader.`,
     why: 'No record is committed while the ISR is below the minimum, so a replica that left it at that point has all committed records.',
     profile: 'apache',
     harm: 'data',

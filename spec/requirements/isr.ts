@@ -81,9 +81,9 @@ export const isr = area('ISR', {
   'ISR-006': must({
     title: 'A leader proposes one change of the ISR at a time',
     text: `Until a proposed change of the ISR is accepted, refused or replaced by newer metadata, the leader MUST NOT
-      propose another one for this partition. After INELIGIBLE_REPLICA (107) or OPERATION_NOT_ATTEMPTED (55) the ISR
-      is as before. After any other error, and without a response, the proposal MUST stay open. The leader MUST send
-      it again, unless the error says that the leader's metadata is out of date.`,
+      propose another one for this partition. After INELIGIBLE_REPLICA (107) or OPERATION_NOT_ATTEMPTED (55) it MUST
+      drop the proposal, and the ISR is as before. After any other error, and without a response, the proposal MUST
+      stay open. The leader MUST send it again, unless the error says that the leader's metadata is out of date.`,
     why: 'With two ISR changes in flight, the leader would not know which replicas the high watermark has to count.',
     profile: 'internal',
     harm: 'data',

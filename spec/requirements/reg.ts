@@ -63,8 +63,8 @@ export const reg = area('REG', {
   'REG-004': must({
     title: 'A broker is fenced until it has applied its own registration',
     text: `The controller MUST keep a registered broker fenced until a heartbeat reports that the broker has applied the
-      metadata up to its registration and wants to be unfenced. It fences the broker again when it lets it shut down,
-      or when a new process registers. is_fenced in a response is the state after that heartbeat.`,
+      metadata up to its registration and wants to be unfenced. It MUST fence the broker again when it lets it shut
+      down, or when a new process registers. is_fenced in a response MUST be the state after that heartbeat.`,
     why: 'A broker that has not loaded the topics yet would report to clients that they do not exist.',
     profile: 'internal',
     harm: 'client',

@@ -60,7 +60,7 @@ function stepTypes(): string {
       ([name, kind]) => `\n    | ${typeText(stepField(name, kind).schema)}`,
     );
     const withFaults = model.faults ? `  '${model.name}-with-faults': ModelSteps['${model.name}'];\n` : '';
-    return `  '${model.name}':${kinds.join('')};\n${withFaults}`;
+    return `  '${model.name}': ReadonlyArray<${kinds.join('')}\n  >;\n${withFaults}`;
   });
   return `${head}export interface ModelSteps {\n${members.join('')}}\n`;
 }

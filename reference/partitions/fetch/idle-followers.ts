@@ -6,6 +6,8 @@
  * Its only effect would be to note the time at which the follower was caught up, so the partitions share one
  * such time. After any change the Fetch takes the normal path.
  *
+ * FAST PATH: a port can omit this file.
+ *
  * Source  OURS: Apache Kafka reads every partition of the session for each Fetch.
  */
 import type { BrokerImage, MetadataImage } from '../../cluster/metadata/image.ts';
