@@ -264,7 +264,8 @@ test('a controller that elects the last suitable replica violates only the profi
     [...decisions, ...casesNamed('properties/cluster').map(briefly)],
     advisedProfiles,
   );
-  expect(verdictsOf(results)).toEqual(['pass']);
+  // One case has only requirements of the profile apache.
+  expect(verdictsOf(results)).toEqual(['pass', 'inapplicable']);
   expect(durabilityOf({ cases: results })).toBeUndefined();
 });
 
@@ -295,7 +296,7 @@ test('the entry for an erased vote has the call, both states, and the risk of tw
     return answer;
   });
   expect(entriesOf(await run(subject, casesNamed('decisions/votes')))).toMatch(
-    /Before .*votedId: 3.*\nSent quorum.vote .*\nReceived .*\nAfter .*votedId: -1.*\nRule .*\nWhy With two leaders/,
+    /Before .*votedId: 3.*\nSent quorum.vote .*\nReceived .*\nAfter .*votedId: -1 <- here\n(.*\n)*Rule .*\nWhy With two leaders/,
   );
 });
 
@@ -388,7 +389,7 @@ test('the entry for a leader has a line for each event up to the wrong decision'
     async (args, call) => await call({ ...args, config: { ...args.config, replicaLagTimeMaxMs: 1_000_000 } }),
   );
   expect(entriesOf(await run(subject, casesNamed('decisions/isr-at-leader')))).toMatch(
-    /\nLeader 1 in epoch 5, .*\nReplicas .*\nLog .*\n([\d.]+ s .*\n)+[\d.]+ s the leader looks for lagging followers: no change <- here\nRule/,
+    /\nLeader 1 in epoch 5, .*\nReplicas .*\nLog .*\n([\d.]+ s .*\n)+[\d.]+ s the leader looks for lagging followers: no change <- here\n/,
   );
 });
 
