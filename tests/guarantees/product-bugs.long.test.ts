@@ -3,6 +3,7 @@
  *         the wrong name.
  * Method  the simulated reference behind the layers of product-bugs.ts.
  */
+
 import { describe, expect, test } from 'vitest';
 import { withLimits } from '../../adapters/common/limits.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
@@ -12,6 +13,7 @@ import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { compare } from '../../conformance/reports/baseline/baseline.ts';
 import { changed } from '../../conformance/reports/baseline/changed-baseline.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
+import { timelineEvidence } from '../../conformance/runner/execution/timeline-evidence.ts';
 import { VersionProbe } from '../../conformance/runner/execution/version-probe.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { allProfiles, lineOf, simRun } from '../support/sim-run.ts';
@@ -37,10 +39,12 @@ const many = 'guarantees/many-of-each';
 async function runWith(layers, select, options = {}) {
   const subject = layers.reduce((inner, layer) => layer(inner), await openSimulated(claims));
   const definitions = await loadCases(select.map((name) => name.split('[')[0]));
+  const store = { store: () => ({ path: '', sha256: '' }) };
+  const keepEvidence = (run) => timelineEvidence(run, store, false);
   const { results } = await simRun(
     subject,
     definitions,
-    {},
+    { keepEvidence },
     { claims, select, skipsRestarts: true, ...options },
   );
   const failed = results.flatMap(failedChecks);
@@ -87,7 +91,7 @@ describe('ordinary amounts', () => {
       ['guarantees/stops-under-traffic', 'idempotence/restart[how=clean]'],
     );
     expect([violated, of('idempotence/restart').verdict]).toEqual([['ACK-003'], 'pass']);
-    expect(findingsOf({ cases: results })[0].found).toMatch(/clean/);
+    expect(findingsOf({ cases: results })[0].facts.lastFault).toContain('stopped cleanly');
   });
 
   test('a limit of topics gives a pass that names it', async () => {
@@ -114,6 +118,20 @@ describe('ordinary amounts', () => {
 });
 
 describe('an older bug', () => {
+  test('that accepts one invalid request does not spoil the next ones', async () => {
+    const clampsOffset = changing({
+      apis: ['DeleteRecords'],
+      request: (sent) => ({
+        ...sent,
+        body: withRows(sent.body, 'topics.partitions', (row) =>
+          row.offset === 13n || row.offset === -2n ? { ...row, offset: -1n } : row,
+        ),
+      }),
+    });
+    const { results } = await runWith([clampsOffset], ['retention/delete-records[version=0]']);
+    expect(failedChecks(results[0]).map(({ path }) => path.split(' ').at(-1))).toEqual(['13', '-2']);
+  });
+
   test('that creates every named topic fails only its own requirement', async () => {
     const select = ['metadata/not-created[version=9]', 'controller/many-at-once', 'guarantees/agreement'];
     const { violated } = await runWith([createsNamedTopics], select, { probe: new VersionProbe() });

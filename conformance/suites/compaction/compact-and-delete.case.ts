@@ -18,6 +18,12 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, evidence, topicName } = context;
     const configs = { 'cleanup.policy': 'compact,delete', 'retention.ms': String(hourMs) };
+    await context.eachExample([topicName('keyless')], async (topic) => {
+      await client.createTopic(topic, { configs });
+      const keyless = batch([{ key: null, value: 'v', timestamp: await wallClock(client) }]);
+      await expectRefused(context, 'VAL-001', topic, keyless, { what: 'a null key with compact,delete' });
+    });
+
     const table = await Table.create(context, topicName(), configs);
     const bySize = await Table.create(context, topicName('size'), { ...configs, 'retention.bytes': '1' });
     await bySize.send(rowsOf(3, 3, 'last'));
@@ -61,8 +67,5 @@ export default defineCase({
     );
     expect('CMP-024', found, 'remaining offsets of the newer records').equals(wanted);
     evidence('cleaned', table.sent.length - Number(start) - found.length);
-
-    const keyless = batch([{ key: null, value: 'v', timestamp: now }]);
-    await expectRefused(context, 'VAL-001', table.topic, keyless, { what: 'a null key with compact,delete' });
   },
 });

@@ -42,8 +42,8 @@ export default defineCase({
       .equals([0, 0])
       .orStop();
     const ids = new Set(joined.map(({ memberId }) => memberId).filter(Boolean));
-    expect('CGP-033', ids.size, 'number of different member ids').equals(2).orStop();
-    await context.eachExample(joined, async ({ memberId, memberEpoch }) => {
+    const { passed: haveIds } = expect('CGP-033', ids.size, 'number of different member ids').equals(2);
+    await context.eachExample(haveIds ? joined : [], async ({ memberId, memberEpoch }) => {
       const { errorCode } = await beat({ memberId: memberId!, memberEpoch: memberEpoch! });
       expect('CGP-033', errorCode, 'error code of a heartbeat with that member id').isError('NONE');
     });

@@ -1,5 +1,6 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
+import { eachRefusal } from '../../testkit/cluster/independent-refusals.ts';
 import { eventualIsr, partitionState } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -13,16 +14,17 @@ export default defineCase({
   minEvidence: { refused: 7, accepted: 1 },
 
   async run(context) {
-    const { client, cluster, expect, evidence, topicName } = context;
+    const { client, cluster, expect, evidence } = context;
     const [follower] = cluster.nodes as [number];
     const [leader, fenced] = [unusedId(context), unusedId(context)];
     const broker = await FakeBroker.join(context, leader);
     const absent = await FakeBroker.open(context, fenced);
     await absent.register('first');
-    const topic = topicName();
-    const before = await createOn(context, topic, [leader, follower, fenced], [leader, follower]);
-    const topicId = await client.topicId(topic);
-    const current = { leaderEpoch: before.leaderEpoch, partitionEpoch: 0 };
+    const prepare = async (topic: string) => {
+      const before = await createOn(context, topic, [leader, follower, fenced], [leader, follower]);
+      const current = { leaderEpoch: before.leaderEpoch, partitionEpoch: 0 };
+      return { topic, topicId: await client.topicId(topic), before, current };
+    };
     const isrWith = (brokerId: number, brokerEpoch: bigint): Tree => ({
       newIsrWithEpochs: [
         { brokerId: leader, brokerEpoch: broker.epoch },
@@ -30,23 +32,29 @@ export default defineCase({
       ],
     });
 
-    const stale = await broker.alterPartition(topicId, current, broker.epoch - 1n);
-    expect('FEN-002', stale, 'error code for an old broker epoch').isError('STALE_BROKER_EPOCH');
-    evidence('refused');
-    const refusals: readonly [RequirementId, string, string, Tree][] = [
-      ['FEN-003', 'an old leader epoch', 'FENCED_LEADER_EPOCH', { leaderEpoch: before.leaderEpoch - 1 }],
-      ['FEN-003', 'a later leader epoch', 'NOT_CONTROLLER', { leaderEpoch: before.leaderEpoch + 1 }],
-      ['FEN-003', 'an old partition epoch', 'INVALID_UPDATE_VERSION', { partitionEpoch: -1 }],
-      ['FEN-003', 'a later partition epoch', 'NOT_CONTROLLER', { partitionEpoch: 1 }],
-      ['FEN-004', 'a replica with another broker epoch', 'INELIGIBLE_REPLICA', isrWith(follower, 1_000_000n)],
-      ['ELE-010', 'a replica on a fenced broker', 'INELIGIBLE_REPLICA', isrWith(fenced, absent.epoch)],
+    const refusals: readonly [RequirementId, string, string, (leaderEpoch: number) => Tree, bigint?][] = [
+      ['FEN-002', 'an old broker epoch', 'STALE_BROKER_EPOCH', () => ({}), broker.epoch - 1n],
+      ['FEN-003', 'an old leader epoch', 'FENCED_LEADER_EPOCH', (epoch) => ({ leaderEpoch: epoch - 1 })],
+      ['FEN-003', 'a later leader epoch', 'NOT_CONTROLLER', (epoch) => ({ leaderEpoch: epoch + 1 })],
+      ['FEN-003', 'an old partition epoch', 'INVALID_UPDATE_VERSION', () => ({ partitionEpoch: -1 })],
+      ['FEN-003', 'a later partition epoch', 'NOT_CONTROLLER', () => ({ partitionEpoch: 1 })],
+      [
+        'FEN-004',
+        'a replica with another broker epoch',
+        'INELIGIBLE_REPLICA',
+        () => isrWith(follower, 1_000_000n),
+      ],
+      ['ELE-010', 'a replica on a fenced broker', 'INELIGIBLE_REPLICA', () => isrWith(fenced, absent.epoch)],
     ];
-    await context.eachExample(refusals, async ([id, what, name, changed]) => {
-      const errorCode = await broker.alterPartition(topicId, { ...current, ...changed });
+    const { topic, topicId, current } = await eachRefusal(context, prepare, refusals, async (row, state) => {
+      const [id, what, name, change, brokerEpoch] = row;
+      const asked = { ...state.current, ...change(state.current.leaderEpoch) };
+      const errorCode = await broker.alterPartition(state.topicId, asked, brokerEpoch);
       expect(id, errorCode, `error code for ${what}`).isError(name);
-      const { isr } = await partitionState(client, topic);
-      expect(id, isr, `ISR after ${what}`, 'cluster-state').equals(before.isr);
+      const { isr } = await partitionState(client, state.topic);
+      expect(id, isr, `ISR after ${what}`, 'cluster-state').equals(state.before.isr);
       evidence('refused');
+      return errorCode;
     });
 
     const accepted = await broker.alterPartition(topicId, current);

@@ -1,6 +1,7 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
 import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
+import { eachRefusal } from '../../testkit/cluster/independent-refusals.ts';
 import { eventualIsr, partitionState, sorted } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -14,15 +15,17 @@ export default defineCase({
   minEvidence: { refused: 7, accepted: 1 },
 
   async run(context) {
-    const { client, cluster, expect, evidence, topicName } = context;
+    const { client, cluster, expect, evidence } = context;
     const [follower] = cluster.nodes as [number];
     const unassigned = await absentBroker(context);
     const [leader, other] = [unusedId(context), unusedId(context)].sort((a, b) => a - b) as [number, number];
     const broker = await FakeBroker.join(context, leader);
     const notLeader = await FakeBroker.join(context, other);
-    const topic = topicName();
-    const before = await createOn(context, topic, [leader, other, follower]);
-    const topicId = await client.topicId(topic);
+    const prepare = async (topic: string) => {
+      const before = await createOn(context, topic, [leader, other, follower]);
+      const current = { leaderEpoch: before.leaderEpoch, partitionEpoch: 0 };
+      return { topic, topicId: await client.topicId(topic), before, current };
+    };
     const isr = (...brokerIds: readonly number[]): Tree => ({
       newIsrWithEpochs: brokerIds.map((brokerId) => ({ brokerId, brokerEpoch: -1n })),
     });
@@ -40,13 +43,14 @@ export default defineCase({
       ],
       ['ELE-014', 'a recovery with two replicas', broker, { ...isr(leader, other), leaderRecoveryState: 1 }],
     ];
-    const current = { leaderEpoch: before.leaderEpoch, partitionEpoch: 0 };
-    await context.eachExample(refusals, async ([id, what, sender, changed]) => {
-      const errorCode = await sender.alterPartition(topicId, { ...current, ...changed });
+    const { topic, topicId, current } = await eachRefusal(context, prepare, refusals, async (row, state) => {
+      const [id, what, sender, changed] = row;
+      const errorCode = await sender.alterPartition(state.topicId, { ...state.current, ...changed });
       expect(id, errorCode, `error code for ${what}`).isError('INVALID_REQUEST');
-      const after = await partitionState(client, topic);
-      expect(id, after.isr, `ISR after ${what}`, 'cluster-state').equals(before.isr);
+      const after = await partitionState(client, state.topic);
+      expect(id, after.isr, `ISR after ${what}`, 'cluster-state').equals(state.before.isr);
       evidence('refused');
+      return errorCode;
     });
 
     // The partition epoch is still 0, so nothing was written.

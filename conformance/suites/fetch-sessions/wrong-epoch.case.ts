@@ -21,13 +21,14 @@ export default defineCase({
     };
     let session = await prepare();
     await eachExample([1, 3, 99], async (epoch) => {
-      const refused = await invalidRequest(
-        'FSN-002',
-        'Fetch',
-        fetchWith(client, { id: session.id, epoch }, { version }),
-      );
+      const send = (): ReturnType<typeof fetchWith> =>
+        invalidRequest('FSN-002', 'Fetch', fetchWith(client, { id: session.id, epoch }, { version }));
+      let refused = await send();
       // An earlier refusal has ended the session, which the check of FSN-003 reports.
-      if (epoch > 1 && refused.errorCode === FETCH_SESSION_ID_NOT_FOUND) return;
+      if (epoch > 1 && refused.errorCode === FETCH_SESSION_ID_NOT_FOUND) {
+        session = await prepare();
+        refused = await send();
+      }
       expect('FSN-002', refused.errorCode, `error code for epoch ${epoch} instead of 2`).isError(
         'INVALID_FETCH_SESSION_EPOCH',
       );

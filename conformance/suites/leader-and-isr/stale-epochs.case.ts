@@ -1,5 +1,6 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
+import { eachRefusal } from '../../testkit/cluster/independent-refusals.ts';
 import { partitionState } from '../../testkit/cluster/replicas.ts';
 import type { ControlHeader } from '../../testkit/peers/fake-zk-controller.ts';
 import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
@@ -14,16 +15,17 @@ export default defineCase({
   axes: { request: ['LeaderAndIsr', 'UpdateMetadata', 'StopReplica'] },
 
   async run(context) {
-    const { client, cluster, expect, axis, topicName } = context;
+    const { client, cluster, expect, axis } = context;
     const [node] = cluster.nodes as [number];
-    const topic = topicName();
-    await client.createTopic(topic, { replicas: [node] });
-    await client.store(topic, 0, batch(records(2, await wallClock(client))));
+    const prepare = async (topic: string) => {
+      await client.createTopic(topic, { replicas: [node] });
+      await client.store(topic, 0, batch(records(2, await wallClock(client))));
+      return { topic, leaderEpoch: (await partitionState(client, topic)).leaderEpoch };
+    };
     const controller = await FakeZkController.open(context, node);
     const { epoch, brokerEpoch } = controller;
-    const { leaderEpoch } = await partitionState(client, topic);
-    const elsewhere = { leader: 999, leaderEpoch: leaderEpoch + 5 };
-    const send = async (changed: ControlHeader) => {
+    const send = async (topic: string, leaderEpoch: number, changed: ControlHeader) => {
+      const elsewhere = { leader: 999, leaderEpoch: leaderEpoch + 5 };
       // A broker that obeyed this would fence the leader epoch from before. It would ignore a leader that is
       // not live.
       if (axis.request === 'LeaderAndIsr')
@@ -50,16 +52,23 @@ export default defineCase({
         { controllerEpoch: epoch - 1, brokerEpoch: -1n },
       ],
     ];
-    await context.eachExample(refused, async ([id, what, name, changed]) => {
-      expect(id, (await send(changed)).errorCode, `error code for ${what}`).isError(name);
-      const state = await partitionState(client, topic);
-      expect(id, state.leader, `leader in Metadata after ${what}`, 'cluster-state').equals(node);
-      const { errorCode } = await client.fetch(topic, 0, 0n, {
-        maxWaitMs: 0,
-        currentLeaderEpoch: leaderEpoch,
-      });
-      expect(id, errorCode, `error code of Fetch with the unchanged leader epoch`).isError('NONE');
-      expect(id, await endOffset(client, topic), 'log end offset').equals(2n);
-    });
+    await eachRefusal(
+      context,
+      prepare,
+      refused,
+      async ([id, what, name, changed], { topic, leaderEpoch }) => {
+        const response = await send(topic, leaderEpoch, changed);
+        expect(id, response.errorCode, `error code for ${what}`).isError(name);
+        const state = await partitionState(client, topic);
+        expect(id, state.leader, `leader in Metadata after ${what}`, 'cluster-state').equals(node);
+        const { errorCode } = await client.fetch(topic, 0, 0n, {
+          maxWaitMs: 0,
+          currentLeaderEpoch: leaderEpoch,
+        });
+        expect(id, errorCode, `error code of Fetch with the unchanged leader epoch`).isError('NONE');
+        expect(id, await endOffset(client, topic), 'log end offset').equals(2n);
+        return response.errorCode;
+      },
+    );
   },
 });

@@ -40,9 +40,14 @@ async function expectStable(
     'records',
   ).equals(needed(range(stable)));
   const offsets = await offsetsRead(context, topic, 0n, { version, isolationLevel: 0 });
-  expect('MARK-004.2', offsets, `offsets read with read_uncommitted isolation, ${when}`, 'records')
-    .equals(range(end))
-    .orStop();
+  const all = expect(
+    'MARK-004.2',
+    offsets,
+    `offsets read with read_uncommitted isolation, ${when}`,
+    'records',
+  ).equals(range(end));
+  // The later steps need a log with these offsets, but not this read.
+  if (ends.highWatermark !== end) all.orStop();
   evidence('looks');
 }
 

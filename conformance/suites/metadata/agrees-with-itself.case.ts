@@ -29,9 +29,10 @@ export default defineCase({
     const answer = await metadataUntil(client, version, request, (one) => !hasStrays(one));
     const brokers = answer.brokers.map((broker) => broker.nodeId);
     const topics = topicsOf(answer).filter((topic) => topic.name === name);
-    expect('META-017.3', topics.length, 'number of entries for the topic', { trigger: 'fault' })
-      .equals(1)
-      .orStop();
+    const isOnce = expect('META-017.3', topics.length, 'number of entries for the topic', {
+      trigger: 'fault',
+    }).equals(1);
+    if (topics.length === 0) isOnce.orStop();
     const rows = topics[0]!.partitions;
     const indexes = rows.map((row) => row.partitionIndex).sort((a, b) => a - b);
     expect('META-017.3', indexes, 'partition indexes').equals([0, 1, 2, 3]);

@@ -2,6 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { eachRefusal } from '../../testkit/cluster/independent-refusals.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { logStartOf, offsetsOf } from '../../testkit/records/fetches.ts';
@@ -61,27 +62,31 @@ export default defineCase({
         ]).equals([0, 7n, 7n]);
         evidence('unchanged');
       });
-      // Records that were wrongly deleted are missing in all later steps.
-      let isStartMoved = false;
-      await context.eachExample(target === 6n ? [13n, maxInt64, -2n, -maxInt64] : [], async (wrong) => {
-        if (isStartMoved) return;
-        const refused = await invalidRequest(
-          'DRC-004',
-          'DeleteRecords',
-          deleteRecords(client, topic, wrong, { version }),
-        );
-        const answer = [refused.errorCode, await earliest(context, topic)];
-        const outcome = expect('DRC-004.1', answer, `error and start after a deletion up to ${wrong}`, {
-          compares: ['error'],
-          api: 'DeleteRecords',
-        }).equals([1, 6n]);
-        isStartMoved = answer[1] !== 6n;
-        if (isStartMoved) outcome.orStop();
-        if (refused.errorCode !== NONE)
-          expect('WIRE-021', refused.lowWatermark, 'low watermark returned with an error').equals(-1n);
-        evidence('refused');
-      });
     }
+
+    const prepare = async (name: string): Promise<string> => {
+      await client.createTopic(name);
+      await client.store(name, 0, batch(records(12, await wallClock(client))));
+      await deleteRecords(client, name, 6n, { version });
+      return name;
+    };
+    await eachRefusal(context, prepare, [13n, maxInt64, -2n, -maxInt64], async (wrong, name) => {
+      const start = await earliest(context, name);
+      const refused = await invalidRequest(
+        'DRC-004',
+        'DeleteRecords',
+        deleteRecords(client, name, wrong, { version }),
+      );
+      const answer = [refused.errorCode, await earliest(context, name)];
+      expect('DRC-004.1', answer, `error and start after a deletion up to ${wrong}`, {
+        compares: ['error'],
+        api: 'DeleteRecords',
+      }).equals([1, start]);
+      if (refused.errorCode !== NONE)
+        expect('WIRE-021', refused.lowWatermark, 'low watermark returned with an error').equals(-1n);
+      evidence('refused');
+      return refused.errorCode;
+    });
 
     const other = topicName('all');
     await client.createTopic(other);

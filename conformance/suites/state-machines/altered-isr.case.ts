@@ -28,7 +28,7 @@ export default defineCase({
     const { zookeeper } = fake;
     await createAssigned({ client, zookeeper }, topic, [[leader, node]]);
     await fake.untilReceived('LeaderAndIsr', 'CTL-002');
-    const before = await untilStored({ client, zookeeper }, topic, 0);
+    let before = await untilStored({ client, zookeeper }, topic, 0);
     const topicId = await client.topicId(topic);
     const alter = async (changed: Tree, brokerEpoch = fake.epoch): Promise<unknown> => {
       const partition = {
@@ -45,19 +45,25 @@ export default defineCase({
       return answer.errorCode || answer.topics[0]?.partitions[0]?.errorCode;
     };
 
-    const refusals: readonly [RequirementId, string, string, Tree, bigint?][] = [
-      ['FEN-002', 'an old broker epoch', 'STALE_BROKER_EPOCH', {}, fake.epoch - 1n],
-      ['FEN-002', 'a later broker epoch', 'STALE_BROKER_EPOCH', {}, fake.epoch + 1n],
-      ['FEN-003', 'an old leader epoch', 'FENCED_LEADER_EPOCH', { leaderEpoch: -1 }],
-      ['FEN-003', 'a later leader epoch', 'NOT_CONTROLLER', { leaderEpoch: before.leaderEpoch + 1 }],
-      ['FEN-003', 'an old partition epoch', 'INVALID_UPDATE_VERSION', { partitionEpoch: -1 }],
-      ['FEN-003', 'a later partition epoch', 'NOT_CONTROLLER', { partitionEpoch: before.partitionEpoch + 1 }],
+    const refusals: readonly [RequirementId, string, string, () => Tree, bigint?][] = [
+      ['FEN-002', 'an old broker epoch', 'STALE_BROKER_EPOCH', () => ({}), fake.epoch - 1n],
+      ['FEN-002', 'a later broker epoch', 'STALE_BROKER_EPOCH', () => ({}), fake.epoch + 1n],
+      ['FEN-003', 'an old leader epoch', 'FENCED_LEADER_EPOCH', () => ({ leaderEpoch: -1 })],
+      ['FEN-003', 'a later leader epoch', 'NOT_CONTROLLER', () => ({ leaderEpoch: before.leaderEpoch + 1 })],
+      ['FEN-003', 'an old partition epoch', 'INVALID_UPDATE_VERSION', () => ({ partitionEpoch: -1 })],
+      [
+        'FEN-003',
+        'a later partition epoch',
+        'NOT_CONTROLLER',
+        () => ({ partitionEpoch: before.partitionEpoch + 1 }),
+      ],
     ];
-    await context.eachExample(refusals, async ([id, what, name, changed, brokerEpoch]) => {
-      expect(id, await alter(changed, brokerEpoch), `error code for ${what}`).isError(name);
-      expect(id, await storedPartition(zookeeper, topic), `state after ${what}`, 'cluster-state').equals(
-        before,
-      );
+    await context.eachExample(refusals, async ([id, what, name, change, brokerEpoch]) => {
+      expect(id, await alter(change(), brokerEpoch), `error code for ${what}`).isError(name);
+      const stored = await storedPartition(zookeeper, topic);
+      expect(id, stored, `state after ${what}`, 'cluster-state').equals(before);
+      // A request that was accepted has raised the partition epoch, which the next one needs.
+      before = stored ?? before;
     });
 
     expect('STM-006', await alter({}), 'error code with the current epochs').isError('NONE');
