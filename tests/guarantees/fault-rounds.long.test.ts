@@ -9,7 +9,7 @@ import { faultRounds, majorities } from '../../conformance/properties/models/fau
 import { roundsCase, savedCase } from '../../conformance/properties/scenarios/model-case.ts';
 import { selectCases } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { drawRoundGroups, roundValues } from '../../conformance/situations/rounds/round.ts';
+import { drawRoundGroups, outdatedVoter, roundValues } from '../../conformance/situations/rounds/round.ts';
 import { faultsText } from '../../conformance/timeline/fault-counts.ts';
 import { isrClaims } from '../support/equal-nodes.ts';
 import { seed, simRun } from '../support/sim-run.ts';
@@ -53,6 +53,13 @@ test('the first rounds have every kind of fault', () => {
     .flat()
     .slice(0, 2 * roundValues.how.length);
   expect(new Set(first.map(({ how }) => how))).toEqual(new Set(roundValues.how));
+});
+
+test('the first rounds on equal nodes let an outdated node campaign while the other voter restarts', async () => {
+  expect(await run(playing(...outdatedVoter))).toMatchObject({
+    verdict: 'pass',
+    faults: { kill: 2, partition: 1 },
+  });
 });
 
 test('a correct cluster passes, with a burst of the stated size, and the run counts its faults', async () => {

@@ -6,7 +6,7 @@ import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { boundaryNames } from '../../situations/rounds/boundary-table.ts';
 import { afterFailover, afterRestart } from '../../situations/rounds/requirements.ts';
-import { type Round, roundValues, simplestRound } from '../../situations/rounds/round.ts';
+import { possibleValues, type Round, simplestRound } from '../../situations/rounds/round.ts';
 import type { Rounds } from '../../situations/rounds/rounds.ts';
 import { boundaryChoices, boundaryRoles, roundSituations } from '../../situations/rounds/sequence.ts';
 import { faultChecks, workloadChecks } from '../../situations/table.ts';
@@ -16,7 +16,7 @@ import { type Model, type StepKind, type StepKinds, stepKind } from '../scenario
 import { RoundSeries } from './round-series.ts';
 
 const fields = Object.fromEntries(
-  Object.entries(roundValues).map(([name, values]) => [name, oneOf<unknown>(...values)]),
+  Object.entries(possibleValues).map(([name, values]) => [name, oneOf<unknown>(...values)]),
 ) as { readonly [Name in keyof Round]: Field<Round[Name]> };
 
 const ofFailover = ['GUA-011', 'GUA-015', 'GUA-022', 'GUA-030', 'GUA-094', 'GUA-010', 'TOP-006'] as const;

@@ -42,7 +42,14 @@ export const roundValues = {
   hasBurst: [...times(6, false), true],
 } as const;
 
-export type Round = { readonly [Name in keyof typeof roundValues]: (typeof roundValues)[Name][number] };
+/** All values of the fields, with those that only `outdatedVoter` uses. */
+export const possibleValues = {
+  ...roundValues,
+  out: [...roundValues.out, 'not-controller'],
+  restart: [...roundValues.restart, 'up-to-date'],
+} as const;
+
+export type Round = { readonly [Name in keyof typeof possibleValues]: (typeof possibleValues)[Name][number] };
 
 /** It limits the memory of the checker of acknowledged data. */
 export const mostRounds = 100;
@@ -54,6 +61,15 @@ const groupsPerDivergence = 4;
 export const simplestRound = Object.fromEntries(
   Object.entries(roundValues).map(([name, [first]]) => [name, first]),
 ) as Round;
+
+/**
+ * Lets a node miss changes of the metadata, and then ask for votes before any other one does. An outdated
+ * node seldom wins that race by chance, so the other voter is restarted.
+ */
+export const outdatedVoter: readonly Round[] = [
+  { ...simplestRound, out: 'not-controller', how: 'cut', until: 'clients' },
+  { ...simplestRound, out: 'controller', restart: 'up-to-date', until: 'clients' },
+];
 
 /**
  * Draws groups of rounds that must follow each other. It draws each field without replacement, so that even a

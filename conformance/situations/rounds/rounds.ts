@@ -36,6 +36,8 @@ export class Rounds {
   readonly #faults: LastingFaults;
   readonly #boundaries: BoundaryRounds;
   readonly #states: LogStates;
+  /** The nodes that the round before has left out. */
+  #lastOut: readonly number[] = [];
   #replicas: readonly number[] = [];
 
   /** `findings` counts those of the checker of acknowledged data. */
@@ -186,11 +188,19 @@ export class Rounds {
     );
     const controller = await this.#controller();
     const coordinator = this.#clients.groups?.busy.coordinator;
-    const wanted = { leader: all[0], next: all[1], last: all[2], controller, coordinator }[round.out];
+    const [leader, next, last] = all;
+    const voter = all.find((node) => node !== controller);
+    const wanted = { leader, next, last, controller, coordinator, 'not-controller': voter }[round.out];
+
     const first = all.find((node) => node === wanted) ?? all[0]!;
     const others = all.filter((node) => node !== first);
     const out = round.isPair && all.length >= 5 ? [first, others.pop()!] : [first];
-    const brokers = { none: [], next: [others[0]!], last: [others[1]!], all: others }[round.restart];
+    const current = others.filter((node) => !this.#lastOut.includes(node));
+    this.#lastOut = out;
+
+    const brokers = { none: [], next: [others[0]!], last: [others[1]!], all: others, 'up-to-date': current }[
+      round.restart
+    ];
     const isHit = (node: number): boolean =>
       round.restart === 'all' || (node === wanted && brokers.length > 0);
     return {

@@ -4,7 +4,7 @@
  */
 import type { Judge } from '../workload/judge.ts';
 import { type BoundaryName, entryOf, offeredEntries } from './boundary-table.ts';
-import { drawRoundGroups, mostRounds, type Round } from './round.ts';
+import { drawRoundGroups, mostRounds, outdatedVoter, type Round } from './round.ts';
 
 type Random = (bound: number) => number;
 
@@ -60,8 +60,9 @@ export function drawSequence(
   hasFailover: boolean,
   random: Random,
 ): (Round | BoundaryRound | SituationRound)[] {
-  const { design } = subject.cluster;
+  const { design, linksCarryMetadata } = subject.cluster;
   const drawn = drawRoundGroups(random);
+  if (hasFailover && linksCarryMetadata) drawn[0]!.unshift(...outdatedVoter);
   const groups = hasFailover ? withSituations(drawn) : drawn;
   const hasBoundaries = design.offeredFaults.length > 0 || design.survivesWipedVoter;
   const names = hasBoundaries ? offeredEntries(subject, hasFailover) : [];
