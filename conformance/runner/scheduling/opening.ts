@@ -5,6 +5,7 @@
  *         free.
  */
 import type { CaseDefinition } from '../../case.ts';
+import { grouped } from '../../driver/grouped.ts';
 import { type CoreFault, coreFaults, playsFault } from '../../verdict/core-faults.ts';
 import { isFirstTest } from '../../verdict/first-tests.ts';
 import type { RunOptions } from '../execution/run-options.ts';
@@ -15,6 +16,8 @@ import { faultRounds, firstFailover, isOrdinary } from './order.ts';
 export interface OpeningGroup extends Group {
   /** Of the tests of its case, it has only the one that plays this fault. */
   readonly fault?: CoreFault;
+  /** Its cases may wait for timers of the broker, and must not keep the only cluster from the faults. */
+  readonly isWaiting?: boolean;
 }
 
 type Options = Pick<RunOptions, 'subject' | 'select' | 'skip' | 'endMs'>;
@@ -61,18 +64,26 @@ export function isCoveredBy(
   return count > 0 && count === selectedSituations(definition, options).length;
 }
 
+const mayWaitLong = ({ id, waitsFor, nodes = 1 }: CaseDefinition): boolean =>
+  !isFirstTest(id) && (waitsFor !== undefined || nodes > 1);
+
+/** Moves the cases of a shared group that may wait for timers of the broker into a group of their own. */
+function withoutLongWaits<Each extends OpeningGroup>(group: Each): Each[] {
+  if (!group.shared) return [group];
+  const parts = grouped(group.cases, (each) => (mayWaitLong(each) ? 'waiting' : 'short'));
+  return [...parts].map(([kind, cases]) => ({ ...group, cases, isWaiting: kind === 'waiting' }));
+}
+
 /**
  * Orders the first groups of a run with a time limit. Where clusters start quickly and side by side, the long
  * faults begin at once. Otherwise the short tests and a failover come first, and only one fault precedes the
  * rounds, which keep their cluster for long.
  */
-export function openingOrder<Each extends OpeningGroup>(
-  groups: readonly Each[],
-  isParallel: boolean,
-): Each[] {
+export function openingOrder<Each extends OpeningGroup>(all: readonly Each[], isParallel: boolean): Each[] {
+  const groups = isParallel ? all : all.flatMap(withoutLongWaits);
   const withCase = (caseId: string): Each[] => groups.filter(({ cases }) => cases[0]?.id === caseId);
   const faults = groups.filter(({ fault }) => fault);
-  const short = groups.filter((group) => group.shared && isOrdinary(group));
+  const short = groups.filter((group) => group.shared && isOrdinary(group) && !group.isWaiting);
   const firstTests = groups.filter(({ cases }) => cases.some(({ id }) => isFirstTest(id)));
   const [first, failover, rounds] = [faults.slice(0, 1), withCase(firstFailover), withCase(faultRounds)];
 

@@ -295,7 +295,7 @@ export class Run {
       ...this.#taskOf(group, async (host) => await this.#runGroup(host, group)),
       fits: (host: ClusterHost) => this.#needsNoStart(host, group),
       keepsPlace: group.isOpening === true,
-      runsAlone: this.#startsSlowly && group.isOpening === true && group.shared,
+      runsAlone: this.#startsSlowly && group.isOpening === true && group.shared && !group.isWaiting,
       isUrgent: group.isBrief && group.cases.some(isRestartOrWipe),
       isDone: () => group.cases.every(({ id }) => this.#isTaken(id)),
     }));
@@ -313,9 +313,9 @@ export class Run {
   #withOpeningOrder(groups: readonly PlannedGroup[]): readonly PlannedGroup[] {
     if (!groups[0]?.isOpening || !groups[0].isBrief) return groups;
 
-    const opening = groups.filter(({ isOpening }) => isOpening);
     const isParallel = this.#pool.hasSeveralClusters && !this.#startsSlowly;
-    return [...new Set([...openingOrder(opening, isParallel), ...groups])];
+    const opening = groups.filter(({ isOpening }) => isOpening);
+    return [...openingOrder(opening, isParallel), ...groups.filter(({ isOpening }) => !isOpening)];
   }
 
   /** Whether the group can run on the cluster that the host already has. */
@@ -336,7 +336,7 @@ export class Run {
     begun: PlannedGroup | undefined,
   ): readonly PlannedGroup[] {
     const { first, hasSeveralClusters } = this.#pool;
-    if (!begun || !hasSeveralClusters) return groups;
+    if (!begun || !hasSeveralClusters || !groups.includes(begun)) return groups;
     const { config, nodes, controllers, secured } = groups[0]!;
     const fitBoth = sizeOf(begun) + sizeOf(groups[0]!) <= this.#jobs;
     return !fitBoth || first.isReadyFor(config, nodes, controllers, secured)
