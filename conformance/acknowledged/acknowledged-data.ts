@@ -5,8 +5,11 @@
  * Shape   a view of the journal, which it does not change.
  */
 
+import type { Observation } from '../driver/checks/expectations.ts';
 import type { Session } from '../driver/subject/session.ts';
+import { answerChecks } from './answers.ts';
 import {
+  mayLoseCommit,
   mayLoseCommits,
   mayLoseRecords,
   mayRepeatRecords,
@@ -37,6 +40,10 @@ export interface AcknowledgedData {
     readonly offsets: readonly CommittedOffset[];
   }[];
   readonly findings: readonly Finding[];
+  /** In rounds of faults: returns the checks of the answers between the faults. */
+  readonly answers?: () => Observation[];
+  /** In rounds of faults: whether a wipe or a power loss may have taken a commit, which is therefore not required. */
+  readonly hasExcusedCommits?: () => boolean;
   /** Why nothing is required, although the case has topics. */
   readonly whyOff?: string;
 }
@@ -48,6 +55,8 @@ export interface Demands {
   readonly statedLoss?: string | undefined;
   /** It causes only faults that all of this data must survive. */
   readonly survivesAll?: boolean;
+  /** It plays rounds of faults: its clients only send, and a node loses data only while the others have it. */
+  readonly playsRounds?: boolean;
 }
 
 type Cluster = Pick<Session, 'nodes' | 'config'>;
@@ -59,7 +68,7 @@ type Cluster = Pick<Session, 'nodes' | 'config'>;
 export function acknowledgedData(
   journal: Journal,
   cluster: Cluster,
-  { isJudged, statedLoss, survivesAll }: Demands,
+  { isJudged, statedLoss, survivesAll, playsRounds }: Demands,
 ): AcknowledgedData {
   const scopes = journal.scopes();
   const performed = treatmentOf(journal, cluster);
@@ -73,28 +82,48 @@ export function acknowledgedData(
     return { topics: [], partitions: [], groups: [], findings: [], ...(hasTopics && { whyOff }) };
 
   const partitions = all.filter((each) => !mayLoseRecords(treatment, each));
-  const groups = mayLoseCommits(treatment) ? [] : scopes.coordinated.filter((each) => each.mustKeepOffsets);
+  const keepsAllCommits = !mayLoseCommits(treatment);
+  const groups =
+    keepsAllCommits || playsRounds ? scopes.coordinated.filter((each) => each.mustKeepOffsets) : [];
   const topics = own.filter(({ acknowledged }) => acknowledged !== undefined);
   // The deletion of a topic removes its committed offsets.
   const isKept = ({ topic, partition, offset = -1 }: CommittedOffset): boolean =>
     offset >= 0 &&
     topics.some((each) => each.name === topic && !each.wasDeleted && partition < each.acknowledged!.count);
+  // The state of transactions has other replicas than the committed offsets.
+  const survives = ({ holders }: CoordinatedScope, { isTransactional, sentMs }: CommittedOffset): boolean =>
+    keepsAllCommits ||
+    (!isTransactional && !mayLoseCommit(treatment, [holders, scopes.offsetsHolders], sentMs));
 
   const moves = scopes.disturbances
     .find(performed.brokers, performed.calls)
     .filter(({ kind }) => kind === 'move');
-  const judged = new Set<Scope>([...partitions, ...groups]);
+  const judged = new Set<Scope>([...partitions, ...(keepsAllCommits ? groups : [])]);
 
   return {
     topics,
     partitions,
-    groups: groups
-      .map((group) => ({ group, offsets: group.offsets.filter(isKept) }))
-      .filter(({ offsets }) => offsets.length > 0),
+    // The rounds poll the findings, and need the groups only at their end.
+    get groups() {
+      return groups
+        .map((group) => ({
+          group,
+          offsets: group.offsets.filter((each) => isKept(each) && survives(group, each)),
+        }))
+        .filter(({ offsets }) => offsets.length > 0);
+    },
     findings: [...all, ...groups]
       .flatMap((scope) => findingsIn(scope, performed, moves))
-      .filter(({ scope, violates }) => judged.has(scope) || violates === 'topic' || violates === 'disputed')
+      .filter(
+        ({ scope, violates }) => judged.has(scope) || ['topic', 'disputed', 'commit'].includes(violates!),
+      )
       .filter(({ violates }) => violates !== 'repeated' || !mayRepeatRecords(treatment)),
+    ...(playsRounds && {
+      answers: () =>
+        answerChecks([...all, ...scopes.coordinated], scopes, { ...treatment, calls: performed.calls }),
+      hasExcusedCommits: () =>
+        groups.some((group) => group.offsets.some((each) => isKept(each) && !survives(group, each))),
+    }),
   };
 }
 

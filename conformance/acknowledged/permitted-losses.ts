@@ -6,6 +6,7 @@
  */
 import type { ControlCall } from './state/cluster-watch.ts';
 import { byTime } from './state/events.ts';
+import type { Holders } from './state/holders.ts';
 import type { PartitionScope } from './state/partition-scope.ts';
 
 /** What the runner has done to the cluster during one case. */
@@ -37,20 +38,23 @@ const wipesOf = ({ calls }: Treatment): ControlCall[] =>
 const powerLossesOf = ({ calls }: Treatment): ControlCall[] =>
   calls.filter(({ args }) => args.powerLoss !== undefined);
 
+/** Returns the time at which the node of a wipe or power loss was started again. */
+const startAfter = ({ args, atMs }: ControlCall, { calls }: Treatment): number =>
+  calls.find((call) => call.atMs > atMs && call.operation === 'node.start' && call.args.node === args.node)
+    ?.atMs ?? Infinity;
+
 /**
  * Whether the partition has at least three replicas, and all were in sync again between each two of these
  * wipes or power losses. The other replicas then had all records each time that one node lost some.
  */
 function isReplicatedThrough(
   losses: readonly ControlCall[],
-  { calls }: Treatment,
+  treatment: Treatment,
   partition: PartitionScope,
 ): boolean {
-  const isInSyncBefore = (next: ControlCall, { args, atMs }: ControlCall): boolean => {
-    const start = calls.find(
-      (call) => call.atMs > atMs && call.operation === 'node.start' && call.args.node === args.node,
-    );
-    return [...partition.inSyncAfterMs].some((ms) => ms >= (start?.atMs ?? Infinity) && ms < next.atMs);
+  const isInSyncBefore = (next: ControlCall, loss: ControlCall): boolean => {
+    const startMs = startAfter(loss, treatment);
+    return [...partition.inSyncAfterMs].some((ms) => ms >= startMs && ms < next.atMs);
   };
   return (
     (partition.fewestReplicas ?? 0) >= 3 &&
@@ -103,6 +107,32 @@ export function mayLoseRecords(treatment: Treatment, partition: PartitionScope):
 export const mayLoseCommits = (treatment: Treatment): boolean =>
   wipesOf(treatment).length + powerLossesOf(treatment).length > 0 ||
   mayExpire(treatment, 'offsets.retention.minutes');
+
+/**
+ * Whether a correct cluster may lose one commit in this period, if nodes lose their data one at a time. It
+ * may not if other nodes took over while each such node was down: they must have had the commit.
+ */
+export function mayLoseCommit(
+  treatment: Treatment,
+  holders: readonly Holders[],
+  fromMs: number,
+  toMs: number = Infinity,
+): boolean {
+  const wasTakenOver = (loss: ControlCall): boolean => {
+    const node = loss.args.node!;
+    const stop = treatment.calls.findLast(
+      ({ operation, args, atMs }) => operation === 'node.stop' && args.node === node && atMs <= loss.atMs,
+    );
+    return holders.some((each) =>
+      each.wereWithout(node, stop?.doneMs ?? loss.atMs, startAfter(loss, treatment)),
+    );
+  };
+  // A response that the node has sent before it stopped may be read until it is started again.
+  const isInPeriod = (loss: ControlCall): boolean => loss.atMs < toMs && fromMs < startAfter(loss, treatment);
+
+  const losses = [...wipesOf(treatment), ...powerLossesOf(treatment)].filter(isInPeriod);
+  return !losses.every(wasTakenOver) || mayExpire(treatment, 'offsets.retention.minutes');
+}
 
 /**
  * Whether a record may be stored twice, because the case has sent raw bytes or producers may have expired.

@@ -74,7 +74,8 @@ export function dataVerdict({
   whyUnread,
   unreadable,
   journal,
-}: CaseData): DataVerdict {
+}: Pick<CaseData, 'acknowledged' | 'journal'> &
+  Partial<Pick<CaseData, 'readBack' | 'whyUnread' | 'unreadable'>>): DataVerdict {
   const byKind = new Map<string, Observation>();
   for (const finding of acknowledged.findings)
     entryOf(byKind, `${finding.violates} ${finding.isLoss}`, () => observationOf(finding));

@@ -8,12 +8,13 @@ import type { JudgedRun } from '../runner/execution/run-options.ts';
  * For a case that did not pass, or for each if `everything` is set; none if the record would be too large.
  */
 export function recordingEvidence(
-  { judgement, recorder }: JudgedRun,
+  { judgement, recorder, observed }: JudgedRun,
   store: FrameStore,
   everything: boolean,
 ): Evidence[] {
   const hasNoFailure = judgement.verdict === 'pass' || judgement.verdict === 'inapplicable';
-  const recording = hasNoFailure && !everything ? undefined : recorder?.recording();
+  const recording =
+    hasNoFailure && !everything ? undefined : (recorder?.recording() ?? observed.storedJournal?.());
   if (recording === undefined) return [];
   return [
     {

@@ -5,11 +5,12 @@
  *         disagreement between two responses often has nothing to do with the failure.
  */
 import {
-  mayLoseCommits,
+  mayLoseCommit,
   mayLoseRecords,
   type Treatment,
   whyAnythingMayBeLost,
 } from '../acknowledged/permitted-losses.ts';
+import { CoordinatedScope } from '../acknowledged/state/coordinated-scope.ts';
 import type { Contradiction } from '../acknowledged/state/events.ts';
 import { PartitionScope } from '../acknowledged/state/partition-scope.ts';
 import type { Reading, Scope } from '../acknowledged/state/scope.ts';
@@ -42,8 +43,7 @@ export function firstContradictionIn(scope: Scope, search: Search): Explanation 
   const isWrong = (each: Contradiction): boolean => !mayBeLagging(each, scope);
 
   const known = [
-    ...scope.violations,
-    ...scope.contradictions,
+    ...scope.allContradictions,
     ...(reading?.events ?? []).flatMap(({ event }) => scope.contradictionIn(event) ?? []),
   ].sort((a, b) => a.event.atMs - b.event.atMs);
   const fitting = known
@@ -98,9 +98,15 @@ function isPermittedLoss(
   all: Treatment,
 ): boolean {
   if (about !== 'data' || violates === 'topic' || violates === 'disputed') return false;
+  // The final read asks only for commits that the cluster must have.
+  if (violates === 'commit') return false;
 
   const calls = all.calls.filter(({ atMs, doneMs = atMs }) => earlier.atMs < doneMs && atMs < event.atMs);
   const treatment = { ...all, calls, hasPlayedNode: false, elapsedMs: 0 };
-  if (!(scope instanceof PartitionScope)) return mayLoseCommits(treatment);
-  return mayLoseRecords(treatment, scope) || whyAnythingMayBeLost(treatment, [scope]) !== undefined;
+  if (scope instanceof CoordinatedScope)
+    return mayLoseCommit({ ...all, elapsedMs: 0 }, [scope.holders], earlier.atMs, event.atMs);
+  return (
+    scope instanceof PartitionScope &&
+    (mayLoseRecords(treatment, scope) || whyAnythingMayBeLost(treatment, [scope]) !== undefined)
+  );
 }

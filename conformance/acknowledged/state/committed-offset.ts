@@ -4,7 +4,8 @@
  * Shape   a commit without a response, or with an error, may take effect at any later time.
  */
 import type { Contradiction, TimelineEvent } from './events.ts';
-import type { Request } from './scope.ts';
+import { RoleProof } from './role-proof.ts';
+import type { Reading, Request } from './scope.ts';
 import { type Transaction, unknownTransaction } from './transactions.ts';
 
 interface Commit {
@@ -33,6 +34,9 @@ export class CommittedOffset {
    * chance.
    */
   wasReturned = false;
+  readonly proof = new RoleProof();
+  /** A transaction has committed it. Such a commit takes effect some time after its acknowledgement. */
+  isTransactional = false;
   #commits: Commit[] = [];
   #isComplete = true;
 
@@ -44,6 +48,11 @@ export class CommittedOffset {
   /** The offset of the last commit that has taken effect, or `undefined` after `forget`. */
   get offset(): number | undefined {
     return this.#isComplete ? this.#commits.findLast(effectOf)?.offset : undefined;
+  }
+
+  /** When the last commit that has taken effect was sent. */
+  get sentMs(): number {
+    return this.#commits.findLast(effectOf)?.sentMs ?? 0;
   }
 
   /**
@@ -73,6 +82,7 @@ export class CommittedOffset {
    * is none, the offset is no longer required.
    */
   sending({ sentMs }: Request, offset: number, transaction: Transaction | undefined): void {
+    this.isTransactional ||= transaction !== undefined;
     if (this.#commits.push({ offset, sentMs, transaction }) <= mostCommits) return;
     const old = this.#commits.findIndex(({ acknowledged }) => acknowledged);
     if (old < 0) this.forget();
@@ -80,7 +90,8 @@ export class CommittedOffset {
   }
 
   /** Marks the commits of this request as acknowledged. */
-  acknowledged({ sentMs }: Request, event: TimelineEvent, transaction: Transaction | undefined): void {
+  acknowledged({ node, sentMs }: Request, event: TimelineEvent, transaction: Transaction | undefined): void {
+    this.proof.stated(node, { rank: sentMs, event });
     for (const commit of this.#commits.filter((each) => each.sentMs === sentMs))
       Object.assign(commit, { acknowledged: event, transaction });
   }
@@ -93,6 +104,21 @@ export class CommittedOffset {
     this.fetched = { sentMs, contradiction: this.#contradictionOf(sentMs, offset, event) };
     this.wasReturned ||= offset === this.offset;
     return this.fetched.contradiction;
+  }
+
+  /** Compares an answer with the commit that its node must know, and keeps it until the node proves its role. */
+  judge(reading: Reading, offset: number, event: TimelineEvent): void {
+    // Without RequireStable a new coordinator may answer from a high watermark that lags (AMB-GOF-2).
+    if (this.isTransactional || !this.#isComplete || (reading.version >= 7 && !reading.request.requireStable))
+      return;
+
+    this.proof.answered(reading, ({ event: earlier }) => {
+      const required = this.#commits.find(({ acknowledged }) => acknowledged === earlier);
+      const mayBeInEffect = (each: Commit): boolean =>
+        each.offset === offset && (each.acknowledged?.atMs ?? Infinity) > required!.sentMs;
+      if (!required || this.#commits.some(mayBeInEffect)) return undefined;
+      return { event, earlier, text: `${event.text}, not ${required.offset}`, about: 'data' };
+    });
   }
 
   /**

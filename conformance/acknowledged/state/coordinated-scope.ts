@@ -1,10 +1,11 @@
 /** One group or transactional id: its coordinators, generations, committed offsets, epochs and outcomes. */
 import type { KeyType } from '../../driver/client/destinations.ts';
 import { entryOf } from '../../driver/map-entries.ts';
-import type { Tree } from '../../wire/tree.ts';
+import type { Tree, Value } from '../../wire/tree.ts';
 import { CommittedOffset } from './committed-offset.ts';
 import type { TimelineEvent } from './events.ts';
-import { type Comparison, type Reading, Scope, type Sighting } from './scope.ts';
+import { Holders } from './holders.ts';
+import { type Comparison, outcomeEventOf, type Reading, Scope, type Sighting } from './scope.ts';
 import { type Transaction, Transactions } from './transactions.ts';
 
 const mostSightings = 8;
@@ -14,6 +15,8 @@ export class CoordinatedScope extends Scope {
   readonly id: string;
   readonly keyType: KeyType;
   readonly transactions = new Transactions();
+  /** The coordinators that have acknowledged a commit or returned the last one. */
+  readonly holders = new Holders();
   mayExpire = false;
   #openDeletions = 0;
   /** By partition, or under `generation`, `producer` and `outcome`. */
@@ -113,17 +116,32 @@ export class CoordinatedScope extends Scope {
     const event = this.add(reading, { kind: 'write', text, caption: `commit ${offset}` });
     this.#addSighting(partition, { value: `${offset}`, event });
     this.#offsets.get(partition)?.acknowledged(reading, event, transaction);
+
+    this.holders.note(reading, [reading.node]);
+    const proven = this.#offsets.get(partition)?.proof.acknowledged(reading);
+    if (this.mustKeepOffsets) this.keepAnswer('committed-offset', proven);
+  }
+
+  /** Records an error or a missing response to a commit or to OffsetFetch, for one partition or for all. */
+  refused(reading: Reading, errorCode: Value | undefined, partition?: string): void {
+    this.add(reading, outcomeEventOf(reading, errorCode));
+    const offsets = partition === undefined ? this.offsets : [this.#offsets.get(partition)];
+    for (const offset of offsets) offset?.proof.refused(reading, errorCode);
   }
 
   /**
-   * Records the offset that OffsetFetch has returned, and a contradiction if the commits do not permit it.
+   * Records the offset that OffsetFetch has returned, and a contradiction if the commits do not permit it. The deletion of a topic removes its committed offsets.
    */
-  fetched(reading: Reading, partition: string, offset: number): void {
+  fetched(reading: Reading, partition: string, offset: number, wasTopicDeleted: boolean): void {
     const text = `returns ${offset < 0 ? 'no committed offset' : `the committed offset ${offset}`} for ${partition}`;
     const event = this.add(reading, { kind: 'other', text, caption: `offset ${offset}` });
     this.#addSighting(partition, { value: offset < 0 ? undefined : `${offset}`, event });
-    const contradiction = this.#offsets.get(partition)?.returned(reading, offset, event);
+
+    const committed = this.#offsets.get(partition);
+    const contradiction = committed?.returned(reading, offset, event);
     if (contradiction) this.contradict(contradiction);
+    if (offset === committed?.offset) this.holders.note(reading, [reading.node]);
+    if (this.mustKeepOffsets && !wasTopicDeleted) committed?.judge(reading, offset, event);
   }
 
   /**

@@ -51,6 +51,9 @@ export interface TimelineEvent {
  */
 export type Violation = 'topic' | 'disputed' | 'missing' | 'replaced' | 'repeated' | 'commit' | 'outcome';
 
+/** What a client asks a node between two faults. */
+export type Question = 'latest-offset' | 'committed-offset' | 'same-record' | 'next-record';
+
 /** A response that does not agree with an earlier one. */
 export interface Contradiction {
   readonly event: TimelineEvent;

@@ -40,7 +40,11 @@ export class Journal implements ExchangeObserver {
   readonly #readings = new Map<TranscriptFrame | undefined, Reading>();
   #pendingBytes = 0;
 
-  constructor(watch: ClusterWatch, { config = {}, zookeeper }: Pick<Session, 'config' | 'zookeeper'> = {}, beganMs: number = watch.nowMs()) {
+  constructor(
+    watch: ClusterWatch,
+    { config = {}, zookeeper }: Pick<Session, 'config' | 'zookeeper'> = {},
+    beganMs: number = watch.nowMs(),
+  ) {
     this.#zookeeper = zookeeper;
     this.watch = watch;
     this.beganMs = beganMs;
@@ -136,6 +140,5 @@ export class Journal implements ExchangeObserver {
 /** Frees the frames of the events of an exchange, except those that show a contradiction. */
 function dropFramesOf({ events }: Reading): void {
   for (const { scope, event } of events)
-    if (![...scope.contradictions, ...scope.violations].some((each) => each.event === event))
-      event.frames = undefined;
+    if (!scope.allContradictions.some((each) => each.event === event)) event.frames = undefined;
 }

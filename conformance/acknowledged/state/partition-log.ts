@@ -169,6 +169,20 @@ export class PartitionLog {
     }
   }
 
+  /** Returns the record that was last served at this offset, with its response. */
+  servedAt(offset: number): Slot['served'] {
+    return this.#slots.get(offset)?.served;
+  }
+
+  /** Returns the first record in this range that was durably acknowledged outside a transaction before `ms`. */
+  firstAcknowledged(from: number, endOffset: number, ms: number): RequiredRecord | undefined {
+    for (let at = 0; at < Math.min(endOffset - from, this.#slots.size); at++) {
+      const record = this.#slots.get(from + at)?.required;
+      if (record && !record.transaction && record.event.atMs < ms) return record;
+    }
+    return undefined;
+  }
+
   /** The durably acknowledged records that were not displaced or released, sorted by offset. */
   get acknowledgedRecords(): RequiredRecord[] {
     return [...this.#slots.values()]

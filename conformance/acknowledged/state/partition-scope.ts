@@ -4,10 +4,18 @@
 import { NOT_LEADER_OR_FOLLOWER, OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { acknowledgement, type Contradiction, offsetsText, rangeText, type TimelineEvent } from './events.ts';
+import {
+  acknowledgement,
+  type Contradiction,
+  offsetsText,
+  type Question,
+  rangeText,
+  type TimelineEvent,
+} from './events.ts';
 import { PartitionLog } from './partition-log.ts';
 import { PartitionRoles } from './partition-roles.ts';
-import { batchesOf, isValidBatch, servedRecords, shortRecord } from './records.ts';
+import { batchesOf, isValidBatch, type ServedRecord, servedRecords, shortRecord } from './records.ts';
+import { RoleProof } from './role-proof.ts';
 import { type Comparison, outcomeEventOf, type Reading, type Request, Scope } from './scope.ts';
 import { sequenceOf } from './sent-records.ts';
 import type { Removals, TopicState } from './topic-state.ts';
@@ -46,6 +54,8 @@ export class PartitionScope extends Scope {
   >();
   /** The leader, epoch and ISR that each node has named last. */
   readonly #views = new Map<number, string>();
+  readonly #latestProof = new RoleProof();
+  #hasOnlyDurableWrites = true;
   #eligibleIds = '';
   #newest: { readonly view: string; readonly epoch: number; readonly event: TimelineEvent } | undefined;
   #latest: { readonly offset: number; readonly event: TimelineEvent } | undefined;
@@ -61,6 +71,12 @@ export class PartitionScope extends Scope {
 
   get mayElectUncleanly(): boolean {
     return this.#removals.some(({ byUncleanElection }) => byUncleanElection);
+  }
+
+  /** Whether the guarantees of a durable topic apply to its answers. */
+  get #isDurable(): boolean {
+    const { wasDeleted, createdWith } = this.topic;
+    return this.#hasOnlyDurableWrites && !wasDeleted && createdWith.get('min.insync.replicas') !== '1';
   }
 
   /** Forgets the records and leaders of the partition, because its topic is being deleted. */
@@ -147,7 +163,14 @@ export class PartitionScope extends Scope {
     const batches = batchesOf(asked.records);
     this.#sent.set(asked, batches);
     const values = batches.flatMap((batch) => this.log.sent.add(batch, sentMs));
-    if (api === 'Produce') this.roles.sending(sent, values);
+    if (api !== 'Produce') return;
+    this.roles.sending(sent, values);
+    this.#hasOnlyDurableWrites &&= sent.request.acks === -1;
+  }
+
+  /** Notes that a ListOffsets request is being sent. */
+  listing(sent: Request, { timestamp }: Tree): void {
+    if (timestamp === -1n) this.#latestProof.asking(sent);
   }
 
   /**
@@ -179,6 +202,8 @@ export class PartitionScope extends Scope {
     const event = this.add(reading, { kind: 'write', ...words });
 
     if (this.topic.mayConcernDeleted(reading)) return;
+    if (this.#isDurable) this.keepAnswer('latest-offset', this.#latestProof.acknowledged(reading));
+
     const isRequired = isDurable && !this.log.sent.isAmbiguous(batch);
     this.topic.requirePartitions(reading, 1);
     const stored = { event, offset: first, value: records[0]!.value };
@@ -213,12 +238,14 @@ export class PartitionScope extends Scope {
     if (Number(row.logStartOffset) >= 0) log.startOffset = Number(row.logStartOffset);
     if (isolationLevel === 1) log.lastStableOffset = Number(row.lastStableOffset);
 
+    const isJudged = this.#isDurable && reading.lastFaultMs !== undefined;
     let next = from;
     for (const record of records.filter(({ offset }) => offset >= from)) {
       if (record.offset > next && !log.mayHaveGaps) {
         log.lacks(reading, event, next, record.offset, from);
         this.hasSkippedRecords ||= this.contradictionIn(event) !== undefined;
       }
+      if (isJudged) this.#judgeRecord(reading, event, record, next);
       next = Math.max(next, record.offset + 1);
       log.served(reading, record, event);
       // A record that is served withdraws the contradiction of its absence.
@@ -229,6 +256,47 @@ export class PartitionScope extends Scope {
     }
 
     if (end >= 0) log.lacks(reading, event, range ? Math.max(end, next) : end);
+  }
+
+  /**
+   * Judges a fetched record that should have the offset `next`. It needs no proof of a role, because an old
+   * state has neither other committed records nor gaps.
+   */
+  #judgeRecord(
+    { sentMs, request, lastFaultMs }: Reading,
+    event: TimelineEvent,
+    { offset, value }: ServedRecord,
+    next: number,
+  ): void {
+    const keepWrong = (question: Question, found: Omit<Contradiction, 'event' | 'about'>): void =>
+      this.keepAnswer(question, { sentMs, contradiction: { ...found, event, about: 'data' } });
+
+    const before = this.log.servedAt(offset);
+    if (before && before.record.value !== value) {
+      const text = `serves ${value} at offset ${offset}, not ${before.record.value}`;
+      keepWrong('same-record', {
+        earlier: before.event,
+        text,
+        offset,
+        value: before.record.value,
+        replacement: value,
+      });
+    } else if (before && before.event.atMs < lastFaultMs!)
+      this.keepAnswer('same-record', { sentMs, contradiction: undefined });
+
+    if (offset === next || request.isolationLevel === 1 || this.log.mayHaveGaps) return;
+    const skipped = this.log.firstAcknowledged(next, offset, sentMs);
+    if (skipped === undefined) return;
+    const text = `${event.text}: offset ${skipped.offset} is missing`;
+    keepWrong('next-record', {
+      ...this.contradictionIn(event),
+      earlier: skipped.event,
+      text,
+      offset: skipped.offset,
+      value: skipped.value,
+      isAbsence: true,
+      isSkipped: true,
+    });
   }
 
   /**
@@ -249,6 +317,13 @@ export class PartitionScope extends Scope {
     if (timestamp !== -1n || isStable || found < 0) return;
     this.log.lacks(reading, event, found);
 
+    if (reading.request.replicaId === -1) {
+      this.#latestProof.answered(reading, ({ rank, event: earlier }) =>
+        found < rank ? { event, earlier, text: `${text}, after ${rank}`, about: reading.api } : undefined,
+      );
+      this.#latestProof.stated(reading.node, { rank: found, event });
+    }
+
     const before = this.#latest;
     if (!before || found >= before.offset) this.#latest = { offset: found, event };
     else if (before.event.atMs < reading.sentMs)
@@ -265,6 +340,7 @@ export class PartitionScope extends Scope {
    */
   refused(reading: Reading, { fetchOffset }: Tree, errorCode: number): void {
     const event = this.add(reading, outcomeEventOf(reading, errorCode));
+    this.#latestProof.refused(reading, errorCode);
     if (errorCode === NOT_LEADER_OR_FOLLOWER) this.roles.refusedRole(reading);
     if (errorCode === OFFSET_OUT_OF_RANGE && fetchOffset !== undefined && !this.log.mayHaveGaps)
       this.log.lacks(reading, event, Number(fetchOffset), Number(fetchOffset) + 1);

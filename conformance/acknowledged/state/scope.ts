@@ -6,7 +6,8 @@
 import { errorName } from '../../../spec/protocol/errors.ts';
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
-import { byTime, type Contradiction, condensed, type TimelineEvent } from './events.ts';
+import { byTime, type Contradiction, condensed, type Question, type TimelineEvent } from './events.ts';
+import type { JudgedAnswer } from './role-proof.ts';
 
 /** A request, decoded. */
 export interface Request {
@@ -62,6 +63,8 @@ export abstract class Scope {
   contradictions: Contradiction[] = [];
   /** The first contradiction of each kind that violates a requirement, and the first that is a loss. */
   readonly violations: Contradiction[] = [];
+  /** For each question, the first right answer after a fault and the first wrong ones that count. */
+  readonly answers: (JudgedAnswer & { readonly question: Question })[] = [];
   /** It does not return a new write either, with no fault in between. */
   isUnreadable = false;
   readonly #byEvent = new WeakMap<TimelineEvent, Contradiction>();
@@ -77,6 +80,15 @@ export abstract class Scope {
 
   get events(): TimelineEvent[] {
     return [...new Set([...this.#beforeContradiction, ...this.#events])].sort(byTime);
+  }
+
+  /** All contradictions that it has kept, some of them twice. */
+  get allContradictions(): Contradiction[] {
+    return [
+      ...this.violations,
+      ...this.answers.flatMap(({ contradiction }) => contradiction ?? []),
+      ...this.contradictions,
+    ];
   }
 
   /** Creates an event for an exchange, and adds it to the timeline of this scope. */
@@ -121,6 +133,16 @@ export abstract class Scope {
     if (about === 'data' && !this.contradictions.some((each) => each.about === about))
       this.#beforeContradiction = this.#events.slice(-eventsBefore);
     this.contradictions.push(contradiction);
+  }
+
+  /** Keeps an answer that counts, if there is one, up to a limit of similar ones. */
+  keepAnswer(question: Question, answer: JudgedAnswer | undefined): void {
+    if (answer === undefined) return;
+    const isRight = !answer.contradiction;
+    const similar = this.answers.filter(
+      (each) => each.question === question && !each.contradiction === isRight,
+    );
+    if (similar.length < (isRight ? 1 : mostContradictions)) this.answers.push({ ...answer, question });
   }
 
   /**

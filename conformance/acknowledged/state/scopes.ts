@@ -15,6 +15,7 @@ import type { Tree, Value } from '../../wire/tree.ts';
 import type { ControlCall } from './cluster-watch.ts';
 import { CoordinatedScope } from './coordinated-scope.ts';
 import { Disturbances } from './disturbances.ts';
+import { Holders } from './holders.ts';
 import { followerOf, type PartitionScope } from './partition-scope.ts';
 import { outcomeEventOf, type Reading, type Request, type Scope } from './scope.ts';
 import { listsAllTopics, Topics } from './topics.ts';
@@ -51,6 +52,8 @@ export class Scopes {
   readonly disturbances = new Disturbances();
   /** Each change of the active controller that DescribeQuorum has shown. Metadata may name any broker. */
   readonly controllers: { readonly atMs: number; readonly node: number }[] = [];
+  /** The leaders and in-sync replicas of `__consumer_offsets`, whenever all its partitions had a leader. */
+  readonly offsetsHolders = new Holders();
   hasPlayedNode = false;
   readonly #coordinated = new Map<string, CoordinatedScope>();
   readonly #requests = new WeakMap<TranscriptFrame, Request>();
@@ -82,6 +85,7 @@ export class Scopes {
     this.topics.sending(sent);
     if (api === 'Produce' || api === 'DeleteRecords') this.#noteSentEntries(sent);
     else if (api === 'OffsetCommit' || api === 'TxnOffsetCommit') this.#noteSentCommits(sent);
+    else if (api === 'ListOffsets' || api === 'OffsetFetch') this.#noteQuestions(sent);
     else if (api === 'WriteTxnMarkers') this.#noteSentMarkers(sent);
     else if (api === 'EndTxn') this.#transactionalScope(request.transactionalId).transactions.ending(sent);
     else for (const group of this.#groupsDeletedBy(sent)) group.deleting();
@@ -99,6 +103,7 @@ export class Scopes {
     this.topics.read(reading);
     this.disturbances.read(reading);
     if (reading.response) for (const group of this.#groupsDeletedBy(sent)) group.deleted();
+    if (api === 'Metadata') this.#readOffsetsHolders(reading);
     if (api === 'DescribeQuorum') this.#readController(reading);
 
     if (api === 'Metadata' || api === 'DescribeTopicPartitions') this.#readLeaders(reading);
@@ -132,6 +137,16 @@ export class Scopes {
       scope.hasInvalidBatch ||= named.has(part.name);
       named.add(part.name);
     }
+  }
+
+  /** Tells the partitions of a ListOffsets request, or the groups of an OffsetFetch, that it is being sent. */
+  #noteQuestions(sent: Request): void {
+    const { api, request } = sent;
+    if (api === 'ListOffsets')
+      for (const part of this.#rowsIn(request)) this.#partition(part).listing(sent, part.row);
+    else
+      for (const { groupId } of [request, ...rowsOf(request.groups)])
+        for (const { proof } of this.#coordinated.get(`group ${groupId}`)?.offsets ?? []) proof.asking(sent);
   }
 
   #groupsDeletedBy({ api, request }: Request): CoordinatedScope[] {
@@ -205,6 +220,17 @@ export class Scopes {
     }
   }
 
+  #readOffsetsHolders(reading: Reading): void {
+    const topic = rowsOf(reading.response?.topics).find(({ name }) => name === '__consumer_offsets');
+    const nodes = new Set(
+      rowsOf(topic?.partitions).flatMap(({ leaderId, isrNodes }) => [
+        Number(leaderId),
+        ...(isrNodes as number[]),
+      ]),
+    );
+    if (nodes.size > 0 && !nodes.has(-1)) this.offsetsHolders.note(reading, [...nodes]);
+  }
+
   #readController({ response, atMs }: Reading): void {
     const [row] = rowsOf(rowsOf(response?.topics)[0]?.partitions);
     const node = row?.errorCode === 0 ? Number(row.leaderId) : -1;
@@ -238,7 +264,7 @@ export class Scopes {
           Number(asked.committedOffset),
           writer?.transactions.of(reading, producerOf(reading.request)),
         );
-      else scope.add(reading, outcomeEventOf(reading, row?.errorCode));
+      else scope.refused(reading, row?.errorCode, name);
     }
   }
 
@@ -249,10 +275,11 @@ export class Scopes {
     for (const group of batch.length > 0 ? batch : [{ ...request, ...response }]) {
       const scope = this.#groupScope(group.groupId);
       const rows = response && !group.errorCode ? this.#rowsIn(group) : [];
-      if (rows.length === 0) scope.add(reading, outcomeEventOf(reading, group.errorCode));
-      for (const { name, row } of rows) {
-        if (row.errorCode) scope.add(reading, outcomeEventOf(reading, row.errorCode));
-        else scope.fetched(reading, name, Number(row.committedOffset));
+      if (rows.length === 0) scope.refused(reading, group.errorCode);
+      for (const { topic, name, row } of rows) {
+        const wasDeleted = this.topics.states.get(topic)?.wasDeleted ?? false;
+        if (row.errorCode) scope.refused(reading, row.errorCode, name);
+        else scope.fetched(reading, name, Number(row.committedOffset), wasDeleted);
       }
     }
   }

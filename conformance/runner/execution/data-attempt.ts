@@ -7,7 +7,9 @@ import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import { requirements } from '../../../spec/requirements/index.ts';
 import { CaseData } from '../../acknowledged/case-data.ts';
 import { faultWithoutEffect, incompleteFaults, kindOf } from '../../acknowledged/state/faults.ts';
+import { FrameArchive } from '../../acknowledged/state/frame-archive.ts';
 import { Journal } from '../../acknowledged/state/journal.ts';
+import { journalToBytes } from '../../acknowledged/stored-journal.ts';
 import { type DataVerdict, dataVerdict } from '../../acknowledged/verdict.ts';
 import { failedChecks, hasFailed } from '../../attempts.ts';
 import { heldNames, isViolation, showsWrongData } from '../../checks/checks.ts';
@@ -45,7 +47,7 @@ interface Surroundings {
 }
 
 export class DataAttempt {
-  readonly observed: { readonly journal: Journal; readonly session: Session };
+  readonly observed: JudgedRun['observed'] & { readonly session: Session };
   readonly data: CaseData;
   /** Its topics stay for the restart of the cluster. */
   isKept = false;
@@ -60,6 +62,8 @@ export class DataAttempt {
   readonly #surroundings: Surroundings;
   #whyOff: string | undefined;
   #wasRead = false;
+  #isConcluded = false;
+  #storedJournal: Uint8Array | undefined;
   #verdict: DataVerdict = { outcome: 'kept', observations: [] };
 
   /** Starts the journal of the attempt, and a checker that judges only the topics of this case. */
@@ -69,16 +73,27 @@ export class DataAttempt {
     const journal = new Journal(watch, session);
     // Bursts must not displace the old records, which the rounds of faults ask for.
     if (definition.isOpenEnded) journal.scopes().topics.mostOffsets = Number.POSITIVE_INFINITY;
+    if (definition.isOpenEnded) journal.archive = new FrameArchive();
 
     const stem = topicStemOf(definition, axis);
-    this.observed = { journal, session };
     // A case that starts again with other topics adds `b-` to its prefix.
     const isJudged = (topic: string): boolean =>
       topic
         .split(prefix)[1]
         ?.replace(/^(b-)+/, '')
         .startsWith(stem) ?? false;
-    const demands = { isJudged, statedLoss: definition.mayLoseData };
+    // An announcement stores no journal, which would be outdated by the next round.
+    const storedJournal = (): Uint8Array | undefined => {
+      if (this.#isConcluded) this.#storedJournal ??= journalToBytes({ journal, session, isJudged });
+      return this.#storedJournal;
+    };
+    this.observed = { journal, session, storedJournal };
+
+    const demands = {
+      isJudged,
+      statedLoss: definition.mayLoseData,
+      playsRounds: definition.isOpenEnded === true,
+    };
     this.data = new CaseData(
       { ...session, subject },
       journal,
@@ -222,7 +237,14 @@ export class DataAttempt {
     if (trouble?.kind === 'disk') this.data.unreadable = undefined;
 
     this.#verdict = dataVerdict(this.data);
-    this.#whyOff = this.data.acknowledged.whyOff;
+    this.#isConcluded = true;
+    const { whyOff, hasExcusedCommits } = this.data.acknowledged;
+    this.#whyOff = whyOff;
+    if (hasExcusedCommits?.())
+      this.data.leftOut.push(
+        'the final read of some commits from before a wipe or power loss, because no other broker was seen to have them',
+      );
+
     const debugging = this.#surroundings.options.debugging?.(this.observed.session.subject);
     await debugging?.isHeldAfter(this.#attempted, { observations: this.#verdict.observations, counters: {} });
   }

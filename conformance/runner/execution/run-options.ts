@@ -48,7 +48,8 @@ export interface JudgedRun {
   readonly judgement: Judgement;
   /** Absent for the checks of acknowledged data. */
   readonly recorder?: Recorder;
-  readonly observed: Observed;
+  /** Rounds of faults cannot be replayed, so they store their journal in place of a record. */
+  readonly observed: Observed & { readonly storedJournal?: () => Uint8Array | undefined };
 }
 
 /** One pass over cases. A run with a time limit has several. */

@@ -19,6 +19,7 @@ import { type Executed, execute } from '../execute.ts';
 import type { JudgedRun } from '../run-options.ts';
 import { isOfTimeline } from '../timeline-evidence.ts';
 import { judgeExecution, type OpenReference } from '../unusable-answers.ts';
+import { recheckJournal } from './recheck-journal.ts';
 import { BadRecording, Replay } from './replay.ts';
 
 /** What is known of the recorded run. */
@@ -98,6 +99,7 @@ async function recheckAttempt(
   if (evidence === undefined) return hasRun(result) ? 'the report has no record of them' : 'they did not run';
   const recording = frames.get(evidence.path);
   if (recording === undefined) return 'a file of the evidence is missing';
+  if (definition.isOpenEnded) return recheckJournal(result, recording, definition, header.subject.claims);
 
   try {
     // Only one case of a cluster asks for the defaults of its topics; the record does not say which.

@@ -1,0 +1,22 @@
+/** Which nodes were seen to hold committed offsets, between each two faults or repairs. */
+import type { Reading } from './scope.ts';
+
+interface Sighting extends Pick<Reading, 'sentMs' | 'atMs'> {
+  readonly nodes: readonly number[];
+}
+
+export class Holders {
+  readonly #sightings = new Map<string, Sighting>();
+
+  /** Notes that a response shows only these nodes to be in charge. */
+  note({ sentMs, atMs, lastFaultMs }: Reading, nodes: readonly number[]): void {
+    if (lastFaultMs !== undefined) this.#sightings.set(`${lastFaultMs} ${nodes}`, { sentMs, atMs, nodes });
+  }
+
+  /** Whether other nodes were in charge without this one at some time in this period. */
+  wereWithout(node: number, fromMs: number, toMs: number): boolean {
+    return [...this.#sightings.values()].some(
+      ({ sentMs, atMs, nodes }) => fromMs < sentMs && atMs < toMs && !nodes.includes(node),
+    );
+  }
+}

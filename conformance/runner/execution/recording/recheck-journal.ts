@@ -1,0 +1,54 @@
+/**
+ * Judges the stored journal of rounds of faults again, with the rules of today.
+ *
+ * Shape   the rounds depend on timing, and cannot be replayed. So the checks that they have decided by
+ *         waiting stay as they are, like those of the final read.
+ */
+import { acknowledgedData } from '../../../acknowledged/acknowledged-data.ts';
+import { journalFromBytes } from '../../../acknowledged/stored-journal.ts';
+import { unreadableKey } from '../../../acknowledged/unreadable.ts';
+import { dataVerdict } from '../../../acknowledged/verdict.ts';
+import type { CaseDefinition } from '../../../case.ts';
+import { isViolation } from '../../../checks/checks.ts';
+import type { Claims } from '../../../claims.ts';
+import type { CaseResult, CheckResult } from '../../../result.ts';
+import { judge } from '../../../verdict/attempt.ts';
+import { withVerdict } from '../../../verdict/changed-verdict.ts';
+import { asDataChecks, isOfChecker, withDataChecks } from '../../../verdict/data.ts';
+
+/** Returns the result with the violations that the journal shows now, or the reason why it cannot. */
+export function recheckJournal(
+  recorded: CaseResult,
+  bytes: Uint8Array,
+  definition: CaseDefinition,
+  claims: Claims,
+): CaseResult | string {
+  const found = checksIn(bytes, definition, claims)?.filter(isViolation);
+  if (found === undefined) return 'the record cannot be read';
+
+  const stays = (check: CheckResult): boolean => {
+    if (!isOfChecker(check) || check.key === unreadableKey) return true;
+    const own = found.filter(({ req }) => req === check.req);
+    return isViolation(check) ? own.some(({ key }) => key === check.key) : own.length === 0;
+  };
+  const checks = recorded.checks.filter(stays);
+  const added = found.filter(({ req }) => !checks.some((each) => isOfChecker(each) && each.req === req));
+
+  const { baselineRow: _row, explanations: _explanations, ...rest } = recorded;
+  const result = rest.knownFault ? rest : withVerdict(rest, rest.verdict, {});
+  const has = (verdict: string): boolean => checks.some((check) => check.verdict === verdict);
+  if (result.verdict !== 'fail' || has('fail')) return withDataChecks({ ...result, checks }, added, {});
+
+  const otherwise = result.endedEarly || result.whyUnread ? 'inconclusive' : has('warn') ? 'warn' : 'pass';
+  return withDataChecks(withVerdict(result, otherwise, { checks }), added, {});
+}
+
+function checksIn(bytes: Uint8Array, definition: CaseDefinition, claims: Claims): CheckResult[] | undefined {
+  const stored = journalFromBytes(bytes);
+  if (stored === undefined) return undefined;
+
+  const { journal, session, isJudged } = stored;
+  const acknowledged = acknowledgedData(journal, session, { isJudged, playsRounds: true });
+  const { observations } = dataVerdict({ acknowledged, journal });
+  return asDataChecks(definition, judge(definition, { observations, counters: {} }, claims).checks);
+}
