@@ -122,8 +122,8 @@ export interface CaseDefinition<Id = RequirementId, Need = Capability> extends C
    */
   readonly sharesFaults?: boolean;
   /**
-   * @internal It gets `openEnded`. Its requests depend on the time that they take, so they are not recorded
-   * for `ktck recheck`.
+   * @internal It gets `openEnded`. Its requests depend on the time that they take, so `ktck recheck` judges
+   * its journal and does not replay it.
    */
   readonly isOpenEnded?: boolean;
   /**

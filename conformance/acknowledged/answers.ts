@@ -54,6 +54,9 @@ const rules: Readonly<Record<Question, Rule>> = {
   },
 };
 
+/** Whether a check of the journal has judged an answer, and not the acknowledged data. */
+export const isAnswerKey = (key = ''): boolean => Object.hasOwn(rules, key);
+
 type Asked = PartitionScope | CoordinatedScope;
 
 /** Returns a check for each requirement: of its first wrong answer, or else of a right one. */
@@ -95,6 +98,8 @@ function isExplained(
   if (losses.some((loss) => loss.earlier.atMs < event.atMs)) return true;
   if (!(scope instanceof PartitionScope))
     return mayLoseCommit(all, [scope.holders, scopes.offsetsHolders], earlier.atMs, event.atMs);
+
+  if (scope.mayElectUncleanly) return true;
 
   const { byCompaction, byRetention } = scopes.topics.defaults;
   const calls = all.calls.filter(({ atMs, doneMs = atMs }) => earlier.atMs < doneMs && atMs < event.atMs);

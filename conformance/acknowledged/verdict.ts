@@ -67,7 +67,7 @@ const recordCounts = {
   repeated: { missing: 0, extra: 1, changed: 0, repeated: 1 },
 } as const;
 
-/** Judges the acknowledged data of an attempt, and states the result as checks of ACK-001 to ACK-005. */
+/** Judges the acknowledged data of an attempt, and states the result as checks of ACK-001 to ACK-005. In rounds of faults it adds the checks of the answers. */
 export function dataVerdict({
   acknowledged,
   readBack,
@@ -79,7 +79,8 @@ export function dataVerdict({
   const byKind = new Map<string, Observation>();
   for (const finding of acknowledged.findings)
     entryOf(byKind, `${finding.violates} ${finding.isLoss}`, () => observationOf(finding));
-  const failed = [...byKind.values()];
+  const answers = acknowledged.answers?.() ?? [];
+  const failed = [...byKind.values(), ...answers.filter(({ passed }) => !passed)];
   if (unreadable) failed.push(observationOfUnreadable(unreadable, journal.calls.length > 0));
 
   const hasSurvived = whyUnread === undefined && Boolean(readBack?.faults.length);
@@ -87,7 +88,10 @@ export function dataVerdict({
     .filter(({ requirement }) => !failed.some((each) => each.requirement === requirement))
     .map((rule) => ({ ...rule, passed: true, diagnosis: 'equals' }));
   const otherwise = whyUnread === undefined ? 'kept' : 'unread';
-  return { outcome: failed.length > 0 ? 'violated' : otherwise, observations: [...failed, ...held] };
+  return {
+    outcome: failed.length > 0 ? 'violated' : otherwise,
+    observations: [...failed, ...held, ...answers.filter(({ passed }) => passed)],
+  };
 }
 
 /**

@@ -2,6 +2,7 @@
  * A case and the checker of acknowledged data may both report one loss. Each has its verdict, and reports
  * show them as one failure.
  */
+import { isAnswerKey } from '../acknowledged/answers.ts';
 import { showsWrongData } from '../checks/checks.ts';
 import type { CaseResult, CheckResult } from '../result.ts';
 import { isOfChecker } from '../verdict/data.ts';
@@ -12,7 +13,8 @@ export const ownCheckFor = (finding: CheckResult, { checks }: CaseResult): Check
     ? checks.find((own) => !isOfChecker(own) && !own.followUpOf && showsWrongData(own) && shows(own, finding))
     : undefined;
 
-function shows(own: CheckResult, { key, consequence }: CheckResult): boolean {
+function shows(own: CheckResult, { req, key, consequence }: CheckResult): boolean {
+  if (isAnswerKey(key)) return own.req === req;
   // A lost topic explains what the case has seen.
   if (key === 'topic' || key === 'disputed') return false;
   // A case calls a lost commit a wrong offset, which ranks below many small faults.

@@ -5,7 +5,7 @@
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import { hasFailed, isGone } from '../attempts.ts';
-import { type CaseFacts, isOwnCase } from '../case.ts';
+import { type CaseDefinition, type CaseFacts, isOwnCase } from '../case.ts';
 import { withoutSecrets } from '../driver/security/secrets.ts';
 import type { CaseResult, CheckResult, Evidence, ReadBack } from '../result.ts';
 import { caseName } from '../result.ts';
@@ -40,17 +40,20 @@ export const isOfChecker = ({ checkId }: CheckResult): boolean => checkId.includ
 
 /**
  * Marks checks as those of the checker of acknowledged data. A user's own case may lose data on purpose, so
- * it only warns unless it declares the requirement.
+ * it only warns unless it declares the requirement, or replays saved rounds.
  */
 export const asDataChecks = (
-  { id, checks: declared }: CaseFacts,
+  { id, checks: declared, isOpenEnded }: CaseFacts & Pick<CaseDefinition, 'isOpenEnded'>,
   checks: readonly CheckResult[],
 ): CheckResult[] =>
   checks.map((check) => ({
     ...check,
     checkId: check.checkId.replace('#', mark),
     verdict:
-      check.verdict === 'fail' && isOwnCase(id) && !declared.includes(check.req as RequirementId)
+      check.verdict === 'fail' &&
+      isOwnCase(id) &&
+      !isOpenEnded &&
+      !declared.includes(check.req as RequirementId)
         ? 'warn'
         : check.verdict,
   }));

@@ -32,12 +32,17 @@ export class FinalChecks {
     const { session, journal } = parts;
     // The soak takes new topics before their records take too much memory.
     journal.scopes().topics.mostOffsets = Number.POSITIVE_INFINITY;
-    const demands = { isJudged: isOfLoad, survivesAll: true };
+    const demands = { isJudged: isOfLoad, survivesAll: true, playsRounds: true };
     this.#data = new CaseData(session, journal, demands, (number) => `${stem}-control-${number}`);
     this.#parts = parts;
   }
 
-  /** The violations of the acknowledged data of the current topics. */
+  /** The number of violations after which the data of the current topics is wrong. */
+  get wrongDataCount(): number {
+    return this.#data.acknowledged.findings.length + Number(this.#data.unreadable !== undefined);
+  }
+
+  /** The violations of the acknowledged data of the current topics, and the wrong answers about it. */
   get findings(): Finding[] {
     const failed = dataVerdict(this.#data).observations.filter(({ passed }) => !passed);
     return failed.map(({ requirement, consequence, at, actual, after: exchanges = [], partition, key }) => ({

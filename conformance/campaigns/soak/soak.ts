@@ -163,7 +163,7 @@ class Soak {
   async #playQuickFaults(): Promise<void> {
     const surroundings = {
       hasFailover: canFailOver(this.#session),
-      findings: () => this.#checks.findings.length,
+      findings: () => this.#checks.wrongDataCount,
       tell: this.#tell,
     };
     const judge = this.#judgeOfRounds(`0-${this.#quick.played}`);
@@ -199,7 +199,7 @@ class Soak {
     this.#roundClients = new RoundClients({
       judge: this.#judgeOfRounds('load'),
       watch: this.#watch,
-      findings: () => this.#checks.findings.length,
+      findings: () => this.#checks.wrongDataCount,
       noteEnding: (part, error) => this.#driver.noteEnding(part, error),
     });
     await this.#roundClients.begin(canFailOver(this.#session));

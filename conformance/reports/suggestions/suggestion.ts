@@ -6,13 +6,16 @@ import type { Failure } from '../failures.ts';
 import { type PartName, parts, withoutIsr, withZooKeeper } from './parts.ts';
 import { type Rule, rules } from './rules.ts';
 
-type Suspect = Pick<Failure, 'requirement' | 'consequence' | 'facts'>;
+type Suspect = Pick<Failure, 'requirement' | 'consequence' | 'facts' | 'call'>;
 type Design = Pick<Claims, 'profiles' | 'mode'>;
 
 /**
  * Applies the first rule that fits. A subject that does not claim the profile `isr` is taken to have none.
  */
 export function suggestionFor(suspect: Suspect, design: Design = { profiles: [] }): Suggestion | undefined {
+  // The failure of a library already names its operation.
+  if (suspect.call) return undefined;
+
   const { part } = rules.find((rule) => fits(rule, suspect)) ?? {};
   const name = part && inDesign(part, design);
   if (!name) return undefined;

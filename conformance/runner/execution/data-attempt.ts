@@ -62,6 +62,7 @@ export class DataAttempt {
   readonly #surroundings: Surroundings;
   #whyOff: string | undefined;
   #wasRead = false;
+  #wrongAnswers = 0;
   #isConcluded = false;
   #storedJournal: Uint8Array | undefined;
   #verdict: DataVerdict = { outcome: 'kept', observations: [] };
@@ -173,6 +174,15 @@ export class DataAttempt {
 
     this.isAnnounced = true;
     options.listener.failing?.(result);
+  };
+
+  /** Returns the number of findings about acknowledged data, and announces each new kind of wrong answer. */
+  readonly pollFindings = (): number => {
+    const { findings, answers } = this.data.acknowledged;
+    const wrong = answers?.().filter(({ passed }) => !passed).length ?? 0;
+    if (wrong > this.#wrongAnswers) this.announce({ observations: [], counters: {} });
+    this.#wrongAnswers = wrong;
+    return findings.length;
   };
 
   /** Reads the data back, after ending the faults if there were any. */

@@ -224,7 +224,7 @@ export class CaseAttempts {
       runLeftMs: () => (runEndMs ?? Infinity) - performance.now(),
       leftMs: endMs === undefined ? undefined : () => endMs - performance.now(),
       leastRounds: options.leastRounds?.[definition.id],
-      findings: () => data.data.acknowledged.findings.length,
+      findings: data.pollFindings,
       mustEnd: (hasWrongData) => options.failFast && (hasWrongData || data.isAnnounced),
       announce: () => data.announce({ observations: [], counters: {} }),
       noteLate: waitWatcher.noteLate,

@@ -2,14 +2,11 @@
  * The committed offsets of the rounds: of a group that commits in every round, and of one that is left
  * untouched.
  *
- * Shape   the checker of acknowledged data decides only about the last commit, so the answers of new
- *         coordinators are compared here.
+ * Shape   the journal judges the answers of a coordinator that goes on to acknowledge a commit. The untouched
+ *         group never gets one, so its offset is compared here.
  */
 import { nonAsciiId } from '../../driver/client/ids.ts';
-import { firstErrorOf } from '../../driver/responses/wrong-response.ts';
 import { commitRequest, offsetFetchRequest, offsetIn, offsetsOf } from '../../testkit/groups/commits.ts';
-import type { Tree } from '../../wire/tree.ts';
-import { RisingOffset } from './rising-offset.ts';
 import type { RoundSession } from './session.ts';
 
 export class Group {
@@ -17,7 +14,6 @@ export class Group {
   coordinator: number | undefined;
   readonly id: string;
   readonly #session: RoundSession;
-  readonly #committed: RisingOffset;
   /** These commits were not acknowledged before the next one was sent, and may take effect after it. */
   readonly #unordered = new Set<number>();
   #offset = 0;
@@ -25,8 +21,6 @@ export class Group {
   constructor(session: RoundSession, name: string) {
     this.#session = session;
     this.id = nonAsciiId(`${session.partition.topic}-${name}`);
-    const rule = { requirement: 'GUA-030', api: 'OffsetFetch', what: 'the committed offset' } as const;
-    this.#committed = new RisingOffset(session, rule);
   }
 
   /** Returns whether the node acknowledges a higher offset. */
@@ -37,8 +31,6 @@ export class Group {
     const request = commitRequest(brokers, this.id, offsetsOf(topic, 0, BigInt(offset)));
     if (!(await this.#session.succeed(node, request))) return false;
     if (offset === this.#offset) this.#unordered.delete(offset);
-    this.#committed.confirm(node);
-    this.#committed.raise(node, offset);
     this.coordinator = node;
     return true;
   }
@@ -46,14 +38,8 @@ export class Group {
   /** The committed offset, if the node returns one. */
   async fetch(node: number): Promise<number | undefined> {
     const { brokers, topic } = this.#session.partition;
-    let offset: number | undefined;
-    await this.#committed.read(node, async () => {
-      const response = await this.#session.ask(node, offsetFetchRequest(brokers, this.id, topic, [0]));
-      if (!response || firstErrorOf(response as Tree)) return response && 'refused';
-      offset = Number(offsetIn(response, 0));
-      return this.#unordered.has(offset) ? undefined : offset;
-    });
-    return offset;
+    const response = await this.#session.succeed(node, offsetFetchRequest(brokers, this.id, topic, [0]));
+    return response && Number(offsetIn(response, 0));
   }
 
   /** Before any fault: whether a commit works at all. */

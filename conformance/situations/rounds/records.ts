@@ -8,7 +8,6 @@ import { errorName } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { batchesOf, producedRow, succeeded } from '../../testkit/cluster/partition-requests.ts';
 import { batch, contents } from '../../testkit/records/batches.ts';
-import { RisingOffset } from './rising-offset.ts';
 import type { RoundSession } from './session.ts';
 
 /** No burst begins beyond these, because the checker of acknowledged data keeps every record in memory. */
@@ -22,10 +21,8 @@ export class Records {
   /** By node, a description of its last response to Fetch, if that was an error. */
   readonly refusedReads = new Map<number, string>();
   readonly #session: RoundSession;
-  readonly #latest: RisingOffset;
   /** By node and isolation level, the next offset to fetch. */
   readonly #positions = new Map<number, number[]>();
-  readonly #served = new Map<bigint, string | undefined>();
   /** Consumers skip these offsets; only the final read has them. */
   readonly #bursts: { readonly start: number; readonly end: number }[] = [];
   readonly #batches: Uint8Array[] = [];
@@ -38,8 +35,6 @@ export class Records {
 
   constructor(session: RoundSession) {
     this.#session = session;
-    const rule = { requirement: 'GUA-022', api: 'ListOffsets', what: 'the latest offset' } as const;
-    this.#latest = new RisingOffset(session, rule);
   }
 
   /** Says how the nodes have answered their last writes, if any has refused one. */
@@ -106,8 +101,7 @@ export class Records {
   }
 
   /**
-   * Fetches all that the node has not served yet, except bursts. It checks for changed and skipped records,
-   * and notes errors and the last stable offset.
+   * Fetches all that the node has not served yet, except bursts. It notes errors and the last stable offset.
    */
   async read(node: number, isolationLevel = 0): Promise<void> {
     const positions = this.#positions.get(node) ?? [0, 0];
@@ -126,62 +120,18 @@ export class Records {
 
       const row = succeeded(response?.responses[0]?.partitions[0]);
       if (row && isolationLevel === 1) this.lastStableOffset = Number(row.lastStableOffset);
-      const records = contents(batchesOf(row));
-      if (isolationLevel === 0)
-        this.#expectNoGap(
-          node,
-          from,
-          records.map(({ offset }) => Number(offset)),
-        );
-      for (const { offset, value } of records) {
-        this.#expectAsServed(node, offset, value?.slice(0, 20));
+      for (const { offset } of contents(batchesOf(row))) {
         const burst = this.#bursts.find(({ start, end }) => start <= offset && offset < end);
         positions[isolationLevel] = burst?.end ?? Number(offset) + 1;
       }
     }
   }
 
-  /** Asks the node for the latest offset, and notes it as one that must not fall after a failover. */
   async listLatest(node: number): Promise<void> {
-    const request = this.#session.partition.listRequest(-1n);
-    await this.#latest.read(node, async () => {
-      const row = (await this.#session.ask(node, request))?.topics[0]?.partitions[0];
-      if (row?.errorCode !== NONE) return row && 'refused';
-      this.#latest.raise(node, Number(row.offset));
-      return Number(row.offset);
-    });
+    await this.#session.ask(node, this.#session.partition.listRequest(-1n));
   }
 
-  /** Checks that an offset has the value that was first read there, and remembers that value. */
-  #expectAsServed(node: number, offset: bigint, actual: string | undefined): void {
-    const expected = this.#served.get(offset) ?? actual;
-    const what = `the record that consumers have read at offset ${offset}`;
-    this.#session.compare('GUA-015', { node, api: 'Fetch', what, actual, expected, consequence: 'records' });
-    this.#served.set(offset, expected);
-  }
-
-  /** Checks that a response has not passed over an acknowledged batch, which a consumer would never get. */
-  #expectNoGap(node: number, from: number, offsets: readonly number[]): void {
-    const served = new Set(offsets);
-    const last = offsets.at(-1) ?? from;
-    const actual = this.#session.batchOffsets.filter(
-      (each) => from <= each && each < last && !served.has(each),
-    );
-    const what = `the acknowledged offsets that a Fetch from offset ${from} has skipped`;
-    this.#session.compare('GUA-014', {
-      node,
-      api: 'Fetch',
-      what,
-      actual,
-      expected: [],
-      consequence: 'records',
-    });
-  }
-
-  /**
-   * Produces a batch, and returns whether it is acknowledged. A success also checks the latest offset that
-   * the node has stated before.
-   */
+  /** Produces a batch, and returns whether it is acknowledged. */
   async #send(node: number, records: Uint8Array, timeoutMs: number): Promise<boolean> {
     const request = this.#session.partition.produceRequest(records, { timeoutMs });
     const row = producedRow(await this.#session.ask(node, request, timeoutMs + 1_000));
@@ -189,7 +139,6 @@ export class Records {
     if (row?.errorCode !== NONE) return false;
 
     this.#end = Math.max(this.#end, Number(row.baseOffset) + 1);
-    this.#latest.confirm(node);
     return true;
   }
 }

@@ -35,8 +35,6 @@ export class RoundSession extends ConcurrentClient {
   readonly judge: Judge;
   /** The partition at whose leader the faults aim. */
   readonly partition: Partition;
-  /** The offsets at which it has acknowledged the batches of mixed sizes. */
-  readonly batchOffsets: number[] = [];
   /** The topic with a partition for each client that needs its own. */
   readonly secondTopic: string;
   secondTopicPartitions = 0;

@@ -68,7 +68,6 @@ function mixedBatches(session: RoundSession): Cycle {
     const offset = await append(session, node, partition, records);
     if (offset === undefined) return false;
 
-    session.batchOffsets.push(Number(offset));
     questions = questionsAbout(partition, offset + BigInt(sizes.length - 1), records.at(-1)!);
     return true;
   };
