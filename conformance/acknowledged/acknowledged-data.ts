@@ -42,7 +42,10 @@ export interface AcknowledgedData {
   readonly findings: readonly Finding[];
   /** In rounds of faults: returns the checks of the answers between the faults. */
   readonly answers?: () => Observation[];
-  /** In rounds of faults: whether a wipe or a power loss may have taken a commit, which is therefore not required. */
+  /**
+   * In rounds of faults: whether a wipe or a power loss may have taken a commit, which is therefore not
+   * required.
+   */
   readonly hasExcusedCommits?: () => boolean;
   /** Why nothing is required, although the case has topics. */
   readonly whyOff?: string;
@@ -55,7 +58,9 @@ export interface Demands {
   readonly statedLoss?: string | undefined;
   /** It causes only faults that all of this data must survive. */
   readonly survivesAll?: boolean;
-  /** It plays rounds of faults: its clients only send, and a node loses data only while the others have it. */
+  /**
+   * It plays rounds of faults: its clients only send, and a node loses data only while the others have it.
+   */
   readonly playsRounds?: boolean;
 }
 

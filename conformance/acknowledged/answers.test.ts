@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { NOT_COORDINATOR, NOT_LEADER_OR_FOLLOWER } from '../../spec/protocol/generated/error-codes.ts';
-import { ScriptedCluster } from '../../tests/support/scripted-cluster.ts';
 import { acknowledgedData } from './acknowledged-data.ts';
+import { ScriptedCluster } from './scripted-cluster.ts';
 import { FrameArchive } from './state/frame-archive.ts';
 import { journalFromBytes, journalToBytes } from './stored-journal.ts';
 
@@ -29,7 +29,9 @@ class Script extends ScriptedCluster {
   }
 }
 
-/** Node 1 has the record "a" and the commits 6 and 7. Node 2 has refused both roles, and node 3 was not asked. */
+/**
+ * Node 1 has the record "a" and the commits 6 and 7. Node 2 has refused both roles, and node 3 was not asked.
+ */
 function begun() {
   const script = new Script();
   script.journal.archive = new FrameArchive();

@@ -67,7 +67,10 @@ const recordCounts = {
   repeated: { missing: 0, extra: 1, changed: 0, repeated: 1 },
 } as const;
 
-/** Judges the acknowledged data of an attempt, and states the result as checks of ACK-001 to ACK-005. In rounds of faults it adds the checks of the answers. */
+/**
+ * Judges the acknowledged data of an attempt, and states the result as checks of ACK-001 to ACK-005. In
+ * rounds of faults it adds the checks of the answers.
+ */
 export function dataVerdict({
   acknowledged,
   readBack,

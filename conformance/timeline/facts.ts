@@ -61,8 +61,9 @@ export function factsOf(
   const atMs = wrong?.event.atMs ?? checked?.atMs ?? Number.MAX_VALUE;
   const facts = clusterFacts(atMs, wrong !== undefined, recorded);
 
-  if (wrong?.violates === 'topic' || wrong?.violates === 'disputed')
-    facts.lostTopic = `Node ${wrong.event.node} lacks a topic or partition that was acknowledged.`;
+  const lostTopic = scope?.violations.find(({ violates }) => violates === 'topic' || violates === 'disputed');
+  if (lostTopic)
+    facts.lostTopic = `Node ${lostTopic.event.node} lacks a topic or partition that was acknowledged.`;
   else if (scope instanceof PartitionScope) {
     Object.assign(facts, partitionFacts(scope, atMs, recorded));
     if (!wrong) Object.assign(facts, stallFacts(scope, atMs, nodes));

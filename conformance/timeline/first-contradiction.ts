@@ -66,14 +66,29 @@ export function firstContradictionIn(scope: Scope, search: Search): Explanation 
   const chosen = preferences.map((isPreferred) => fitting.find(isPreferred)).find(Boolean);
   if (chosen === undefined) return undefined;
 
-  const ofRecord = fitting.filter((each) => isOfSameRecord(each, chosen) && isWrong(each));
+  const ofRecord = fitting.filter(isWrong).flatMap((each) => aboutRecordOf(chosen, each) ?? []);
   const contradiction = ofRecord[0] ?? chosen;
   const confirmation = contradiction.isAbsence ? ofRecord.find(({ isAbsence }) => !isAbsence) : undefined;
   return { contradiction, confirmation, hasValue: hasValue(chosen) };
 }
 
-const isOfSameRecord = (a: Contradiction, b: Contradiction): boolean =>
-  a.offset !== undefined && a.offset === b.offset && a.value === b.value;
+/**
+ * Returns the other contradiction if it concerns the same record. An early end of the log concerns all later
+ * ones.
+ */
+function aboutRecordOf(
+  { offset, value, earlier }: Contradiction,
+  other: Contradiction,
+): Contradiction | undefined {
+  if (offset === undefined || other.offset === undefined) return undefined;
+  if (other.offset === offset) return other.value === value ? other : undefined;
+
+  const { isAbsence, isSkipped, event } = other;
+  const endsBefore = isAbsence && !isSkipped && other.offset < offset && earlier.atMs < event.atMs;
+  return endsBefore
+    ? { ...other, offset, value, earlier, text: `${event.text}: offset ${offset} is missing` }
+    : undefined;
+}
 
 /**
  * Whether a correct node may give this response from an old state. A Fetch may end early at any replica, also

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ScriptedCluster } from '../../tests/support/scripted-cluster.ts';
+import { ScriptedCluster } from '../acknowledged/scripted-cluster.ts';
 import { keepSecret } from '../driver/security/secrets.ts';
 import { accountText } from './account.ts';
 import type { Suspicion } from './focus.ts';

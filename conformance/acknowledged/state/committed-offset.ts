@@ -106,7 +106,9 @@ export class CommittedOffset {
     return this.fetched.contradiction;
   }
 
-  /** Compares an answer with the commit that its node must know, and keeps it until the node proves its role. */
+  /**
+   * Compares an answer with the commit that its node must know, and keeps it until the node proves its role.
+   */
   judge(reading: Reading, offset: number, event: TimelineEvent): void {
     // Without RequireStable a new coordinator may answer from a high watermark that lags (AMB-GOF-2).
     if (this.isTransactional || !this.#isComplete || (reading.version >= 7 && !reading.request.requireStable))

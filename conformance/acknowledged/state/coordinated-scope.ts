@@ -130,7 +130,8 @@ export class CoordinatedScope extends Scope {
   }
 
   /**
-   * Records the offset that OffsetFetch has returned, and a contradiction if the commits do not permit it. The deletion of a topic removes its committed offsets.
+   * Records the offset that OffsetFetch has returned, and a contradiction if the commits do not permit it.
+   * The deletion of a topic removes its committed offsets.
    */
   fetched(reading: Reading, partition: string, offset: number, wasTopicDeleted: boolean): void {
     const text = `returns ${offset < 0 ? 'no committed offset' : `the committed offset ${offset}`} for ${partition}`;

@@ -36,7 +36,11 @@ export class FrameArchive {
     if (!this.#members || apisWithCredentials.has(frames[0]!.api ?? '')) return;
 
     const { bytes, ...frame } = frames.at(-1)!;
-    const line = lineOf({ ...frame, sizeBytes: bytes.length, requestMs: frames[0]!.atMs } satisfies FrameLine);
+    const line = lineOf({
+      ...frame,
+      sizeBytes: bytes.length,
+      requestMs: frames[0]!.atMs,
+    } satisfies FrameLine);
     this.#pending.push(line, bytes);
     this.#pendingBytes += line.length + bytes.length;
     if (this.#pendingBytes > memberBytes) this.#compress();

@@ -174,7 +174,9 @@ export class PartitionLog {
     return this.#slots.get(offset)?.served;
   }
 
-  /** Returns the first record in this range that was durably acknowledged outside a transaction before `ms`. */
+  /**
+   * Returns the first record in this range that was durably acknowledged outside a transaction before `ms`.
+   */
   firstAcknowledged(from: number, endOffset: number, ms: number): RequiredRecord | undefined {
     for (let at = 0; at < Math.min(endOffset - from, this.#slots.size); at++) {
       const record = this.#slots.get(from + at)?.required;

@@ -139,7 +139,9 @@ export class Scopes {
     }
   }
 
-  /** Tells the partitions of a ListOffsets request, or the groups of an OffsetFetch, that it is being sent. */
+  /**
+   * Tells the partitions of a ListOffsets request, or the groups of an OffsetFetch, that it is being sent.
+   */
   #noteQuestions(sent: Request): void {
     const { api, request } = sent;
     if (api === 'ListOffsets')

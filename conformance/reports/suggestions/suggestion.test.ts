@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { requirementIds } from '../../../spec/requirements/index.ts';
-import { ScriptedCluster } from '../../../tests/support/scripted-cluster.ts';
+import { ScriptedCluster } from '../../acknowledged/scripted-cluster.ts';
 import type { Subject } from '../../driver/subject/operations.ts';
 import type { Suspicion } from '../../timeline/focus.ts';
 import { timelineOf } from '../../timeline/timeline.ts';

@@ -1,11 +1,12 @@
 /** A journal of exchanges with three brokers whose responses a test states. */
-import { ClusterWatch } from '../../conformance/acknowledged/state/cluster-watch.ts';
-import { Journal } from '../../conformance/acknowledged/state/journal.ts';
-import type { TranscriptFrame } from '../../conformance/driver/client/transcript.ts';
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
-import { buildBatch } from '../../conformance/wire/batch.ts';
-import { encodeRequest, encodeResponse } from '../../conformance/wire/request.ts';
-import type { Tree } from '../../conformance/wire/tree.ts';
+
+import type { TranscriptFrame } from '../driver/client/transcript.ts';
+import type { Subject } from '../driver/subject/operations.ts';
+import { buildBatch } from '../wire/batch.ts';
+import { encodeRequest, encodeResponse } from '../wire/request.ts';
+import type { Tree } from '../wire/tree.ts';
+import { ClusterWatch } from './state/cluster-watch.ts';
+import { Journal } from './state/journal.ts';
 
 const batch = (offset: number, value: string): Uint8Array =>
   buildBatch({ baseOffset: BigInt(offset), records: [{ value: new TextEncoder().encode(value) }] });
