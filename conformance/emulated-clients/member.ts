@@ -292,7 +292,17 @@ export class Member {
     return { ...this.identity, ...join, protocolType, protocols };
   }
 
+  /**
+   * Tries to join. Like real clients, it uses a new member id without a backoff, during which the coordinator
+   * could delete the empty group.
+   */
   async #joinOnce(): Promise<Broken | undefined> {
+    const hadId = this.identity.memberId !== '';
+    const refusal = await this.#sendJoin();
+    return refusal && !hadId && this.identity.memberId !== '' ? await this.#sendJoin() : refusal;
+  }
+
+  async #sendJoin(): Promise<Broken | undefined> {
     const handles = ['MEMBER_ID_REQUIRED', 'UNKNOWN_MEMBER_ID'];
     const response = await this.#player.ask('JoinGroup', this.#joinRequest(), { handles });
     this.#joinedMs = (await this.#player.client.now()).monotonicMs;

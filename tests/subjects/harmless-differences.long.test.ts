@@ -77,3 +77,30 @@ test.each([
   expect(await violatedIn(caseId, limitation)).toContain(id);
   expect(failsEveryBroker(id)).toBe(true);
 });
+
+// Apache Kafka 3.9.2 deletes its empty groups whenever another case deletes a topic.
+test('an emulated client joins although the coordinator forgets an unused member id in each pause', async () => {
+  const unused = new Set();
+  const forgotten = new Set();
+  const forgetting = {
+    apis: ['JoinGroup'],
+    answer: ({ body }) => {
+      unused.delete(body.memberId);
+      return forgotten.has(body.memberId) ? { errorCode: 25 } : undefined;
+    },
+    response: (body) => {
+      if (body.errorCode === 79) unused.add(body.memberId);
+      return body;
+    },
+  };
+  const subject = withLimitations(await openSimulated(allProfiles), [forgetting], 1);
+  const call = (operation, args) => {
+    if (operation === 'time.advance') for (const id of unused) forgotten.add(id);
+    return subject.call(operation, args);
+  };
+
+  const cases = await loadCases(['groups/recorded-requests']);
+  const select = ['groups/recorded-requests[request=OffsetCommit v3]'];
+  const { results } = await simRun({ ...subject, call }, cases, {}, { select, skipsRestarts: true });
+  expect(results.map(({ verdict }) => verdict)).toEqual(['pass']);
+});
