@@ -399,7 +399,6 @@ export const mark = area('MARK', {
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
-    settings: ['message.timestamp.type'],
     applies: both,
     seenBy: ['wire'],
     source: [
@@ -483,6 +482,7 @@ export const mark = area('MARK', {
     profile: 'protocol',
     harm: 'other',
     trigger: 'ordinary',
+    settings: ['message.timestamp.type'],
     applies: both,
     seenBy: ['wire'],
     source: [

@@ -53,7 +53,6 @@ export const old = area('OLD', {
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',
-    settings: ['compression.type'],
     applies: converting,
     seenBy: ['wire'],
     source: [
@@ -434,6 +433,7 @@ export const old = area('OLD', {
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
+    settings: ['compression.type'],
     applies: converting,
     seenBy: ['wire'],
     source: [
