@@ -12,8 +12,6 @@ import { counted, someOf } from './phrases.ts';
 import { paint, paragraph, type Screen } from './terminal.ts';
 import { resultText } from './verdict-words.ts';
 
-export { coreMechanisms };
-
 const isCore = ({ feature }: FeatureResult): boolean => !!feature && coreMechanisms.includes(feature.id);
 
 /**

@@ -10,7 +10,7 @@ import { toolFacts } from '../../cli/tool.ts';
 import type { CaseOutline } from '../../conformance/case.ts';
 import { cellsOf } from '../../conformance/reports/client-cells.ts';
 import { EarlyFailures } from '../../conformance/reports/early-failures.ts';
-import { coreMechanisms, featureLine } from '../../conformance/reports/feature-table.ts';
+import { featureLine } from '../../conformance/reports/feature-table.ts';
 import { renderHtml } from '../../conformance/reports/html/html.ts';
 import type { ReportFolder } from '../../conformance/reports/report-folder.ts';
 import { type Progress, paint, type Screen } from '../../conformance/reports/terminal.ts';
@@ -18,6 +18,7 @@ import type { CaseResult, Header, QuickRun, Summary } from '../../conformance/re
 import { headerOf, type SubjectFacts } from '../../conformance/runner/execution/header.ts';
 import { summarise } from '../../conformance/runner/summary.ts';
 import { assess } from '../../conformance/verdict/assessment.ts';
+import { coreMechanisms } from '../../conformance/verdict/core-faults.ts';
 import { type FeatureId, features } from '../../spec/features/index.ts';
 import { type Batch, batchesOf, rowOrder } from './batches.ts';
 import { address, claims, type Job, type News, seed, shortFormNames } from './jobs.ts';
