@@ -40,7 +40,7 @@ const unknownIds: Gate = (ledger) => {
     .map(({ id, where }) => ({
       gate: 'unknown-id',
       id,
-      message: `${where} names ${id}, which is not a requirement in force`,
+      message: `${where} names ${id}, which is not a requirement in force: correct the id, or remove it there`,
     }));
 };
 

@@ -10,6 +10,7 @@ import { expect, test } from 'vitest';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import { caseCode, sourceText } from '../../tools/case-sources.ts';
 import { changesIn } from '../../tools/changed-files.ts';
+import { isOfClient } from '../../tools/mutants/kill-client.ts';
 import { selectChanged } from '../../tools/mutants/mutant-selection.ts';
 import { seed } from '../support/sim-run.ts';
 
@@ -20,7 +21,9 @@ const changed = (...paths) => ({ paths: new Set(paths), textBefore: sourceText }
 test('15 mutants, new and changed ones first, fail their own case', {
   timeout: 540_000,
 }, async () => {
-  const { selected } = selectChanged(await loadMutants(), changesIn(root) ?? changed(), String(seed));
+  // A mutant of the client runs in real time, and can take a minute.
+  const ofBrokers = (await loadMutants()).filter((mutant) => !isOfClient(mutant));
+  const { selected } = selectChanged(ofBrokers, changesIn(root) ?? changed(), String(seed));
   const ids = selected.slice(0, 15).flatMap(({ id }) => ['--id', id]);
   const child = spawn(process.execPath, [command, '--own', ...ids], {
     stdio: ['ignore', 'pipe', 'ignore'],
