@@ -425,6 +425,7 @@ export interface OpenWait {
   /** The requirement that promises the state, or else those of the case. */
   readonly requirements: readonly string[];
   readonly text: string;
+  readonly facts?: Account['facts'];
 }
 
 /** What a run with a time limit left out. */

@@ -27,6 +27,7 @@ export function withOpenWaits(failures: readonly Failure[], waits: readonly Open
     const awaited = awaitsData(wait) ? 'acknowledged data could be read back' : 'a required state had come';
     return {
       ...failures.find((failure) => isEndOf(wait, failure)),
+      ...(wait.facts && { facts: wait.facts }),
       key: awaitsData(wait) ? unreadKey : `late wait ${wait.requirements}`,
       title: `the time ended before ${awaited} (${someOf(wait.requirements)})`,
       verdict: 'inconclusive',

@@ -23,6 +23,7 @@ export const factNames = [
   'leaderLostDisk',
   'leaderMissedRecord',
   'servesUnreplicated',
+  'servesAlone',
   'lostInRestart',
   'lostAtSuccessor',
   'skippedAtStart',
@@ -66,6 +67,7 @@ export function factsOf(
     facts.lostTopic = `Node ${lostTopic.event.node} lacks a topic or partition that was acknowledged.`;
   else if (scope instanceof PartitionScope) {
     Object.assign(facts, partitionFacts(scope, atMs, recorded));
+    if (checked?.kind === 'read') Object.assign(facts, readFacts(scope, checked, nodes));
     if (!wrong) Object.assign(facts, stallFacts(scope, atMs, nodes));
     else if (isOfLostRecord(wrong))
       Object.assign(facts, recordFacts(scope, wrong, nodes), electionFacts(scope, wrong, nodes));
@@ -118,6 +120,25 @@ function partitionFacts(
     onlyCompactedIsWrong:
       isCompacted && isAlone && 'The topic is compacted, and no uncompacted topic has wrong records.',
     compacted: isCompacted && !isAlone && 'The topic is compacted.',
+  };
+}
+
+/**
+ * States whether the checked read came from a leader that was cut off, and had writes that only it can have.
+ */
+function readFacts(
+  { roles, replicas = [] }: PartitionScope,
+  { node, atMs }: TimelineEvent,
+  nodes: NodeStates,
+): PossibleFacts {
+  const sinceMs = nodes.lastChangeMs(atMs);
+  const hasWrites = roles.unconfirmedWritesTo(node).some(({ sentMs }) => sinceMs < sentMs && sentMs < atMs);
+  return {
+    servesAlone:
+      replicas.length > 1 &&
+      hasWrites &&
+      nodes.isAway(node, atMs) &&
+      `Node ${node} served this read while it was cut off and had unreplicated writes.`,
   };
 }
 

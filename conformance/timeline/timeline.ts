@@ -14,7 +14,7 @@ import { withoutSecrets } from '../driver/security/secrets.ts';
 import type { NodeOutput } from '../driver/subject/operations.ts';
 import type { Session } from '../driver/subject/session.ts';
 import { type Account, chosenEvents, eventText, type MarkedEvent, markedEvents } from './account.ts';
-import { factNames, factsOf } from './facts.ts';
+import { type Facts, factNames, factsOf } from './facts.ts';
 import { type Focus, focusOf, type Suspicion } from './focus.ts';
 import { exitEvents, outputsOf, outputText, recoveryQuote } from './node-output.ts';
 import { NodeStates } from './node-states.ts';
@@ -71,6 +71,11 @@ export function timelineOf(
       .filter(({ lines }) => lines.length > 0)
       .map(({ node, lines }) => ({ name: nameOf(node), text: outputText(lines, anchors, size) })),
   };
+}
+
+/** Returns the facts about the state that a running case is waiting for. */
+export function factsOfWait(observed: Observed): Facts | undefined {
+  return timelineOf(observed, [{ consequence: 'stall', exchanges: [[]] }], false).accounts[0]?.account.facts;
 }
 
 /** Hides secrets in texts, and shortens names. `about` stays whole, to be searched for in the output. */

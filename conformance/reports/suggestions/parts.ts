@@ -11,12 +11,6 @@ export const parts = {
     '20-membership.md',
     'cluster/membership/membership.ts',
   ],
-  registration: [
-    'membership',
-    'the registration of a broker that may have lost data',
-    '20-membership.md',
-    'cluster/membership/register-broker.ts',
-  ],
   zkRegistration: [
     'membership',
     'the registration of brokers in ZooKeeper',
@@ -201,12 +195,6 @@ export const parts = {
     '13-index.md',
     'storage/log/find-batch.ts',
   ],
-  abortedLookup: [
-    'indexing',
-    'the lookup of aborted transactions',
-    '16-markers.md',
-    'storage/log/aborted-in-region.ts',
-  ],
   timeLookup: [
     'indexing',
     'the lookup of a record by its time',
@@ -230,19 +218,17 @@ export const parts = {
 
 export type PartName = keyof typeof parts;
 
-/** The parts that only a design with an ISR has, and what another design has in their place, if anything. */
-export const withoutIsr: Partial<Record<PartName, PartName | null>> = {
+/** The parts that only a design with an ISR has, and what another design has in their place. */
+export const withoutIsr: Partial<Record<PartName, PartName>> = {
   isr: 'commit',
   isrChanges: 'replacedLeader',
   election: 'vote',
   controllerState: 'vote',
-  registration: null,
 };
 
 /** The parts that only KRaft mode has, and those of ZooKeeper mode in their place. */
 export const withZooKeeper: Partial<Record<PartName, PartName>> = {
   sessions: 'zkBrokerLoss',
-  registration: 'zkRegistration',
   quorum: 'zkFailover',
   controllerState: 'zkFailover',
   metadataLog: 'zkFailover',

@@ -31,7 +31,8 @@ export const rules: readonly Rule[] = [
   { facts: ['acknowledgedWhenReplaced'], part: 'commit' },
   { facts: ['epochWentBack'], part: 'controllerState' },
   { facts: ['replacedLeaderLeads'], part: 'isrChanges' },
-  { facts: ['leaderLostDisk'], part: 'registration' },
+  // Its registration may have hidden the loss, or the election may have ignored it.
+  { facts: ['leaderLostDisk'] },
   { facts: ['leaderOutsideIsr'], violates: ['GUA-018', 'ELE'], part: 'election' },
   { facts: ['leaderOutsideIsr', 'servesUnreplicated'] },
   { facts: ['leaderOutsideIsr'], part: 'controllerState' },
@@ -49,6 +50,8 @@ export const rules: readonly Rule[] = [
   { violates: ['RAS-021', 'REP-027', 'ELE-033'] },
   // An absent broker is in the ISR if its loss was not noticed, or if the controller ignores the loss.
   { violates: ['ISR-008', 'ISR-010'] },
+  // The high watermark may not have moved, or the waiting request may have missed that.
+  { violates: ['ISR-027'] },
 
   // Single requirements come before their areas.
   {
@@ -76,7 +79,7 @@ export const rules: readonly Rule[] = [
   { violates: ['GUA-019', 'REP-001', 'REP-010', 'REP-014'], part: 'truncation' },
   { violates: ['GUA-018'], part: 'election' },
   {
-    violates: ['FET-007', 'FET-008', 'FET-021', 'ISR-024', 'ISR-025', 'ISR-027', 'MARK-023'],
+    violates: ['FET-007', 'FET-008', 'FET-021', 'ISR-024', 'ISR-025', 'MARK-023'],
     part: 'waiting',
   },
   { violates: ['FET-004', 'FET-005', 'FET-044'], part: 'fetchLimits' },
@@ -120,13 +123,9 @@ export const rules: readonly Rule[] = [
     violates: ['ACK', 'GUA-014', 'GUA-015', 'FET-015', 'MARK', 'PRD-009'],
     part: 'cleaner',
   },
+  { facts: ['servesAlone'], isOfData: true, violates: ['GUA-014', 'GUA-015', 'GUA-017'], part: 'isr' },
   { facts: ['skippedAtStart'], part: 'offsetLookup' },
   { facts: ['lostInRestart'], part: 'recovery' },
   { facts: ['lostAtSuccessor'], part: 'commit' },
   { facts: ['leaderMissedRecord'], part: 'following' },
-
-  // The index of aborted transactions is also rewritten by recovery, truncation and compaction.
-  { violates: ['MARK-007'], facts: ['lastFault'] },
-  { violates: ['MARK-007'], facts: ['compacted'] },
-  { violates: ['MARK-007'], part: 'abortedLookup' },
 ];

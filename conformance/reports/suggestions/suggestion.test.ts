@@ -4,7 +4,7 @@ import { requirementIds } from '../../../spec/requirements/index.ts';
 import { ScriptedCluster } from '../../acknowledged/scripted-cluster.ts';
 import type { Subject } from '../../driver/subject/operations.ts';
 import type { Suspicion } from '../../timeline/focus.ts';
-import { timelineOf } from '../../timeline/timeline.ts';
+import { factsOfWait, timelineOf } from '../../timeline/timeline.ts';
 import { parts } from './parts.ts';
 import { rules } from './rules.ts';
 import { suggestionFor } from './suggestion.ts';
@@ -77,6 +77,7 @@ test('a stall after an exit names the exit, and suggests nothing', async () => {
 
   const { facts, mechanism } = entryOf(cluster, stall);
   expect(facts.exited).toBe('The process of node 1 has exited by itself: it ended with code 1.');
+  expect(factsOfWait(cluster).exited).toBe(facts.exited);
   expect([facts.notRejoined, mechanism]).toEqual([undefined, undefined]);
 });
 

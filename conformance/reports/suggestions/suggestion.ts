@@ -33,7 +33,7 @@ function fits(rule: Rule, { requirement = '', consequence, facts = {} }: Suspect
   );
 }
 
-function inDesign(part: PartName, design: Design): PartName | null | undefined {
+function inDesign(part: PartName, design: Design): PartName | undefined {
   if (!isClaimed('isr', design) && part in withoutIsr) return withoutIsr[part];
   return (design.mode === 'zk' && withZooKeeper[part]) || part;
 }

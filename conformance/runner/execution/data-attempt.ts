@@ -270,7 +270,9 @@ export class DataAttempt {
     const { readBack, whyUnread, isAvailable, journal, leftOut } = this.data;
     const { outcome, observations } = this.#verdict;
     const trace: Trace = { observations, counters: {} };
-    const judgement = judge({ ...definition, checks: ofAcknowledgedData }, trace, claims);
+    // The rounds declare the requirements of their answers, besides those of the data.
+    const declared = definition.isOpenEnded ? definition.checks : ofAcknowledgedData;
+    const judgement = judge({ ...definition, checks: declared }, trace, claims);
     const checks = asDataChecks(definition, judgement.checks.map(checkWithoutSecrets));
 
     const isWrong = checks.some(isViolation);

@@ -6,6 +6,7 @@ import type { Session } from '../../driver/subject/session.ts';
 import { answeredKinds } from '../../driver/subject/stalls.ts';
 import type { CaseResult } from '../../result.ts';
 import { caseName } from '../../result.ts';
+import { factsOfWait } from '../../timeline/timeline.ts';
 import { isOutage, type Suspected } from '../../verdict/crashes.ts';
 import { type CutOffFacts, hasSeenAnything } from '../../verdict/cut-off-attempt.ts';
 import { resultOfAttempt } from '../../verdict/result-of.ts';
@@ -207,8 +208,12 @@ export class CaseAttempts {
       naming,
     );
 
-    const waitWatcher = this.#parts.record.lateWaits.watcherFor(definition, caseName(definition.id, axis));
-    const data = new DataAttempt(host, planned, {
+    const waitWatcher = this.#parts.record.lateWaits.watcherFor(
+      definition,
+      caseName(definition.id, axis),
+      () => factsOfWait(data.observed),
+    );
+    const data: DataAttempt = new DataAttempt(host, planned, {
       waitWatcher,
       options,
       prefix,

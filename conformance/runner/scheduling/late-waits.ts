@@ -30,9 +30,9 @@ export class LateWaits {
 
   /**
    * Returns the watcher of one test, which records and reports its late waits if they concern an enforced
-   * MUST.
+   * MUST. A wait gets the facts of its time, because its test may never have a result.
    */
-  watcherFor(definition: CaseDefinition, test: string): WaitWatcher {
+  watcherFor(definition: CaseDefinition, test: string, factsNow?: () => OpenWait['facts']): WaitWatcher {
     const { subject, timeoutScale, claims, listener } = this.#options;
     const canFail = (id: RequirementId): boolean =>
       requirements[id].level === 'MUST' && isEnforced(requirements[id], claims);
@@ -40,7 +40,8 @@ export class LateWaits {
       lateMs: usualWaitMsOf(definition, subject) * Math.max(1, timeoutScale),
       noteLate: ({ requirement, text }) => {
         const ids = requirement === undefined ? definition.checks : [requirement as RequirementId];
-        const wait = { test, requirements: ids.filter(canFail), text };
+        const facts = subject.clock === 'real' && factsNow?.();
+        const wait = { test, requirements: ids.filter(canFail), text, ...(facts && { facts }) };
         this.onLate?.();
         if (wait.requirements.length > 0) {
           this.#open.add(wait);
