@@ -5,9 +5,16 @@
  *         covers the fields below it. The `checks` of a vector come before both tables.
  */
 import { isDeepStrictEqual } from 'node:util';
+import {
+  INELIGIBLE_REPLICA,
+  NONE,
+  OPERATION_NOT_ATTEMPTED,
+} from '../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { DecisionName } from '../driver/library/decisions.ts';
 import type { LibraryArgs, LibraryOk } from '../driver/library/operations.ts';
+
+const refusals: readonly number[] = [INELIGIBLE_REPLICA, OPERATION_NOT_ATTEMPTED];
 
 type Requirements = Readonly<Record<string, RequirementId>>;
 
@@ -110,6 +117,30 @@ const free = <Name extends DecisionName>(
   allows: (comparison: Comparison<Name>) => boolean,
 ): FreeDecisionFields => ({ operations, fields, why, allows });
 
+/**
+ * Whether the replicas in the ISR and in the open proposal have all records below `offset` after the event at
+ * `index`, and the ISR has its minimum.
+ */
+function isReplicated(
+  { config, state, input, expected, index }: Comparison<'leader.replicate'>,
+  offset: bigint,
+): boolean {
+  const ends = new Map([[config.brokerId, BigInt(state.logEndOffset)]]);
+  let [isr, proposed] = [state.isr, state.isr];
+  for (const [at, event] of input.slice(0, index + 1).entries()) {
+    const { errorCode, divergingEpoch, proposedIsr } = expected.response[at]!;
+    if (errorCode !== NONE || divergingEpoch) continue;
+    if (event.event === 'append') ends.set(config.brokerId, ends.get(config.brokerId)! + 1n);
+    if (event.event === 'fetch') ends.set(event.replicaId, BigInt(event.fetchOffset));
+    if (event.event === 'answer' && event.errorCode === NONE) isr = proposed;
+    if (event.event === 'answer' && refusals.includes(event.errorCode)) proposed = isr;
+    proposed = proposedIsr ?? proposed;
+  }
+
+  const hasMinimum = isr.length >= Math.min(config.minInsyncReplicas, config.replicas.length);
+  return hasMinimum && [...isr, ...proposed].every((id) => (ends.get(id) ?? -1n) >= offset);
+}
+
 export const freeDecisionFields: readonly FreeDecisionFields[] = [
   free(
     ['controller.registerBroker'],
@@ -207,6 +238,19 @@ export const freeDecisionFields: readonly FreeDecisionFields[] = [
     },
   ),
   free(
+    ['leader.replicate'],
+    ['response.highWatermark'],
+    'The high watermark need not wait for a follower that is neither in the ISR nor proposed, and may be recomputed after any event.',
+    (comparison) => {
+      const { expected, actual, index } = comparison;
+      const highWatermark = BigInt(actual.response[index]!.highWatermark);
+      return (
+        highWatermark > BigInt(expected.response[index]!.highWatermark) &&
+        isReplicated(comparison, highWatermark)
+      );
+    },
+  ),
+  free(
     ['follower.applyFetch'],
     ['state.highWatermark'],
     'A follower that has records of the diverging epoch may adopt the high watermark of that response, up to its new log end offset.',
@@ -220,8 +264,23 @@ export const freeDecisionFields: readonly FreeDecisionFields[] = [
   ),
 ];
 
+/** The choices that only the models meet, because no vector has their situation. */
+const choicesInModels: Readonly<Record<string, readonly string[]>> = {
+  'controller.heartbeats': [
+    'A broker that was already in a controlled shutdown may stop at once, or wait for the others.',
+  ],
+  'controller.alterPartition': [
+    'If several errors apply, any of them may be returned, except that STALE_BROKER_EPOCH comes first and INELIGIBLE_REPLICA after the errors of epochs.',
+  ],
+  'leader.replicate': [
+    'A `wait` may propose to remove a follower that has lagged for more than `replicaLagTimeMaxMs`, and must after one and a half times that.',
+  ],
+  'follower.applyFetch': ['A follower may keep its high watermark if that of its leader is lower.'],
+};
+
 /** Says in which situations an operation has more than one correct answer. */
 export const freedomsOf = (operation: string): string[] =>
   freeDecisionFields
     .filter(({ operations }) => operations.some((each) => each === operation))
-    .map(({ why }) => why);
+    .map(({ why }) => why)
+    .concat(choicesInModels[operation] ?? []);

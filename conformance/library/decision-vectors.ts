@@ -150,7 +150,10 @@ function expectParts(
 ): boolean {
   const outcomes = checks.flatMap(({ requirement, path: part, above }) =>
     fieldsOf(partAt(actual, part), partAt(expected, part), part).map(({ path, value, wanted }) => {
-      const expectation = expect(requirement, value, `field ${path} of "${title}"`, { field: path });
+      const expectation = expect(requirement, value, `field ${path} of "${title}"`, {
+        field: path,
+        ...(path.endsWith('/errorCode') && { compares: 'error' }),
+      });
       if (above === undefined) return expectation.equals(wanted);
       return expectation.holds(
         (number?: string | number) => number !== undefined && BigInt(number) > BigInt(above),

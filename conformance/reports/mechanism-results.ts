@@ -43,13 +43,16 @@ function resultOf(
   if (cases.length === 0) return { title, operations, requirements: [], state: 'not run', text: 'not run' };
 
   // A model also names the requirements of operations that the library lacks.
-  const named = new Set(cases.flatMap(({ isDrawn, reqs }) => (isDrawn ? [] : reqs)));
+  const named = new Set(
+    cases.flatMap(({ isDrawn, reqs, checks }) => (isDrawn ? checks.map(({ req }) => req) : reqs)),
+  );
   const requirements = assess({ header, cases }).requirements.filter(
     ({ id, state }) => state.startsWith('covered') || (named.has(id) && state !== 'excluded'),
   );
   const [met, failed, warned] = ['covered-pass', 'covered-fail', 'covered-warn'].map(
     (wanted) => requirements.filter(({ state }) => state === wanted).length,
   ) as [number, number, number];
+  const open = requirements.length - met - failed - warned;
   const skipped = cases.filter(isSkipped).length;
   const undecided = cases.filter(
     (result) => result.verdict !== 'fail' && ['failed', 'inconclusive'].includes(outcomeOf(result)),
@@ -59,10 +62,11 @@ function resultOf(
     `${met} of ${counted(requirements.length, 'requirement')} met`,
     failed > 0 && `${failed} failed`,
     warned > 0 && counted(warned, 'warning'),
+    open > 0 && `${open} undecided`,
     skipped > 0 && `${counted(skipped, 'test')} skipped`,
     undecided > 0 && `${counted(undecided, 'test')} without a result`,
   ];
-  const isWhole = met > 0 && met + warned === requirements.length && skipped + undecided === 0;
+  const isWhole = met > 0 && open + skipped + undecided === 0;
   const state = failed > 0 ? 'failing' : isWhole ? 'passed' : 'partial';
   return { title, operations, requirements, state, text: parts.filter(Boolean).join(', ') };
 }

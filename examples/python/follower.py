@@ -19,7 +19,7 @@ def apply_fetch(config, state, fetched):
         if diverging["leaderEpoch"] in epochs:
             end = min(end, int(diverging["endOffset"]))
     elif fetched["errorCode"] == 0:
-        high_watermark = min(end, int(fetched["highWatermark"]))
+        high_watermark = max(start, min(end, int(fetched["highWatermark"])))
         start = max(start, min(leader_start, high_watermark))
 
     return {
@@ -28,7 +28,7 @@ def apply_fetch(config, state, fetched):
             "currentLeaderEpoch": config["leaderEpoch"],
             "fetchOffset": str(end),
             "lastFetchedEpoch": max((epoch for epoch, first in epochs.items() if first < end), default=-1),
-            "logStartOffset": str(start),
+            "logStartOffset": str(min(start, end)),
         },
     }
 

@@ -79,7 +79,7 @@ export const isr = area('ISR', {
     ],
   }),
   'ISR-006': must({
-    title: 'A leader proposes one change of the ISR at a time',
+    title: 'A leader has one open proposal, until it is accepted or refused',
     text: `Until a proposed change of the ISR is accepted, refused or replaced by newer metadata, the leader MUST NOT
       propose another one for this partition. After INELIGIBLE_REPLICA (107) or OPERATION_NOT_ATTEMPTED (55) it MUST
       drop the proposal, and the ISR is as before. After any other error, and without a response, the proposal MUST

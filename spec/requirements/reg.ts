@@ -242,8 +242,9 @@ export const reg = area('REG', {
     source: [`${CLUSTER}#registerBroker`],
   }),
   'REG-031': must({
-    title: 'A repeated registration does not fence the broker',
-    text: `BrokerRegistration with the incarnation id of an unfenced broker MUST keep the broker unfenced.`,
+    title: 'A repeated registration keeps the state of the broker',
+    text: `BrokerRegistration with the incarnation id of an unfenced broker MUST keep the broker unfenced. It MUST NOT end
+      a controlled shutdown.`,
     why: 'A broker that got no response retries the request. Its partitions must keep their leaders.',
     profile: 'internal',
     harm: 'client',
@@ -281,7 +282,7 @@ export const reg = area('REG', {
     title: 'A stopping leader waits until the other brokers know the new leaders',
     text: `For a heartbeat with want_shut_down=true from a broker whose partitions got new leaders, the
       controller MUST return should_shut_down=false until every other active broker has applied the metadata
-      up to the start of this shutdown.`,
+      up to these leader changes.`,
     why: 'Clients that ask another broker for the leader would be sent to the process that has exited.',
     profile: 'internal',
     harm: 'other',

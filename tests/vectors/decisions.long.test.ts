@@ -104,6 +104,25 @@ test('the program in the guide becomes the example by its fix, and its failure n
   );
 });
 
+test('a replica that makes the other allowed choices violates nothing', async () => {
+  const leader = 'reference/partitions/isr/partition-leader.ts';
+  const choices = [
+    { file: leader, from: 'if (counts) ends', to: 'if (this.#maximalIsr.includes(id)) ends' },
+    { file: leader, from: '!WAIT_FOR_METADATA.has(errorCode)', to: 'true' },
+    {
+      file: 'reference/partitions/isr/follower-progress.ts',
+      from: '<= lagTimeMaxMs',
+      to: '<= 1.5 * lagTimeMaxMs',
+    },
+    {
+      file: 'reference/partitions/followers/followed-partition.ts',
+      from: 'if (isOffset(highWatermark))',
+      to: 'if (highWatermark > before)',
+    },
+  ];
+  expect(await violatedBy(choices)).toEqual([]);
+});
+
 // tests/external/decision-mutants.external.ts tries all mutants of these requirements, one at a time.
 test('a mutant of each file violates its requirement', async () => {
   const ids = [

@@ -56,7 +56,8 @@ export const libraryMeanings: Readonly<Record<string, string>> = {
   change: 'The kind of change.',
   epochs: 'The leader epochs of the log, in ascending order.',
   leaderEpoch: 'A leader epoch.',
-  'args.leaderEpoch': 'The requested epoch, or −1.',
+  'args.leaderEpoch':
+    'The requested epoch, or −1 for none. Any other negative number is an epoch below all those of the log.',
   'ok.leaderEpoch': 'The epoch whose end is returned, or −1.',
   'ok.endOffset': 'The offset after its last record, or −1.',
   startOffset: 'The first offset of this epoch.',

@@ -119,7 +119,7 @@ export const libraryOperations = {
   ),
   'leaderEpochs.update': operation(
     'Applies changes to an empty list of leader epochs: `assign` begins an epoch at an offset, `truncateFromEnd` and `truncateFromStart` say where the log now ' +
-      'ends or begins (their leader epoch is -1). Returns the list. A new entry replaces those whose epoch or start offset is not below its own, unless the last entry has the same epoch and begins no later.',
+      'ends or begins (their leader epoch is -1). Returns the list. A new entry replaces those whose epoch or start offset is not below its own, unless the last entry has the same epoch and begins no later. `truncateFromEnd` removes the entries that begin at or above the offset. Of those that begin at or below it, `truncateFromStart` keeps only the last, which then begins there.',
     object({
       changes: list(
         object({

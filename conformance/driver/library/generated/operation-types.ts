@@ -151,7 +151,7 @@ export interface OperationTypes {
       /** An absolute offset. An int64 as a decimal string. */ readonly offset: string;
     };
   };
-  /** Applies changes to an empty list of leader epochs: `assign` begins an epoch at an offset, `truncateFromEnd` and `truncateFromStart` say where the log now ends or begins (their leader epoch is -1). Returns the list. A new entry replaces those whose epoch or start offset is not below its own, unless the last entry has the same epoch and begins no later. */
+  /** Applies changes to an empty list of leader epochs: `assign` begins an epoch at an offset, `truncateFromEnd` and `truncateFromStart` say where the log now ends or begins (their leader epoch is -1). Returns the list. A new entry replaces those whose epoch or start offset is not below its own, unless the last entry has the same epoch and begins no later. `truncateFromEnd` removes the entries that begin at or above the offset. Of those that begin at or below it, `truncateFromStart` keeps only the last, which then begins there. */
   readonly 'leaderEpochs.update': {
     readonly args: {
       /** The changes in order. */ readonly changes: ReadonlyArray<{
@@ -175,7 +175,7 @@ export interface OperationTypes {
         /** The first offset of this epoch. An int64 as a decimal string. */ readonly startOffset: string;
       }>;
       /** The offset after the last record. An int64 as a decimal string. */ readonly logEndOffset: string;
-      /** The requested epoch, or −1. */ readonly leaderEpoch: number;
+      /** The requested epoch, or −1 for none. Any other negative number is an epoch below all those of the log. */ readonly leaderEpoch: number;
     };
     readonly ok: {
       /** The epoch whose end is returned, or −1. */ readonly leaderEpoch: number;
