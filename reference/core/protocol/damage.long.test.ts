@@ -14,6 +14,8 @@ import { decodeRequestHeader } from './headers.ts';
 const CUTS = 8;
 const CHANGES = 14;
 const CEILING_BYTES = 512 * 1024 * 1024;
+/** Other tests may have run in this process. */
+const bytesBefore = usedBytes();
 const folder = new URL('../../../spec/fixtures/wire/', import.meta.url);
 
 /** Marsaglia's xorshift: the seed is the whole story of a failure. */
@@ -138,6 +140,10 @@ test('reads or rejects random bytes as a request header', () => {
 });
 
 function expectSmall(): void {
+  expect(usedBytes() - bytesBefore).toBeLessThan(CEILING_BYTES);
+}
+
+function usedBytes(): number {
   const { heapUsed, external, arrayBuffers } = process.memoryUsage();
-  expect(heapUsed + Math.max(external, arrayBuffers)).toBeLessThan(CEILING_BYTES);
+  return heapUsed + Math.max(external, arrayBuffers);
 }

@@ -17,6 +17,8 @@ import { readRecords } from './read-batch.ts';
 const CHANGES = 150;
 const LIMIT_BYTES = 1_000_000;
 const CEILING_BYTES = 512 * 1024 * 1024;
+/** Other tests may have run in this process. */
+const bytesBefore = usedBytes();
 const compression = nodeCompression();
 const digest = nodeDigest();
 const folder = new URL('../../../spec/fixtures/batches/', import.meta.url);
@@ -76,8 +78,7 @@ test('reads or rejects changed batches', () => {
         throw new Error(`${id} ${Buffer.from(copy).toString('hex')}`, { cause: error });
       }
     }
-    const { heapUsed, arrayBuffers } = process.memoryUsage();
-    expect(heapUsed + arrayBuffers).toBeLessThan(CEILING_BYTES);
+    expect(usedBytes() - bytesBefore).toBeLessThan(CEILING_BYTES);
   }
   expect(tried).toBeGreaterThan(25_000);
 });
@@ -93,3 +94,8 @@ test('the CRC detects every flipped bit from the attributes on', () => {
     expect(isIntact(copy, 0, size, digest)).toBe(outside);
   }
 });
+
+function usedBytes(): number {
+  const { heapUsed, arrayBuffers } = process.memoryUsage();
+  return heapUsed + arrayBuffers;
+}
