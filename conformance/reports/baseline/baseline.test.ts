@@ -10,7 +10,7 @@ import { checked, ended } from '../../runner/testing/made-results.ts';
 import { assess } from '../../verdict/assessment.ts';
 import { undecided } from '../../verdict/changed-verdict.ts';
 import { resultOf } from '../../verdict/result-of.ts';
-import { type Baseline, marked } from './baseline.ts';
+import { type Baseline, compare, marked } from './baseline.ts';
 import { changed, linesOf } from './changed-baseline.ts';
 import { comparisonText } from './comparison-text.ts';
 import { upgradedBaseline } from './earlier-baselines.ts';
@@ -245,4 +245,13 @@ describe('a loss', () => {
   ])('%s', (_, found, exitCode) => {
     expect(assess({ cases: [marked(record(known), found)] }).exitCode).toBe(exitCode);
   });
+});
+
+test('a failure is new only if its test had a result, or the baseline covers all tests', () => {
+  const crash = ended({ kind: 'gone', how: 'crash', message: 'x' });
+  const kindWith = (fields) => compare({ schemaVersion: 1, failures: [], ...fields }, crash).kind;
+
+  expect(kindWith({ tested: [] })).toBe('unrecorded');
+  for (const fields of [{}, { tested: [crash.caseId] }, { tested: [], coversAllTests: true }])
+    expect(kindWith(fields)).toBe('new');
 });

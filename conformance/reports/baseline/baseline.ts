@@ -76,6 +76,8 @@ export interface Baseline {
   readonly tested?: readonly string[];
   /** Not in the file: the cases that applied to the subject, by default the tested ones. */
   readonly applicable?: readonly string[];
+  /** Not in the file: a failure is new even if its test is not in `tested`. */
+  readonly coversAllTests?: true;
   /** What the subject advertised. */
   readonly apiVersions?: ApiVersions;
 }
@@ -135,8 +137,12 @@ export function compare(baseline: Baseline, result: CaseResult): Comparison | un
 /**
  * Whether the test had a result when the baseline was written. A baseline without `tested` covers all tests.
  */
-function hadResult({ tested }: Baseline, rows: readonly BaselineRow[], result: CaseResult): boolean {
-  if (tested === undefined) return true;
+function hadResult(
+  { tested, coversAllTests }: Baseline,
+  rows: readonly BaselineRow[],
+  result: CaseResult,
+): boolean {
+  if (tested === undefined || coversAllTests) return true;
   if (rows.length > 0) return rows.some((row) => !isOfPreparation(row) || row.intermittent);
   return tested.some((name) => standsFor(name, result));
 }
