@@ -30,6 +30,7 @@ const samples = {
   '--level': ['must', 'may'],
   '--profile': ['protocol', 'isr'],
   '--release': ['3.9', '4.3'],
+  '--derived-from': ['4.3.1', 'none'],
   '--shard': ['1/2', '2/2'],
   '--only': ['whole', 'partitions'],
   '--faults': ['cut', 'crash'],

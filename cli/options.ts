@@ -29,11 +29,12 @@ const headings: Readonly<Record<string, readonly string[]>> = {
     'model',
     'profile',
     'release',
+    'derived-from',
     'cases',
     'rerun-failed',
     'continue',
   ],
-  'Time:': ['budget', 'jobs', 'timeout-scale', 'fail-fast'],
+  'Time:': ['budget', 'jobs', 'timeout-scale', 'max-wait', 'fail-fast'],
   'Reports and CI:': [
     'out',
     'report',
