@@ -10,6 +10,11 @@ import { violatedBy } from '../vectors/play-decisions.ts';
 
 /** Mutants whose change no operation can show, with the reason. */
 const outOfReach: Readonly<Record<string, string>> = {
+  'ELE-029-a': 'it changes only a leader with the id 0, and this program plays no vector with other numbers',
+  'FET-001-a': 'it changes only a negative fetch offset, which no follower sends',
+  'FET-009-a': 'it changes the last stable offset, which no operation returns',
+  'FET-009-b': 'it changes the log start offset of a leader, which no operation returns',
+  'FET-009-c': 'it changes the last stable offset, which no operation returns',
   'QUO-001-a': 'it changes only a quorum of one voter, and the vectors of votes have several',
   'QUO-007-a': 'it changes the node that asks for votes, and the operations have only the one that answers',
 };
