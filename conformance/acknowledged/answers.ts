@@ -9,9 +9,8 @@ import type { Observation } from '../driver/checks/expectations.ts';
 import { boundaryFaults } from '../driver/subject/boundary-faults.ts';
 import { mayLoseCommit, mayLoseRecords, type Treatment } from './permitted-losses.ts';
 import type { CoordinatedScope } from './state/coordinated-scope.ts';
-import type { Contradiction, Question } from './state/events.ts';
+import type { Contradiction, JudgedAnswer, Question } from './state/events.ts';
 import { PartitionScope } from './state/partition-scope.ts';
-import type { JudgedAnswer } from './state/role-proof.ts';
 import type { Scopes } from './state/scopes.ts';
 
 /** `restart`: the cluster is too small for a failover. `hidden`: the fault hit a node behind one address. */

@@ -150,3 +150,9 @@ function joined(first: TimelineEvent, second: TimelineEvent): TimelineEvent | un
   const both = acknowledgement([...first.offsets, ...second.offsets]);
   return both.offsets!.length > shownRanges ? undefined : { ...second, sinceMs, ...both };
 }
+
+/** An answer after a fault. It is right if it has no contradiction. */
+export interface JudgedAnswer {
+  readonly sentMs: number;
+  readonly contradiction: Contradiction | undefined;
+}

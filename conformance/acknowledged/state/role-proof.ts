@@ -9,19 +9,13 @@
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Tree } from '../../wire/tree.ts';
-import type { Contradiction, TimelineEvent } from './events.ts';
+import type { Contradiction, JudgedAnswer, TimelineEvent } from './events.ts';
 import type { Reading, Request } from './scope.ts';
 
 /** A value that a node has acknowledged or returned. A newer one has a higher rank. */
 export interface Statement {
   readonly rank: number;
   readonly event: TimelineEvent;
-}
-
-/** An answer after a fault. It is right if it has no contradiction. */
-export interface JudgedAnswer {
-  readonly sentMs: number;
-  readonly contradiction: Contradiction | undefined;
 }
 
 /** With these errors a node says that it lacks the role, or is still taking it over. */

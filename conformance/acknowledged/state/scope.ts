@@ -6,8 +6,8 @@
 import { errorName } from '../../../spec/protocol/errors.ts';
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
+import type { JudgedAnswer } from './events.ts';
 import { byTime, type Contradiction, condensed, type Question, type TimelineEvent } from './events.ts';
-import type { JudgedAnswer } from './role-proof.ts';
 
 /** A request, decoded. */
 export interface Request {
