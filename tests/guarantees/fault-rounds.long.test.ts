@@ -11,7 +11,7 @@ import { selectCases } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { drawRoundGroups, outdatedVoter, roundValues } from '../../conformance/situations/rounds/round.ts';
 import { faultsText } from '../../conformance/timeline/fault-counts.ts';
-import { isrClaims } from '../support/equal-nodes.ts';
+import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import { seed, simRun } from '../support/sim-run.ts';
 
 const [onThree] = faultRounds;
@@ -264,6 +264,12 @@ test('a situation is played on the cluster of the rounds, and looks up old recor
         : body,
   }));
   expect(failed).toEqual(['LOF-003']);
+});
+
+test('a situation does not take the late records of earlier rounds for new ones', async () => {
+  const options = { claims: isrClaims, seed: 2 };
+  const { results } = await simRun(await openEqualNodes(2), [roundsCase(onThree)], {}, options);
+  expect(results[0].verdict).toBe('pass');
 });
 
 test('a saved scenario of majorities is played as rounds', async () => {

@@ -35,6 +35,8 @@ const followerFetchMs = 700;
 /** More than a small segment. */
 const weakBatches = 9;
 
+const highest = (times: readonly bigint[]): bigint => times.reduce((a, b) => (a > b ? a : b), 0n);
+
 /** Sends a request now. After the repair it passes the response to `note`, and closes the connection. */
 async function sendAndCollectLater<Name extends Api>(
   { brokers, afterRepair }: Scene,
@@ -148,6 +150,9 @@ export async function writeUnreplicated(
 ): Promise<Record<'acknowledged' | 'visible', KnownLog[]>> {
   const { workload } = scene;
   const known = new Map(logs.map((log) => [log, new Set(log.sent.keys())]));
+  // Late records of an earlier fault may have been replicated after all.
+  const earlier = logs.flatMap(({ sent }) => [...new Set(sent.values())]).flatMap(({ records }) => records);
+  const afterEarlier = highest(earlier.map(({ timestamp }) => timestamp)) + 1n;
   for (const log of logs) log.divergesAt ??= log.end;
 
   const isStored = (errorCode: number): boolean => errorCode === errorCodes.NONE;
@@ -181,7 +186,7 @@ export async function writeUnreplicated(
   const visible = logsWhere(await fetchAll(leader, logs, ({ end }) => end), (row, log) =>
     log.observe(row, 0).some(({ value }) => !known.get(log)!.has(value ?? '')),
   );
-  const afterAll = logs.reduce((time, { newest }) => (newest > time ? newest : time), 0n) + 300_000n;
+  const afterAll = highest([...logs.map(({ newest }) => newest + 300_000n), afterEarlier]);
   const found = logsWhere(
     await listAll(leader, weak, afterAll),
     ({ errorCode, offset = -1n }, log) => isStored(errorCode) && offset >= log.end,
