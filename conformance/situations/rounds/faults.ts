@@ -10,8 +10,9 @@ export interface Roles {
   readonly out: readonly number[];
   readonly others: readonly number[];
   readonly restarted: readonly number[];
-  /** The first node of `out` is the controller. */
-  readonly isController: boolean;
+  /** The node that gets writes while no other one runs, if the round has such a time. */
+  readonly alone: number;
+  readonly controller: number | undefined;
 }
 
 /** What can be done to a subject. */

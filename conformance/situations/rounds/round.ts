@@ -22,7 +22,7 @@ export const roundValues = {
   isPair: [false, true],
   /** Which of the other nodes are killed and started at once. */
   restart: [...times(4, 'none'), 'next', 'last', 'all', 'all'],
-  /** For so long the node first runs without any other one. */
+  /** For so long the node first runs without any other one. With `not-controller`, the controller does. */
   aloneMs: [...times(15, 0), 300, 4_000],
   /** The fault comes under load, after so many responses. */
   busy: [...times(6, 0), 3, 20],
@@ -42,7 +42,7 @@ export const roundValues = {
   hasBurst: [...times(6, false), true],
 } as const;
 
-/** All values of the fields, with those that only `outdatedVoter` uses. */
+/** All values of the fields, with those that only the fixed rounds below use. */
 export const possibleValues = {
   ...roundValues,
   out: [...roundValues.out, 'not-controller'],
@@ -70,6 +70,18 @@ export const outdatedVoter: readonly Round[] = [
   { ...simplestRound, out: 'not-controller', how: 'cut', until: 'clients' },
   { ...simplestRound, out: 'controller', restart: 'up-to-date', until: 'clients' },
 ];
+
+/**
+ * Leaves the controller alone with changes until it steps down, and then gives it only one other voter. Its
+ * log is the longest, so it must campaign again.
+ */
+export const formerController: Round = {
+  ...simplestRound,
+  out: 'not-controller',
+  aloneMs: 4_000,
+  writes: 5,
+  until: 'clients',
+};
 
 /**
  * Draws groups of rounds that must follow each other. It draws each field without replacement, so that even a

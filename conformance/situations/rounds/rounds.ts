@@ -207,7 +207,8 @@ export class Rounds {
       out,
       others,
       restarted: [...brokers, ...controllers.filter(isHit)],
-      isController: first === controller,
+      alone: round.out === 'not-controller' ? (others.find((node) => node === controller) ?? first) : first,
+      controller,
     };
   }
 
@@ -226,19 +227,20 @@ export class Rounds {
   /** Gives the node writes while no other one runs, after the waiting Fetch of each follower has ended. */
   async #leaveAlone(
     { writes, aloneMs }: Round,
-    { out, others, restarted, isController }: Roles,
+    { out, others, restarted, alone, controller }: Roles,
   ): Promise<void> {
+    const running = out.includes(alone) ? out : [alone];
     await this.#faults.stop(restarted);
-    await this.#faults.pause(others);
-    this.#clients.watch(out, []);
+    await this.#faults.pause([...out, ...others].filter((node) => !running.includes(node)));
+    this.#clients.watch(running, []);
     await this.#session.sleep(followerFetchMs);
-    this.#sendUnreplicated(out[0]!, writes, isController);
+    this.#sendUnreplicated(alone, writes, alone === controller);
     await this.#session.sleep(aloneMs);
   }
 
   /** Replaces the fault of the round before by this one, and sends the writes that meet it. */
   async #inject(round: Round, roles: Roles): Promise<void> {
-    const { out, others, isController } = roles;
+    const { out, others, controller } = roles;
     const { inject, isCutOff, returnsAtOnce, laterCut } = faultTable[round.how];
     const delayOf: DelayOf = (from, to) => (others.includes(from) && others.includes(to) ? round.delayMs : 0);
 
@@ -247,7 +249,8 @@ export class Rounds {
     await this.#faults.cutOff(isCutOff ? out : [], delayOf);
     await this.progress.bringBackExcept(returnsAtOnce ? [] : out);
 
-    if (round.aloneMs === 0 && !laterCut) this.#sendUnreplicated(out[0]!, round.writes, isController);
+    if (round.aloneMs === 0 && !laterCut)
+      this.#sendUnreplicated(out[0]!, round.writes, out[0] === controller);
     for (const node of others) this.#clients.send(node, round.otherWrites);
   }
 

@@ -4,7 +4,7 @@
  */
 import type { Judge } from '../workload/judge.ts';
 import { type BoundaryName, entryOf, offeredEntries } from './boundary-table.ts';
-import { drawRoundGroups, mostRounds, outdatedVoter, type Round } from './round.ts';
+import { drawRoundGroups, formerController, mostRounds, outdatedVoter, type Round } from './round.ts';
 
 type Random = (bound: number) => number;
 
@@ -29,6 +29,9 @@ export interface SituationRound {
 
 /** A run has played the situations on new topics before, so here they wait until the state has grown old. */
 const groupsPerSituation = 12;
+
+/** This round takes long, so it follows the first election with an outdated log. */
+const groupWithFormerController = 3;
 
 /** Appends a situation to some of the groups. */
 function withSituations(groups: readonly Round[][]): (Round | SituationRound)[][] {
@@ -62,7 +65,10 @@ export function drawSequence(
 ): (Round | BoundaryRound | SituationRound)[] {
   const { design, linksCarryMetadata } = subject.cluster;
   const drawn = drawRoundGroups(random);
-  if (hasFailover && linksCarryMetadata) drawn[0]!.unshift(...outdatedVoter);
+  if (hasFailover && linksCarryMetadata) {
+    drawn[0]!.unshift(...outdatedVoter);
+    drawn[groupWithFormerController]!.push(formerController);
+  }
   const groups = hasFailover ? withSituations(drawn) : drawn;
   const hasBoundaries = design.offeredFaults.length > 0 || design.survivesWipedVoter;
   const names = hasBoundaries ? offeredEntries(subject, hasFailover) : [];

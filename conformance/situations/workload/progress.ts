@@ -23,7 +23,8 @@ export async function openTransactions(workload: Workload, count = 2): Promise<v
   const logs = workload.available.filter(({ state }) => state.producers === 'transactional');
   await workload.attempt('transactions', async () => {
     for (const writer of workload.transactional.slice(0, count).reverse()) {
-      await writer.writeAll(logs, 2);
+      // The first producer aborts. One of four records has a key that no later record replaces.
+      await writer.writeAll(logs, writer === workload.transactional[0] ? 4 : 2);
       if (workload.group && workload.offers('AddOffsetsToTxn', 'TxnOffsetCommit'))
         await writer.commitOffset(workload.logs[0]!.partition.topic);
     }
