@@ -33,7 +33,7 @@ test('a run ends with the loss and its command, and keeps the data', limits, () 
   ktck('init broker', 0);
   editScript(/^(?=exec)/m, bug);
   expect(ktck('init cluster', 64)).toBe('ktck.subject.yaml exists already.\n');
-  const lastScreen = ktck('run --select log/restarted --keep-data kept', 1).split('\n').slice(-18).join('\n');
+  const lastScreen = ktck('run --select log/restarted --keep-data kept', 1).split('\n').slice(-20).join('\n');
   expect(lastScreen).toMatch(/verify LOG-012\n.*records were LOST: LOG-012/s);
   expect(globSync('kept/log-restarted-*/*/ktck-*-0/*.log', { cwd })).not.toEqual([]);
   expect(ktck('verify LOG-012', 1)).toContain('not fixed  LOG-012');

@@ -149,7 +149,7 @@ describe(repeating('tests/guarantees/assessment.long.test.ts'), { timeout: 300_0
     expect((await run(['fencing'])).text).toContain('✓ Epoch fencing');
     const cut = await run(['fencing'], { tests: 2 });
     expect(cut.text).toMatch(/~ Epoch fencing.*partial: [1-3] of \d+ cases ran/);
-    expect(cut.text.match(/--select|Budget .*--budget/g)).toHaveLength(2);
+    expect(cut.text.match(/limited by --select|Budget .*--budget/g)).toHaveLength(2);
     expect(cut.text).toMatch(/Tests .* cases did not finish/);
     expect(statementOf(cut.report).summary).toMatch(/partial run \(--select, --budget 3600s\); \d+ cases/);
     const limitations = ['max:OffsetFetch:5', 'max:TxnOffsetCommit:2'].map(limitationNamed);

@@ -67,7 +67,7 @@ test('it reads from the leaders when a replica stays out of the ISR', async () =
   const result = await soakWith('Metadata', 'topics.partitions', withOnlyLeader);
   expect(result, command).toMatchObject({
     durability: 'kept',
-    undecided: expect.stringContaining('in sync'),
+    problems: [expect.stringContaining('GUA-009')],
   });
   expect(result.finalRead.read, command).toBeGreaterThanOrEqual(result.acknowledged);
 });
