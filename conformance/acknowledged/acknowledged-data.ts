@@ -94,7 +94,9 @@ export function acknowledgedData(
   // The deletion of a topic removes its committed offsets.
   const isKept = ({ topic, partition, offset = -1 }: CommittedOffset): boolean =>
     offset >= 0 &&
-    topics.some((each) => each.name === topic && !each.wasDeleted && partition < each.acknowledged!.count);
+    topics.some(
+      (each) => each.name === topic && !each.wasDeleted && partition < (each.acknowledged?.count ?? 0),
+    );
   // The state of transactions has other replicas than the committed offsets.
   const survives = ({ holders }: CoordinatedScope, { isTransactional, sentMs }: CommittedOffset): boolean =>
     keepsAllCommits ||
@@ -108,15 +110,12 @@ export function acknowledgedData(
   return {
     topics,
     partitions,
-    // The rounds poll the findings, and need the groups only at their end.
-    get groups() {
-      return groups
-        .map((group) => ({
-          group,
-          offsets: group.offsets.filter((each) => isKept(each) && survives(group, each)),
-        }))
-        .filter(({ offsets }) => offsets.length > 0);
-    },
+    groups: groups
+      .map((group) => ({
+        group,
+        offsets: group.offsets.filter((each) => isKept(each) && survives(group, each)),
+      }))
+      .filter(({ offsets }) => offsets.length > 0),
     findings: [...all, ...groups]
       .flatMap((scope) => findingsIn(scope, performed, moves))
       .filter(
