@@ -40,11 +40,32 @@ test.each(globSync('baseline-*.yaml', { cwd: here }))(
   },
 );
 
+/** This case has examples that are newer than the stored baselines. A listed bug fails them too. */
+const extendedCase = 'decisions/truncation';
+
+test.each(globSync('library-baseline-*.yaml', { cwd: here }))(
+  '%s still excuses its checks of a case that has got further examples',
+  async (file) => {
+    const [path, out] = [join(here, file), join(folder, 'extended')];
+    await start(['run', '--adapter', join(here, 'faulty-library.ts'), '--select', extendedCase, '--out', out])
+      .ended;
+    const [result] = readReport(out).cases;
+    const [baseline, text] = [readBaseline(path), readFileSync(path, 'utf8')];
+    const checks = result.checks.filter((check) => check.verdict === 'fail' && text.includes(check.path));
+
+    expect(checks).toHaveLength(Object.keys(baseline.checks[extendedCase]).length);
+    expect(compare(baseline, { ...result, checks }).kind).toBe('known');
+    expect(compare(baseline, result).kind).not.toBe('known');
+  },
+);
+
 test.each(globSync('library-baseline-*.yaml', { cwd: here }))(
   '%s excuses the failures that it lists, and no others',
   async (file) => {
     const [baseline, out] = [readBaseline(join(here, file)), join(folder, 'library')];
-    const names = [...new Set(baseline.failures.flatMap(({ cases }) => cases))];
+    const names = [...new Set(baseline.failures.flatMap(({ cases }) => cases))].filter(
+      (name) => name !== extendedCase,
+    );
     const selection = names.flatMap((name) => ['--select', name]);
     const run = ['run', '--adapter', join(here, 'faulty-library.ts'), ...selection, '--out', out];
     const { status, stdout } = await start([...run, '--baseline', join(here, file)]).ended;

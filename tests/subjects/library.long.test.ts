@@ -3,7 +3,7 @@
  * operation at a time: every case must fail for one of them. The models must also find bugs that need a
  * sequence.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { testSubject } from '../../cli/test-subject.ts';
@@ -112,6 +112,18 @@ test.each(everyNth(3, logBugs))(
     }
   },
 );
+
+test('a failure of a model names its own scenario, which is the shortest one', async () => {
+  const [adapter, out] = [join(workDirectory, 'faulty.mjs'), join(workDirectory, 'run')];
+  const source = new URL('../support/small-log.ts', import.meta.url);
+  writeFileSync(adapter, `import { smallLog } from '${source}'; export default smallLog('${logBugs[0]}');`);
+  const flags = ['--select', 'properties/log-with-faults', '--seed', '1', '--out', out];
+  const { stdout } = await start(['run', '--adapter', adapter, ...flags]).ended;
+
+  const stepsIn = (path) => JSON.parse(readFileSync(path, 'utf8')).steps.length;
+  const [, named] = /Scenario +(\S+\.json)/.exec(stdout);
+  expect(stepsIn(named), stdout).toBe(Math.min(...globSync(join(out, 'scenarios/*')).map(stepsIn)));
+}, 120_000);
 
 test('fuzz saves the failure of a library, and vitest replays it', async () => {
   const [adapter, out] = [join(workDirectory, 'adapter.mjs'), join(workDirectory, 'fuzz')];

@@ -19,6 +19,7 @@ import { drawnCase, savedCase } from '../../conformance/properties/scenarios/mod
 import { models, scenarioSchema } from '../../conformance/properties/scenarios/models.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import { afterRestart } from '../../conformance/situations/rounds/requirements.ts';
+import { faultChecks, workloadChecks } from '../../conformance/situations/table.ts';
 import { allProfiles, lineOf, simRun } from '../support/sim-run.ts';
 
 const isScenario = new Ajv2020().compile(scenarioSchema());
@@ -72,12 +73,16 @@ test('the mixed models declare every requirement that a rare step may check', ()
 
 test('the rounds of faults declare every requirement that they compare', () => {
   const cwd = join(import.meta.dirname, '../../conformance/situations/rounds');
-  const files = globSync('**/*.ts', { cwd, exclude: ['requirements.ts'] });
+  const files = globSync('**/*.ts', { cwd, exclude: ['requirements.ts', '*.test.ts'] });
   const source = files.map((file) => readFileSync(join(cwd, file), 'utf8')).join();
   const compared = [...source.matchAll(/'((?!ACK)[A-Z]+-\d{3})'/g)].map(([, id]) => id);
   const ofRestarts = faultRounds.at(-1).mayViolate.filter((id) => afterRestart[id] === id);
   const declared = [...faultRounds[0].faults.checks, ...faultRounds[0].mayViolate, ...ofRestarts];
-  expect(new Set(compared)).toEqual(new Set(declared.filter((id) => !id.startsWith('ACK'))));
+  // The journal judges these, and the rounds also play situations.
+  const elsewhere = ['GUA-015', 'GUA-022', ...workloadChecks, ...faultChecks];
+  expect(new Set([...compared, ...elsewhere])).toEqual(
+    new Set(declared.filter((id) => !id.startsWith('ACK'))),
+  );
 });
 
 // The generated requests take only some laws from the file of the administration.
