@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { BROKER, describeAll, TOPIC } from '../../testkit/admin/configs.ts';
 
 export default defineCase({
@@ -19,7 +20,11 @@ export default defineCase({
       [BROKER, String(await client.leaderOf(topic)), 'NONE'],
     ] as const;
     const asked = resources.map(([type, name]) => [type, name] as const);
-    const results = await describeAll(client, asked, { version: Number(axis.version) });
+    const results = await invalidRequest(
+      'CFG-020',
+      'DescribeConfigs',
+      describeAll(client, asked, { version: Number(axis.version) }),
+    );
     for (const [type, name, error] of resources) {
       const row = results.find((each) => each.resourceType === type && each.resourceName === name);
       const id = error === 'INVALID_REQUEST' ? 'CFG-051' : 'CFG-020';

@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { ensureInternalTopic, internal } from '../../testkit/cluster/offsets-topic.ts';
 import { earliest } from '../../testkit/records/retention.ts';
@@ -16,9 +17,11 @@ export default defineCase({
     await ensureInternalTopic(context);
     const before = await earliest(context, internal);
     // Offset 0 deletes nothing if the broker wrongly accepts the request.
-    const { errorCode, lowWatermark } = await deleteRecords(client, internal, 0n, {
-      version: Number(axis.version),
-    });
+    const { errorCode, lowWatermark } = await invalidRequest(
+      'DRC-005',
+      'DeleteRecords',
+      deleteRecords(client, internal, 0n, { version: Number(axis.version) }),
+    );
     expect('DRC-005', errorCode, 'error code for an internal topic', 'error').notEquals(NONE).orStop();
     expect('DRC-011', errorCode, 'error code for an internal topic').isError('INVALID_TOPIC_EXCEPTION');
     expect.undeclared('WIRE-021', lowWatermark, 'low watermark in the same result', 'detail').equals(-1n);
