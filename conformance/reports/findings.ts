@@ -25,7 +25,7 @@ import { groupedByCause, underFirstTests } from './follow-ups.ts';
 import { signatureLines } from './known-faults.ts';
 import { withListed } from './listed-failures.ts';
 import { unreadKey, withOpenWaits } from './open-waits.ts';
-import { suggestionFor } from './suggestions/suggestion.ts';
+import { diagnose } from './suggestions/suggestion.ts';
 
 /** Failures with one cause, and the simplest of them as the example. */
 export interface Finding
@@ -200,6 +200,7 @@ function findingOf(
   const cases = casesOf(group, example);
   const named = group.filter((each) => !each.followUpOf || !violatedAlone.has(each.requirement ?? ''));
   const requirement = example.symptom ? example.requirement : requirementsIn(group).find((id) => id === key);
+  const ofSameTest = example.result ? failuresOf(example.result) : [];
   const lacks = cells.flatMap((cell) => cell.lacks ?? []);
   return {
     verdict,
@@ -219,8 +220,7 @@ function findingOf(
     call: example.call,
     account,
     timeline: example.timeline,
-    facts: example.facts,
-    suggestion: suggestionFor({ ...example, requirement: requirement ?? example.awaited }, claims),
+    ...diagnose({ ...example, requirement: requirement ?? example.awaited }, ofSameTest, claims),
     rule: example.rule,
     hint: lacks.length > 0 ? `Advertise and serve ${lacksText(lacks)}.` : example.hint,
     unchecked: [...new Set(group.flatMap(({ unchecked = [] }) => unchecked))].filter(

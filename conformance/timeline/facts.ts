@@ -10,18 +10,21 @@ import { PartitionScope } from '../acknowledged/state/partition-scope.ts';
 import type { Scope } from '../acknowledged/state/scope.ts';
 import type { Scopes } from '../acknowledged/state/scopes.ts';
 import type { NodeStates } from './node-states.ts';
+import { replicaHistory } from './replica-history.ts';
 
 /** In the order in which they are printed. */
 export const factNames = [
   'exited',
   'lostTopic',
   'acknowledgedAlone',
+  'acknowledgedRetry',
   'acknowledgedWhenReplaced',
   'epochWentBack',
   'replacedLeaderLeads',
   'leaderOutsideIsr',
   'leaderLostDisk',
   'leaderMissedRecord',
+  'missedRecord',
   'servesUnreplicated',
   'servesAlone',
   'lostInRestart',
@@ -31,11 +34,16 @@ export const factNames = [
   'leaderless',
   'notRejoined',
   'hadUnreplicated',
+  'restarted',
+  'wasReplaced',
+  'tookOver',
   'onlyReplicaRestarted',
   'onlyCompactedIsWrong',
   'compacted',
+  'sameTest',
   'leader',
   'controller',
+  'controllerLost',
   'lastFault',
 ] as const;
 export type FactName = (typeof factNames)[number];
@@ -44,6 +52,9 @@ export type FactName = (typeof factNames)[number];
 export type Facts = Readonly<Partial<Record<FactName, string>>>;
 
 type PossibleFacts = Partial<Record<FactName, string | false | undefined>>;
+
+/** No leader gives up a follower sooner than this after a cut. */
+const shortestLagMs = 1_000;
 
 interface Recorded {
   readonly scopes: Scopes;
@@ -60,20 +71,32 @@ export function factsOf(
 ): Facts {
   const { nodes } = recorded;
   const atMs = wrong?.event.atMs ?? checked?.atMs ?? Number.MAX_VALUE;
-  const facts = clusterFacts(atMs, wrong !== undefined, recorded);
+  const facts = clusterFacts(atMs, wrong, recorded);
 
-  const lostTopic = scope?.violations.find(({ violates }) => violates === 'topic' || violates === 'disputed');
+  // With one topic, a fault may also have taken the leaders and the ISRs of all others.
+  const lostTopic =
+    (scope && lostTopicIn(scope)) ??
+    recorded.scopes.all.map(lostTopicIn).find((lost) => lost && nodes.nextFaultMs(lost.earlier.atMs) <= atMs);
   if (lostTopic)
     facts.lostTopic = `Node ${lostTopic.event.node} lacks a topic or partition that was acknowledged.`;
-  else if (scope instanceof PartitionScope) {
+
+  if (scope instanceof PartitionScope && !lostTopicIn(scope)) {
+    const response = wrong?.event ?? checked;
     Object.assign(facts, partitionFacts(scope, atMs, recorded));
+    if (response && response.kind !== 'role') Object.assign(facts, replicaHistory(scope, response, nodes));
     if (checked?.kind === 'read') Object.assign(facts, readFacts(scope, checked, nodes));
     if (!wrong) Object.assign(facts, stallFacts(scope, atMs, nodes));
     else if (isOfLostRecord(wrong))
-      Object.assign(facts, recordFacts(scope, wrong, nodes), electionFacts(scope, wrong, nodes));
+      Object.assign(facts, recordFacts(scope, wrong, nodes), electionFacts(scope, wrong, nodes), {
+        // The facts of the election say more about the new leader.
+        tookOver: false,
+      });
   }
   return Object.fromEntries(Object.entries(facts).filter(([, sentence]) => sentence));
 }
+
+const lostTopicIn = ({ violations }: Scope): Contradiction | undefined =>
+  violations.find(({ violates }) => violates === 'topic' || violates === 'disputed');
 
 const isOfLostRecord = ({ violates, isAbsence, isCopy, replacement }: Contradiction): boolean =>
   !isCopy && (violates === 'missing' || isAbsence === true || replacement !== undefined);
@@ -81,13 +104,22 @@ const isOfLostRecord = ({ violates, isAbsence, isCopy, replacement }: Contradict
 const listText = (nodes: readonly number[]): string => `[${nodes.join(', ')}]`;
 
 /** States the controller, the last fault and an exit. Only an earlier exit can explain a wrong response. */
-function clusterFacts(atMs: number, isWrong: boolean, { scopes, nodes, nameOf }: Recorded): PossibleFacts {
-  const exit = nodes.lastingExit(isWrong ? atMs : Number.MAX_VALUE) ?? nodes.lastingExit(atMs);
+function clusterFacts(
+  atMs: number,
+  wrong: Contradiction | undefined,
+  { scopes, nodes, nameOf }: Recorded,
+): PossibleFacts {
+  const exit = nodes.lastingExit(wrong ? atMs : Number.MAX_VALUE) ?? nodes.lastingExit(atMs);
   const fault = nodes.lastFault(atMs);
   const controller = scopes.controllers.findLast((each) => each.atMs <= atMs);
+  const former = scopes.controllers.findLast((each) => each.atMs <= (wrong?.earlier.atMs ?? atMs));
   return {
     exited: exit && `The process of ${nameOf(exit.node)} has exited by itself: it ${exit.text}.`,
     controller: controller && `The last known controller is node ${controller.node}.`,
+    controllerLost:
+      former &&
+      nodes.wasAway(former.node, former.atMs, atMs) &&
+      `Node ${former.node} was lost or cut off after it had become the controller.`,
     lastFault: fault && `Last fault: ${nameOf(fault.node)} ${fault.text}.`,
   };
 }
@@ -192,7 +224,7 @@ function recordFacts(
   wrong: Contradiction,
   nodes: NodeStates,
 ): PossibleFacts {
-  const { earlier, event, offset, replacement = '', isSkipped } = wrong;
+  const { earlier, event, offset, value = '', replacement = '', isSkipped } = wrong;
   const isAlone = ({ node, atMs }: TimelineEvent): boolean =>
     replicas.length > 1 &&
     replicas.every((other) => other === node || nodes.areApart(Number(node), other, atMs));
@@ -206,6 +238,14 @@ function recordFacts(
     (each) => isAlone(each) && isUnconfirmed(each),
   );
 
+  const isEarlyRetry =
+    lone === earlier &&
+    earlier.kind === 'write' &&
+    earlier.atMs - nodes.lastChangeMs(earlier.atMs) < shortestLagMs &&
+    roles
+      .unconfirmedWritesTo(earlier.node)
+      .some(({ values, sentMs }) => sentMs < earlier.atMs && values.includes(value));
+
   const isOwnWrite = roles
     .unconfirmedWritesTo(event.node)
     .some(({ values, sentMs: ms }) => ms < event.atMs && values.includes(replacement));
@@ -213,6 +253,7 @@ function recordFacts(
     acknowledgedAlone:
       lone &&
       `Node ${lone.node} ${lone.kind === 'write' ? 'acknowledged' : 'served'} offset ${offset} while it could reach no other replica.`,
+    acknowledgedRetry: isEarlyRetry && 'It had not acknowledged the first attempt of this batch.',
     servesUnreplicated:
       !isSameNode &&
       event.kind === 'read' &&
@@ -244,8 +285,17 @@ function electionFacts(scope: PartitionScope, wrong: Contradiction, nodes: NodeS
   const elected =
     later.find((each) => isElection(each) && each.epoch > before.epoch) ?? later.findLast(isElection);
 
+  const hasMissed = nodes.isAway(node, earlier.atMs);
+  const hasRejoined = later.some(
+    ({ leader, epoch, isr }) => leader !== node && epoch >= before.epoch && isr.includes(node),
+  );
+  const missedRecord =
+    hasMissed &&
+    !hasRejoined &&
+    node !== earlier.node &&
+    `Node ${node} was lost or cut off when offset ${offset} was written, and was not seen in sync since.`;
+
   if (!elected) {
-    const hasMissed = nodes.isAway(node, earlier.atMs);
     const isReplaced =
       event.kind === 'write' &&
       hasMissed &&
@@ -253,6 +303,7 @@ function electionFacts(scope: PartitionScope, wrong: Contradiction, nodes: NodeS
       before.leader !== node &&
       roles.describedMs > event.atMs;
     return {
+      missedRecord,
       acknowledgedWhenReplaced:
         isReplaced &&
         `Node ${node} acknowledged offset ${offset} after node ${before.leader} had replaced it.`,
@@ -261,6 +312,7 @@ function electionFacts(scope: PartitionScope, wrong: Contradiction, nodes: NodeS
   if (elected.epoch <= before.epoch) {
     const hasGoneBack = event.kind === 'write' && before.epoch > 0 && before.leader !== node;
     return {
+      missedRecord,
       epochWentBack:
         hasGoneBack &&
         `Node ${node} leads in epoch ${elected.epoch}, after node ${before.leader} in epoch ${before.epoch}.`,

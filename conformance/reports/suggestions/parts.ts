@@ -123,6 +123,24 @@ export const parts = {
     '23-replication.md',
     'partitions/followers/followed-partition.ts',
   ],
+  truncatedState: [
+    'replication',
+    'the indexes, producers and offsets of a log after a truncation',
+    '23-replication.md',
+    'storage/log/truncate.ts',
+  ],
+  followerState: [
+    'replication',
+    'the state that a follower derives from the batches that it copies',
+    '23-replication.md',
+    'storage/log/append-fetched.ts',
+  ],
+  placement: [
+    'replication',
+    'how replicas are placed on the brokers',
+    '06-controller.md',
+    'cluster/controller/placement.ts',
+  ],
   election: [
     'replication',
     'the election of a leader from the ISR',
@@ -154,6 +172,12 @@ export const parts = {
     '03-purgatory.md',
     'core/purgatory/purgatory.ts',
   ],
+  retries: [
+    'requests',
+    'that the response to a retry waits for the replication of its batch',
+    '07-produce.md',
+    'partitions/produce/produce.ts',
+  ],
   fetchLimits: ['requests', 'how a Fetch applies its limits', '10-fetch.md', 'partitions/fetch/fetch.ts'],
   fetchSessions: [
     'requests',
@@ -181,6 +205,12 @@ export const parts = {
     '12-log.md',
     'storage/directories/checkpoints.ts',
   ],
+  retention: [
+    'storage',
+    'which segments retention deletes',
+    '15-retention.md',
+    'storage/retention/retention.ts',
+  ],
   directories: [
     'storage',
     'the handling of log directories',
@@ -194,6 +224,12 @@ export const parts = {
     'the lookup of a batch by its offset',
     '13-index.md',
     'storage/log/find-batch.ts',
+  ],
+  transactionIndex: [
+    'indexing',
+    'the lookup of aborted transactions in the transaction indexes',
+    '16-markers.md',
+    'storage/log/aborted-in-region.ts',
   ],
   timeLookup: [
     'indexing',

@@ -6,15 +6,15 @@ import type { Subject } from '../../driver/subject/operations.ts';
 import type { Suspicion } from '../../timeline/focus.ts';
 import { factsOfWait, timelineOf } from '../../timeline/timeline.ts';
 import { parts } from './parts.ts';
-import { rules } from './rules.ts';
-import { suggestionFor } from './suggestion.ts';
+import { lastRules, rules } from './rules.ts';
+import { diagnose } from './suggestion.ts';
 
 const loss = { requirement: 'ACK-002', consequence: 'lost' } as const;
 const stall = { requirement: 'GUA-064', consequence: 'stall', exchanges: [[]] } as const;
 
 function entryOf(cluster: ScriptedCluster, suspicion: Suspicion) {
   const { facts } = timelineOf(cluster, [suspicion], true).accounts[0]!.account;
-  return { facts, ...suggestionFor({ ...suspicion, facts }, { profiles: ['isr'] }) };
+  return { facts, ...diagnose({ ...suspicion, facts }, [], { profiles: ['isr'] }).suggestion };
 }
 
 /** Node 1 leads, is cut off with a write, and returns after node 2 has acknowledged offset 0. */
@@ -88,14 +88,107 @@ test('a loss without telling facts suggests nothing', () => {
   expect(entryOf(cluster, loss).mechanism).toBeUndefined();
 });
 
+test.each([
+  ['right after the cut', 'requests', 0],
+  ['after its followers may have left its ISR', 'replication', 8_000],
+])('a leader that acknowledges a retry %s suggests %s', async (_, mechanism, ms) => {
+  const cluster = new ScriptedCluster();
+  cluster.leads(1, 't', 0, [1, 2, 3]);
+  await cluster.call('node.isolate', { node: 1, isCut: true });
+  cluster.receives(1, 't', 'a');
+  await cluster.call('time.advance', { ms });
+  cluster.acknowledges(1, 't', 0, 'a');
+  cluster.acknowledges(2, 't', 0, 'b');
+  expect(entryOf(cluster, loss).mechanism).toBe(mechanism);
+});
+
+test.each([
+  ['controllers', 'the controller was killed', 3],
+  [undefined, 'another node was killed', 2],
+])('a node that has missed a record and serves another one suggests %s if %s', async (mechanism, _, node) => {
+  const cluster = new ScriptedCluster();
+  cluster.leads(2, 't', 0, [2, 3]);
+  await cluster.call('node.isolate', { node: 1, isCut: true });
+  cluster.journal.scopes().controllers.push({ atMs: cluster.journal.nowMs(), node: 3 });
+  cluster.acknowledges(2, 't', 0, 'a');
+  await cluster.call('node.isolate', { node: 1, isCut: false });
+  await cluster.call('node.stop', { node, how: 'kill' });
+  cluster.serves(1, 't', 0, 'b');
+  expect(entryOf(cluster, loss).mechanism).toBe(mechanism);
+});
+
+const histories = {
+  'no fault': async () => undefined,
+  'a restart': async (cluster) => {
+    await cluster.call('node.stop', { node: 1, how: 'kill' });
+    await cluster.call('node.start', { node: 1 });
+  },
+  'the restart of another node': async (cluster) => {
+    await cluster.call('node.stop', { node: 2, how: 'kill' });
+    await cluster.call('node.start', { node: 2 });
+  },
+  'unreplicated writes': async (cluster) => {
+    await cluster.call('node.isolate', { node: 1, isCut: true });
+    cluster.receives(1, 't', 'unreplicated');
+    cluster.leads(2, 't', 1, [2, 3]);
+    await cluster.call('node.isolate', { node: 1, isCut: false });
+    cluster.leads(1, 't', 2, [1, 2, 3]);
+  },
+  'a time as a follower': async (cluster) => {
+    cluster.leads(2, 't', 1, [1, 2, 3]);
+    cluster.leads(1, 't', 2, [1, 2, 3]);
+  },
+} satisfies Record<string, (cluster: ScriptedCluster) => Promise<void>>;
+
+test.each([
+  ['MARK-007', 'no fault', 'aborted-in-region.ts'],
+  ['MARK-007', 'the restart of another node', 'aborted-in-region.ts'],
+  ['MARK-007', 'a restart', 'load-producers.ts'],
+  ['MARK-007', 'unreplicated writes', 'truncate.ts'],
+  ['GUA-020', 'a time as a follower', 'append-fetched.ts'],
+  ['GUA-020', 'no fault', undefined],
+  ['DRC-001', 'a restart', 'checkpoints.ts'],
+  ['DRC-001', 'no fault', undefined],
+  ['GUA-014', 'a time as a follower', 'partition.ts'],
+  ['GUA-014', 'a restart', undefined],
+] as const)('%s at a leader after %s suggests %s', async (requirement, history, file) => {
+  const cluster = new ScriptedCluster();
+  cluster.leads(1, 't', 0, [1, 2, 3]);
+  cluster.acknowledges(1, 't', 0, 'a');
+  await histories[history](cluster);
+  const exchanges = [cluster.serves(1, 't', 0, 'a')];
+  expect(entryOf(cluster, { requirement, consequence: 'records', exchanges }).file?.split('/').at(-1)).toBe(
+    file,
+  );
+});
+
+test.each([
+  [['ISR-004'], 'replication', 'The same test has also violated ISR-004.'],
+  [['ACK-004', 'CMP-001', 'CMP-002'], 'compaction', 'The same test has also violated CMP-001.'],
+  [['ISR-004', 'CMP-001'], undefined, undefined],
+])('an unexplained loss in a test that also violates %j suggests %s', (ids, mechanism, sameTest) => {
+  const { suggestion, facts } = diagnose(loss, [
+    { requirement: 'LOF-003', isAfterFault: false },
+    ...ids.map((requirement) => ({ requirement, isAfterFault: true })),
+  ]);
+  expect([suggestion?.mechanism, facts?.sameTest]).toEqual([mechanism, sameTest]);
+});
+
+test('the other failures of a test do not replace the suggestion of a loss that has its own', () => {
+  const { suggestion } = diagnose({ ...loss, requirement: 'CMP-001' }, [
+    { requirement: 'ISR-004', isAfterFault: true },
+  ]);
+  expect(suggestion?.mechanism).toBe('compaction');
+});
+
 test('no rule suggests an ISR to a design without one', () => {
-  for (const { facts = [], violates = [''] } of rules) {
+  for (const { facts = [], violates = [''] } of [...rules, ...lastRules]) {
     const suspect = {
       ...loss,
       requirement: violates[0],
       facts: Object.fromEntries(facts.map((name) => [name, name])),
     };
-    const { check, chapter } = suggestionFor(suspect, { profiles: ['protocol'] }) ?? {};
+    const { check, chapter } = diagnose(suspect, [], { profiles: ['protocol'] }).suggestion ?? {};
     expect(`${check} ${chapter}`).not.toMatch(/\bISR\b|24-isr/);
   }
 });
@@ -107,6 +200,9 @@ test('the chapters, files and requirements of the tables exist', () => {
   ]);
   expect(paths.filter((path) => !existsSync(new URL(`../../../${path}`, import.meta.url)))).toEqual([]);
 
-  const named = rules.flatMap(({ violates = [] }) => violates);
+  const named = [...rules, ...lastRules].flatMap(({ violates = [], except = [] }) => [
+    ...violates,
+    ...except,
+  ]);
   expect(named.filter((name) => !requirementIds.some((id) => id.startsWith(name)))).toEqual([]);
 });

@@ -4,20 +4,57 @@ import { isAboutData } from '../../driver/checks/consequences.ts';
 import type { Suggestion } from '../../result.ts';
 import type { Failure } from '../failures.ts';
 import { type PartName, parts, withoutIsr, withZooKeeper } from './parts.ts';
-import { type Rule, rules } from './rules.ts';
+import { lastRules, type Rule, rules } from './rules.ts';
 
-type Suspect = Pick<Failure, 'requirement' | 'consequence' | 'facts' | 'call'>;
+type Suspect = Pick<Failure, 'requirement' | 'consequence' | 'facts' | 'call' | 'isAfterFault'>;
 type Design = Pick<Claims, 'profiles' | 'mode'>;
 
-/**
- * Applies the first rule that fits. A subject that does not claim the profile `isr` is taken to have none.
- */
-export function suggestionFor(suspect: Suspect, design: Design = { profiles: [] }): Suggestion | undefined {
-  // The failure of a library already names its operation.
-  if (suspect.call) return undefined;
+interface Diagnosis {
+  readonly suggestion: Suggestion | undefined;
+  readonly facts: Suspect['facts'];
+}
 
-  const { part } = rules.find((rule) => fits(rule, suspect)) ?? {};
-  const name = part && inDesign(part, design);
+/**
+ * Returns the suggestion for a failure, and the facts to print with it. If no rule fits a loss of records,
+ * the other failures of its test decide, provided that they point to one mechanism. A subject that does not
+ * claim the profile `isr` is taken to have none.
+ */
+export function diagnose(
+  suspect: Suspect,
+  ofSameTest: readonly Suspect[],
+  design: Design = { profiles: [] },
+): Diagnosis {
+  const { facts, call, consequence } = suspect;
+  // The failure of a library already names its operation.
+  if (call) return { suggestion: undefined, facts };
+
+  const own = firstFitting(rules, suspect);
+  const witness = !own?.part && consequence === 'lost' ? witnessAmong(ofSameTest) : undefined;
+  if (witness) {
+    const sameTest = `The same test has also violated ${witness.requirement}.`;
+    return { suggestion: suggestionOf(firstFitting(rules, witness), design), facts: { ...facts, sameTest } };
+  }
+  return { suggestion: suggestionOf(own ?? firstFitting(lastRules, suspect), design), facts };
+}
+
+/**
+ * Returns the first failure that points to a mechanism, unless another one points to a different one. A
+ * failure before the fault shows another bug, and does not count.
+ */
+function witnessAmong(failures: readonly Suspect[]): Suspect | undefined {
+  const pointing = failures.flatMap((failure) => {
+    const part = failure.requirement && failure.isAfterFault && firstFitting(rules, failure)?.part;
+    return part ? [{ failure, mechanism: parts[part][0] }] : [];
+  });
+  const [first] = pointing;
+  return pointing.every(({ mechanism }) => mechanism === first?.mechanism) ? first?.failure : undefined;
+}
+
+const firstFitting = (table: readonly Rule[], suspect: Suspect): Rule | undefined =>
+  table.find((rule) => fits(rule, suspect));
+
+function suggestionOf(rule: Rule | undefined, design: Design): Suggestion | undefined {
+  const name = rule?.part && inDesign(rule.part, design);
   if (!name) return undefined;
 
   const [mechanism, check, chapter, code] = parts[name];
@@ -28,6 +65,8 @@ function fits(rule: Rule, { requirement = '', consequence, facts = {} }: Suspect
   const [area] = requirement.split('-');
   return (
     (rule.facts ?? []).every((name) => name in facts) &&
+    !rule.unless?.some((name) => name in facts) &&
+    !rule.except?.includes(requirement) &&
     (rule.isOfData === undefined || rule.isOfData === isAboutData(consequence)) &&
     (rule.violates?.some((each) => each === requirement || each === area) ?? true)
   );
