@@ -1,8 +1,8 @@
 /**
  * The reference's storage at the same work as `ApacheStorage.java`, in a process of its own.
  *
- *     node bench/storage/reference-storage.ts append|read|load|lookup|clean|fill|fill-keyed <directory>
- *     <arguments>
+ *     node bench/storage/reference-storage.ts \
+ *       append|read|load|lookup|clean|fill|fill-keyed <directory> <arguments>
  *
  * Shape   one JSON object on standard output; each mode warms itself on work of the same kind before it
  *         measures. `fill` makes a log of many small segments for the others to open; its record n has the

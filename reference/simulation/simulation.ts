@@ -1,8 +1,8 @@
 /**
  * A cluster in virtual time under load and faults, whose invariants are checked all the time.
  *
- *     const { hash, counts } = simulate(planRun({ brokers: 3, seed: 7, durationMs: 600_000, kinds: ['crash',
- *     'cut'] }));
+ *     const run = planRun({ brokers: 3, seed: 7, durationMs: 600_000, kinds: ['crash', 'cut'] });
+ *     const { hash, counts } = simulate(run);
  *
  * Shape   faults until the time is over; then everything is repaired, and the cluster has to recover. The
  *         `Scenario` of the mode has the nodes and the rules.

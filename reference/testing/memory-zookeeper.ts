@@ -5,8 +5,7 @@
  *     const client = zookeeper.client('broker-1');    // a `ZooKeeper` and an actor
  *     client.listen(listener);
  *     client.ask({ op: 'exists', path: '/controller', watch: true }, (answer) => …);
- *     zookeeper.settle(now);                          // turns of all clients, until none has mail; answers
- *                                                     and events come here
+ *     zookeeper.settle(now); // turns of all clients, until none has mail; answers and events come here
  *
  *     client.cut(1);       // the connection is lost; the server still carries out the first waiting request
  *     client.restore();    // the client may connect again, with the same session

@@ -6,8 +6,7 @@
  *     cluster.start(1, 2, 3);
  *     cluster.createTopic('orders', [[1, 2, 3]]);
  *     cluster.kill(2);
- *     expect(cluster.events()).toEqual([…]);          // writes and requests since the last call, in their
- *                                                     order
+ *     expect(cluster.events()).toEqual([…]); // writes and requests since the last call, in their order
  *
  * Shape   every call returns when nobody has anything to do any more. Events are texts, of which equal ones
  *         for several brokers are one.

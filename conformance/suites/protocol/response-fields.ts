@@ -1,8 +1,8 @@
 /**
  * Compares fields of responses with expected values, in every version of an API.
  *
- *     await inEachVersion(context, 'RSP-001', 'DeleteRecords', { body, expected: { 'topics.name': [topic] }
- *     });
+ *     const expected = { 'topics.name': [topic] };
+ *     await inEachVersion(context, 'RSP-001', 'DeleteRecords', { body, expected });
  *
  * Shape   a path such as `topics.partitions.errorCode` stands for its values in all entries, in any order.
  *         Fields that a version lacks are left out, in the request and in the comparison. A request is

@@ -1,9 +1,9 @@
 /**
  * Shows that requests are refused and have no effect.
  *
+ *     const send = async () => (await old.tryEnd(true)).errorCode;
  *     await expectNoEffect(context, async () => await describeTransaction(client, id), [
- *       { id: 'TXN-003', what: 'EndTxn with an older epoch', error: 'PRODUCER_FENCED', send: async () =>
- *       (await old.tryEnd(true)).errorCode },
+ *       { id: 'TXN-003', what: 'EndTxn with an older epoch', error: 'PRODUCER_FENCED', send },
  *     ]);
  *
  * Shape   each request must be one that would change the state if it were carried out.

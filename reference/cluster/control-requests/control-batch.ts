@@ -3,8 +3,7 @@
  * one UpdateMetadata and one StopReplica, in this order, however many partitions changed.
  *
  *     const batch = new ControlBatch(control);
- *     batch.leaderAndIsr(replicas, partition);       // also adds the partition to UpdateMetadata for all
- *                                                    brokers
+ *     batch.leaderAndIsr(replicas, partition); // also adds the partition to UpdateMetadata for all brokers
  *     batch.send();
  *
  * Shape   collects partitions by broker. The requests show the cluster as it is at `send`, but StopReplica

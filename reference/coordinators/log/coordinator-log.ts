@@ -2,11 +2,10 @@
  * The internal topic in which coordinators keep their state. The leader of a partition is the coordinator of
  * every key in it.
  *
- *     const log = new CoordinatorLog({ topic: '__consumer_offsets', replicas, ports, config, open: (writer)
- *     => new GroupShard(writer) });
- *     log.publish(delta, image, now);        // follows leadership: loads what this node leads now, drops
- *                                            what it no longer leads
- *     const shard = log.find('my-group');    // the state of the partition, or an error code
+ *     const open = (writer) => new GroupShard(writer);
+ *     const log = new CoordinatorLog({ topic: '__consumer_offsets', replicas, ports, config, open });
+ *     log.publish(delta, image, now);     // loads the partitions that this node leads now, drops the others
+ *     const shard = log.find('my-group'); // the state of the partition, or an error code
  *
  * Shape   one state object for each partition that this node leads. It is loaded piece by piece, in turns of
  *         the node's own; until then its keys get COORDINATOR_LOAD_IN_PROGRESS. `PartitionWriter` appends

@@ -1,8 +1,8 @@
 /**
  * Appends the records of a coordinator to one partition and waits for its replicas.
  *
- *     writer.write(() => [{ key, value }], now, (errorCode, later) => …); // called once, at once where no
- *     replica is waited for
+ *     // The callback is called once, and at once if the write waits for no replica.
+ *     writer.write(() => [{ key, value }], now, (errorCode, later) => …);
  *
  * Shape   the records of one call are one batch, so that all of them are there after a crash or none.
  * Units   timeouts are milliseconds; offsets count records.

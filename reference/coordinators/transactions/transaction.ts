@@ -1,8 +1,10 @@
 /**
  * The state of one transactional id, and how it goes on.
  *
- *     Empty ──add──▶ Ongoing ──EndTxn──▶ PrepareCommit or PrepareAbort ──all markers──▶ CompleteCommit or
- *     CompleteAbort ──add──▶ Ongoing
+ *     Empty ──add──▶ Ongoing ──EndTxn──▶ PrepareCommit or PrepareAbort
+ *                       ▲                              │ all markers
+ *                       │                              ▼
+ *                       └──────add────── CompleteCommit or CompleteAbort
  *
  * Shape   values; each step is a pure function from one to the next. Who may take it is decided in
  *         `transaction-coordinator.ts`.

@@ -1,8 +1,8 @@
 /**
  * Settings of a broker that must fit together.
  *
- *     brokenRule(config)?.sentence;   // 'log.cleaner.dedupe.buffer.size must be at least 1MB per cleaner
- *                                     thread.'
+ *     brokenRule(config)?.sentence;
+ *     // 'log.cleaner.dedupe.buffer.size must be at least 1MB per cleaner thread.'
  *
  * Shape   a table of rules over the values in force. A rule names the settings that it looks at, first the
  *         one that is to be given up where stored settings break it.

@@ -3,9 +3,12 @@
  * seed. The same code that runs on real sockets runs here, and one seed gives one story.
  *
  *     const cluster = new SimCluster({ seed, make, ports });
- *     cluster.startNode(1, {}); const line = cluster.open(1);
- *     cluster.send(line, bytes); cluster.receive(line, 30_000); cluster.advance(500); cluster.stopNode(1,
- *     'kill');
+ *     cluster.startNode(1, {});
+ *     const line = cluster.open(1);
+ *     cluster.send(line, bytes);
+ *     cluster.receive(line, 30_000);
+ *     cluster.advance(500);
+ *     cluster.stopNode(1, 'kill');
  *
  * Shape   at each step one of the things that can happen is drawn; when nothing can, the clock jumps to the
  *         next deadline. Nothing runs between two calls.

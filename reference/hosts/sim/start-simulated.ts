@@ -1,9 +1,10 @@
 /**
  * Starts the nodes of a layout in the simulator. They are the same that run on real sockets and files.
  *
- *     const cluster = startSimulated({ brokers: 3, controllers: 3 }, { seed: 1 }); // brokers 1 to 3 serve,
- *     nodes 4 to 6 are controllers cluster.stopNode(1, 'kill'); cluster.startNode(1, { 'num.partitions': '3'
- *     }); // undefined, or why it is refused
+ *     // Brokers 1 to 3 serve, and nodes 4 to 6 are controllers.
+ *     const cluster = startSimulated({ brokers: 3, controllers: 3 }, { seed: 1 });
+ *     cluster.stopNode(1, 'kill');
+ *     cluster.startNode(1, { 'num.partitions': '3' }); // undefined, or why it is refused
  *
  * Shape   beside ZooKeeper the settings of a broker choose its mode, as in Kafka: see `MIGRATES` and
  *         `IN_KRAFT_MODE`.

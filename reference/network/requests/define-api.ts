@@ -1,8 +1,9 @@
 /**
  * Defines an API: its name, the permissions that it needs, and its handler.
  *
- *     export const groupApis = (context: GroupContext) => [defineApi('JoinGroup', onGroup('Read'),
- *     joinGroupHandler(context))];
+ *     export const groupApis = (context: GroupContext) => [
+ *       defineApi('JoinGroup', onGroup('Read'), joinGroupHandler(context)),
+ *     ];
  *
  * Units   versions. Which ones a release advertises is data of `spec/protocol`.
  */

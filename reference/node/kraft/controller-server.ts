@@ -2,9 +2,12 @@
  * A dedicated controller node. It takes part in the metadata quorum, elects partition leaders while it is
  * active, and serves no clients.
  *
- *     const node = ControllerServer.start({ nodeId: 4, controllers: [{ id: 4, host, port }], ports, config, …
- *     }, now);
- *     … turns …   node.stop(now); … turns, until node.state is 'stopped' …   node.close();
+ *     const controllers = [{ id: 4, host, port }];
+ *     const node = ControllerServer.start({ nodeId: 4, controllers, ports, config, … }, now);
+ *     // … turns …
+ *     node.stop(now);
+ *     // … turns, until node.state is 'stopped' …
+ *     node.close();
  *
  * Errors  a refusal to start is a value. A `DiskFault` of the metadata log, a `MetadataFault` and a broken
  *         invariant are thrown and end the node.

@@ -3,8 +3,10 @@
  * and the only voter.
  *
  *     const node = KRaftBroker.start({ nodeId: 2, controllers: [{ id: 4, host, port }], … }, now);
- *     … turns, until node.state is 'running' …   node.stop(now); … turns, until it is 'stopped' …
- *                                                node.close(now);
+ *     // … turns, until node.state is 'running' …
+ *     node.stop(now);
+ *     // … turns, until it is 'stopped' …
+ *     node.close(now);
  *
  * Shape   `start` opens the directories and connects the actors; everything else happens in turns, since the
  *         controller answers in later ones. Clients may connect from `running` on, other nodes to

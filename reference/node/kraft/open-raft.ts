@@ -1,8 +1,9 @@
 /**
  * Opens the metadata log of this node and joins its quorum, as a voter or as an observer.
  *
- *     const raft = openRaft({ ports, config, directory, nodeId, directoryId, clusterId, voters, endpoints,
- *     channels }, now); raft.node.start(controller, now);
+ *     const options = { ports, config, directory, nodeId, directoryId, clusterId, voters, endpoints };
+ *     const raft = openRaft({ ...options, channels }, now);
+ *     raft.node.start(controller, now);
  *
  * Shape   one function. The node must be closed before the log manager.
  * Errors  a directory of another quorum and a failed disk are refusals to start.

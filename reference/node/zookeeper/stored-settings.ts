@@ -1,9 +1,10 @@
 /**
  * The settings of topics and brokers in ZooKeeper, and those of users, client ids and addresses.
  *
- *     yield* loadSettings(image, brokerId);            // at start: all but those of other brokers
- *     settings.read(['orders'], now, then);            // before a topic is used for the first time: no
- *                                                      notification tells a new one
+ *     // At the start, all settings but those of other brokers:
+ *     yield* loadSettings(image, brokerId);
+ *     // Before a topic is used for the first time, because no notification announces a new one:
+ *     settings.read(['orders'], now, then);
  *
  * Shape   an actor that follows the notifications in `/config/changes`. Each names an entity whose settings
  *         are read again.

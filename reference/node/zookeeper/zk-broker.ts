@@ -2,8 +2,10 @@
  * A broker in ZooKeeper mode. Every broker has a controller, and only the elected one is active.
  *
  *     const node = ZkBroker.start({ nodeId: 2, zookeeper, … });
- *     … turns, until node.state is 'running' …   node.stop(now); … turns, until it is 'stopped' …
- *                                                node.close(now);
+ *     // … turns, until node.state is 'running' …
+ *     node.stop(now);
+ *     // … turns, until it is 'stopped' …
+ *     node.close(now);
  *
  * Shape   its actors change, because the logs can be opened only after ZooKeeper has responded. Read `actors`
  *         again before each turn.

@@ -1,10 +1,9 @@
 /**
  * Follows the metadata: each partition that another broker leads is fetched from that broker.
  *
- *     const fetchers = new Fetchers({ nodeId, replicas, config, brokerEpoch, channelTo }); // one actor for
- *     the node
- *     fetchers.publish(delta, image, now);                                                   // after
- *                                                                                            replicas.publish
+ *     // One actor for the node:
+ *     const fetchers = new Fetchers({ nodeId, replicas, config, brokerEpoch, channelTo });
+ *     fetchers.publish(delta, image, now); // after replicas.publish
  *
  * Shape   an actor with one `ReplicaFetcher` for each broker that leads a partition of this node.
  * Units   monotonic milliseconds.

@@ -3,8 +3,8 @@
  * several errors is returned.
  *
  *     const outcome = produce(replicas, command, now);
- *     // acks=−1: outcome.waiting is watched by `DelayedProduce`; afterwards every key of outcome.touched is
- *     woken.
+ *     // With acks=−1, `DelayedProduce` watches outcome.waiting.
+ *     // Afterwards every key of outcome.touched is woken.
  *
  * Shape   the request's partitions pass the checks in Kafka's order; those that are left are appended one
  *         after another.

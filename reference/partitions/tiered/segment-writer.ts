@@ -2,7 +2,8 @@
  * Copies one segment to the remote tier, or deletes one there. The metadata names an object before it is
  * written and until it is removed:
  *
- *     copy-started → put all objects → copy-finished delete-started → remove all objects → delete-finished
+ *     copy-started   → put all objects    → copy-finished
+ *     delete-started → remove all objects → delete-finished
  *
  * Shape   steps of a job. Each answers why it failed, or `undefined`.
  * Units   milliseconds and bytes.

@@ -1,8 +1,8 @@
 /**
  * The permissions that an API needs. `defineApi` takes one rule for each API.
  *
- *     defineApi('TxnOffsetCommit', allOf(onTransactionalId('Write'), onGroup('Read'), onEach('Read',
- *     'Topic')), handler)
+ *     const rule = allOf(onTransactionalId('Write'), onGroup('Read'), onEach('Read', 'Topic'));
+ *     defineApi('TxnOffsetCommit', rule, handler);
  *
  * Shape   a rule refuses a whole request before its handler sees it. Where each entry of a request has its
  *         own result (`onEach`), the handler asks `accessOf(request)` for each.

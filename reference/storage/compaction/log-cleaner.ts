@@ -1,8 +1,7 @@
 /**
  * The log cleaner: repeatedly chooses the dirtiest log and cleans it in slices.
  *
- *     const cleaner = new LogCleaner({ logs, config: () => brokerConfig, ports }); // one more actor of the
- *     node
+ *     const cleaner = new LogCleaner({ logs, config: () => brokerConfig, ports }); // an actor of the node
  *
  * Shape   an actor without a mailbox. A turn cleans one slice, so that requests are served in between; the
  *         I/O throttle delays the next turn. One log is cleaned at a time.

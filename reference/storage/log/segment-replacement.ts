@@ -4,10 +4,10 @@
  * are superseded, and the next cleaning removes it.
  *
  *     .cleaned files complete and durable
- *       → renamed to .swap, from the highest base down (a .cleaned file left over: nothing has happened yet)
- *       → old files renamed to .deleted                  (a .swap log left over: everything has happened)
- *       → .swap taken off, directory synced              → .deleted files removed when file.delete.delay.ms
- *                                                        has passed
+ *       → renamed to .swap, from the highest base down  (a .cleaned file left over: nothing has happened)
+ *       → old files renamed to .deleted                 (a .swap log left over: everything has happened)
+ *       → .swap taken off, directory synced
+ *       → .deleted files removed when file.delete.delay.ms has passed
  *
  * Shape   functions on the log's state, called inside the directory's guard. Responses that
  *         send from an old segment are not interrupted.

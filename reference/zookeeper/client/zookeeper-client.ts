@@ -1,9 +1,10 @@
 /**
  * A client of ZooKeeper, of this project's server as well as of Apache's.
  *
- *     const client = new ZooKeeperClient({ name: 'zookeeper', network, random, sessionTimeoutMs: 18_000,
- *     ...parseConnectString(text)! }); client.listen(listener); client.ask({ op: 'getChildren', path:
- *     '/brokers/ids', watch: true }, (answer) => …);
+ *     const options = { name: 'zookeeper', network, random, sessionTimeoutMs: 18_000 };
+ *     const client = new ZooKeeperClient({ ...options, ...parseConnectString(text)! });
+ *     client.listen(listener);
+ *     client.ask({ op: 'getChildren', path: '/brokers/ids', watch: true }, (answer) => …);
  *
  * Shape   the states below. After a lost connection the client tries the servers in turn, with the same
  *         session, and sets its watches again. The chroot is created when it is missing.

@@ -1,9 +1,9 @@
 /**
  * The data of a ZooKeeper server on disk: one file with a snapshot and the transactions since.
  *
- *     const log = TransactionLog.open({ disk, digest, directory }, database); // replays into the new
- *     database
- *     log.append(transactions, database);                                       // synced when it returns
+ *     // It replays the log into the new database.
+ *     const log = TransactionLog.open({ disk, digest, directory }, database);
+ *     log.append(transactions, database); // synced when it returns
  *
  * Shape   a file that has grown beyond its snapshot is replaced by one with a new snapshot: written beside
  *         it, synced, then renamed.

@@ -5,9 +5,11 @@
  *     cluster.bootstrap;   // ['127.0.0.1:40123']: a free port, and a temporary directory that `stop` removes
  *     await cluster.stop();
  *
- *     await startCluster({ dataDirectory: '/var/lib/kafka', brokers: 3, port: 9092, topics: [{ name:
- *     'orders', partitions: 3 }] }); await startCluster({ users: { ann: 'secret' }, acls: [{ user: 'ann',
- *     operations: ['All'], topic: 'orders' }], tls: true });
+ *     const topics = [{ name: 'orders', partitions: 3 }];
+ *     await startCluster({ dataDirectory: '/var/lib/kafka', brokers: 3, port: 9092, topics });
+ *
+ *     const acls = [{ user: 'ann', operations: ['All'], topic: 'orders' }];
+ *     await startCluster({ users: { ann: 'secret' }, acls, tls: true });
  *
  * Shape   several nodes talk to each other over sockets, as if each had a process of its own. Their files are
  *         in `node-1`, `node-2` … of one directory.

@@ -1,10 +1,12 @@
 /**
  * Starts one node on real sockets and files: a broker of either mode, a controller, or both.
  *
- *     await startNode({ nodeId: 1, directories: ['/data'] }); // the whole cluster await startNode({ nodeId:
- *     1, directories, controllers: [{ id: 4, host, port: 9095 }] }); // a broker; with node id 4 the
- *     controller await startNode({ nodeId: 1, directories, isZk: true, zookeeper: '127.0.0.1:2181/kafka' });
- *     // a broker in ZooKeeper mode
+ *     // The whole cluster:
+ *     await startNode({ nodeId: 1, directories: ['/data'] });
+ *     // A broker, or with node id 4 the controller:
+ *     await startNode({ nodeId: 1, directories, controllers: [{ id: 4, host, port: 9095 }] });
+ *     // A broker in ZooKeeper mode:
+ *     await startNode({ nodeId: 1, directories, isZk: true, zookeeper: '127.0.0.1:2181/kafka' });
  *
  * Shape   the ports are bound first, so that a free one is known when the broker registers. It resolves when
  *         the node serves.

@@ -2,9 +2,9 @@
  * A ZooKeeper server for Kafka's brokers, on a socket and files of this process.
  *
  *     const zookeeper = await startZooKeeper({ dataDirectory: '/var/lib/zookeeper', port: 2181 });
- *     zookeeper.address;         // '127.0.0.1:2181', for `zookeeper.connect`
- *     await zookeeper.close();   // brokers keep their sessions if a server starts on the directory before
- *                                these end
+ *     zookeeper.address; // '127.0.0.1:2181', for `zookeeper.connect`
+ *     // Brokers keep their sessions if a server starts on the directory before these end.
+ *     await zookeeper.close();
  *
  * Errors  `StartRefused` with a sentence. A server that fails later stops serving, and `failed` resolves with
  *         the reason.

@@ -1,8 +1,8 @@
 /**
  * `sasl.jaas.config`: one login module with its options.
  *
- *     org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="a"
- *     user_admin="a";
+ *     org.apache.kafka.common.security.plain.PlainLoginModule required
+ *       username="admin" password="a" user_admin="a";
  *
  * Errors  `InvalidSetting` that repeats nothing of the text, which has passwords.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/JaasConfig.java
