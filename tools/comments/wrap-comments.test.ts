@@ -20,6 +20,11 @@ test.each([
     '/**\n * Units   one two three four\n * Errors  none\n */\n',
     '/**\n * Units   one two three\n *         four\n * Errors  none\n */\n',
   ],
+  [
+    'a line that continues a label',
+    '/**\n * Units   one\n *         two three four five\n */\n',
+    '/**\n * Units   one\n *         two three\n *         four five\n */\n',
+  ],
   ['a list', '// - one two three four five\n// - six\n', '// - one two three four\n//   five\n// - six\n'],
   [
     'text before a tag',
@@ -41,6 +46,11 @@ test.each([
   ['a string', "run('one // two three four five');\n"],
   ['a template', 'run(`\n// one two three four five\n`);\n'],
   ['fenced code', '/**\n * ```ts\n * run(one, two, three, four);\n * ```\n */\n'],
+  ['an indented example', '/**\n * Runs.\n *\n *     run(one, two, three, four);\n *     stop();\n */\n'],
+  ['an example below a label', '/**\n * Shape   one\n *           run(one, two, three);\n */\n'],
+  ['an example in line comments', '// Runs:\n//   run(one, two, three, four);\n'],
+  ['a diagram', '// one ──▶ two ──▶ three ──▶ four\n'],
+  ['columns', '// one   two   three   four   five\n'],
   ['a directive', '// @ts-expect-error one two three\n'],
   ['a word that is wider than a line', '// one/two/three/four/five/six\n'],
 ])('does not change %s', (_, source) => {

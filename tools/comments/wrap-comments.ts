@@ -3,6 +3,8 @@ import { commentLines } from './comment-lines.ts';
 
 /** A line of a comment's text. */
 interface Prose {
+  /** The indentation, `*` or `//`, and the spaces after it. */
+  readonly marker: string;
   /** Everything before the words: indentation, `*` or `//`, and a label or a bullet. */
   readonly lead: string;
   /** The lead of a line that continues this one. */
@@ -13,13 +15,15 @@ interface Prose {
 const proseLine = /^(\s*(?:\*|\/\/[/!]?|#) +)((?:- |Method: |\d+\. |\S.{0,40}? {2,})?)(\S.*)$/;
 /** Tools read such a comment from one line, and so does Markdown for a table or a fence. */
 const keepsItsLine = /^(biome-ignore|@ts-|\||```)/;
+/** Drawn lines, or columns outside a piece of code. */
+const isDiagram = (text: string): boolean => /[─-◿]| {2}/.test(text.replace(/`[^`]*`/g, '…'));
 /** A short piece of code or a link is one word. No line may begin with what looks like a bullet or a tag. */
 const word = /(?:`[^`]{1,60}`|\{@link [^}]*\}|\S)+(?: (?:[-+*|>]|\d+\.|@\S+)(?= |$))*/g;
 
 function parseProse(line: string): Prose | undefined {
   const [, marker, label = '', text = ''] = proseLine.exec(line) ?? [];
-  if (marker === undefined || keepsItsLine.test(label + text)) return undefined;
-  return { lead: marker + label, nextLead: marker + ' '.repeat(label.length), text };
+  if (marker === undefined || keepsItsLine.test(label + text) || isDiagram(text)) return undefined;
+  return { marker, lead: marker + label, nextLead: marker + ' '.repeat(label.length), text };
 }
 
 /** Distributes the words over as few lines as possible. A word that is wider than a line stays whole. */
@@ -60,30 +64,49 @@ function separateComments(path: string, source: string, width: number): string {
   return source.split('\n').flatMap(separate).join('\n');
 }
 
-/** Fills each paragraph anew from its first wide line on. It leaves fenced code as it is. */
-function fillParagraphs(path: string, source: string, width: number): string {
+/**
+ * Returns the lines of comments that may be filled, by their index. Fenced code is none of them. Nor is an
+ * indented line, which is an example, unless it continues a label or a bullet.
+ */
+function proseLines(path: string, source: string): Map<number, Prose> {
   const comments = commentLines(path, source);
+  const found = new Map<number, Prose>();
+  const openLeads = new Set<string>();
+  let isFenced = false;
+
+  for (const [index, line] of source.split('\n').entries()) {
+    if (comments.has(index) && /^\s*\* +```/.test(line)) isFenced = !isFenced;
+    const isIndented = /^\s*(\*|\/\/[/!]?|#) {2}/.test(line);
+    if (!isIndented) openLeads.clear();
+
+    const prose = comments.has(index) && !isFenced ? parseProse(line) : undefined;
+    if (prose === undefined || (isIndented && !openLeads.has(prose.marker))) continue;
+    openLeads.add(prose.nextLead);
+    found.set(index, prose);
+  }
+  return found;
+}
+
+/** Fills each paragraph anew from its first wide line on. It leaves examples and diagrams as they are. */
+function fillParagraphs(path: string, source: string, width: number): string {
+  const prose = proseLines(path, source);
   const lines = source.split('\n');
-  const proseAt = (index: number): Prose | undefined =>
-    comments.has(index) ? parseProse(lines[index]!) : undefined;
 
   const filled: string[] = [];
-  let isFenced = false;
   for (let index = 0; index < lines.length; index++) {
     const line = lines[index]!;
-    if (comments.has(index) && /^\s*\* +```/.test(line)) isFenced = !isFenced;
-    const first = line.length > width && !isFenced ? proseAt(index) : undefined;
+    const first = line.length > width ? prose.get(index) : undefined;
     if (first === undefined) {
       filled.push(line);
       continue;
     }
 
     let { text } = first;
-    let next = proseAt(index + 1);
+    let next = prose.get(index + 1);
     while (next?.lead === first.nextLead && !next.text.startsWith('@')) {
       text += ` ${next.text}`;
       index++;
-      next = proseAt(index + 1);
+      next = prose.get(index + 1);
     }
     filled.push(...fillWithTag({ ...first, text }, width));
   }
