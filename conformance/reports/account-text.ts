@@ -3,7 +3,7 @@ import type { Attempt, Evidence } from '../result.ts';
 import { type Account, accountText, secondsText } from '../timeline/account.ts';
 import { harmless } from '../wire/harmless.ts';
 
-/** The account of this requirement, or without one that of the worst failure. */
+/** Finds the events that led to a failure of this requirement, or without one to the worst failure. */
 export const accountOf = (
   { evidence }: Pick<Attempt, 'evidence'>,
   requirement?: string,
@@ -14,12 +14,13 @@ export const accountOf = (
     .filter((each) => symptom === undefined || each.symptom === symptom)
     .find(({ reqs }) => requirement === undefined || reqs.includes(requirement));
 
+/** Returns the events that led to a failure, as lines that are safe to print. */
 export function accountLines(...wanted: Parameters<typeof accountOf>): string[] {
   const found = accountOf(...wanted);
   return found ? accountText(found).map(harmless) : [];
 }
 
-/** For example `0.412 s ← node 2: ProduceResponse v9 on connection 8`. */
+/** Returns the heading of a frame, such as `0.412 s ← node 2: ProduceResponse v9 on connection 8`. */
 export function frameTitle({
   direction,
   label = 'frame',

@@ -5,19 +5,20 @@ import type { Attempt, CaseResult } from '../result.ts';
 import { caseName } from '../result.ts';
 import { outcomeOf, verdictWords } from './verdict-words.ts';
 
-/** For example `1 of 2 attempts`, if the case has also passed. */
+/** Says how often a case has failed, such as `1 of 2 attempts`, if it has also passed. */
 export function frequencyText(result: CaseResult): string | undefined {
   if (!isIntermittent(result)) return undefined;
   const { failures, attempts } = attemptCounts(result);
   return `${failures} of ${attempts} attempts`;
 }
 
-/** The first failed check, or why the case was skipped or ended early. */
+/** Returns the message of the first failed check, or why the case was skipped or ended early. */
 export function reasonOf({ verdict, checks, reason }: Attempt): string | undefined {
   const failed = checks.find((check) => check.verdict === verdict && check.diag !== 'held');
   return failed ? `${failed.req}: ${failed.message}` : reason;
 }
 
+/** Describes an attempt by its verdict, its reason and any disturbance. */
 export function attemptText(attempt: Attempt): string {
   const [word, why] = [verdictWords[attempt.verdict], reasonOf(attempt)];
   const meanwhile = attempt.disturbance ? `; meanwhile ${attempt.disturbance}` : '';
@@ -34,7 +35,7 @@ export const otherAttemptLines = ({ otherAttempts = [], replaces }: CaseResult):
 
 export const repeatedTitle = 'Flaky tests, which passed on a retry';
 
-/** The results that would otherwise look like any pass. */
+/** Describes the tests that passed only in a retry, which would otherwise look like any pass. */
 export const repeatedPasses = (results: readonly CaseResult[]): { caseId: string; text: string }[] =>
   results
     .filter((result) => outcomeOf(result) === 'flaky')

@@ -28,6 +28,7 @@ export interface BugEntry extends KnownFault {
 
 export const bugEntries: readonly BugEntry[] = recorded;
 
+/** Returns the status of a known bug, with its upstream reference if it has one. */
 export const statusText = ({ status, upstream }: BugEntry): string =>
   upstream ? `${status} (${upstream})` : status;
 

@@ -12,7 +12,10 @@ import type { CaseResult, CheckResult, Exchange } from '../result.ts';
 
 type Texts = readonly [title: string, remedy: string];
 
-/** The causes that are the same under all requirements and in all versions of an API. */
+/**
+ * Returns the title and the hint for a cause that is the same under all requirements and in all versions of
+ * an API.
+ */
 function textsOf(
   cause: string | undefined,
   { api = 'a request', error }: Partial<Exchange> = {},
@@ -75,15 +78,17 @@ function textsOf(
   }
 }
 
+/** Describes a general cause, such as `Fetch is not answered`; `undefined` for any other. */
 export const causeTitle = (cause: string | undefined, exchange: Exchange | undefined): string | undefined =>
   textsOf(cause, exchange)?.[0];
 
+/** Returns the sentence that says how to remove a general cause. */
 export function hintFor(cause: string | undefined, exchange: Exchange | undefined): string | undefined {
   const texts = textsOf(cause, exchange);
   return texts && `${texts[1]}.`;
 }
 
-/** The clause, or all of them if the check names none. */
+/** Returns the text of a requirement's clause, or of all its clauses if the check names none. */
 export function ruleOf(id: string | undefined, clause = 0): string | undefined {
   const requirement = requirements[id as RequirementId];
   if (requirement === undefined) return undefined;
@@ -97,7 +102,7 @@ export function adviceFor(check: CheckResult): { rule?: string | undefined; hint
   return hint ? { hint } : { rule: ruleOf(check.req, check.clause) };
 }
 
-/** For example `Fetch v4, Metadata v4/v5`. */
+/** Lists missing API versions, such as `Fetch v4, Metadata v4/v5`. */
 export function lacksText(lacks: readonly string[]): string {
   const parts = [...new Set(lacks)].sort().map((each) => each.split(' '));
   return parts

@@ -23,6 +23,7 @@ import type { CaseResult, ClientCell } from '../result.ts';
 export const patternOfCell = ({ client, feature }: Pick<ClientCell, 'client' | 'feature'>): string =>
   `${columns[feature].caseId}[client=${playedClients.find(({ name }) => name === client)?.key}]`;
 
+/** Converts the result of a known client's case into its cell in the table of clients. */
 export function cellOf(result: CaseResult): ClientCell | undefined {
   const feature = columnOf(result.caseId);
   const client = playedClients.find(({ key }) => key === result.axes.client)?.name;
@@ -45,6 +46,7 @@ export function cellOf(result: CaseResult): ClientCell | undefined {
 
 const withoutProducer: readonly ClientFeature[] = ['consume', 'groups', 'admin'];
 
+/** Says whether a client's feature works by this result, and why not. */
 function outcomeOf(result: CaseResult, feature: ClientFeature): Omit<ClientCell, 'client' | 'feature'> {
   const { verdict, lacks, checks, ending, reason = 'no reason was given' } = result;
   if (verdict === 'pass' || verdict === 'warn') return { state: 'works' };
@@ -86,7 +88,7 @@ function outcomeOf(result: CaseResult, feature: ClientFeature): Omit<ClientCell,
   };
 }
 
-/** Client by client; nothing if no such case has a result. */
+/** Builds the cells of the table of clients, client by client; nothing if no such case has a result. */
 export function cellsOf(results: readonly CaseResult[]): ClientCell[] | undefined {
   const cells = results.flatMap((result) => cellOf(result) ?? []);
   if (cells.length === 0) return undefined;

@@ -22,8 +22,10 @@ export interface ClientTable {
 
 export const clientTableTitle = 'What works for which client';
 
+/** Replaces the generated names of topics with `a topic`. */
 const withoutTopics = (text: string): string => text.replace(/ktck-[0-9a-f]{8}-[\w-]+/g, 'a topic');
 
+/** Arranges the cells as a table with a row for each client, and a note for each cause of a failure. */
 export function clientTable(cells: readonly ClientCell[]): ClientTable {
   // Versions that are missing make one note for each client. Without its exchange, a diagnosis names no API.
   const keyOf = ({ client, cause = '', diagnosis, exchange, lacks }: ClientCell): string =>

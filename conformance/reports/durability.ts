@@ -46,7 +46,10 @@ const ofKilledLibrary: Durability = {
   text: 'Flushed records survived kills. Power loss was not tested: a log.flush that does not sync passes too.',
 };
 
-/** `undefined` if nothing was lost and no selected case is about durability. */
+/**
+ * Says whether acknowledged data has survived the run; `undefined` if nothing was lost and no selected case
+ * is about durability.
+ */
 export function durabilityOf({ cases, summary }: Findable): Durability | undefined {
   const failures = [...cases.flatMap(failuresOf), ...(summary?.clients ?? []).flatMap(failuresOfCell)];
   const readBack = totalReadBack(cases);
@@ -101,10 +104,11 @@ export function durabilityOf({ cases, summary }: Findable): Durability | undefin
   };
 }
 
+/** Lists the first few requirements or titles of the failures. */
 const namesOf = (failures: readonly Failure[]): string =>
   someOf([...new Set(failures.map(({ requirement, title, key }) => requirement ?? title ?? key))]);
 
-/** It says why the exit code is 0 in spite of a loss. */
+/** Describes the losses in one sentence. It also says why they do not count, if the exit code is 0. */
 function lossText(losses: readonly Failure[]): string {
   const open = losses.filter(({ result }) => !result || !isKnownFailure(result));
   const known = new Set(
@@ -122,6 +126,7 @@ function lossText(losses: readonly Failure[]): string {
   return `Acknowledged ${what} ${fate}: ${namesOf(losses)}${remark}.`;
 }
 
+/** Says how many records were read back, missing and unread after the faults. */
 function countsText({ found, lost, unread, faults, withoutEffect = [] }: ReadBack): string {
   const kinds = faults.map((kind) => (kind === 'partition' ? 'network partition' : kind));
   const parts = [

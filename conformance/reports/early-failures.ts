@@ -19,7 +19,7 @@ import { outcomeOf } from './verdict-words.ts';
 
 const mostCharacters = 240;
 
-const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
+const testNameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 
 const waitText = ({ test, requirements, text }: OpenWait): string =>
   `${test} (${someOf(requirements)}) ${text}`;
@@ -41,24 +41,27 @@ export class EarlyFailures {
   failed(result: CaseResult, header?: Header): void {
     if (outcomeOf(result) !== 'failed' || !this.#isFirst('failed', causesOf(result))) return;
     if (this.shown.size >= detailed && !failuresOf(result).some(harmsAcknowledged)) {
-      this.#line(`Failed: ${nameOf(result)}: ${reasonOf(result)}`);
+      this.#line(`Failed: ${testNameOf(result)}: ${reasonOf(result)}`);
       return;
     }
-    this.#failed.set(nameOf(result), result);
+    this.#failed.set(testNameOf(result), result);
     // With the earlier failures, so that one with the same cause joins their entry.
     for (const finding of findingsOf({ cases: [...this.#failed.values()], ...(header && { header }) }))
       if (finding.verdict !== 'warn' && !finding.isListed) this.#show(finding, header);
   }
 
+  /** Prints a line for a failed attempt, unless its cause has been noted already. */
   failedOnce(attempt: CaseResult): void {
     if (outcomeOf(attempt) === 'failed' && this.#isFirst('failed once', causesOf(attempt)))
-      this.#line(`Attempt ${attempt.attempt} failed: ${nameOf(attempt)}: ${reasonOf(attempt)}`);
+      this.#line(`Attempt ${attempt.attempt} failed: ${testNameOf(attempt)}: ${reasonOf(attempt)}`);
   }
 
+  /** Prints a line for a wait that has become late, once for each requirement. */
   late(wait: OpenWait): void {
     if (this.#isFirst('late', wait.requirements)) this.#line(`Still waiting: ${waitText(wait)}`);
   }
 
+  /** Prints a failure in detail, once. After the first few, only harm to acknowledged data is printed. */
   #show(finding: Finding, header?: Header): void {
     const name = nameOfFinding(finding);
     const hasRoom = this.shown.size < detailed || finding.harmsAcknowledged;
@@ -74,19 +77,24 @@ export class EarlyFailures {
     this.#screen.write(detailedText({ ...finding, command }, '  ✗ ', this.#screen));
   }
 
+  /** Notes the causes, and says whether one of them is new. */
   #isFirst(kind: string, causes: readonly string[]): boolean {
     const before = this.#noted.size;
     for (const cause of causes) this.#noted.add(`${kind} ${cause}`);
     return this.#noted.size > before;
   }
 
+  /** Prints the text as one shortened line. */
   #line(text: string): void {
     const line = text.replace(/\s+/g, ' ');
     this.#progress.note(line.length > mostCharacters ? `${line.slice(0, mostCharacters)} …` : line);
   }
 }
 
-/** A loss is new also under a requirement that has failed in a milder way. */
+/**
+ * Returns the keys by which a failure counts as new. A loss is new also under a requirement that has failed
+ * in a milder way.
+ */
 function causesOf(result: CaseResult): string[] {
   const checks = failedChecks(result).filter((check) => result.verdict === 'fail' || showsWrongData(check));
   const causes = checks.map(({ req, consequence }) => (consequence === 'lost' ? `${req} lost` : req));

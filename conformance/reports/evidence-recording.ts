@@ -5,7 +5,8 @@ import type { FrameStore } from '../runner/execution/evidence.ts';
 import type { JudgedRun } from '../runner/execution/run-options.ts';
 
 /**
- * For a case that did not pass, or for each if `everything` is set; none if the record would be too large.
+ * Stores all requests and responses of a case that did not pass, or of each if `everything` is set. A record
+ * that would be too large is left out.
  */
 export function recordingEvidence(
   { judgement, recorder, observed }: JudgedRun,

@@ -10,6 +10,7 @@ const failed: readonly Verdict[] = ['fail', 'crash', 'timeout', 'inconclusive', 
 export const failedCases = ({ cases }: Pick<Report, 'cases'>): string[] =>
   cases.filter(hasFailed).map(({ caseId, axes }) => caseName(caseId, axes));
 
+/** Whether the result counts against the run: a failure that is not known, an unmet claim or a stale row. */
 const hasFailed = (result: CaseResult): boolean =>
   !isKnownFailure(result) &&
   (failed.includes(result.verdict) || result.claimedNotExercised === true || result.expectation === 'stale');

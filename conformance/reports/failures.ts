@@ -91,6 +91,7 @@ export interface Failure {
   readonly unchecked?: readonly string[];
 }
 
+/** Converts a broken cell of the table of clients into a failure. */
 export function failuresOfCell(cell: ClientCell): Failure[] {
   const { state, cause = '', diagnosis, consequence = 'stall', requirement, lacks, exchange } = cell;
   if (state !== 'breaks') return [];
@@ -116,6 +117,7 @@ export function failuresOfCell(cell: ClientCell): Failure[] {
 /** It explains whatever else its case has seen after the fault. */
 const lostTopic: RequirementId = 'ACK-001';
 
+/** Derives the failures of a result from its violated requirements and from its early end. */
 export function failuresOf(result: CaseResult): Failure[] {
   const { caseId, verdict, checks } = result;
   const hasEnded = verdict !== 'fail' && verdict !== 'warn';
@@ -165,6 +167,7 @@ export function failuresOf(result: CaseResult): Failure[] {
 
 const undecided: readonly Verdict[] = ['kit-fault', 'harness-fault', 'inconclusive'];
 
+/** Returns the failure for a case that has ended without a failed check, such as by a crash. */
 function endingOf(result: CaseResult): Failure[] {
   const { caseId, verdict, reason = 'no reason was given', exchange, ending } = result;
   const origin = ending?.suspects ? 'the request that causes it is unknown' : caseId;
@@ -219,7 +222,7 @@ function endingOf(result: CaseResult): Failure[] {
 
 const topicChanges: readonly (string | undefined)[] = ['CreateTopics', 'DeleteTopics'];
 
-/** One failure for the checks of one requirement. */
+/** Combines the failed checks of one requirement into one failure. */
 function failureOf(result: CaseResult, checks: readonly CheckResult[]): Failure {
   // What a case sees after a request that should have been refused follows from that request.
   const acceptedAt = checks.findIndex((check) => consequenceOfCheck(check) === 'accepted');
@@ -277,8 +280,8 @@ function failureOf(result: CaseResult, checks: readonly CheckResult[]): Failure 
 }
 
 /**
- * One wrong response needs only its exchange. What a client does, and what follows a fault or contradicts an
- * earlier response, needs more.
+ * Returns the events before a failure, if they help to explain it. One wrong response needs only its
+ * exchange. What a client does, and what follows a fault or contradicts an earlier response, needs more.
  */
 function timelineOf(
   result: CaseResult,
@@ -293,7 +296,10 @@ function timelineOf(
   return hasContradiction || !isOfOneResponse ? account : undefined;
 }
 
-/** A rule may also ask for a response at all, or for a value that harms no application. */
+/**
+ * Returns a heading for a failure that the title of its requirement would not describe. A rule may also ask
+ * for a response at all, or for a value that harms no application.
+ */
 function asideHeading(
   { req, diag, actual, exchange, difference }: CheckResult,
   consequence: Consequence,
@@ -305,7 +311,10 @@ function asideHeading(
   return `${exchange.api} returns a wrong value${exchange.field ? ` in ${exchange.field}` : ''}`;
 }
 
-/** A refusal or a missing response is one cause, under whichever requirement a case has met it. */
+/**
+ * Returns the key of a failure that is grouped by its cause and not by its requirement. A refusal or a
+ * missing response is one cause, under whichever requirement a case has met it.
+ */
 function keyOf(check: CheckResult, consequence: Consequence): string | undefined {
   const { req, diag, difference, exchange } = check;
   const isOwnRule = req === 'META-001' || (req === 'PRD-001' && diag === 'wrong-correlation');
@@ -320,7 +329,7 @@ function keyOf(check: CheckResult, consequence: Consequence): string | undefined
 /** A correct client gets these after a race. */
 const fencingErrors = /UNKNOWN_MEMBER_ID|ILLEGAL_GENERATION|FENCED|EPOCH/;
 
-/** Ordinary traffic has no request that a broker must refuse. */
+/** Returns the trigger of a request that should have been refused. Ordinary traffic has no such request. */
 function triggerOfAccepted(check: CheckResult): Trigger {
   const own = triggerOfCheck(check);
   if (own !== 'ordinary') return own;
@@ -357,7 +366,10 @@ export function harmsAcknowledged(failure: Failure): boolean {
   );
 }
 
-/** Lower is worse: lost records, then by trigger and consequence, and last what harms no application. */
+/**
+ * Ranks a failure. Lower is worse: lost records, then by trigger and consequence, and last what harms no
+ * application.
+ */
 export function severityOf(rated: Rated): number {
   const { trigger, consequence } = rated;
   if (isLoss(rated)) return tiers[trigger];

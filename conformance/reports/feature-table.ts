@@ -69,6 +69,7 @@ function faultsText({ faults, state, isAbsent, isLeftOut, isSelected }: FeatureR
 const nameWithReason = ({ title, reason }: FeatureResult): string =>
   reason ? `${title} (${reason})` : title;
 
+/** Formats the result of a feature as one coloured line for the terminal. */
 export function featureLine(result: FeatureResult, width: number, screen: Screen): string {
   const { title, state, met, warned, untested, failed, known, isUnmetClaim } = result;
   const colour = isUnmetClaim || failed > known ? 'red' : state === 'conforming' ? 'green' : 'yellow';

@@ -22,9 +22,13 @@ type FindingLines = Readonly<Record<'observed' | 'explanation' | 'commands', Fin
 
 const shownRequirements = 8;
 
+/** Converts each text that is present into a line with its key as the label. */
 const labelled = (texts: Readonly<Record<string, string | false | undefined>>): FindingLine[] =>
   Object.entries(texts).flatMap(([label, text]) => (text ? [{ label, text }] : []));
 
+/**
+ * Builds the labelled lines of a finding for all formats: what was observed, its explanation, and commands.
+ */
 export function linesOf(finding: Finding): FindingLines {
   const { requirement, title, found, frequency, exchange, call, timeline, cells, followers, unchecked } =
     finding;
@@ -62,6 +66,7 @@ export function factSentences({ facts = {}, timeline, suggestion }: Finding): st
   return timeline || suggestion || facts.exited ? factNames.flatMap((name) => facts[name] ?? []) : [];
 }
 
+/** Describes a request and its response in the lines `Sent`, `Received` and `Message`. */
 export const exchangeLines = ({
   api,
   version,
@@ -76,13 +81,13 @@ export const exchangeLines = ({
     Message: errorMessage,
   });
 
-/** For example `log/killed and 2 more tests`. */
+/** Names the failed tests of a finding, such as `log/killed and 2 more tests`. */
 export const testsText = ({ failures, cases: [first] }: Finding): string =>
   first
     ? `${caseName(first.id, first.axes)}${failures > 1 ? ` and ${counted(failures - 1, 'more test')}` : ''}`
     : '';
 
-/** For example `produce and groups for kcat 1.7.1; groups for Java 4.3.1`. */
+/** Says what breaks for which clients, such as `produce and groups for kcat 1.7.1; groups for Java 4.3.1`. */
 function cellsText(cells: readonly ClientCell[]): string {
   const clients = new Map<string, string[]>();
   for (const name of new Set(cells.map(({ client }) => client))) {

@@ -94,11 +94,11 @@ export interface Findable {
   readonly summary?: Pick<Summary, 'clients' | 'leftOut' | 'notRun'>;
 }
 
-/** An open wait has no result that `ktck verify` could repeat. */
+/** Whether `ktck verify` can repeat the finding. An open wait has no result to repeat. */
 export const isRepeatable = ({ cases, cells }: Pick<Finding, 'cases' | 'cells'>): boolean =>
   cases.length + cells.length > 0;
 
-/** The findings, worst first. */
+/** Groups the failures of a report by their causes into findings, worst first. */
 export function findingsOf({ cases, header, summary }: Findable): Finding[] {
   const cells = summary?.clients ?? [];
   const ofCases = cases.filter((result) => !isKnownFailure(result)).flatMap(failuresOf);
@@ -130,9 +130,9 @@ export function findingsOf({ cases, header, summary }: Findable): Finding[] {
 }
 
 /**
- * Lost records come first, then other harm to acknowledged data,
- * missing features, wrong data, crashes, what breaks the most clients, and the rest by severity; warnings
- * and known failures come last. A bug in ktck puts everything else in doubt, and so precedes it.
+ * Returns the comparator for findings. Lost records come first, then other harm to acknowledged data, missing
+ * features, wrong data, crashes, what breaks the most clients, and the rest by severity; warnings and known
+ * failures come last. A bug in ktck puts everything else in doubt, and so precedes it.
  */
 function worstFirst(broken: readonly Feature[]): (a: Unranked, b: Unranked) => number {
   const firstTestOf = ({ cases }: Unranked): number =>
@@ -155,8 +155,8 @@ function worstFirst(broken: readonly Feature[]): (a: Unranked, b: Unranked) => n
 }
 
 /**
- * A refusal or a missing response that only the cases of one requirement have met is a violation of this
- * requirement. An unreadable response is not. PIPE-011 holds for every request, so it joins no different
+ * Moves a refusal or a missing response under its requirement, if only the cases of that requirement have met
+ * it. An unreadable response keeps its own key. PIPE-011 holds for every request, so it joins no different
  * causes.
  */
 function underOwnRules(failures: readonly Failure[]): Failure[] {
@@ -240,7 +240,10 @@ function findingOf(
   };
 }
 
-/** Of the worst failures the quickest one, if possible one that does not depend on chance. */
+/**
+ * Chooses the failure that `ktck verify` repeats: the quickest of the worst, if possible one that does not
+ * depend on chance.
+ */
 function sampleOf(failures: readonly Failure[]): Finding['sample'] {
   const byChance = ({ frequency, result }: Failure): number =>
     Number(frequency !== undefined || result?.isDrawn === true);
@@ -255,12 +258,19 @@ function sampleOf(failures: readonly Failure[]): Finding['sample'] {
     )[0];
 }
 
+/** Returns 1 if ordinary traffic does not trigger the failure, and otherwise 0, for sorting. */
 const needsFault = ({ trigger }: Failure): number => Number(trigger !== 'ordinary');
 
-/** The first requirement of a case is the one that it is about. */
+/**
+ * Returns 1 if the case is about another requirement than the failure, for sorting. A case is about its first
+ * requirement.
+ */
 const isIncidental = ({ result, requirement }: Failure): number => Number(result?.reqs[0] !== requirement);
 
-/** An emulated client is simpler than a case, and a case with few requirements simpler than a drawn one. */
+/**
+ * Orders failures by how simple they are to understand. An emulated client is simpler than a case, and a case
+ * with few requirements simpler than a drawn one.
+ */
 const simplerFirst = (a: Failure, b: Failure): number =>
   needsFault(a) - needsFault(b) ||
   Number(!a.cell) - Number(!b.cell) ||
@@ -270,8 +280,8 @@ const simplerFirst = (a: Failure, b: Failure): number =>
   (a.result?.reqs.length ?? 0) - (b.result?.reqs.length ?? 0);
 
 /**
- * The simplest of the worst failures. Only wrong data is more telling than a response whose wrong field is
- * known.
+ * Chooses the failure that a finding shows: the simplest of the worst. Only wrong data is more telling than a
+ * response whose wrong field is known.
  */
 function exampleOf(failures: readonly Failure[]): Failure {
   const violations = failures.filter(({ verdict }) => verdict !== 'warn');
@@ -288,6 +298,7 @@ function exampleOf(failures: readonly Failure[]): Failure {
   );
 }
 
+/** Lists the cases of a group with their numbers of failed tests, that of the example first. */
 function casesOf(group: readonly Failure[], example: Failure): Finding['cases'] {
   const results = [...new Set([example, ...group].flatMap(({ result }) => result ?? []))];
   return [...grouped(results, ({ caseId }) => caseId)]

@@ -35,6 +35,7 @@ export interface Fixes {
   readonly unconfirmed: readonly string[];
 }
 
+/** Sorts the earlier violations into fixed ones and those that the new results cannot confirm as fixed. */
 export function fixesOf(before: readonly Violation[], results: readonly CaseResult[]): Fixes {
   const byName = new Map(results.map((result) => [caseName(result.caseId, result.axes), result]));
   const failed = results.flatMap(({ checks }) =>
@@ -66,6 +67,7 @@ export type Named = { readonly requirement: string; readonly cause?: string | un
 const shownRequirements = 10;
 const shownCauses = 5;
 
+/** Formats a label with its requirements as one line, or as none if there are none. */
 function lineOf(label: string, all: readonly string[], rest = ''): string[] {
   const ids = [...new Set(all)];
   const title = ids.length === 1 ? requirements[ids[0] as RequirementId]?.title : undefined;
@@ -73,7 +75,7 @@ function lineOf(label: string, all: readonly string[], rest = ''): string[] {
   return ids.length === 0 ? [] : [`${label.padEnd(6)} ${text}${rest}`];
 }
 
-/** One line for each cause. */
+/** Formats one line for each of the most frequent causes. */
 function causeLines(items: readonly Named[], textOf: (cause: string, ids: string[]) => string): string[] {
   const groups = [...grouped(items, ({ cause = '' }) => cause)].sort(([, a], [, b]) => b.length - a.length);
   const lines = groups.map(([cause, own]) =>
@@ -83,6 +85,7 @@ function causeLines(items: readonly Named[], textOf: (cause: string, ids: string
   return [...lines.slice(0, shownCauses).map(harmless), ...(rest > 0 ? [`… and ${rest} more causes`] : [])];
 }
 
+/** Formats the lines that say which requirements are fixed, newly failing and undecided. */
 export const fixedAndNewLines = (
   { fixed, unconfirmed, fixedCauses = [] }: Fixes & { readonly fixedCauses?: readonly string[] },
   added: readonly Named[],

@@ -25,7 +25,9 @@ const commonRefusal = 2;
 /** Its violation explains records that are unreadable for lack of a leader, although those rank higher. */
 const failover: RequirementId = 'GUA-013';
 
-/** The failures by the key of their entry. */
+/**
+ * Groups the failures by the key of their entry. A failure that follows from another one joins that entry.
+ */
 export function groupedByCause(failures: readonly Failure[]): Map<string, Failure[]> {
   const firsts = failures.filter(({ followUpOf }) => followUpOf === undefined);
   const byKey = grouped(firsts, ({ key }) => key);
@@ -75,15 +77,18 @@ export function groupedByCause(failures: readonly Failure[]): Map<string, Failur
   return grouped(failures, (failure) => rootOf(failure, failure.followUpOf ? [] : [failure.key]));
 }
 
-/** An entry that shows no wrong records hides none, and one that shows no loss hides no loss. */
+/**
+ * Rates a failure: 2 for a loss, 1 for other wrong data, otherwise 0. An entry hides no failure with more
+ * harm than it shows.
+ */
 const harmOf = (failure: Failure): number => Number(isWrongData(failure)) + Number(isLoss(failure));
 
 /** Their entries would hide every other bug of the broker. */
 const neededByAll: readonly FeatureId[] = ['protocol', 'records'];
 
 /**
- * The entry of a failed first test takes the entries from cases that need its feature. A crash keeps its own,
- * and so does a violation from which that of the first test can follow.
+ * Moves the entries of cases that need a feature under the entry of its failed first test. A crash keeps its
+ * own, and so does a violation from which that of the first test can follow.
  */
 export function underFirstTests(
   byCause: ReadonlyMap<string, Failure[]>,
@@ -118,12 +123,16 @@ function featuresIn({ requirement = '', result }: Failure): FeatureId[] {
   return withPrerequisites(own.flatMap((feature) => feature?.id ?? []));
 }
 
-/** One error code has many causes, and a loss always has its own entry. */
+/**
+ * Returns a key for the wrong value in a failure's response. An error code has none, because it has many
+ * causes; nor has a loss, which always has its own entry.
+ */
 function wrongValueOf(failure: Failure): string | undefined {
   const { api, valueKey, error } = failure.exchange ?? {};
   return valueKey === undefined || error !== undefined || isLoss(failure) ? undefined : `${api} ${valueKey}`;
 }
 
+/** Lists the error responses, each as API and error, that may have caused the failure. */
 const errorsOf = ({ afterErrors, exchange, endedBy, consequence }: Failure): string[] => [
   ...Object.entries(afterErrors ?? {})
     .filter(([api]) => !changesNothing(api) || endedBy !== undefined || isAboutData(consequence))
@@ -131,6 +140,7 @@ const errorsOf = ({ afterErrors, exchange, endedBy, consequence }: Failure): str
   ...(exchange?.error ? [`${exchange.api} ${exchange.error}`] : []),
 ];
 
+/** Whether `follower` may be shown as a consequence of `cause` without hiding something worse. */
 function explains(cause: Failure, follower: Failure): boolean {
   if (cause.trigger === 'invalid' && follower.trigger !== 'invalid') return false;
   if (isWrongData(follower) && !isWrongData(cause))

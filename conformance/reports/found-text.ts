@@ -19,10 +19,14 @@ const replies: Readonly<Record<string, string>> = {
   timeout: 'no response in time',
 };
 
+/** Says what a failed check has found, and whether a shortened wait preceded it. */
 export const foundIn = (check: CheckResult): string =>
   `${comparisonIn(check)}${check.afterShortenedWait ? ' (a wait was shortened because the run had already failed)' : ''}`;
 
-/** The label of a case may be a plural or a whole phrase, so no verb follows it. */
+/**
+ * Describes the actual and the expected value of a check with its label. The label of a case may be a plural
+ * or a whole phrase, so no verb follows it.
+ */
 function comparisonIn(check: CheckResult): string {
   const { message, difference } = check;
   const label = (check.call?.about ?? check.path)?.replace(/,$/, '') ?? 'the value';
@@ -36,6 +40,7 @@ function comparisonIn(check: CheckResult): string {
   return label.length <= shortLabel ? `${label}: ${found}` : `${found}, in ${label}`;
 }
 
+/** Describes how the values differ, such as `got 3, expected 5`. */
 function valuesText(check: CheckResult, difference: Difference): string {
   const { actual: whole = '', expected: wanted = '' } = check;
   const { kind, actual, expected } = difference;
@@ -48,6 +53,7 @@ function valuesText(check: CheckResult, difference: Difference): string {
   return `${name ? `${name} is` : 'got'} ${actual}, expected ${expected}`;
 }
 
+/** Names the field or record in which two values differ. */
 function nameOfPart({ exchange }: CheckResult, { path, records }: Difference): string | undefined {
   if (path === undefined) return undefined;
   if (path.endsWith(']')) return /^[^:]*?(\w+):/.exec(exchange?.field ?? '')?.[1];
@@ -56,12 +62,13 @@ function nameOfPart({ exchange }: CheckResult, { path, records }: Difference): s
   return position ? `${name} of record ${position}` : name;
 }
 
-/** Without `undefined`, and without the fractions of measured times. Quoted text stays as it is. */
+/** Rewrites `undefined` as `none`, and drops the fractions of measured times. Quoted text stays as it is. */
 const plainValues = (text: string): string =>
   text.replace(/"(?:[^"\\]|\\.)*"|\bundefined\b|(?<=\d{3})\.\d{4,}/g, (word) =>
     word.startsWith('"') ? word : word === 'undefined' ? 'none' : '',
   );
 
+/** Says how many records are missing, unexpected and changed. */
 function countsText({ missing, extra, changed }: RecordCounts): string {
   const counts = Object.entries({ missing, unexpected: extra, changed }).filter(([, count]) => count > 0);
   return counts.map(([word, count]) => `${count} ${word}`).join(', ') || 'at other offsets';

@@ -29,7 +29,6 @@ export function isViolatedByKnownFaults(id: string, results: readonly CaseResult
   return violating.length > 0 && violating.every(({ knownFault }) => knownFault !== undefined);
 }
 
-/** Its id and title in one line. */
 export const faultTitle = ({ id, title }: KnownFault): string => `${id}: ${title}`;
 
 /** Returns one line for the steps, each piece of evidence, the cause and the releases. */

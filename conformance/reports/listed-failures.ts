@@ -6,6 +6,7 @@ import type { CaseResult, Explanation } from '../result.ts';
 import { failuresOf } from './baseline/diagnoses.ts';
 import type { Failure } from './failures.ts';
 
+/** Marks the failures that the baseline lists with `isListed`. */
 export function withListed(
   failures: readonly Failure[],
   cases: readonly CaseResult[],

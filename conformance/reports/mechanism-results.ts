@@ -22,6 +22,7 @@ export interface MechanismResult {
   readonly text: string;
 }
 
+/** Whether the subject of the report is a library. */
 export const isOfLibrary = ({ header }: Report): boolean => header.subject.kind === 'library';
 
 /** Returns the titles of the offered mechanisms that a case uses. */
@@ -34,6 +35,7 @@ function titlesOf({ caseId }: CaseResult, offered: readonly string[]): string[] 
     .map(({ title }) => title);
 }
 
+/** Summarises the results of a library's cases for one mechanism. */
 function resultOf(
   title: string,
   operations: readonly string[],

@@ -14,7 +14,7 @@ export interface NotRunNotice {
   readonly command?: string;
 }
 
-/** The notice, or nothing when every selected case ran. */
+/** Says how many cases did not run and why; nothing if every selected case ran. */
 export function notRunNotice({ notRun }: Summary, subject: Header['subject']): NotRunNotice | undefined {
   if (notRun === undefined) return undefined;
   const cases = notRun.cases === 1 ? '1 case was' : `${notRun.cases} cases were`;
@@ -64,7 +64,7 @@ export function leftOutText({ leftOut }: Pick<Summary, 'leftOut'>): string | und
   ].join(' ');
 }
 
-/** For example `; 12 cases did not finish`. Empty if all selected cases did. */
+/** Returns a remark such as `; 12 cases did not finish`. It is empty if all selected cases did. */
 export function unfinishedText({ leftOut, notRun }: Summary): string {
   const count = leftOut ? leftOut.cases.length + leftOut.partly.length : notRun?.cases;
   return count ? `; ${counted(count, 'case')} did not finish` : '';

@@ -43,6 +43,7 @@ export function openIn(report: Report, later?: Report, settling: 'fixes' | 'all'
   return cases.length + clients.length > 0 ? [{ ...report, cases, summary }] : [];
 }
 
+/** Returns a predicate that says whether the later report has settled a failure of the earlier one. */
 function settledBy(
   later: Report,
   report: Report,

@@ -11,7 +11,10 @@ export const awaitsData = ({ requirements }: OpenWait): boolean =>
 /** The key of the entry for such waits. */
 export const unreadKey = 'late final read';
 
-/** The entry of a wait replaces that of its case, if that only says that the time has ended. */
+/**
+ * Adds a failure for each wait that was still open at the end of the run. It replaces that of its case, if
+ * that only says that the time has ended.
+ */
 export function withOpenWaits(failures: readonly Failure[], waits: readonly OpenWait[] = []): Failure[] {
   const isOfCase = ({ test }: OpenWait, { result }: Failure): boolean =>
     result !== undefined && caseName(result.caseId, result.axes) === test;

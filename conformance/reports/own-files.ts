@@ -20,6 +20,7 @@ const reportFiles: Readonly<Record<string, (text: string) => boolean>> = {
   'report.html': isOwnPage,
 };
 
+/** Whether the file is missing, empty or written by ktck. */
 function mayReplace(path: string, isOwn: (text: string) => boolean): boolean {
   const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
   return text === '' || isOwn(text);
@@ -43,7 +44,10 @@ export function removeEvidence(folder: string): void {
   removeIfEmpty(evidence);
 }
 
-/** Saved scenarios stay, because no later run may find them again. */
+/**
+ * Removes the files of a report, and refuses those of another program. Saved scenarios stay, because no later
+ * run may find them again.
+ */
 export function removeReport(folder: string): void {
   refuseForeignReport(folder);
   removeEvidence(folder);

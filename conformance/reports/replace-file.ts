@@ -15,10 +15,12 @@ export const isSpecialFile = (path: string): boolean =>
   /^\/(dev\/(std|fd\/)|proc\/)/.test(resolve(path)) ||
   fs.statSync(path, { throwIfNoEntry: false })?.isFile() === false;
 
+/** Writes a file atomically where that is possible, and otherwise in place. */
 export function replaceFile(path: string, content: string | Uint8Array): void {
   if (isSpecialFile(path) || !replaceByRename(path, content)) fs.writeFileSync(path, content);
 }
 
+/** Writes a temporary file and renames it to `path`. Returns false if the place permits no such rename. */
 function replaceByRename(path: string, content: string | Uint8Array): boolean {
   const former = fs.statSync(path, { throwIfNoEntry: false });
   if (former) fs.accessSync(path, fs.constants.W_OK);

@@ -37,6 +37,7 @@ export class ReportFolder {
     writeFileSync(this.#stream, '');
   }
 
+  /** The path of `events.ndjson`. */
   get #stream(): string {
     return join(this.path, 'events.ndjson');
   }
@@ -46,11 +47,13 @@ export class ReportFolder {
     return this.#stored;
   }
 
+  /** Records the header of the run as an event. */
   header(header: Header): void {
     this.#header = header;
     this.#append({ event: 'header', header });
   }
 
+  /** Records the result of a test as an event. */
   case(result: CaseResult): void {
     this.#cases.push(result);
     this.#append({ event: 'case', case: result });
@@ -68,6 +71,7 @@ export class ReportFolder {
     return { path, sha256 };
   }
 
+  /** Saves a failing scenario in the folder, and returns its path. */
   scenario(scenario: { readonly model: string }): string {
     this.scenarios.push(scenario);
     return saveScenario(this.path, scenario);
@@ -90,6 +94,7 @@ export class ReportFolder {
     return report;
   }
 
+  /** Writes `report.html`, and returns its path. */
   html(text: string): string {
     const path = join(this.path, 'report.html');
     replaceFile(path, text);
@@ -105,6 +110,7 @@ export class ReportFolder {
       renameSync(join(this.path, name), join(path, name));
   }
 
+  /** Appends an event to `events.ndjson` and to its digest. */
   #append(event: object): void {
     const line = `${canonical(event)}\n`;
     this.#hash.update(line);

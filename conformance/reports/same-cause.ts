@@ -13,6 +13,7 @@ export const ownCheckFor = (finding: CheckResult, { checks }: CaseResult): Check
     ? checks.find((own) => !isOfChecker(own) && !own.followUpOf && showsWrongData(own) && shows(own, finding))
     : undefined;
 
+/** Whether a check of the case shows the same fault as a finding of the checker of acknowledged data. */
 function shows(own: CheckResult, { req, key, consequence }: CheckResult): boolean {
   if (isAnswerKey(key)) return own.req === req;
   // A lost topic explains what the case has seen.

@@ -33,11 +33,17 @@ const kinds: Readonly<Record<LogContradiction, Kind>> = {
   },
 };
 
-/** Without a fault, another record at an acknowledged offset can mean that the offset was wrong. */
+/**
+ * Whether the failure may come from a wrong offset. Without a fault, another record at an acknowledged offset
+ * can mean that the offset was wrong.
+ */
 const showsWrongOffset = ({ consequence, difference, isAfterFault }: Failure): boolean =>
   consequence === 'offset' || (difference?.actual === 'replaced' && isAfterFault === false);
 
-/** A record with another value counts as one that is missing and one that is unexpected. */
+/**
+ * Whether the failure may come from records with changed values. A record with another value counts as one
+ * that is missing and one that is unexpected.
+ */
 function showsOtherValues(failure: Failure): boolean {
   const { difference, consequence, result } = failure;
   if (consequence === 'lost' && result?.checks.some((check) => isOfChecker(check) && check.key === 'missing'))
@@ -47,21 +53,27 @@ function showsOtherValues(failure: Failure): boolean {
   return missing === extra && missing + changed > 0;
 }
 
+/** Whether the failure may come from changed records, with none missing or unexpected. */
 function showsOtherParts(failure: Failure): boolean {
   const { records } = failure.difference ?? {};
   if (!records) return failure.consequence !== 'lost' && comparesRecords(failure);
   return records.changed > 0 && records.missing + records.extra === 0;
 }
 
+/** Whether the failure is about a timestamp. */
 const showsOtherTimes = ({ difference }: Failure): boolean =>
   difference?.kind === 'time' || (difference?.path?.endsWith('timestamp') ?? false);
 
+/** Whether the failure is about the records of a Fetch response. */
 const comparesRecords = ({ exchange, difference }: Failure): boolean =>
   exchange?.api === 'Fetch' &&
   (exchange.fieldName ?? 'records') === 'records' &&
   ['records', 'lost-records', 'other'].includes(difference?.kind ?? '');
 
-/** For a failure with a contradiction, the failure whose entry it shares, which may be itself. */
+/**
+ * Returns a function that finds, for a failure with a contradiction, the failure whose entry it shares. That
+ * may be the failure itself.
+ */
 export function representativesIn(failures: readonly Failure[]): (failure: Failure) => Failure | undefined {
   const ownOf = (failure: Failure): LogContradiction | undefined =>
     causeAmong(failure.result?.contradictions ?? [], failure);
@@ -79,12 +91,16 @@ export function representativesIn(failures: readonly Failure[]): (failure: Failu
   };
 }
 
+/** Finds the first of these contradictions that can have caused the failure. */
 const causeAmong = (names: readonly LogContradiction[], failure: Failure): LogContradiction | undefined =>
   ofLogs.includes(failure.exchange?.api ?? '')
     ? names.find((name) => kinds[name].canCause(failure))
     : undefined;
 
-/** A contradiction that also fails a test without a fault is not blamed on a fault. */
+/**
+ * Orders failures by how clearly they show a contradiction. A contradiction that also fails a test without a
+ * fault is not blamed on a fault.
+ */
 function clearestFirst({ rule }: Kind): (a: Failure, b: Failure) => number {
   const keys: ((failure: Failure) => number | boolean)[] = [
     ({ isWrongLog }) => !isWrongLog,

@@ -94,14 +94,19 @@ const sectionTitles = {
   'other violation': 'Other violations',
 } as const;
 
+/** Returns the title of the feature to which a requirement belongs. */
 const titleOfFeature = (id: string): string => featureOf(id)?.title ?? ownTitle;
 
+/** Classifies a violation by its explanations: on purpose, a known bug, or unexplained. */
 const standingOf = (explanations: readonly (Explanation | undefined)[]): Standing => {
   if (explanations.length === 0 || explanations.includes(undefined)) return 'other violation';
   return explanations.every((each) => each?.onPurpose) ? 'differs on purpose' : 'known bug';
 };
 
-/** Reports of earlier releases have the row only as a text. */
+/**
+ * Finds the known bug or the baseline's row that explains a failure. Reports of earlier releases have the row
+ * only as a text.
+ */
 function explanationOf(result: CaseResult, id?: string): Explanation | undefined {
   const { explanations = [], knownFault, baselineRow = '' } = result;
   if (knownFault) return { reason: faultTitle(knownFault) };
@@ -109,6 +114,7 @@ function explanationOf(result: CaseResult, id?: string): Explanation | undefined
   return own ?? (isKnownFailure(result) ? (explanations[0] ?? { reason: baselineRow }) : undefined);
 }
 
+/** Lists the requirements of the statement, each with its standing and explanations. */
 function requirementItems({ header, cases }: Report, assessment: Assessment): Item[] {
   const wholeRows = header.baseline?.wholeRows ?? [];
   const violating = byRequirement(cases, ({ checks }) => checks.filter(isViolation).map(({ req }) => req));
@@ -140,6 +146,7 @@ function requirementItems({ header, cases }: Report, assessment: Assessment): It
   });
 }
 
+/** Lists the crashes and hangs of a run as items of the statement. */
 const crashItems = ({ cases }: Report): Item[] =>
   cases.filter(isGone).map((result) => {
     const explanation = explanationOf(result, result.reqs[0]);
@@ -152,6 +159,7 @@ const crashItems = ({ cases }: Report): Item[] =>
     };
   });
 
+/** Classifies a cell of the table of clients like the requirement or the cases that share its cause. */
 function standingOfCell(
   cell: ClientCell,
   items: readonly Item[],
@@ -174,6 +182,7 @@ function standingOfCell(
   return standingOf(alike.map((result) => explanationOf(result)));
 }
 
+/** Groups the items with this standing by the reasons that explain them. */
 function groupsOf(items: readonly Item[], standing: Standing, rows: readonly Explanation[]): Reasoned[] {
   const unlisted: Explanation = { reason: 'Not in the baseline' };
   const pairs = items
@@ -195,6 +204,7 @@ function groupsOf(items: readonly Item[], standing: Standing, rows: readonly Exp
   );
 }
 
+/** Counts the items of each standing, in the order of `standings`. */
 export const countsOf = (items: readonly Item[]): number[] =>
   standings.map((standing) => items.filter((item) => item.standing === standing).length);
 
@@ -204,6 +214,7 @@ function offeredItems(items: readonly Item[], features: readonly FeatureResult[]
   return items.filter(({ feature, standing }) => standing !== 'not tested' || !lacking.includes(feature));
 }
 
+/** Writes the opening paragraph of the statement, with its scope and counts. */
 function summaryOf(
   report: Report,
   { cuts, features }: Assessment,
@@ -232,6 +243,7 @@ function summaryOf(
   ].join(' ');
 }
 
+/** Builds the data of the compatibility statement from a report. */
 export function statementOf(report: Report): Statement {
   const { tool, startedAt, invocation, baseline } = report.header;
   const rows = baseline?.wholeRows ?? [];

@@ -28,26 +28,29 @@ export class Tally {
   readonly #running = new Set<string>();
   #limitMs: number | undefined;
 
-  /** A case that cannot run has no results here. */
+  /** Records how many results a case will have, and its expected time. A case that cannot run has none. */
   plan(caseId: string, results: number, ms?: number): void {
     const count = this.#countOf(caseId);
     count.planned = results;
     count.ms = ms ?? count.ms;
   }
 
-  /** The run ends at this time at the latest. */
+  /** Sets the time at which the run ends at the latest. */
   limit(ms: number): void {
     this.#limitMs = ms;
   }
 
+  /** Records that a test is running. */
   started(name: string): void {
     this.#running.add(name);
   }
 
+  /** Records that a test is no longer running. */
   ended(name: string): void {
     this.#running.delete(name);
   }
 
+  /** Counts a test as done. */
   judged({ caseId, axes }: CaseResult): void {
     this.ended(caseName(caseId, axes));
     const count = this.#countOf(caseId);
@@ -56,7 +59,10 @@ export class Tally {
     if (count.planned > 0) count.done++;
   }
 
-  /** For example `120 tests done (15 %), 1 failed (LOG-012), 45 s; running log/killed and 7 more`. */
+  /**
+   * Formats the progress, such as `120 tests done (15 %), 1 failed (LOG-012), 45 s; running log/killed and 7
+   * more`.
+   */
   line(elapsedMs: number): string {
     const counts = [...this.#cases.values()];
     const sum = (of: (count: Count) => number): number => counts.reduce((all, each) => all + of(each), 0);
@@ -76,13 +82,14 @@ export class Tally {
     return `${parts.join(', ')}${this.#runningText()}`;
   }
 
-  /** Those that have been running longest. */
+  /** Names the tests that have been running longest. */
   #runningText(): string {
     const names = [...this.#running];
     const more = names.length > shownCases ? ` and ${names.length - shownCases} more` : '';
     return names.length === 0 ? '' : `; running ${names.slice(0, shownCases).join(', ')}${more}`;
   }
 
+  /** Returns the counters of a case, and creates them on first use. */
   #countOf(caseId: string): Count {
     const count = this.#cases.get(caseId) ?? {
       ms: 0,

@@ -28,11 +28,16 @@ type Size = (typeof sizes)[number];
 /** `brief` is for a run that has passed, and so has only warnings. */
 export type Detail = 'brief' | 'usual' | 'all';
 
-/** The same for a failure during the run and at its end, when more tests may have joined it. */
+/**
+ * Returns a name that identifies a finding during the run and at its end, when more tests may have joined it.
+ */
 export const nameOfFinding = ({ verdict, requirement, title }: Finding): string =>
   `${verdict} ${requirement ?? title}`;
 
-/** `shown` has the names of the failures that were printed in detail during the run. */
+/**
+ * Formats the findings for the terminal, the first ones in detail. `shown` has the names of the failures that
+ * were printed in detail during the run.
+ */
 export function findingsText(
   findings: readonly Finding[],
   screen: Screen,
@@ -51,6 +56,7 @@ export function findingsText(
   return entries.join('').replace(/\n+$/, '\n\n');
 }
 
+/** Formats a finding in the most detailed form that fits into `mostLines`. */
 export function detailedText(finding: Finding, lead: string, screen: Screen, mostLines = Infinity): string {
   // A shortened call of a library would lose the mark of its wrong value.
   const usable = finding.call ? sizes.slice(0, 1) : sizes;
@@ -58,6 +64,7 @@ export function detailedText(finding: Finding, lead: string, screen: Screen, mos
   return `${texts.find((text) => text.split('\n').length <= mostLines) ?? texts.at(-1)!}\n`;
 }
 
+/** Formats the coloured heading of a finding. */
 export function headOf(
   { verdict, requirement, title, cases: [first] }: Finding,
   lead: string,
@@ -71,6 +78,7 @@ export function headOf(
   return paint(screen, colourOf(verdict), paragraph(text, screen, lead, lines));
 }
 
+/** Formats the labelled lines of a finding, shortened to `size`. */
 function bodyOf(finding: Finding, screen: Screen, size: Size): string {
   const textOf = ({ label, text }: FindingLine): string => {
     const lead = `    ${label.padEnd(10)}`;
@@ -95,5 +103,6 @@ function bodyOf(finding: Finding, screen: Screen, size: Size): string {
   ].join('');
 }
 
+/** Joins the lines of an account, and indents all but the first. */
 export const indentedAccount = (lines: readonly string[]): string =>
   lines.map((line, row) => `${row === 0 ? '' : '  '}    ${line}\n`).join('');

@@ -20,7 +20,10 @@ export interface Screen {
   readonly columns: number;
 }
 
-/** Standard error is for progress, and standard output for results. */
+/**
+ * Describes a standard stream as a screen, with its width and colours. Standard error is for progress, and
+ * standard output for results.
+ */
 export function standardScreen(name: 'stdout' | 'stderr' = 'stderr'): Screen {
   const { [name]: stream, env } = process;
   const isTTY = stream.isTTY === true && env.TERM !== 'dumb';
@@ -34,6 +37,7 @@ const codes = { green: 32, red: 31, yellow: 33, grey: 90, bold: 1 } as const;
 export const paint = (screen: Screen, colour: keyof typeof codes, text: string): string =>
   screen.colour ? `\u001b[${codes[colour]}m${text}\u001b[0m` : text;
 
+/** Returns the terminal colour of a verdict. */
 export const colourOf = (verdict: Verdict | 'breaks'): keyof typeof codes => {
   if (verdict === 'pass') return 'green';
   if (verdict === 'inapplicable' || verdict === 'untestable') return 'grey';
@@ -66,16 +70,18 @@ export class Progress {
     this.#isOnlyLive = isOnlyLive;
   }
 
+  /** Prints a line in place of the live line of progress. */
   note(line: string): void {
     this.clear();
     this.#screen.write(`${harmlessLines(line)}\n`);
   }
 
-  /** A note that only `--verbose` prints. */
+  /** Prints a line only with `--verbose`. */
   detail(line: string): void {
     if (this.#isVerbose) this.note(line);
   }
 
+  /** Records that a test has begun, and updates the line of progress. */
   started(name: string): void {
     this.tally.started(name);
     this.#timer ??= setInterval(() => this.#show(), 1_000).unref();
@@ -83,6 +89,7 @@ export class Progress {
     this.#show();
   }
 
+  /** Counts a finished test, and prints it with `--verbose`. */
   judged(result: CaseResult): void {
     this.tally.judged(result);
     this.failing(result);
@@ -92,7 +99,9 @@ export class Progress {
     for (const line of otherAttemptLines(result)) this.detail(`  ${line}`);
   }
 
-  /** A failure may be certain long before its test has a result. */
+  /**
+   * Adds a failed test to the line of progress. A failure may be certain long before its test has a result.
+   */
   failing(result: CaseResult): void {
     if (outcomeOf(result) !== 'failed') return;
     const checks = failedChecks(result);
@@ -107,6 +116,7 @@ export class Progress {
     this.clear();
   }
 
+  /** Prints the line of progress, unless it was printed too recently. */
   #show(): void {
     const { isTTY, columns: width } = this.#screen;
     if (this.#isOnlyLive && !isTTY) return;
@@ -129,7 +139,7 @@ export class Progress {
   }
 }
 
-/** Lines that fit the screen: the first behind `lead`, the others indented as far. */
+/** Wraps a text to the screen: the first line behind `lead`, the others indented as far. */
 export function paragraph(
   text: string,
   { columns: width }: Screen,

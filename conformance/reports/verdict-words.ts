@@ -38,9 +38,11 @@ const outcomes = [
 ] as const;
 export type TestOutcome = (typeof outcomes)[number];
 
+/** Whether the test had an earlier attempt that did not pass. */
 const wasRetried = ({ replaces, otherAttempts = [] }: CaseResult): boolean =>
   replaces !== undefined || otherAttempts.some((each) => each.verdict !== 'pass' && isNoteworthy(each));
 
+/** Maps a result to the word under which it is counted, such as `passed` or `flaky`. */
 export function outcomeOf(result: CaseResult): TestOutcome {
   if (isSkipped(result)) return 'skipped';
   if (result.verdict === 'pass') return wasRetried(result) ? 'flaky' : 'passed';
@@ -49,7 +51,7 @@ export function outcomeOf(result: CaseResult): TestOutcome {
   return hasFailed(result) ? 'failed' : 'inconclusive';
 }
 
-/** The outcomes that occur. Each test is counted once. */
+/** Counts the tests with each outcome that occurs. Each test is counted once. */
 export function totalsOf(results: readonly CaseResult[]): { outcome: TestOutcome; count: number }[] {
   const all = results.map(outcomeOf);
   return outcomes
@@ -57,7 +59,7 @@ export function totalsOf(results: readonly CaseResult[]): { outcome: TestOutcome
     .filter(({ count }) => count > 0);
 }
 
-/** For example `2 failed, 1,366 passed, 4 skipped`. */
+/** Formats the totals, such as `2 failed, 1,366 passed, 4 skipped`. */
 export const totalsText = (results: readonly CaseResult[]): string =>
   totalsOf(results)
     .map(({ outcome, count }) => `${count.toLocaleString('en')} ${outcome}`)
@@ -67,7 +69,9 @@ export const totalsText = (results: readonly CaseResult[]): string =>
 export const isUntouched = ({ state, reason, met, warned, isUnmetClaim }: FeatureResult): boolean =>
   state === 'not tested' && reason === undefined && met + warned === 0 && !isUnmetClaim;
 
-/** For example `2 failed (1 known)` or `not offered: the broker lacks EndTxn`. */
+/**
+ * Describes the result of a feature, such as `2 failed (1 known)` or `not offered: the broker lacks EndTxn`.
+ */
 export function resultText(result: FeatureResult): string {
   const { state, met, warned, failed, known, crashes, reason, isUnmetClaim } = result;
   const parts = [

@@ -39,6 +39,7 @@ export interface Verifiable extends Finding {
   readonly others?: readonly Sample[];
 }
 
+/** Returns the name of a test: its case id with its parameter values. */
 export const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 
 /** Such cases run beside the longer ones. */
@@ -47,7 +48,8 @@ const negligibleMs = 1_000;
 const usualBudgetMs = 60_000;
 
 /**
- * The first entry always fits: it matters most, and a case that waited for a timeout is quick after the fix.
+ * Returns the default time budget of `ktck verify`. The first entry always fits: it matters most, and a case
+ * that waited for a timeout is quick after the fix.
  */
 export function defaultBudgetMs([first]: readonly Finding[]): number {
   const firstMs = first?.sample?.result.durationMs ?? 0;
@@ -71,7 +73,10 @@ export function entriesWithin<Entry extends Finding>(findings: readonly Entry[],
 export const isSameCell = (one: Pick<ClientCell, 'client' | 'feature'>, other: ClientCell): boolean =>
   one.client === other.client && one.feature === other.feature;
 
-/** `repetitions` are the results of further runs. */
+/**
+ * Decides whether a finding is fixed, by the report of the verifying run. `repetitions` are the results of
+ * further runs.
+ */
 export function verificationOf(
   { sample, cells, others = [] }: Verifiable,
   { cases, summary }: Findable,
@@ -85,6 +90,7 @@ export function verificationOf(
   ]);
 }
 
+/** Returns the worst of the verifications: not fixed, then undecided, then fixed. */
 function worstOf(parts: readonly Verification[]): Verification {
   const first = (wanted: Verification['state']): Verification | undefined =>
     parts.find(({ state }) => state === wanted);
@@ -93,7 +99,7 @@ function worstOf(parts: readonly Verification[]): Verification {
 
 type Sample = NonNullable<Finding['sample']>;
 
-/** The case that repeats it. */
+/** Returns the name of the test that repeats a sample's failure. */
 export const caseOf = ({ result }: Sample): string =>
   replacedCases.get(result.caseId)?.cell ?? nameOf(result);
 
@@ -124,7 +130,10 @@ export function otherSamplesOf({ sample, cases }: Finding, results: readonly Cas
 /** Each further case costs a start of the subject. */
 const mostSamples = 5;
 
-/** If a case now ends before its check, the next one decides. */
+/**
+ * Verifies a finding by the first of its samples that decides. If a case now ends before its check, the next
+ * one decides.
+ */
 function ofFirstThatDecides(samples: readonly Sample[], results: readonly CaseResult[]): Verification {
   const all = samples.slice(0, mostSamples).map((sample) => ofCase(sample, results));
   const deciding = all.find(({ state, next }) => state !== 'undecided' || next) ?? all[0]!;
@@ -133,8 +142,8 @@ function ofFirstThatDecides(samples: readonly Sample[], results: readonly CaseRe
 }
 
 /**
- * Several requests can end a process in the same way, so each case of a crash must pass, and each suspect
- * runs.
+ * Verifies that a crash is fixed. Several requests can end a process in the same way, so each case of a crash
+ * must pass, and each suspect runs.
  */
 function ofCrashes(samples: readonly Sample[], results: readonly CaseResult[]): Verification {
   const suspects = samples.flatMap(({ result }) => result.ending?.suspects ?? []);
@@ -151,6 +160,7 @@ function ofCrashes(samples: readonly Sample[], results: readonly CaseResult[]): 
   return { ...worstOf(all), ...(next.length > 0 && { next }) };
 }
 
+/** Verifies one sample by all runs of its test. A failure that depends on chance needs several passes. */
 function ofCase(sample: Sample, cases: readonly CaseResult[]): Verification {
   const name = caseOf(sample);
   const runs = cases.filter((each) => nameOf(each) === name).map((result) => ofResult(sample, result));
@@ -181,6 +191,7 @@ function ofCase(sample: Sample, cases: readonly CaseResult[]): Verification {
   };
 }
 
+/** Says whether one new result still shows the failure of the sample. */
 function ofResult(sample: Sample, result: CaseResult): Verification {
   const { key, requirement = '', endedBy } = sample;
   const name = nameOf(result);

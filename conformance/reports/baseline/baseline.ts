@@ -153,7 +153,7 @@ export function standsFor(name: string, { caseId, axes }: CaseResult): boolean {
   return name === caseId || name === own || idOf(name) === own;
 }
 
-/** The failure of the row in one of its cases. */
+/** Returns what the baseline has recorded about the failure of the row in one of its cases. */
 export function seenBy({ checks, conditions }: Baseline, row: BaselineRow, name: string): SeenFailure {
   const failed = checks?.[name] ?? {};
   const isEnding = isOfVerdict(row) || (isCause(row) && row.requirement in failed);
@@ -168,7 +168,7 @@ export function whyOpen(baseline: Baseline, row: BaselineRow, result: CaseResult
   return whyNotRepeated(seenBy(baseline, row, caseName(result.caseId, result.axes)), result);
 }
 
-/** The row that makes this failure a known one. */
+/** Finds the row of the baseline that makes this failure a known one. */
 export function coveringRow(
   baseline: Baseline,
   failure: FoundFailure,
@@ -233,7 +233,10 @@ function coversAsFormerEnding(
   return isOfEarlyEnd && hasDiagnosis(row, failure);
 }
 
-/** A loss that both the case and the checker of acknowledged data report needs only the row of the case. */
+/**
+ * Finds the row of the case's own check for a loss that the checker of acknowledged data reports too. Such a
+ * loss needs only that row.
+ */
 function rowOfOwnCheck(
   baseline: Baseline,
   { requirement }: Failure,
@@ -250,6 +253,7 @@ function rowOfOwnCheck(
   return failure && coveringRow(baseline, failure, result);
 }
 
+/** Returns the failed checks that the baseline has recorded for this test. */
 export const recordedFor = ({ checks }: Baseline, { caseId, axes }: CaseResult): FailedChecks =>
   checks?.[caseName(caseId, axes)] ?? {};
 
@@ -300,21 +304,29 @@ function hasMoved(row: Failure, { checks, reqs }: CaseResult, { undeclared = [] 
   return isUnclaimed || isRelaxed || isSplit || ![...reqs, ...undeclared].includes(requirement);
 }
 
+/** Whether the requirement `part` was split from the requirement `whole`. */
 const wasPartOf = (part: string, whole: string): boolean =>
   requirements[part as RequirementId]?.splitFrom?.includes(whole) ?? false;
 
-/** A verdict such as `crash` is about the whole case, whichever of its requirements the row names. */
+/**
+ * Whether the row has the diagnosis and the requirement of the failure. A verdict such as `crash` is about
+ * the whole case, whichever of its requirements the row names.
+ */
 const covers = (row: Failure, failure: FoundFailure): boolean =>
   hasDiagnosis(row, failure) && (isOfVerdict(failure) || isSameRule(row, failure));
 
+/** Whether the row names the requirement of the failure, or the one from which that was split. */
 const isSameRule = (row: Failure, { requirement }: Failure): boolean =>
   row.requirement === requirement || wasPartOf(requirement, row.requirement);
 
+/** Returns the case id in the name of a test, without its parameters. */
 export const idOf = (name: string): string => name.split('[', 1)[0]!;
 
+/** Whether the row names a test of the result's case, with any parameters. */
 const isOfCase = ({ cases }: BaselineRow, { caseId }: CaseResult): boolean =>
   cases.some((name) => idOf(name) === caseId);
 
+/** Whether the failure is a failed check that shows no wrong data. */
 const isMinor = (failure: Failure, { checks }: CaseResult): boolean =>
   !isOfVerdict(failure) &&
   !checks.some((check) => check.req === failure.requirement && showsWrongData(check));
@@ -383,7 +395,7 @@ const expectations = {
   unrecorded: 'unexpected',
 } as const;
 
-/** The result as reports show it, with its expectation. */
+/** Compares the result with the baseline, and marks it with its expectation and its row. */
 export function marked(baseline: Baseline, stored: CaseResult): CaseResult {
   const result = unmarked(stored);
   const comparison = compare(baseline, result);
@@ -411,7 +423,7 @@ export function marked(baseline: Baseline, stored: CaseResult): CaseResult {
 export const isNoLongerTested = (result: CaseResult): boolean =>
   isSkipped(result) && result.expectation === 'new' && result.ending?.cause !== 'too-little-evidence';
 
-/** The result of a continued run may have been compared with another baseline. */
+/** Removes the marks of a baseline. The result of a continued run may have been compared with another one. */
 function unmarked(stored: CaseResult): CaseResult {
   const { baselineRow, explanations: _explanations, isUnrecorded: _unrecorded, ...result } = stored;
   const { claimedNotExercised: _mark, ...rest } = result;
@@ -425,8 +437,8 @@ function unmarked(stored: CaseResult): CaseResult {
 }
 
 /**
- * A case that could not run, or that ktck or an adapter broke, says nothing about the failure. A known bug
- * needs no row.
+ * Whether the result can confirm or remove a row: it is a pass, or a failure other than a known bug. A case
+ * that could not run, or that ktck or an adapter broke, decides nothing.
  */
 export const isDecided = (result: CaseResult): boolean =>
   result.verdict === 'pass' ||

@@ -74,7 +74,7 @@ export function changed(baseline: Baseline, change: Change): Baseline {
 
 const isEmpty = (value: object): boolean => Object.keys(value).length === 0;
 
-/** What the baseline records about a case beside its rows. */
+/** Returns the failed checks and the conditions that the baseline keeps for a test beside its rows. */
 function recordOf(
   baseline: Baseline,
   name: string,
@@ -104,6 +104,7 @@ function recordOf(
   };
 }
 
+/** Returns the rows of the baseline after these results, sorted. */
 function changedRows(
   baseline: Baseline,
   decided: ReadonlyMap<string, CaseResult>,
@@ -173,7 +174,7 @@ function hasOtherChecks(baseline: Baseline, row: BaselineRow, result: CaseResult
 const isRowOf = (row: Failure, failure: FoundFailure): boolean =>
   row.requirement === failure.requirement && hasDiagnosis(row, failure);
 
-/** Each case with a failure, as one line: what a change adds or removes. */
+/** Lists each failing test of the baseline as one line, so that two baselines can be compared. */
 export const linesOf = ({ failures }: Baseline): string[] =>
   failures.flatMap((row) =>
     row.cases.map((name) => `${keyOf(row)}  ${name}${row.intermittent ? ' (flaky)' : ''}`),

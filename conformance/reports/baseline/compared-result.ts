@@ -13,6 +13,9 @@ interface Expectations {
   readonly strict?: boolean;
 }
 
+/**
+ * Marks a result by what was expected of it: by the baseline, and by the features that the subject claims.
+ */
 export function compared(
   result: CaseResult,
   { known, strict }: Expectations,

@@ -65,7 +65,9 @@ export function baselineChanges(baseline: Baseline, results: readonly CaseResult
   ];
 }
 
-/** What is fixed and new, counts, then one line for each difference. */
+/**
+ * Describes a run against its baseline: what is fixed and new, the counts, and one line for each difference.
+ */
 export function comparisonText(baseline: Baseline, results: readonly CaseResult[], path: string): string {
   const compared = results.map((result) => ({ result, comparison: compare(baseline, result) }));
   const count = (kind: string): number =>
@@ -95,9 +97,11 @@ export function comparisonText(baseline: Baseline, results: readonly CaseResult[
   ].join('\n');
 }
 
+/** Formats one difference: a word such as `new`, the test, and a text. */
 const lineOf = (word: string, { caseId, axes }: CaseResult, text: string): string =>
   harmless(`  ${word.padEnd(8)}${caseName(caseId, axes)}: ${text}`);
 
+/** Describes how one result differs from the baseline. A known failure gets no line. */
 function differenceLines(
   baseline: Baseline,
   result: CaseResult,

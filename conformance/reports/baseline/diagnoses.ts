@@ -35,7 +35,7 @@ export interface FoundFailure extends Failure {
   readonly cause?: string;
 }
 
-/** One text for a failure. */
+/** Joins the requirement and the diagnosis into a text that identifies the failure. */
 export const keyOf = ({ requirement, diagnosis }: Failure): string => `${requirement} ${diagnosis}`;
 
 const endings: readonly string[] = ['crash', 'timeout', 'inconclusive'] satisfies Verdict[];
@@ -68,20 +68,24 @@ export function failuresOf(result: CaseResult): FoundFailure[] {
   return [{ ...whole, apis: [result.exchange?.api], cause: causeOfVerdict(result) }, ...found];
 }
 
-/** The end of a broker explains missing responses, but no wrong ones. */
+/**
+ * Whether the failed check shows a wrong response. The end of a broker explains missing responses, but no
+ * wrong ones.
+ */
 const isWrongAnswer = (check: CheckResult): boolean =>
   check.verdict === 'fail' &&
   (isAboutData(check.consequence) || (check.difference !== undefined && classifyResponse(check) === 'wrong'));
 
 export const unreadDiagnosis = 'inconclusive not-read';
 
-/** Data that was not read back needs a row of its own, also in a case that fails anyway. */
+/** Returns a further failure if a failed case could not read its data back. That needs a row of its own. */
 function unreadDataOf({ verdict, whyUnread, reqs }: CaseResult): FoundFailure[] {
   if (verdict !== 'fail' || whyUnread === undefined) return [];
   const failure = { requirement: reqs[0]!, diagnosis: unreadDiagnosis };
   return [{ ...failure, isEnding: true, checks: {}, apis: [undefined], cause: whyUnread }];
 }
 
+/** Says why a case has ended early, without the names of topics. */
 export const causeText = (code: string | undefined, exchange: Exchange | undefined, otherwise = ''): string =>
   causeTitle(code === 'no-topic' ? 'refused' : code, exchange) ?? otherwise.replace(topicPrefix, '…');
 
@@ -95,6 +99,7 @@ export type DiagnosedCheck = Pick<
   'checkId' | 'req' | 'diag' | 'actual' | 'consequence' | 'difference' | 'key' | 'exchange'
 >;
 
+/** Converts a failed check into the requirement and diagnosis that a baseline stores. */
 export function failureOf(check: DiagnosedCheck): Omit<FoundFailure, 'checks' | 'apis'> {
   const { req: requirement, diag, actual, consequence, difference } = check;
   const hasCode =
@@ -108,6 +113,7 @@ export function failureOf(check: DiagnosedCheck): Omit<FoundFailure, 'checks' | 
 /** From the worst. A row with one of these also covers the milder ones. */
 const grades: readonly string[] = ['lost', 'records', 'value'];
 
+/** Returns the second part of a diagnosis: the error code, the API, `lost`, `records` or `value`. */
 function whatDiffered(check: DiagnosedCheck): string {
   const { diag, consequence, difference, exchange } = check;
   if (check.key === unreadableKey) return unreadableKey;
@@ -117,14 +123,15 @@ function whatDiffered(check: DiagnosedCheck): string {
   return isCutShort(check) && diag !== 'timed-out' && exchange ? exchange.api : 'value';
 }
 
+/** Splits a diagnosis into its first word, which says how the check compared, and what has differed. */
 function partsOf({ diagnosis }: Failure): { how: string; what: string } {
   const [how = '', ...rest] = diagnosis.split(' ');
   return { how, what: rest.join(' ') };
 }
 
 /**
- * The failure as people read it. `hasDiagnosis` ignores the name of a matcher, so an ordinary word can take
- * its place.
+ * Rewords the diagnosis for people. `hasDiagnosis` ignores the name of a matcher, so an ordinary word can
+ * take its place.
  */
 export function inWords(failure: FoundFailure): Failure {
   const { requirement, diagnosis, isEnding } = failure;

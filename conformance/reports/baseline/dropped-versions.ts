@@ -17,11 +17,15 @@ export interface VersionChange {
   readonly release: string;
 }
 
+/** Parses a range of versions such as `0-12`. */
 function rangeOf(text: string | undefined): VersionRange | undefined {
   const [, min, max] = /^(\d+)-(\d+)$/.exec(text ?? '') ?? [];
   return min === undefined ? undefined : { min: Number(min), max: Number(max) };
 }
 
+/**
+ * Makes skipped results for the versions that the broker offered in the baseline's run and offers no longer.
+ */
 export function ofDroppedVersions(
   result: CaseResult,
   axes: CaseDefinition['axes'],
@@ -42,6 +46,7 @@ export function ofDroppedVersions(
   });
 }
 
+/** Makes an `inapplicable` result of the same case as `nearest`, with other parameter values. */
 function skipped(nearest: CaseResult, axes: CaseResult['axes'], reason: string): CaseResult {
   const { caseId, caseDigest, reqs, level, surface, startedAt, repro } = nearest;
   return {

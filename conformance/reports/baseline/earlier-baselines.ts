@@ -6,6 +6,7 @@ import { replacedCases } from '../../runner/replaced-cases.ts';
 import type { Baseline, BaselineRow } from './baseline.ts';
 import { type Failure, isOfVerdict } from './diagnoses.ts';
 
+/** Converts a baseline of an earlier release to the current cases and diagnoses. */
 export function upgradedBaseline(baseline: Baseline): Baseline {
   const failures = baseline.failures.flatMap(withCurrentCases).map(withPattern);
   // Without `tested`, only the cases that failed are known to have run.
@@ -14,7 +15,8 @@ export function upgradedBaseline(baseline: Baseline): Baseline {
 }
 
 /**
- * A diagnosis had only its first part, unless it named an error code. Many error codes were compared with
+ * Adds a pattern to a row with a diagnosis of an earlier release, so that it matches the current form. That
+ * diagnosis had only its first part, unless it named an error code, and many error codes were compared with
  * `equals`.
  */
 export function withPattern<Row extends Failure>(row: Row): Row {
@@ -25,7 +27,10 @@ export function withPattern<Row extends Failure>(row: Row): Row {
   return { ...row, pattern: new RegExp(`^${how} ${what}`) };
 }
 
-/** A replaced case gets a row of its own, because its cell describes the same bug in another way. */
+/**
+ * Renames the replaced cases in a row. Each gets a row of its own, because its cell describes the same bug in
+ * another way.
+ */
 function withCurrentCases(row: BaselineRow): BaselineRow[] {
   const kept = row.cases.filter((name) => !replacedCases.has(name.split('[')[0]!));
   if (kept.length === row.cases.length) return [row];

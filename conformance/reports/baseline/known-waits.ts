@@ -7,6 +7,7 @@ import type { Baseline } from './baseline.ts';
 import { isOfWait } from './diagnoses.ts';
 import { wholeRowOf } from './whole-rows.ts';
 
+/** Removes the open waits whose requirements the baseline lists as failing. */
 export function withoutKnownWaits(leftOut: LeftOut, baseline: Baseline | undefined): LeftOut {
   if (baseline === undefined || leftOut.openWaits === undefined) return leftOut;
   const { failures, wholeRows = [] } = baseline;

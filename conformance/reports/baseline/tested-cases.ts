@@ -10,12 +10,15 @@ import type { CaseResult } from '../../result.ts';
 import { caseName } from '../../result.ts';
 import { type Baseline, type BaselineRow, idOf, standsFor } from './baseline.ts';
 
-const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
+const testNameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 
 const isSkipped = ({ verdict }: CaseResult): boolean =>
   verdict === 'inapplicable' || verdict === 'untestable';
 
-/** The list after these results. Cases that did not run, or whose subject was gone, stay as they are. */
+/**
+ * Updates the baseline's list of tested cases with these results. Cases that did not run, or whose subject
+ * was gone, stay as they are.
+ */
 export function testedAfter(before: readonly string[], results: readonly CaseResult[]): string[] {
   const telling = results.filter(({ ending }) => ending?.cause !== 'subject-gone');
   const listed = grouped(before, idOf);
@@ -25,7 +28,7 @@ export function testedAfter(before: readonly string[], results: readonly CaseRes
     // A budget or a selection may have left out values that the subject cannot run.
     const hasAllValues = own.every(({ parameterSets = 1 }) => own.length >= parameterSets);
     const isWhole = skipped.length === 0 && (hasAllValues || kept.includes(id));
-    listed.set(id, isWhole ? [id] : [...kept, ...own.filter((each) => !isSkipped(each)).map(nameOf)]);
+    listed.set(id, isWhole ? [id] : [...kept, ...own.filter((each) => !isSkipped(each)).map(testNameOf)]);
   }
   return [...new Set([...listed.values()].flat())].sort();
 }
@@ -44,7 +47,7 @@ export function markedIfUntested(
     return result;
 
   const isByChance = (row: BaselineRow): boolean =>
-    row.diagnosis === verdict && row.intermittent === true && row.cases.includes(nameOf(result));
+    row.diagnosis === verdict && row.intermittent === true && row.cases.includes(testNameOf(result));
   return failures.some(isByChance) ? result : { ...result, expectation: 'new', claimedNotExercised: true };
 }
 

@@ -10,7 +10,7 @@ import { type RequirementId, requirements } from '../../../spec/requirements/ind
 import type { Explanation } from '../../result.ts';
 import { type FoundFailure, isOfVerdict } from './diagnoses.ts';
 
-/** The text of a requirement may name many APIs, but its title says what it is about. */
+/** Whether the title of the requirement names the API. Its text may name many APIs that it is not about. */
 const isAboutApi = (id: string, api: string): boolean =>
   new RegExp(`\\b${api}\\b`).test(requirements[id as RequirementId]?.title ?? '');
 
@@ -18,6 +18,7 @@ const isAboutApi = (id: string, api: string): boolean =>
 export const wholeRowOf = (rows: readonly Explanation[], id: string): Explanation | undefined =>
   rows.find(({ requirement }) => requirement === id) ?? rows.find(({ api }) => api && isAboutApi(id, api));
 
+/** Finds the row for a whole requirement or API that makes this failure a known one. */
 export function coveringWholeRow(
   rows: readonly Explanation[] | undefined,
   failure: FoundFailure,

@@ -20,7 +20,7 @@ const countedKinds: Partial<Record<DifferenceKind, string>> = {
 };
 const alwaysCounted = 3;
 
-/** `paths` are the names of the two reports. */
+/** Formats the output of `ktck diff`. `paths` are the names of the two reports. */
 export function differencesText(differences: Differences, paths: readonly [string, string]): string {
   const { notes, failures, progress, onlyOld, onlyNew } = differences;
   const ofKind = (kind: DifferenceKind): Difference[] => failures.filter((each) => each.kind === kind);
@@ -56,12 +56,13 @@ export function differencesText(differences: Differences, paths: readonly [strin
   ].join('\n');
 }
 
+/** Returns the heading above a difference: its requirement, or why the case ended early. */
 const headingOf = ({ requirement, cause }: Difference): string =>
   cause === undefined
     ? `${requirement} ${requirements[requirement as RequirementId]?.title ?? 'is not in this version of ktck'}`
     : harmless(`Ended before a check: ${cause}`);
 
-/** Cases that differ in the same way share a line. */
+/** Formats the differences as lines. Cases that differ in the same way share one. */
 function linesOf(failures: readonly Difference[]): string[] {
   const groups = new Map<string, string[]>();
   for (const difference of failures) {
@@ -73,6 +74,7 @@ function linesOf(failures: readonly Difference[]): string[] {
   return [...groups].map(([head, names]) => `${head}${someOf(names)}`);
 }
 
+/** Says how a failure has changed between the two runs. */
 function howText({ kind, requirement, before, now, progress, broken }: Difference): string {
   const labels = (names: readonly string[]): string =>
     someOf(
@@ -84,6 +86,7 @@ function howText({ kind, requirement, before, now, progress, broken }: Differenc
   return before && now ? `now ${now}, before ${before}` : (now ?? before ?? '');
 }
 
+/** Names the cases that have a result only in the report at `path`. */
 function onlyIn(path: string, cases: readonly LoneCase[]): string[] {
   if (cases.length === 0) return [];
   const names = someOf(

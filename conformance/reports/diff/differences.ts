@@ -159,8 +159,8 @@ export const violationsIn = (results: readonly CaseResult[]): Violation[] =>
   );
 
 /**
- * 0: nothing became worse. 1: a new failure or another cause. 2: a failure is undecided, or results of the
- * old report are missing.
+ * Returns the exit code of `ktck diff`. 0: nothing became worse. 1: a new failure or another cause. 2: a
+ * failure is undecided, or results of the old report are missing.
  */
 export function exitCodeOfDifferences({ failures, onlyOld }: Differences): 0 | 1 | 2 {
   if (failures.some(({ kind }) => kind === 'new' || kind === 'changed')) return 1;
@@ -168,18 +168,26 @@ export function exitCodeOfDifferences({ failures, onlyOld }: Differences): 0 | 1
   return onlyOld.length > 0 || isCheckedOnce ? 2 : 0;
 }
 
-/** A failed preparation, or a fault of ktck or of an adapter, is none. */
+/**
+ * Whether the case has passed or failed. A failed preparation, or a fault of ktck or of an adapter, is no
+ * result.
+ */
 const hasResult = (result: CaseResult | undefined): boolean =>
   result !== undefined &&
   (['pass', 'warn', 'fail'].includes(result.verdict) || isGone(result) || isSeenOnce(result));
 
-/** A known bug of Apache Kafka is compared like any other failure. */
+/**
+ * Indexes the results by the names of their tests. It drops the mark of a known bug, which is compared like
+ * any other failure.
+ */
 const byName = ({ cases }: Report): ReadonlyMap<string, CaseResult> =>
   new Map(cases.map(({ knownFault: _, ...result }) => [caseName(result.caseId, result.axes), result]));
 
+/** Returns the failures of a result, except those of its preparation. */
 const foundIn = (result: CaseResult | undefined): FoundFailure[] =>
   result && hasResult(result) ? failuresOf(result).filter((each) => !isOfPreparation(each)) : [];
 
+/** Keeps the failures that are failed checks, and drops the early ends. */
 const ofChecks = (failures: readonly FoundFailure[]): FoundFailure[] =>
   failures.filter(({ cause }) => cause === undefined);
 
@@ -192,6 +200,7 @@ interface OfRun {
 
 type Change = Pick<Difference, 'kind' | 'progress' | 'broken' | 'note'>;
 
+/** Compares the failures of one test in the two runs. */
 function compared(name: string, ofRun: OfRun, before?: CaseResult, now?: CaseResult): Difference[] {
   const differences = pairsOf(before, now).flatMap(([some, others]): Difference[] => {
     const { requirement, cause } = ofChecks([...some, ...others])[0] ?? others[0] ?? some[0]!;
@@ -229,7 +238,7 @@ function openWaitsIn({ summary }: Partial<Report>, { baseline }: OfRun): Differe
   }));
 }
 
-/** A preparation that has failed, or data that has stayed unread, only in the later run. */
+/** Returns a difference for each failed preparation or unread data that only the later run has. */
 function newlyUndecided(name: string, now: CaseResult, { baseline }: OfRun): Difference[] {
   return failuresOf(now)
     .filter((failure) => isOfPreparation(failure) && !coveringRow(baseline, failure, now))
@@ -239,8 +248,8 @@ function newlyUndecided(name: string, now: CaseResult, { baseline }: OfRun): Dif
 type Pair = readonly [before: readonly FoundFailure[], now: readonly FoundFailure[]];
 
 /**
- * The failures of each requirement, and the early ends. A crash stands for whichever requirement it is
- * compared with.
+ * Pairs the failures of the two runs by requirement, and pairs their early ends. A crash stands for whichever
+ * requirement it is compared with.
  */
 function pairsOf(before: CaseResult | undefined, now: CaseResult | undefined): Pair[] {
   const [old, recent] = [foundIn(before), foundIn(now)];
@@ -261,13 +270,14 @@ function pairsOf(before: CaseResult | undefined, now: CaseResult | undefined): P
   return ends.flat().length === 0 || isPaired || isReplaced ? pairs : [...pairs, ends];
 }
 
+/** Classifies a change as intermittent, and says why chance may have caused it. */
 const byChance = (...results: readonly CaseResult[]): Change => {
   const frequency = results.map(frequencyText).find((text) => text !== undefined);
   const otherwise = results.some(isRandomScenario) ? 'a random history' : 'no retry confirmed it';
   return { kind: 'intermittent', note: frequency ? `failed in ${frequency}` : otherwise };
 };
 
-/** A failure that only the later run has. */
+/** Classifies a failure that only the later run has. */
 function appearance(
   failures: readonly FoundFailure[],
   now: CaseResult,
@@ -304,7 +314,7 @@ const hasFix = (before: CaseResult, now: CaseResult): boolean =>
     ({ requirement, cause }) => cause && whyUndecided(seenIn(before, requirement, true), now) === undefined,
   );
 
-/** A failure that only the earlier run has. */
+/** Classifies a failure that only the earlier run has. */
 function disappearance(
   { requirement, cause }: FoundFailure,
   before: CaseResult,
@@ -360,17 +370,22 @@ function changeOf(requirement: string, before: Side, now: Side, { baseline }: Of
     : { kind: 'undecided', note: 'the earlier run did not make the check' };
 }
 
-/** Also if the first report is of an earlier release, with shorter diagnoses. */
+/**
+ * Whether both runs have the same diagnoses, also if the first report is of an earlier release with shorter
+ * ones.
+ */
 const areAlike = (before: readonly FoundFailure[], now: readonly FoundFailure[]): boolean =>
   before.every((one) => now.some((other) => hasDiagnosis(withPattern(one), other))) &&
   now.every((other) => before.some((one) => hasDiagnosis(withPattern(one), other)));
 
+/** Joins the diagnoses of the failures into one sorted text. */
 const codesOf = (failures: readonly FoundFailure[]): string =>
   failures
     .map(({ diagnosis }) => diagnosis)
     .sort()
     .join(', ');
 
+/** Says how the subjects, claims and suites of the two runs differ. */
 function notesOf(
   { header: old }: Report,
   { header: recent }: Report,

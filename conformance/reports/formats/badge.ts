@@ -34,6 +34,7 @@ export function renderBadge(report: Report): string {
   });
 }
 
+/** Chooses the colour of the badge. */
 function colourOf(isViolated: boolean, isUndecided: boolean, hasKnownFaults: boolean): string {
   if (isViolated) return 'red';
   if (isUndecided) return 'lightgrey';

@@ -15,6 +15,7 @@ type Status = 'passed' | 'failed' | 'skipped' | 'pending' | 'other';
 
 const failed: readonly Verdict[] = ['fail', 'crash', 'timeout'];
 
+/** Maps the outcome of an entry to a CTRF status. */
 const statusOf = ({ outcome, verdict }: Entry): Status => {
   if (outcome === 'passed' || outcome === 'skipped') return outcome;
   return failed.includes(verdict) ? 'failed' : 'other';
@@ -48,6 +49,7 @@ export function renderCtrf(report: Report): string {
   });
 }
 
+/** Converts an entry into a CTRF test. */
 function testOf(entry: Entry): object {
   const { name, mechanism, verdict, durationMs, requirements, message, details } = entry;
   return {

@@ -57,7 +57,7 @@ export function entriesOf({ cases, summary, header }: Report): Entry[] {
   return [...entries, ...leftOut(summary), ...(undecided ? [wholeRun(summary)] : [])];
 }
 
-/** Cases for which a run with a time limit had no time are no failure. */
+/** Returns a skipped entry for the cases that a time limit has left out. They are no failure. */
 function leftOut(summary: Summary): Entry[] {
   const message = leftOutText(summary);
   return message === undefined
@@ -93,6 +93,7 @@ export function byMechanism(entries: readonly Entry[]): ReadonlyMap<string, read
   return groups;
 }
 
+/** Converts a result into the entry that all formats for CI show. */
 function entryOf(result: CaseResult, argv: readonly string[], challenges: readonly Challenge[] = []): Entry {
   const { caseId, axes, verdict, durationMs, reqs, checks, reason, repro, expectation } = result;
   const broken = checks.filter((check) => check.verdict === 'fail' || check.verdict === 'warn');

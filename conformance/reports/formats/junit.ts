@@ -26,18 +26,21 @@ export function renderJunit(report: Report): string {
   ].join('\n');
 }
 
+/** Renders the entries of one mechanism as a `testsuite` element. */
 function suiteOf(slug: string, entries: readonly Entry[], timestamp: string): string {
   const skipped = countsOf(entries).skipped;
   const attributes = `${totals(entries)} skipped="${skipped}" timestamp="${timestamp}"`;
   return `  <testsuite name="${escaped(slug)}"${attributes}>\n${entries.map(testcaseOf).join('')}  </testsuite>`;
 }
 
+/** Renders the XML attributes that count tests, failures, errors and time. */
 function totals(entries: readonly Entry[]): string {
   const { failed, error } = countsOf(entries);
   const time = entries.reduce((sum, { durationMs }) => sum + durationMs, 0);
   return ` tests="${entries.length}" failures="${failed}" errors="${error}" time="${seconds(time)}"`;
 }
 
+/** Renders an entry as a `testcase` element. */
 function testcaseOf(entry: Entry): string {
   const { name, mechanism, durationMs } = entry;
   const head = `    <testcase name="${escaped(name)}" classname="${escaped(mechanism)}" time="${seconds(durationMs)}"`;
@@ -45,6 +48,7 @@ function testcaseOf(entry: Entry): string {
   return body === '' ? `${head}/>\n` : `${head}>\n      ${body}\n    </testcase>\n`;
 }
 
+/** Renders the element inside a `testcase` that holds its failure, skip or output. */
 function bodyOf({ outcome, verdict, message, details }: Entry): string {
   if (message === undefined) return '';
   // GitLab shows the text and drops the attribute.
@@ -66,7 +70,8 @@ const references: Readonly<Record<string, string>> = {
 };
 
 /**
- * Text for an element or an attribute. XML 1.0 has no form for most control characters: they become U+FFFD.
+ * Escapes text for an element or an attribute. XML 1.0 has no form for most control characters: they become
+ * U+FFFD.
  */
 function escaped(text: string): string {
   return wellFormed(text)

@@ -18,6 +18,7 @@ import {
 import { isUntouched, resultText } from '../verdict-words.ts';
 import { code, escaped, linkOrText, tableRow } from './markdown-text.ts';
 
+/** Renders the short form of the compatibility statement as Markdown. */
 export function renderStatement(report: Report): string {
   const { name, version } = report.header.subject;
   return [
@@ -27,6 +28,7 @@ export function renderStatement(report: Report): string {
   ].join('\n');
 }
 
+/** Renders the summary of the statement, its origin and its table of features. */
 const headLines = (statement: Statement): string[] => [
   statement.summary,
   '',
@@ -35,6 +37,7 @@ const headLines = (statement: Statement): string[] => [
   ...featureLines(statement),
 ];
 
+/** Renders the mechanisms of a library as a Markdown table. */
 const mechanismLines = (mechanisms: Statement['mechanisms']): string[] => [
   tableRow(mechanismHeads),
   tableRow(mechanismHeads.map(() => '---')),
@@ -71,6 +74,7 @@ export function featureLines({ features, mechanisms }: Statement): string[] {
   ];
 }
 
+/** Renders the whole compatibility statement as lines of Markdown. */
 export function statementLines(report: Report): string[] {
   const statement = statementOf(report);
   const { clients, sections } = statement;
@@ -89,11 +93,13 @@ export function statementLines(report: Report): string[] {
   ];
 }
 
+/** Renders one reason with its APIs and requirements as a nested list. */
 const groupLines = ({ reason, issue, apis, items }: Reasoned): string[] => [
   `- **${escaped(reason).trim()}**${issue ? ` (${linkOrText(issue)})` : ''}`,
   ...(apis.length > 0 ? [`  - APIs: ${apis.join(', ')}`] : []),
   ...items.map(itemLine),
 ];
 
+/** Renders one requirement of the statement as a list item. */
 const itemLine = ({ id, feature, title, remark }: Item): string =>
   `  - ${feature}: ${id ? `${id} ` : ''}${escaped(title)}${remark ? ` (${remark})` : ''}`;

@@ -12,13 +12,16 @@ export function code(text: string, longest = longestText): string {
   return short.trim() === '' ? '' : `${fence} ${short} ${fence}`;
 }
 
-/** For a sentence, which should not look like code. */
+/** Escapes Markdown in a sentence, which should not look like code. */
 export const escaped = (text: string): string =>
   oneLine(text)
     .replace(/[\\`*_[\]<>&|~#!$]/g, '\\$&')
     .replace(/@/g, '@&#8203;');
 
-/** GitHub would keep the backslashes of an escaped address in its link. */
+/**
+ * Renders a URL as a link, and escapes any other text. GitHub would keep the backslashes of an escaped
+ * address in its link.
+ */
 export const linkOrText = (text: string): string =>
   /^https?:\/\/[^\s<>\p{C}]+$/u.test(text) ? `<${text}>` : escaped(text);
 

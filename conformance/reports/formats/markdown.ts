@@ -44,7 +44,7 @@ export function renderMarkdown(report: Report): string {
     ...(header.baseline
       ? statementLines(report)
       : ['### By feature', '', ...featureLines(statementOf(report))]),
-    ...clientsOf(report),
+    ...clientTableLines(report),
     ...causesOf(report),
     ...repeatedOf(report),
     ...knownFaultsOf(report),
@@ -57,7 +57,7 @@ export function renderMarkdown(report: Report): string {
     .replace(/\n{2,}$/, '\n');
 }
 
-/** A run that does not fail the build may still violate requirements. */
+/** Explains the exit code in words. A run that does not fail the build may still violate requirements. */
 function verdictOf({ summary, cases }: Report): string {
   if (summary.exitCode !== 0)
     return `exit code ${summary.exitCode}${summary.exitReason ? `, because ${code(summary.exitReason)}` : ''}`;
@@ -67,7 +67,8 @@ function verdictOf({ summary, cases }: Report): string {
   return `no checked MUST is violated${summary.knownFaults ? ', apart from known bugs' : ''}`;
 }
 
-function clientsOf({ summary }: Report): string[] {
+/** Renders the table of clients with its notes. */
+function clientTableLines({ summary }: Report): string[] {
   if (summary.clients === undefined) return [];
   const { heads, rows, notes } = clientTable(summary.clients);
   return [
@@ -84,6 +85,7 @@ function clientsOf({ summary }: Report): string[] {
   ];
 }
 
+/** Renders the list of the tests that passed only in a retry. */
 function repeatedOf({ cases }: Report): string[] {
   const items = repeatedPasses(cases).map(({ text }) => `- ${code(text)}`);
   return items.length === 0
@@ -91,6 +93,7 @@ function repeatedOf({ cases }: Report): string[] {
     : [`### ${repeatedTitle} (${items.length})`, '', ...items.slice(0, shownFindings), ''];
 }
 
+/** Renders the list of the known bugs that the run has shown. */
 function knownFaultsOf({ cases }: Report): string[] {
   const items = faultsIn(cases).flatMap((fault) => [
     `- ${code(faultTitle(fault))} violates ${code(violatedBy(fault).join(', '))}; see ${code(fault.case)}`,
@@ -99,7 +102,7 @@ function knownFaultsOf({ cases }: Report): string[] {
   return items.length === 0 ? [] : ['### Known bugs of this release', '', ...items, ''];
 }
 
-/** What is wrong, grouped by cause; the most harmful comes first. */
+/** Renders the failures grouped by cause, the most harmful first. */
 function causesOf(report: Report): string[] {
   const findings = findingsOf(report);
   if (findings.length === 0) return [];
@@ -113,6 +116,7 @@ function causesOf(report: Report): string[] {
   ];
 }
 
+/** Renders a finding as an item of a numbered list. */
 function findingOf(finding: Finding): string {
   const { verdict, requirement, title } = finding;
   const name = requirement === undefined ? code(title) : `${requirement} ${title}`;
@@ -127,7 +131,10 @@ function findingOf(finding: Finding): string {
   ].join('\n');
 }
 
-/** A code block in a list item, whose fence is longer than any run of backticks in it. */
+/**
+ * Renders the events before a failure as a code block in a list item. Its fence is longer than any run of
+ * backticks in it.
+ */
 function accountOf({ account = [] }: Finding): string[] {
   if (account.length === 0) return [];
   const fence = '`'.repeat(
@@ -136,5 +143,6 @@ function accountOf({ account = [] }: Finding): string[] {
   return [`${fence}text`, ...account, fence].map((line) => `   ${oneLine(line)}`);
 }
 
+/** Renders a failed test as a list item. */
 const failureOf = ({ name, verdict, message }: Entry): string =>
   `- **${verdictText(verdict, name)}** ${code(name)}: ${code(message ?? '')}`;

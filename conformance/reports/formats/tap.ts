@@ -20,6 +20,7 @@ export function renderTap(report: Report): string {
   return `TAP version 13\n1..${entries.length}\n${points.join('')}`;
 }
 
+/** Renders an entry as a TAP test point, with its details in YAML. */
 function pointOf(entry: Entry, number: number): string {
   const { name, outcome, verdict, message, details, isKnown } = entry;
   const isOk = outcome === 'passed' || (outcome === 'skipped' && !isKnown);
@@ -32,10 +33,13 @@ function pointOf(entry: Entry, number: number): string {
   return `${line}  ---\n${yaml}  ...\n`;
 }
 
-/** A description is one line; a `#` in it would begin a directive. */
+/** Escapes the description of a test point. It is one line, and a `#` in it would begin a directive. */
 const described = (text: string): string => harmless(oneLine(text)).replace(/[\\#]/g, '\\$&');
 
-/** `prove` takes an item for a mapping if a colon follows its first word, even within quotes. */
+/**
+ * Quotes a text as an item of a YAML list. `prove` takes an item for a mapping if a colon follows its first
+ * word, even within quotes.
+ */
 const listItem = (text: string): string =>
   quoted(text).replace(/^\S+ +\S?/, (start) => start.replaceAll(':', '\\x3a'));
 
@@ -45,8 +49,8 @@ const shortened = (text: string): string =>
   text.length > longestText ? `${text.slice(0, longestText)}…` : text;
 
 /**
- * A string of JSON is one of YAML, except for characters that YAML does not print. `##` may begin a command
- * for a CI server.
+ * Quotes a text for YAML. A string of JSON is one of YAML, except for characters that YAML does not print.
+ * `##` may begin a command for a CI server.
  */
 const quoted = (text: string): string =>
   JSON.stringify(wellFormed(shortened(text))).replace(

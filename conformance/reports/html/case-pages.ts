@@ -19,7 +19,7 @@ import { type CaseView, worstFirst } from './model.ts';
 import { badge, caseLink, command, filters, page, requirementLink, row, table } from './parts.ts';
 import { accountViews, outputLinks, outputViews } from './timeline-view.ts';
 
-/** The list. */
+/** Renders the page that lists all cases, with filters. */
 export function caseList(cases: readonly CaseView[]): VNode {
   const rows = cases.map((each) => {
     const reqs = each.runs[0]!.reqs;
@@ -29,7 +29,7 @@ export function caseList(cases: readonly CaseView[]): VNode {
       caseLink(each.id),
       [badge(each.worst), ...(faultsIn(each.runs).length > 0 ? [' known bug'] : [])],
       String(each.runs.length),
-      ...linked(reqs),
+      ...requirementLinks(reqs),
       `${took} ms`,
     ];
     return row(cells, { 'data-choice': each.worst, 'data-search': search });
@@ -48,7 +48,7 @@ export function caseList(cases: readonly CaseView[]): VNode {
   ]);
 }
 
-const linked = (reqs: readonly string[]): VNode[] => [
+const requirementLinks = (reqs: readonly string[]): VNode[] => [
   h(
     'span',
     { class: 'links' },
@@ -68,9 +68,11 @@ export function casePages(
   return cases.map((each) => casePage(report, each, frames, ofEntries));
 }
 
+/** Whether a result has a failed check or an early end to show. */
 const noteworthy = (run: CaseResult): boolean =>
   failedChecks(run).length > 0 || !['pass', 'inapplicable', 'untestable'].includes(run.verdict);
 
+/** Renders the page of one case with its failures, attempts and tests. */
 function casePage(
   { header, summary }: Report,
   view: CaseView,
@@ -110,6 +112,7 @@ function casePage(
   ]);
 }
 
+/** Renders the attempts of a case that do not count. */
 function otherAttempts({ runs }: CaseView, frames: Shown['frames']): VNode[] {
   const viewOf = (run: CaseResult, attempt: Attempt, name: string): VNode => {
     const failed = failedChecks(attempt);
@@ -128,14 +131,17 @@ function otherAttempts({ runs }: CaseView, frames: Shown['frames']): VNode[] {
   return views.length === 0 ? [] : [h('h3', {}, 'Other attempts'), ...views];
 }
 
+/** Renders a requirement with its text as a list item. */
 const sentence = (id: RequirementId): VNode =>
   h('li', {}, [requirementLink(id), ' ', h('span', { class: 'sentence' }, requirements[id].text)]);
 
+/** Formats the parameter values of a test. */
 function axesText(run: CaseResult): string {
   const parts = Object.entries(run.axes).map(([name, value]) => `${name} = ${value}`);
   return parts.length === 0 ? '—' : parts.join(', ');
 }
 
+/** Renders one test of a case as a table row. */
 function runRow(run: CaseResult): VNode {
   const held = run.checks.filter((check) => check.verdict === 'pass').length;
   const checks =
@@ -151,7 +157,7 @@ function runRow(run: CaseResult): VNode {
   return row([axesText(run), verdict, checks, got.join(', '), `${run.durationMs} ms`]);
 }
 
-/** Also those that were excused. */
+/** Returns the checks that have not passed, also those that were excused. */
 const failedChecks = ({ checks }: Attempt): CheckResult[] =>
   checks.filter(({ verdict }) => verdict !== 'pass' && verdict !== 'inapplicable');
 
@@ -163,6 +169,7 @@ interface Shown {
   readonly challenges: readonly Challenge[];
 }
 
+/** Renders a failed test with its checks, its command and its evidence. */
 function failure(run: CaseResult, { frames, argv, open, challenges }: Shown): VNode {
   const broken = failedChecks(run);
   const frequency = frequencyText(run);
@@ -187,7 +194,7 @@ function failure(run: CaseResult, { frames, argv, open, challenges }: Shown): VN
   ]);
 }
 
-/** The part that differs, and then the whole value. */
+/** Renders the expected or the actual side of a check: the part that differs, and then the whole value. */
 function valueView(check: CheckResult, side: 'expected' | 'actual'): VNode[] {
   const { difference } = check;
   const marked = (text = ''): VNode => h('code', { class: side === 'expected' ? 'good' : 'bad' }, text);
@@ -198,6 +205,7 @@ function valueView(check: CheckResult, side: 'expected' | 'actual'): VNode[] {
   ];
 }
 
+/** Renders the table of the expected and actual values of the checks. */
 const comparison = (checks: readonly CheckResult[]): VNode =>
   table(
     'Expected and actual',

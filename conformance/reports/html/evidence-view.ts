@@ -18,7 +18,7 @@ interface Range {
   readonly length: number;
 }
 
-/** All frames of one run; the same frame with several marks is shown once. */
+/** Renders all frames of one test. The same frame with several marks is shown once. */
 export function evidenceView(run: CaseResult, frames: ReadonlyMap<string, Uint8Array>): VNode[] {
   const byMoment = new Map<string, { evidence: Evidence; marks: Range[] }>();
   for (const evidence of run.evidence.filter((each) => each.kind !== 'history' && !isOfTimeline(each))) {
@@ -30,6 +30,7 @@ export function evidenceView(run: CaseResult, frames: ReadonlyMap<string, Uint8A
   return [...byMoment.values()].map(({ evidence, marks }) => frameView(evidence, marks, frames));
 }
 
+/** Renders one piece of evidence: a frame as fields and bytes with its marks, or a text. */
 export function frameView(
   evidence: Evidence,
   marks: readonly Range[],
@@ -52,7 +53,7 @@ export function frameView(
 
 const shownText = 4_000;
 
-/** A request to a library, its answer, or the output of a program. */
+/** Renders evidence that is text: a request to a library, its answer, or the output of a program. */
 function textView(title: string, bytes: Uint8Array): VNode {
   const text = new TextDecoder().decode(bytes.subarray(0, shownText));
   const rest = bytes.length > shownText ? `… ${bytes.length - shownText} bytes after` : '';
@@ -62,12 +63,14 @@ function textView(title: string, bytes: Uint8Array): VNode {
   ]);
 }
 
+/** Returns the byte at which the decoding of a frame has failed, as a mark. */
 const errorMark = (trace: Trace | undefined): Range[] =>
   trace?.error && trace.error.offset >= 0 ? [{ offset: trace.error.offset, length: 1 }] : [];
 
-const within = (marks: readonly Range[], offset: number): boolean =>
+const isMarked = (marks: readonly Range[], offset: number): boolean =>
   marks.some((mark) => offset >= mark.offset && offset < mark.offset + mark.length);
 
+/** Renders the decoded fields of a frame as a tree, and highlights the marked ones. */
 function treeView(trace: Trace, marks: readonly Range[]): VNode {
   const lines: ComponentChild[] = [];
   const visit = (node: TraceNode, depth: number): void => {
@@ -93,7 +96,7 @@ function valueText(value: Value): string {
 
 const hex = (value: number, digits: number): string => value.toString(16).padStart(digits, '0');
 
-/** Sixteen bytes a line; a long frame is shown around what is marked. */
+/** Renders a hex dump with sixteen bytes a line. Of a long frame it shows the part around the first mark. */
 function hexView(bytes: Uint8Array, marks: readonly Range[]): VNode {
   const focus = marks[0]?.offset ?? 0;
   const from = bytes.length <= shownBytes ? 0 : Math.max(0, Math.floor(focus / 16) * 16 - shownBytes / 2);
@@ -108,13 +111,16 @@ function hexView(bytes: Uint8Array, marks: readonly Range[]): VNode {
   return h('pre', { class: 'hex', tabIndex: 0, 'aria-label': 'Bytes of the frame' }, lines);
 }
 
-/** Adjacent bytes of the same kind are joined, so that a mark is one element. */
+/**
+ * Renders the bytes of one line in hex. Adjacent bytes of the same kind are joined, so that a mark is one
+ * element.
+ */
 function bytesOf(bytes: Uint8Array, start: number, marks: readonly Range[]): ComponentChild[] {
   const parts: ComponentChild[] = [];
   for (let i = 0; i < bytes.length; ) {
-    const marked = within(marks, start + i);
+    const marked = isMarked(marks, start + i);
     let end = i;
-    while (end < bytes.length && within(marks, start + end) === marked) end++;
+    while (end < bytes.length && isMarked(marks, start + end) === marked) end++;
     const text = [...bytes.subarray(i, end)].map((byte) => hex(byte, 2)).join(' ');
     parts.push(marked ? h('mark', {}, text) : text, ' ');
     i = end;

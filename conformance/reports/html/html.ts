@@ -29,7 +29,7 @@ const routes = [
   ['/run', 'Run'],
 ] as const;
 
-/** The whole file. `frames` holds the bytes of the evidence. */
+/** Renders the report as one HTML file. `frames` holds the bytes of the evidence. */
 export function renderHtml(report: Report, frames: ReadonlyMap<string, Uint8Array>): string {
   const { subject, tool } = report.header;
   const cases = caseViews(report);
@@ -57,17 +57,19 @@ export function renderHtml(report: Report, frames: ReadonlyMap<string, Uint8Arra
 }
 
 /**
- * A browser that runs scripts reads this element as plain text, so that a page costs nothing until it is
- * shown.
+ * Wraps a page in `noscript`. A browser that runs scripts reads this element as plain text, so that a page
+ * costs nothing until it is shown.
  */
 const deferred = (page: VNode): VNode =>
   h('noscript', { 'data-route': (page.props as Attributes)['data-route'] }, page);
 
+/** Renders a body as a whole HTML document with the styles of the report. */
 export function documentOf(title: string, body: VNode): string {
-  const head = `<meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${escaped(title)}</title><style>${style}${timelineStyle}</style>`;
+  const head = `<meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${escapedHtml(title)}</title><style>${style}${timelineStyle}</style>`;
   return withEscapes(`<!doctype html>\n<html lang="en"><head>${head}</head>${renderToString(body)}</html>\n`);
 }
 
+/** Renders the links to the main pages. */
 const navigation = (): VNode =>
   h(
     'nav',
@@ -82,4 +84,4 @@ const navigation = (): VNode =>
 const footerText = (version: string): string =>
   `Written by ktck ${version}. Not affiliated with the Apache Software Foundation; Apache Kafka is its trademark.`;
 
-const escaped = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
+const escapedHtml = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');

@@ -19,9 +19,11 @@ const [axisHeight, laneHeight, overviewLaneHeight] = [30, 84, 20];
 const [roleY, roleHeight, lineY] = [5, 19, 45];
 const [leastGap, margin, radius, characterWidth] = [70, 44, 11, 6.6];
 
+/** Returns the width of the labels at the left of the lanes. */
 const leftOf = ({ lanes }: Picture): number =>
   24 + 8 * Math.min(18, Math.max(...lanes.map(({ length }) => length)));
 
+/** Draws the timeline of a failure as SVG, with one lane for each participant. */
 export function lanesView(picture: Picture): VNode {
   const { lanes, steps, bands, points } = picture;
   const left = leftOf(picture);
@@ -51,7 +53,7 @@ export function lanesView(picture: Picture): VNode {
   ]);
 }
 
-/** The whole run on an even axis, if it has faults outside the account. */
+/** Draws the whole run on an even time scale, if it has faults outside the account. */
 export function overviewView(picture: Picture): VNode[] {
   const { lanes, steps, bands, endMs } = picture;
   const [fromMs, toMs] = [steps[0]!.atMs, steps.at(-1)!.atMs];
@@ -79,6 +81,7 @@ export function overviewView(picture: Picture): VNode[] {
   ];
 }
 
+/** Wraps shapes in an SVG element that scrolls. */
 const svg = (label: string, height: number, children: VNode[]): VNode =>
   h(
     'div',
@@ -90,6 +93,7 @@ const svg = (label: string, height: number, children: VNode[]): VNode =>
     ),
   );
 
+/** Returns the function from a time to its x position. Long gaps between steps are compressed. */
 function stepScale(steps: readonly Step[], left: number): Scale {
   const times = steps.map(({ atMs }) => atMs);
   const weights = times.slice(1).map((ms, at) => Math.log(1.1 + (ms - times[at]!) / 100));
@@ -112,6 +116,7 @@ interface Place {
   readonly y: number;
 }
 
+/** Draws a period, such as a fault or a role, as a bar in its lane. */
 function bandView(
   { lane, fromMs, toMs, kind, text }: Band,
   x: Scale,
@@ -139,6 +144,7 @@ function linkView([from, to]: readonly Place[]): VNode[] {
   ];
 }
 
+/** Draws a single event as a dot. */
 const pointView = ({ lane, atMs, kind, text }: Point, { x, y }: Place): VNode =>
   h(
     'circle',
@@ -146,6 +152,7 @@ const pointView = ({ lane, atMs, kind, text }: Point, { x, y }: Place): VNode =>
     h('title', {}, `${secondsText(atMs)}: ${lane} ${text}`),
   );
 
+/** Draws a step as a numbered circle with its caption. */
 const stepView = ({ lane, kind, text, caption, mark }: Step, at: number, { x, y }: Place): VNode =>
   h('g', { class: `step ${kind} ${mark ?? ''}`, transform: `translate(${x} ${y})`, 'data-step': at }, [
     h('title', {}, `${lane} ${text}`),

@@ -26,11 +26,10 @@ export const worstFirst: readonly Verdict[] = [
   'inapplicable',
 ];
 
-/** The verdict that stands for several. */
 export const worstVerdict = (verdicts: readonly Verdict[]): Verdict =>
   worstFirst.find((verdict) => verdicts.includes(verdict)) ?? 'inapplicable';
 
-/** The cases of a report, by id. */
+/** Groups the results of a report by case, sorted by id. */
 export function caseViews(report: Report): CaseView[] {
   const runs = new Map<string, CaseResult[]>();
   for (const result of report.cases) runs.set(result.caseId, [...(runs.get(result.caseId) ?? []), result]);
@@ -63,6 +62,7 @@ export function headline(report: Report): Headline {
   return { tone: isInDoubt ? 'unsure' : tone, text: sentences.filter(Boolean).join(' ') };
 }
 
+/** Summarises the verdicts of a run in a sentence, with the tone of its colour. */
 function resultLine(report: Report): Headline {
   const { counts, requirements, exitCode } = report.summary;
   if (counts['kit-fault'] > 0)

@@ -34,7 +34,7 @@ const outcomeTones: Readonly<Record<TestOutcome, string>> = {
   skipped: 'calm',
 };
 
-/** The overview. */
+/** Renders the first page of the report: the result, the failures and the skipped tests. */
 export function overview(report: Report): VNode {
   const { tone, text } = headline(report);
   const { claims } = report.header.subject;
@@ -50,7 +50,7 @@ export function overview(report: Report): VNode {
       'Only a violated MUST within this scope counts as a failure. ',
       [derivationText(report.header.subject), selectionText(report)].filter(Boolean).join(' '),
     ]),
-    ...wrongs(report),
+    ...findingList(report),
     ...knownFaults(report),
     ...featureView(statementOf(report)),
     ...clients(report),
@@ -62,7 +62,7 @@ export function overview(report: Report): VNode {
   ]);
 }
 
-/** The list of failures leaves out the known ones. */
+/** Renders a note that links to the known failures, which the list of failures leaves out. */
 function baseline({ header }: Report): VNode[] {
   const link = h('a', { href: '#/compatibility' }, 'compatibility statement');
   const text = [
@@ -73,6 +73,7 @@ function baseline({ header }: Report): VNode[] {
   return header.baseline ? [h('p', {}, text)] : [];
 }
 
+/** Renders the sentence about acknowledged data, without the alarm that the headline has. */
 function durability(report: Report): VNode[] {
   const found = durabilityOf(report);
   // The headline has the alarm.
@@ -82,6 +83,7 @@ function durability(report: Report): VNode[] {
 
 const tones = { works: 'good', breaks: 'bad', 'not offered': 'calm', 'not tested': 'warn' } as const;
 
+/** Renders the table of clients with its notes. */
 function clients({ summary }: Report): VNode[] {
   if (summary.clients === undefined) return [];
   const { heads, rows, notes } = clientTable(summary.clients);
@@ -108,6 +110,7 @@ function clients({ summary }: Report): VNode[] {
   ];
 }
 
+/** Renders a notice about the cases that did not run. */
 function notRun({ summary, header }: Report): VNode[] {
   const leftOut = leftOutText(summary);
   if (leftOut !== undefined) return [h('div', { class: 'notice' }, h('p', {}, leftOut))];
@@ -117,6 +120,7 @@ function notRun({ summary, header }: Report): VNode[] {
   return [h('div', { class: 'notice' }, [h('p', {}, notice.text), ...remedy])];
 }
 
+/** Renders the list of the tests that passed only in a retry. */
 function repeated({ cases }: Report): VNode[] {
   const items = repeatedPasses(cases).map(({ caseId, text }) =>
     h('li', {}, h('a', { href: `#/cases/${caseId}` }, text)),
@@ -124,11 +128,13 @@ function repeated({ cases }: Report): VNode[] {
   return items.length === 0 ? [] : [h('h3', {}, repeatedTitle), h('ul', {}, items)];
 }
 
+/** Renders the known bugs that the run has shown. */
 function knownFaults({ cases }: Report): VNode[] {
   const views = faultsIn(cases).map(knownFaultView);
   return views.length === 0 ? [] : [h('h3', {}, 'Known bugs of this release'), ...views];
 }
 
+/** Renders the number of tests with each outcome. */
 function tiles(report: Report): VNode {
   return h(
     'ul',
@@ -145,8 +151,8 @@ function tiles(report: Report): VNode {
 const shownCases = 5;
 const shownFindings = 10;
 
-/** The findings, worst first; an example of each says what was seen. */
-function wrongs(report: Report): VNode[] {
+/** Renders the findings, worst first. An example of each says what was seen. */
+function findingList(report: Report): VNode[] {
   const findings = findingsOf(report);
   if (findings.length === 0) return [];
   const list = (from: number, to: number): VNode =>
@@ -161,13 +167,17 @@ function wrongs(report: Report): VNode[] {
   ];
 }
 
+/** Renders a finding as a list item, with links to its cases. */
 function findingItem(finding: Finding): VNode {
   const { verdict, requirement, title, cases } = finding;
   const links = cases.map(({ id, axes, failures: times }) =>
     h('span', {}, [resultLink(id, axes), ...(times > 1 ? [` and ${times - 1} more`] : [])]),
   );
   const rest = links.slice(shownCases);
-  const more = h('details', {}, [h('summary', {}, `${rest.length} more cases`), h('div', {}, joined(rest))]);
+  const more = h('details', {}, [
+    h('summary', {}, `${rest.length} more cases`),
+    h('div', {}, withCommas(rest)),
+  ]);
   const { observed, explanation, commands } = linesOf(finding);
   const timeline = finding.timeline && [
     h('dt', {}, 'Timeline'),
@@ -175,7 +185,7 @@ function findingItem(finding: Finding): VNode {
   ];
   const where = [
     h('dt', {}, 'Tests'),
-    h('dd', {}, [...joined(links.slice(0, shownCases)), rest.length > 0 && more]),
+    h('dd', {}, [...withCommas(links.slice(0, shownCases)), rest.length > 0 && more]),
   ];
   return h('li', {}, [
     h('div', {}, [
@@ -194,6 +204,7 @@ function findingItem(finding: Finding): VNode {
   ]);
 }
 
+/** Returns a function that renders a labelled line as a term and its definition. */
 const fact =
   (tag: 'code' | 'span') =>
   ({ label, text }: FindingLine): VNode[] => [
@@ -201,7 +212,7 @@ const fact =
     h('dd', { class: 'seen' }, h(tag, {}, text)),
   ];
 
-const joined = (parts: readonly VNode[]): (VNode | string)[] =>
+const withCommas = (parts: readonly VNode[]): (VNode | string)[] =>
   parts.flatMap((part, i) => (i === 0 ? [part] : [', ', part]));
 
 /** The skipped tests by their reasons, and the checks that other tests have skipped. */
@@ -216,13 +227,14 @@ function skipped({ cases }: Report): VNode[] {
   return [...reasonList('Skipped tests', whole), ...reasonList('Checks that tests have skipped', parts)];
 }
 
+/** Renders tests grouped by their reasons, the most frequent first. */
 function reasonList(title: string, tests: readonly { caseId: string; reason: string }[]): VNode[] {
   const items = [...grouped(tests, ({ reason }) => reason)]
     .sort(([, a], [, b]) => b.length - a.length)
     .map(([reason, own]) =>
       h('details', {}, [
         h('summary', {}, `${reason}: ${counted(own.length, 'test')}`),
-        h('div', { class: 'muted' }, joined([...new Set(own.map(({ caseId }) => caseId))].map(caseLink))),
+        h('div', { class: 'muted' }, withCommas([...new Set(own.map(({ caseId }) => caseId))].map(caseLink))),
       ]),
     );
   return items.length === 0 ? [] : [h('h3', {}, title), ...items];

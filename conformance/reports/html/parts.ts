@@ -69,6 +69,7 @@ export const page = (route: string, title: string, children: readonly ComponentC
     ...children,
   ]);
 
+/** Returns the element id of a page's heading. */
 const titleId = (route: string): string => `title${route.replace(/[^A-Za-z0-9]+/g, '-')}`;
 
 /** A table with a caption for screen readers, in a box that scrolls when it is wide. */
@@ -94,6 +95,7 @@ export const table = (
     ]),
   ]);
 
+/** Renders a table row whose first cell is its header. */
 export const row = (
   cells: readonly ComponentChild[],
   attributes: Readonly<Record<string, string>> = {},

@@ -26,7 +26,7 @@ const states: readonly [RequirementState, string][] = [
 /** The word by which the list is filtered to one feature. */
 export const featureKey = (feature: Feature | undefined): string => `feature:${feature?.id ?? 'own'}`;
 
-/** The list. */
+/** Renders the page that lists all requirements, with filters. */
 export function requirementList(report: Report): VNode {
   const all = report.summary.requirements;
   const rows = all.map(({ id, level, profile, state }) => {
@@ -59,6 +59,7 @@ export function requirementPages(report: Report, cases: readonly CaseView[]): VN
   );
 }
 
+/** Renders the page of one requirement with its state, disputes and cases. */
 function requirementPage(
   id: RequirementId,
   { state, reason }: { readonly state: RequirementState; readonly reason: string | undefined },
@@ -91,6 +92,7 @@ function requirementPage(
   ]);
 }
 
+/** Renders a dispute about a verdict, with its ruling. */
 function challengeView(challenge: Challenge): VNode[] {
   const { filed, subject, evidence, ruling } = challenge;
   return [
@@ -106,6 +108,7 @@ function challengeView(challenge: Challenge): VNode[] {
   ];
 }
 
+/** Renders a case of a requirement as a table row. */
 function caseRow(id: string, view: CaseView): VNode {
   const checks = view.runs.flatMap((run) => run.checks.filter((check) => check.req === id));
   const seen = checks.find((check) => check.verdict !== 'pass') ?? checks[0];

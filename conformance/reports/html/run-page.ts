@@ -9,7 +9,7 @@ import { wholeRunCommand } from '../../runner/command-line.ts';
 import { h } from './element.ts';
 import { command, page, row, table } from './parts.ts';
 
-/** The page. */
+/** Renders the page with the facts of the run, such as its subject and its slowest cases. */
 export function runPage(report: Report): VNode {
   const { header, footer, summary } = report;
   const { subject, invocation, tool, suite, environment, mergedFrom, recheckOf } = header;

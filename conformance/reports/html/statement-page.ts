@@ -23,6 +23,7 @@ const tones = ['good', 'calm', 'bad', 'bad', 'calm'] as const;
 const resultTones: Readonly<Record<string, string>> = { conforming: 'good', partial: 'warn', failing: 'bad' };
 const shownItems = 12;
 
+/** Renders the page of the compatibility statement. */
 export function statementPage(report: Report): VNode {
   const statement = statementOf(report);
   const { summary, origin, features, clients, sections } = statement;
@@ -38,6 +39,7 @@ export function statementPage(report: Report): VNode {
   ]);
 }
 
+/** Renders the table of a library's mechanisms. */
 function mechanismView(mechanisms: Statement['mechanisms']): VNode[] {
   const rows = mechanisms.map(({ title, operations, text }) => row([title, operations.join(', '), text]));
   return [h('h3', {}, 'By mechanism'), table('By mechanism', mechanismHeads, rows)];
@@ -57,7 +59,7 @@ export function featureView({ features, mechanisms }: Statement): VNode[] {
   ];
 }
 
-/** A feature opens the list of its requirements. */
+/** Renders a table of features. Each links to the list of its requirements. */
 function featureTable(title: string, features: Statement['features']): VNode {
   const rows = features.map((each) =>
     row([
@@ -75,6 +77,7 @@ function featureTable(title: string, features: Statement['features']): VNode {
   return table(title, featureHeads, rows, 'counts');
 }
 
+/** Renders one reason with its requirements, folded if they are many. */
 function groupView({ reason, issue, apis, items }: Reasoned): VNode {
   const facts = [...apis, ...(issue ? [issue] : [])].join(', ');
   return h('details', { open: items.length <= shownItems }, [
@@ -83,6 +86,7 @@ function groupView({ reason, issue, apis, items }: Reasoned): VNode {
   ]);
 }
 
+/** Renders one requirement of the statement as a list item. */
 const itemView = ({ id, feature, title, remark }: Item): VNode =>
   h('li', {}, [
     h('span', { class: 'muted' }, `${feature}: `),
@@ -91,6 +95,7 @@ const itemView = ({ id, feature, title, remark }: Item): VNode =>
     remark && h('b', {}, ` (${remark})`),
   ]);
 
+/** Renders the requirements that were not tested, by feature. */
 function untested(features: Statement['features']): VNode[] {
   const views = features
     .map(({ title, items }) => ({ title, items: items.filter(({ standing }) => standing === 'not tested') }))

@@ -9,6 +9,7 @@ import { documentOf } from './html.ts';
 import { timelineScript } from './timeline-assets.ts';
 import { accountViews, outputViews } from './timeline-view.ts';
 
+/** Renders one timeline as an HTML document of its own. */
 export function renderTimelinePage(title: string, summary: string, timeline: Timeline): string {
   const files = new Map<string, Uint8Array>();
   const store: FrameStore['store'] = (bytes) => {

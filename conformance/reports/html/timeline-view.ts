@@ -15,6 +15,7 @@ import { row, table } from './parts.ts';
 
 type Files = ReadonlyMap<string, Uint8Array>;
 
+/** Reads a piece of evidence as text. */
 const textOf = ({ path }: Evidence, files: Files): string => new TextDecoder().decode(files.get(path));
 
 /** One section for each account. Without `isDrawn`, or without the file of the picture, it is only text. */
@@ -29,7 +30,10 @@ export function accountViews(evidence: readonly Evidence[], files: Files, isDraw
     });
 }
 
-/** Each line is an element, so that it wraps with an indentation on a narrow screen. */
+/**
+ * Renders the events before a failure as text. Each line is an element, so that it wraps with an indentation
+ * on a narrow screen.
+ */
 export const accountTextView = (account: Account): VNode =>
   h(
     'pre',
@@ -37,6 +41,7 @@ export const accountTextView = (account: Account): VNode =>
     accountText(account).map((line) => h('span', {}, `${line}\n`)),
   );
 
+/** Renders the events before a failure with their picture, legend and steps. */
 function accountView(
   { about, reqs, note }: Account,
   picture: Picture,
@@ -65,6 +70,7 @@ const legend = {
   contradiction: 'contradicting responses',
 };
 
+/** Renders the legend for the kinds of bars and marks that the picture has. */
 function legendView({ bands, steps }: Picture): VNode {
   const used: unknown[] = [...bands.map(({ kind }) => kind), ...steps.map(({ mark }) => mark)];
   const keys = Object.entries(legend).filter(([kind]) => used.includes(kind));
@@ -74,6 +80,7 @@ function legendView({ bands, steps }: Picture): VNode {
   ]);
 }
 
+/** Renders one step as a list item, with its frames and links to the output of the nodes. */
 function stepView(
   { lane, atMs, kind, text, mark, frames }: Step,
   at: number,
@@ -121,7 +128,7 @@ function stepView(
   );
 }
 
-/** What was acknowledged, beside what each node has served. */
+/** Renders a table of what was acknowledged, beside what each node has served. */
 function comparisonView({ heading, rows, lanes }: Picture): VNode[] {
   if (rows.length === 0) return [];
   const servedBy = (cells: readonly Cell[], lane: string): Cell[] =>
@@ -144,12 +151,14 @@ function comparisonView({ heading, rows, lanes }: Picture): VNode[] {
   ];
 }
 
+/** Renders an acknowledged or served value with its time. */
 const cellView = ({ lane, atMs, value = 'missing', isAcknowledged, isWrong }: Cell): VNode =>
   h('div', { class: isWrong ? 'wrong' : undefined }, [
     h('code', {}, value),
     h('span', { class: 'times' }, ` ${isAcknowledged ? `by ${lane} ` : ''}at ${secondsText(atMs)}`),
   ]);
 
+/** Renders the output of each node as a folded section. */
 export const outputViews = (evidence: readonly Evidence[], files: Files): VNode[] =>
   evidence
     .filter(({ of, path }) => of !== undefined && files.has(path))

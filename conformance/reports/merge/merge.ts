@@ -44,11 +44,15 @@ export function faultIn(parts: readonly Part[]): string | undefined {
 
 type PlacedPart = Part & { readonly shard: Shard };
 
+/** Returns the shard that a report has run, if any. */
 const shardOf = ({ header }: Report): Shard | undefined => parseShard(header.invocation.shard ?? '');
 
 type Facts = readonly (readonly [string, string])[];
 
-/** A subject that is only known by its address may have another one in each run. */
+/**
+ * Lists the facts that identify the subject of a run. A subject that is only known by its address may have
+ * another one in each run.
+ */
 function subjectFacts({ subject }: Header): Facts {
   const { name, version, address, claims } = subject;
   return [
@@ -69,6 +73,7 @@ function haveOtherVersions(one: Header, other: Header): boolean {
   );
 }
 
+/** Names the first fact in which two runs differ. */
 const firstDifference = (facts: typeof subjectFacts, one: Header, other: Header): string | undefined => {
   const others = facts(other);
   const differing = facts(one).find(([, value], i) => value !== others[i]![1])?.[0];
@@ -90,6 +95,7 @@ function factsOf({ suite, invocation, ...header }: Header): Facts {
   ];
 }
 
+/** Says which shard is missing or present twice, if any. */
 function placesFault(parts: readonly PlacedPart[]): string | undefined {
   const { count } = parts[0]!.shard;
   const paths = parts.map(({ path }) => path).join(', ');
@@ -102,6 +108,7 @@ function placesFault(parts: readonly PlacedPart[]): string | undefined {
   return undefined;
 }
 
+/** Says which case two shards both have, if any. */
 function overlap(parts: readonly Part[]): string | undefined {
   const seen = new Map<string, string>();
   for (const { path, report } of parts) {
@@ -114,7 +121,7 @@ function overlap(parts: readonly Part[]): string | undefined {
   return undefined;
 }
 
-/** The whole run. */
+/** Joins the reports of all shards into the results of the whole run. */
 export function merged(parts: readonly Pick<Part, 'report'>[]): Merged {
   const reports = parts.map(({ report }) => report);
   const starts = reports.map(({ header }) => Date.parse(header.startedAt));
@@ -127,7 +134,7 @@ export function merged(parts: readonly Pick<Part, 'report'>[]): Merged {
   const stopped = reports.flatMap(({ footer }) => footer.stoppedEarly ?? []);
   return {
     header: headerOf(reports, earliest),
-    results: results.sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1)),
+    results: results.sort((a, b) => (testNameOf(a) < testNameOf(b) ? -1 : 1)),
     leftovers: [...new Set(reports.flatMap(({ summary }) => summary.leftovers))].sort(),
     clients: reports.find(({ summary }) => summary.clients)?.summary.clients,
     ...(notRun.length === 0 ? {} : { notRun: joined(notRun) }),
@@ -136,15 +143,18 @@ export function merged(parts: readonly Pick<Part, 'report'>[]): Merged {
   };
 }
 
-const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
+const testNameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 
+/** Adds up the cases that the shards did not run, and joins their reasons. */
 const joined = (all: readonly NotRun[]): NotRun => ({
   cases: all.reduce((sum, { cases }) => sum + cases, 0),
   reason: [...new Set(all.map(({ reason }) => reason))].join('; '),
   ...(all.some(({ cause }) => cause) && { cause: 'subject-gone' }),
 });
 
-/** Another shard may have checked a requirement that one has left out. */
+/**
+ * Joins what the shards have left out. Another shard may have checked a requirement that one has left out.
+ */
 function leftOutOfAll(all: readonly LeftOut[], results: readonly CaseResult[]): LeftOut {
   const union = (of: (one: LeftOut) => readonly string[]): string[] => [...new Set(all.flatMap(of))].sort();
   const checked = testedRequirements(results);
@@ -161,6 +171,7 @@ function leftOutOfAll(all: readonly LeftOut[], results: readonly CaseResult[]): 
   };
 }
 
+/** Makes the header of the merged report from that of the first shard. */
 function headerOf(reports: readonly Report[], earliest: number): Header {
   const { invocation, ...header } = reports[0]!.header;
   const { shard: _shard, shardPlan: _plan, ...rest } = invocation;
@@ -172,5 +183,6 @@ function headerOf(reports: readonly Report[], earliest: number): Header {
   };
 }
 
+/** Removes `--shard` and its value from the arguments. */
 const withoutShard = (argv: readonly string[]): string[] =>
   argv.filter((word, i) => !/^--shard(=|$)/.test(word) && argv[i - 1] !== '--shard');

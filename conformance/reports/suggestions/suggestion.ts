@@ -61,6 +61,7 @@ function suggestionOf(rule: Rule | undefined, design: Design): Suggestion | unde
   return { mechanism, check, chapter: `spec/text/${chapter}`, file: `reference/${code}` };
 }
 
+/** Whether the conditions of a suggestion's rule hold for the failure. */
 function fits(rule: Rule, { requirement = '', consequence, facts = {} }: Suspect): boolean {
   const [area] = requirement.split('-');
   return (
@@ -72,6 +73,10 @@ function fits(rule: Rule, { requirement = '', consequence, facts = {} }: Suspect
   );
 }
 
+/**
+ * Maps a part of a broker to its counterpart in the subject's design, such as one without an ISR or with
+ * ZooKeeper.
+ */
 function inDesign(part: PartName, design: Design): PartName | undefined {
   if (!isClaimed('isr', design) && part in withoutIsr) return withoutIsr[part];
   return (design.mode === 'zk' && withZooKeeper[part]) || part;
