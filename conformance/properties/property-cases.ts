@@ -25,6 +25,7 @@ const scenarioCounts: Readonly<Record<string, number>> = {
   'tiered-replicas': 1,
 };
 
+/** Defines the cases of a model: without faults, with faults, or both. */
 function casesOf(model: Model): CaseDefinition[] {
   if (model === majorities) return [];
   if (model.isOpenEnded) return [roundsCase(model)];

@@ -51,8 +51,8 @@ export function messageArbitrary<Name extends MessageName, Version extends numbe
 }
 
 /**
- * Like `messageArbitrary`, but it omits some fields, which an encoder must fill in, and adds unknown tagged
- * fields.
+ * Generates a message like `messageArbitrary`, but omits some fields, which an encoder must fill in, and adds
+ * unknown tagged fields.
  */
 export const draftArbitrary = ({ fields, isFlexible }: Message, version: number): fc.Arbitrary<Tree> =>
   aStruct(fields, { version, isDraft: true, hasUnknownTags: isFlexible(version) }, 0);
@@ -68,6 +68,7 @@ const someTags = fc.uniqueArray(
   { minLength: 1, maxLength: 2, selector: ({ tag }) => tag },
 );
 
+/** Generates a struct with these fields. */
 function aStruct(fields: readonly Field[], form: Form, depth: number): fc.Arbitrary<Tree> {
   const { version } = form;
   const present = fields.filter((field) => field.inVersion(version));
@@ -83,6 +84,7 @@ function aStruct(fields: readonly Field[], form: Form, depth: number): fc.Arbitr
   return fc.oneof({ weight: 4, arbitrary: struct }, { weight: 1, arbitrary: tagged });
 }
 
+/** Generates a value of one field, which may be a list, null or its default. */
 function aField(field: Field, form: Form, depth: number): fc.Arbitrary<Value> {
   const one = field.fields === undefined ? aScalar(field.type) : aStruct(field.fields, form, depth + 1);
   const value: fc.Arbitrary<Value> = field.isArray ? fc.array(one, { maxLength: depth === 0 ? 3 : 2 }) : one;
@@ -105,6 +107,7 @@ const text = fc.oneof(
   fc.constantFrom('', '日本', 'a'.repeat(300)),
 );
 
+/** Generates a value of a primitive type. */
 function aScalar(type: string): fc.Arbitrary<Value> {
   const bounds = integers[type];
   if (bounds !== undefined) return fc.integer({ min: bounds[0], max: bounds[1] });

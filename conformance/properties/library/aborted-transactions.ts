@@ -17,7 +17,9 @@ import {
 import { type LibraryModel, noFinalChecks } from './library-model.ts';
 import { without } from './lists.ts';
 
+/** Names a transaction by its producer id and first offset. */
 const nameOf = ({ producerId, baseOffset }: ParsedBatch): string => `${producerId} from ${baseOffset}`;
+/** Names a transaction by its first batch. */
 const nameOfFirst = ({ batches }: { batches: ParsedBatch[] }): string => nameOf(batches[0]!);
 
 const list = stepKind(

@@ -21,17 +21,19 @@ export interface State {
   onOpen: 'LOG-012' | 'RCV-001';
 }
 
+/** The log end offset of the model. */
 export const endOf = ({ batches, startOffset }: State): bigint =>
   batches.length === 0 ? startOffset : lastOffset(batches.at(-1)!) + 1n;
 
+/** Formats the records of a batch, and marks a wrong checksum. */
 const textOf = ({ records, crcValid }: ParsedBatch): string =>
   `${records.map(recordText).join(', ')}${crcValid ? '' : ' (wrong checksum)'}`;
 
 const keyAndHeaderBytes = 8;
 
 /**
- * About `length` bytes that begin with the label and are not UTF-8. If there is room, some of them are a key
- * and a header.
+ * Builds a record of about `length` bytes that begin with the label and are not UTF-8. If there is room, some
+ * of them are a key and a header.
  */
 function recordOf(label: string, length: number): RecordSpec {
   const value = Buffer.from(`${label}\xff`.padEnd(length - keyAndHeaderBytes, '\0\n\xc3(\x80'), 'latin1');
@@ -39,13 +41,17 @@ function recordOf(label: string, length: number): RecordSpec {
   return { key: Uint8Array.of(0x6b, 0xfe), value, headers: [{ key: 'h', value: Uint8Array.of(0x80) }] };
 }
 
-/** No batch is larger than a segment. */
+/**
+ * Appends a batch of `count` new records to the library's log and to the model. No batch is larger than a
+ * segment.
+ */
 export async function append(state: State, count = 1, valueBytes = 0): Promise<void> {
   const length = Math.min(valueBytes, Math.floor((state.segmentBytes - 80) / count) - 12);
   const records = Array.from({ length: count }, (_, at) => recordOf(`${state.written}.${at}`, length));
   await appendBatch(state, { records });
 }
 
+/** Appends a batch to the library's log and to the model, and checks its base offset. */
 export async function appendBatch(state: State, batch: BatchSpec): Promise<void> {
   const { stage, batches } = state;
   const { baseOffset } = await stage.call('log.append', { batch: toBase64(buildBatch(batch)) });
@@ -54,6 +60,7 @@ export async function appendBatch(state: State, batch: BatchSpec): Promise<void>
   state.written += 1;
 }
 
+/** Flushes the log if the library offers that, and notes that all batches are durable. */
 export async function flush(state: State): Promise<void> {
   if (await state.stage.ask('log.flush', {})) state.flushed = state.batches.length;
 }
@@ -81,12 +88,16 @@ export async function read(
   return found.length;
 }
 
+/** Checks that a read at this offset gets OFFSET_OUT_OF_RANGE. */
 export async function expectOutOfRange({ stage }: State, offset: bigint): Promise<void> {
   const error = await stage.errorOf('log.read', { offset: String(offset), maxBytes: 100 });
   stage.advise('FET-001', `the error at offset ${offset}`, error ?? 'none', 'OFFSET_OUT_OF_RANGE');
 }
 
-/** Batches that were not flushed may be lost, from the end. */
+/**
+ * Opens the log, and checks its offsets and records against the model. Batches that were not flushed may be
+ * lost, from the end.
+ */
 export async function open(state: State, requirement: RequirementId = state.onOpen): Promise<void> {
   const { stage, batches, segmentBytes } = state;
   const { directory, call, check } = stage;
@@ -100,11 +111,13 @@ export async function open(state: State, requirement: RequirementId = state.onOp
   stage.occurred({ [state.onOpen]: state.flushed > 0 });
 }
 
+/** Kills the library. The next `open` is then checked as a recovery. */
 export async function crash(state: State): Promise<void> {
   await state.stage.kill();
   state.onOpen = 'RCV-001';
 }
 
+/** Opens an empty log, and returns its model. */
 export async function newLog(stage: LogStage, segmentBytes: number): Promise<State> {
   const empty = { startOffset: 0n, batches: [], flushed: 0, written: 0 };
   const state: State = { ...empty, stage, segmentBytes, onOpen: 'LOG-012' };
@@ -138,7 +151,10 @@ export async function truncate(state: State, count: number): Promise<void> {
   await flush(state);
 }
 
-/** The limits end at, and one byte before, the end of the second batch. */
+/**
+ * Reads at every offset of the log, and checks each result. The limits end at, and one byte before, the end
+ * of the second batch.
+ */
 export async function readEveryOffset(state: State, requirement: RequirementId): Promise<void> {
   const { batches } = state;
   for (const [at, { records, bytes }] of batches.entries()) {

@@ -17,6 +17,7 @@ class CleanedLog extends DrawnLog {
   /** The time of each round, and the end of the records that it may have reached. */
   rounds: { readonly nowMs: number; readonly reachedOffset: bigint }[] = [];
 
+  /** Begins a new log at this offset, and forgets the earlier cleanings. */
   override restart(start: number): void {
     super.restart(start);
     this.firstDirtyOffset = start;

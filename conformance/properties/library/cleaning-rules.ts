@@ -46,6 +46,7 @@ const recordsOf = (batches: readonly ParsedBatch[]): ParsedRecord[] =>
 const isTombstone = ({ value }: ParsedRecord): boolean => value === null;
 const hasNoKey = ({ key }: ParsedRecord): boolean => key === null;
 
+/** Returns the batches of aborted transactions. */
 const abortedIn = (batches: readonly ParsedBatch[]): ParsedBatch[] =>
   transactionsIn(batches)
     .filter(isAborted)
@@ -57,20 +58,26 @@ function rowsIn(batches: readonly ParsedBatch[], endOffset: bigint): ParsedRecor
   return recordsOf(committed).filter(({ key, offset }) => key !== null && offset < endOffset);
 }
 
+/** Returns the last record of each key. */
 const lastOfKeys = (rows: readonly ParsedRecord[]): ParsedRecord[] => [
   ...new Map(rows.map((row) => [bytesText(row.key), row])).values(),
 ];
 
+/** Returns the records whose key has a later record. */
 const overwritten = (rows: readonly ParsedRecord[]): ParsedRecord[] => without(rows, lastOfKeys(rows));
 
+/** Returns the records with a key in the part that the round has cleaned. */
 const cleanedRows = ({ before, cleanedOffset }: Round): ParsedRecord[] => rowsIn(before, cleanedOffset);
 
 const offsetsOf = (records: readonly ParsedRecord[]): bigint[] => records.map(({ offset }) => offset);
 const baseOffsetsOf = (batches: readonly ParsedBatch[]): bigint[] => batches.map((each) => each.baseOffset);
+/** Returns the base offsets of those batches that the round has removed. */
 const lostBatches = ({ after }: Round, batches: readonly ParsedBatch[]): bigint[] =>
   without(baseOffsetsOf(batches), baseOffsetsOf(after));
+/** Returns the offsets of those records that the round has removed. */
 const missing = ({ after }: Round, records: readonly ParsedRecord[]): bigint[] =>
   without(offsetsOf(records), offsetsOf(recordsOf(after)));
+/** Returns the offsets of those records that remain in the cleaned part. */
 const remaining = (round: Round, records: readonly ParsedRecord[]): bigint[] =>
   without(offsetsOf(records), missing(round, records)).filter((offset) => offset < round.cleanedOffset);
 
@@ -88,6 +95,7 @@ const none = (offsets: readonly bigint[], stated?: Compared) =>
 const horizonOf = ({ nowMs, deleteRetentionMs }: Round, batch: ParsedBatch): bigint =>
   deleteHorizonMs(batch) ?? nowMs + deleteRetentionMs;
 
+/** Collects the facts of one cleaning from the arguments and the answer of `log.compact`. */
 export function roundOf(args: LibraryArgs<'log.compact'>, answer: LibraryOk<'log.compact'>): Round {
   const segments = args.segments.map(({ log }) => parseBatches(Buffer.from(log, 'base64')));
   const starts = args.segments.map(({ baseOffset }) => BigInt(baseOffset));
@@ -126,9 +134,11 @@ export function roundOf(args: LibraryArgs<'log.compact'>, answer: LibraryOk<'log
   };
 }
 
+/** Counts the distinct keys from the first dirty offset up to `endOffset`. */
 const dirtyKeysBelow = ({ before, firstDirtyOffset }: Round, endOffset: bigint): number =>
   lastOfKeys(rowsIn(before, endOffset).filter(({ offset }) => offset >= firstDirtyOffset)).length;
 
+/** Whether the cleanable part has at least as many keys as the offset map holds. */
 const fillsMap = (round: Round): boolean => dirtyKeysBelow(round, round.uncleanableOffset) >= round.mostKeys;
 
 /** Whether the cleaner has ended, with room in its map, at a cleanable segment with a future timestamp. */
@@ -143,6 +153,7 @@ function stopsAtFutureSegment(round: Round): boolean {
   );
 }
 
+/** Checks how far the round has advanced the first dirty offset. */
 function expectProgress({ check, advise }: Comparisons, round: Round): void {
   const { cleanedOffset, firstDirtyOffset, uncleanableOffset, wholeSegmentsOffset, mostKeys } = round;
   const what = 'the first dirty offset';
@@ -169,6 +180,7 @@ function expectProgress({ check, advise }: Comparisons, round: Round): void {
   advise.atMost('CMP-013', 'the number of keys in one round', keys, mostKeys);
 }
 
+/** Checks that the round has kept every record and marker that it must keep. */
 function expectKept(
   { check }: Comparisons,
   round: Round,
@@ -208,6 +220,7 @@ function expectKept(
   );
 }
 
+/** Checks that the round has removed what it should, such as overwritten records and expired tombstones. */
 function expectRemoved({ advise }: Comparisons, round: Round): void {
   const { before, cleanedOffset, firstDirtyOffset, nowMs } = round;
   const removes = (requirement: RequirementId, what: string, records: readonly ParsedRecord[]): void =>
@@ -234,9 +247,11 @@ const keptFields = [
   'control',
   'crcValid',
 ] as const;
+/** Returns the header fields that a cleaning must not change. */
 const keptOf = (batch: ParsedBatch): object =>
   Object.fromEntries(keptFields.map((name) => [name, batch[name]]));
 
+/** Checks the header of a cleaned batch against the original, and its delete horizon. */
 function expectHeader({ check, advise }: Comparisons, round: Round, batch: ParsedBatch): void {
   const { before, cleanedOffset, firstDirtyOffset } = round;
   const { baseOffset, records, maxTimestamp, codec, control } = batch;
@@ -281,7 +296,10 @@ function expectHeader({ check, advise }: Comparisons, round: Round, batch: Parse
     );
 }
 
-/** A broker rebuilds the state of its producers, and a consumer finds its next offset, from these batches. */
+/**
+ * Checks that the round has kept the last batches, and markers before their horizon. A broker rebuilds the
+ * state of its producers, and a consumer finds its next offset, from these batches.
+ */
 function expectLastBatches({ advise }: Comparisons, round: Round): void {
   const { before, after, nowMs, cleanedOffset, reachedOffset } = round;
   const keeps = (requirement: RequirementId, what: string, batches: readonly ParsedBatch[]): void =>
@@ -321,7 +339,10 @@ function expectLastBatches({ advise }: Comparisons, round: Round): void {
   );
 }
 
-/** `mayExpire` is for a cleaner that stores no horizon in its batches. */
+/**
+ * Checks one round of cleaning against all rules of compaction. `mayExpire` is for a cleaner that stores no
+ * horizon in its batches.
+ */
 export function expectRound(
   checks: Comparisons,
   round: Round,
@@ -335,9 +356,12 @@ export function expectRound(
   expectRemoved(checks, round);
 }
 
+/** Returns the original batches of the part that the round has cleaned. */
 const cleanedIn = ({ before, cleanedOffset }: Round): ParsedBatch[] =>
   before.filter((batch) => lastOffset(batch) < cleanedOffset);
+/** Whether the last record of a key in the cleaned part is a tombstone. */
 const hasTombstone = (round: Round): boolean => lastOfKeys(cleanedRows(round)).some(isTombstone);
+/** Whether the round has removed any record. */
 const hasRemoved = ({ before, after }: Round): boolean => recordsOf(after).length < recordsOf(before).length;
 
 /** For each requirement, whether a round had the situation that it is about. */
@@ -360,5 +384,6 @@ const situations: Partial<Record<RequirementId, (round: Round) => boolean>> = {
 
 export const cleaningRequirements = Object.keys(situations) as RequirementId[];
 
+/** Says for each requirement whether its condition has occurred in the round. */
 export const situationsIn = (round: Round): Record<string, boolean> =>
   Object.fromEntries(Object.entries(situations).map(([id, occurs]) => [id, occurs(round)]));

@@ -38,8 +38,10 @@ export function transactionsIn(batches: readonly ParsedBatch[]): Transaction[] {
   return all;
 }
 
+/** The bytes of a segment's batches. */
 export const bytesOf = ({ batches }: Segment): Uint8Array => joinBytes(batches.map(({ bytes }) => bytes));
 
+/** Converts a segment into the argument of an operation, with its bytes in base64. */
 export const fileOf = (segment: Segment): { baseOffset: string; log: string } => ({
   baseOffset: String(segment.baseOffset),
   log: toBase64(bytesOf(segment)),
@@ -77,8 +79,8 @@ export class DrawnLog {
   }
 
   /**
-   * Producer 0 has no producer id, and 1 and 2 write transactions. In a restarted log their ids differ only
-   * above 32 bits.
+   * Appends a batch of this producer to the last segment. Producer 0 has no producer id, and 1 and 2 write
+   * transactions. In a restarted log their ids differ only above 32 bits.
    */
   append(producer: number, records: readonly RecordSpec[], control = false): void {
     const baseSequence = control ? -1 : (this.#sequences.get(producer) ?? 0);
@@ -114,12 +116,16 @@ const keys = { a: 'k\xfa', b: 'k\xfb', c: 'c', d: 'c\0d', e: 'e', f: 'f', g: '' 
 
 const headers = [latin1('\x80'), null].map((value) => ({ key: 'h', value }));
 
-/** Some values are empty, which makes no tombstone, and some records have headers. */
+/**
+ * Returns the value and the headers of the record at this offset. Some values are empty, which makes no
+ * tombstone, and some records have headers.
+ */
 const contentAt = (offset: number): RecordSpec => ({
   value: latin1(offset % 7 === 6 ? '' : `v${offset % 1_000}\xff`),
   headers: offset % 3 === 1 ? headers : [],
 });
 
+/** Defines the step that appends a batch of drawn records. */
 export const writing = (count: number, producer: Field<number>): StepKind<DrawnLog> =>
   stepKind(count, { producer, rows: listOf(row, 1, 3) }, async (log: DrawnLog, step) =>
     log.append(
@@ -159,6 +165,7 @@ export const logSteps = (counts: Partial<Record<keyof typeof kinds, number>>): S
     Object.entries(counts).map(([name, count]) => [name, { ...kinds[name as keyof typeof kinds], count }]),
   );
 
+/** Rewrites each record of a step with `change`. */
 const withRows = (step: Step, change: (row: { readonly key: string | null }) => object): Step[] => [
   Array.isArray(step.rows) ? { ...step, rows: step.rows.map(change) } : step,
 ];

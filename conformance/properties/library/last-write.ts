@@ -20,7 +20,9 @@ interface Append {
 
 const mostBytes = 2 ** 22;
 
-/** A running library may remove a file at any time. */
+/**
+ * Runs a read, and returns `undefined` if its file is gone. A running library may remove a file at any time.
+ */
 function unlessRemoved<Value>(read: () => Value): Value | undefined {
   try {
     return read();
@@ -30,18 +32,22 @@ function unlessRemoved<Value>(read: () => Value): Value | undefined {
   }
 }
 
-/** A directory, or a file that is too large to compare, has no content. */
+/** Reads a file; `undefined` for a directory, a removed file, or one that is too large to compare. */
 export function contentOf(path: string): Buffer | undefined {
   const entry = statSync(path, { throwIfNoEntry: false });
   return entry?.isFile() && entry.size <= mostBytes ? unlessRemoved(() => readFileSync(path)) : undefined;
 }
 
+/** Reads all files below a directory, by path. */
 function contentsOf(directory: string): Contents {
   const names = ['', ...readdirSync(directory, { recursive: true, encoding: 'utf8' })];
   return new Map(names.map((name) => join(directory, name)).map((path) => [path, contentOf(path)]));
 }
 
-/** An append makes the file longer, or fills zeros that were allocated in advance. */
+/**
+ * Describes the change of a file if it is an append, which makes the file longer or fills zeros that were
+ * allocated in advance.
+ */
 function appendOf(path: string, before?: Buffer, after?: Buffer): Append | undefined {
   if (before === undefined || after === undefined || after.length < before.length) return undefined;
   const differs = (byte: number, at: number): boolean => byte !== before[at];
@@ -69,7 +75,7 @@ export class LastWrite {
     });
   }
 
-  /** False while the library buffers the batch. */
+  /** Whether any file has changed. That is false while the library buffers the batch. */
   get hasBegun(): boolean {
     return unlessRemoved(() => this.#changes())?.length !== 0;
   }
@@ -94,7 +100,7 @@ export class LastWrite {
     return true;
   }
 
-  /** `undefined` for each change that is no append. */
+  /** Lists the changes of the files since the mark, with `undefined` for each that is no append. */
   #changes(): (Append | undefined)[] {
     return [...contentsOf(this.#directory)].flatMap(([path, after]) => {
       const before = this.#before?.get(path);

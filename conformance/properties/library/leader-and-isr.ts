@@ -39,6 +39,7 @@ const ids = [1, 2, 3];
 const [topicId, otherTopicId] = ['topicAAAAAAAAAAAAAAAAA', 'otherAAAAAAAAAAAAAAAAA'];
 const first = { partition: 0, leader: 1, leaderEpoch: 1 };
 
+/** Gives a broker a LeaderAndIsr request, and checks its response and its new state. */
 async function receive({ stage }: State, broker: Broker, input: Args['input']): Promise<void> {
   const before = broker.state;
   const config = { brokerId: broker.id, brokerEpoch: String(broker.epoch) };
@@ -91,6 +92,7 @@ async function receive({ stage }: State, broker: Broker, input: Args['input']): 
   broker.state = state;
 }
 
+/** Sends LeaderAndIsr to every broker over the unreliable network. */
 async function broadcast(
   state: State,
   partitions: readonly Assigned[],

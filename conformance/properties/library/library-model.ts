@@ -68,6 +68,7 @@ export const magnitudes = {
 export type Magnitude = keyof typeof magnitudes;
 export const magnitude: Field<Magnitude> = oneOf(...(Object.keys(magnitudes) as Magnitude[]));
 
+/** Defines the step that moves the numbers of later operations near another magnitude. */
 export const renumbering = <State extends { readonly stage: LibraryStage }>(count: number): StepKind<State> =>
   stepKind(count, { near: magnitude, place: between(0, 5) }, async ({ stage }, to) => stage.renumber(to));
 
@@ -75,15 +76,15 @@ export const renumbering = <State extends { readonly stage: LibraryStage }>(coun
 export const int64Boundary: Field<number> = oneOf(1_000, 2 ** 31, 2 ** 32, 10 ** 13, 2 ** 52);
 export const int32Boundary: Field<number> = oneOf(100, 2 ** 15, 2 ** 16, 10 ** 6, 2 ** 30);
 
-/** For a model that has checked everything in its steps. */
+/** Does nothing, for a model that has checked everything in its steps. */
 export const noFinalChecks = async (): Promise<void> => undefined;
 
 /** An error code, the requirement that demands it, and whether its condition holds. */
 export type Refusal = readonly [requirement: RequirementId, errorCode: number, applies: boolean];
 
 /**
- * Of several errors that apply, any one is correct. Returns the requirement of the refusal, or `undefined` if
- * none applies.
+ * Checks the error code if a reason for a refusal applies, and returns the requirement of that reason. Of
+ * several errors that apply, any one is correct.
  */
 export function expectRefusal(
   { check }: Comparisons,
@@ -97,7 +98,7 @@ export function expectRefusal(
   return refusal?.[0];
 }
 
-/** A log is the epoch of each record. */
+/** Checks that a leader's log begins with the committed records. A log is the epoch of each record. */
 export function expectCommitted(
   { check }: Comparisons,
   id: RequirementId,

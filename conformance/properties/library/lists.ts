@@ -4,7 +4,9 @@
 export const nth = <Item>(items: readonly Item[], number: number): Item | undefined =>
   items[number % items.length];
 
+/** Sorts numbers in ascending order. */
 export const ascending = (ids: Iterable<number>): number[] => [...ids].sort((a, b) => a - b);
 
+/** Returns the items that are not among `others`. */
 export const without = <Item>(items: readonly Item[], others: readonly Item[]): Item[] =>
   items.filter((item) => !others.includes(item));

@@ -11,6 +11,7 @@ import { contentOf } from './last-write.ts';
 /** A log may change the fields before the checksum. */
 const checksumAt = 17;
 
+/** Copies the bytes with the lowest bit of one byte flipped. */
 const flipped = (bytes: Uint8Array, at: number): Uint8Array => bytes.with(at, bytes.at(at)! ^ 1);
 
 export const filesIn = (directory: string): string[] =>
@@ -59,6 +60,7 @@ interface Damage {
   apply(file: Uint8Array, batchBytes: number, amount: number): Uint8Array;
 }
 
+/** Applies a damage to the last batch of a file. */
 export const damageFile = (path: string, { apply }: Damage, last: ParsedBatch, amount: number): void =>
   writeFileSync(path, apply(readFileSync(path), last.bytes.length, amount));
 

@@ -12,6 +12,7 @@ export const riskyFate = oneOf<Fate>('sent', 'sent', 'sent', 'delayed', 'delayed
 export class Network {
   readonly #held: (() => Promise<void>)[] = [];
 
+  /** Delivers a message at once, later, twice or never, as `how` says. */
   async send(how: Fate, deliver: () => Promise<void>): Promise<void> {
     if (how === 'delayed' || how === 'repeated') this.#held.push(deliver);
     if (how === 'sent' || how === 'repeated') await deliver();
@@ -23,10 +24,12 @@ export class Network {
     await message?.();
   }
 
+  /** Delivers all delayed messages in their order. */
   async deliverAll(): Promise<void> {
     while (this.#held.length > 0) await this.#held.shift()!();
   }
 }
 
+/** Defines the step that delivers one delayed message. */
 export const delivering = <State extends { readonly network: Network }>(count: number): StepKind<State> =>
   stepKind(count, { age: between(0, 5) }, async ({ network }: State, { age }) => await network.deliver(age));

@@ -48,6 +48,7 @@ interface State {
 const clusterId = 'cluster';
 const observerId = 9;
 
+/** Returns the initial state of a quorum of this size, without a leader. */
 const formed = (size: number): Omit<State, 'stage'> => ({
   network: new Network(),
   voters: Array.from({ length: size }, (_, at) => ({
@@ -59,20 +60,26 @@ const formed = (size: number): Omit<State, 'stage'> => ({
   committed: [],
 });
 
+/** The number of voters that form a majority. */
 const majorityOf = ({ voters }: State): number => Math.floor(voters.length / 2) + 1;
+/** The last epoch and the end offset of a voter's log. */
 const endOf = ({ log }: Voter): Pick<Vote['input'], 'lastEpoch' | 'logEndOffset'> => ({
   lastEpoch: log.at(-1) ?? 0,
   logEndOffset: String(log.length),
 });
+/** The voters that believe that they lead, the latest first. */
 const leadersOf = ({ voters }: State): Voter[] =>
   voters.filter(({ id, state }) => state.leaderId === id).sort((a, b) => b.state.epoch - a.state.epoch);
 
+/** Whether the candidate's log is behind the voter's. */
 const isBehind = ({ config, input }: Vote): boolean =>
   (input.lastEpoch - config.lastEpoch || Number(input.logEndOffset) - Number(config.logEndOffset)) < 0;
 
+/** The voter's state after it has adopted the candidate's epoch, if that is later. */
 const inEpochOf = ({ state, input }: Vote): Vote['state'] =>
   input.candidateEpoch > state.epoch ? { epoch: input.candidateEpoch, leaderId: -1, votedId: -1 } : state;
 
+/** Decides a vote by the rules, without the library. */
 function voteByRule(args: Vote): Voted {
   const { candidateEpoch, candidateId } = args.input;
   const state = inEpochOf(args);
@@ -90,6 +97,7 @@ function voteByRule(args: Vote): Voted {
   };
 }
 
+/** Checks a voter's answer to a vote and its new state. */
 function expectVote({ check, occurred }: LibraryStage, args: Vote, { state, response }: Voted): void {
   const { candidateEpoch, candidateId, preVote } = args.input;
   const { voteGranted } = response;
@@ -129,6 +137,7 @@ function expectVote({ check, occurred }: LibraryStage, args: Vote, { state, resp
   });
 }
 
+/** Asks a voter for its vote, checks the answer, and updates its state. */
 async function vote(
   { stage, voters }: State,
   voter: Voter,
@@ -144,6 +153,7 @@ async function vote(
   return response;
 }
 
+/** Makes an elected voter the leader, and checks that its epoch has no other one. */
 function lead(state: State, voter: Voter): void {
   const { stage, leadersByEpoch, committed } = state;
   const { epoch } = voter.state;
@@ -191,6 +201,7 @@ const campaign = stepKind(
   },
 );
 
+/** Tells the leader a follower's end offset, and checks the high watermark that results. */
 async function commit(
   state: State,
   leader: Voter,
@@ -228,7 +239,7 @@ async function commit(
   if (expected > state.committed.length) state.committed = leader.log.slice(0, expected);
 }
 
-/** The follower learns of the leader, removes what differs, copies records, and reports its new end. */
+/** Lets a follower learn of the leader, remove what differs, copy records, and report its new end. */
 async function follow(
   state: State,
   follower: Voter,

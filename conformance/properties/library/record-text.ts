@@ -7,8 +7,8 @@ const mostBytes = 24;
 const abbreviatedBytes = 8;
 
 /**
- * As in `'k%FF'`: bytes that are not plain ASCII are percent-encoded. Long values have their length and
- * checksum.
+ * Formats bytes as in `'k%FF'`: those that are not plain ASCII are percent-encoded. Long values have their
+ * length and checksum.
  */
 export function bytesText(bytes: Uint8Array | null): string {
   if (bytes === null) return 'null';
@@ -21,7 +21,7 @@ export function bytesText(bytes: Uint8Array | null): string {
     .replace(/[^ -~]|[%'"\\]/g, escaped)}'`;
 }
 
-/** Everything that a consumer gets. */
+/** Formats everything that a consumer gets of a record. */
 export function recordText({ offset, timestamp, key, value, headers }: ParsedRecord): string {
   const time = timestamp < 0n ? '' : `@${timestamp}`;
   const named = headers.map((header) => ` ${header.key}:${bytesText(header.value)}`);

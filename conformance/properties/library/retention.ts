@@ -12,12 +12,14 @@ import { nth } from './lists.ts';
 
 type Args = LibraryArgs<'retention.apply'>;
 
+/** The total size of the segments from index `first` on. */
 const bytesFrom = (segments: Args['segments'], first: number): number =>
   segments.slice(first).reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
 
 const largestTimestampOf = ({ batches }: Segment): number =>
   Math.max(...batches.map(({ maxTimestamp }) => Number(maxTimestamp)));
 
+/** The time since the largest timestamp of a segment. */
 const ageOf = ({ largestTimestamp }: Args['segments'][number], now: number | string): number =>
   Number(now) - Number(largestTimestamp);
 
@@ -34,7 +36,8 @@ function rulesOf(args: Args): (readonly [RequirementId, (at: number) => boolean]
 }
 
 /**
- * The rules may be applied in any order: each demands its own segments, and together they limit the number.
+ * Checks the number of segments that retention has deleted. The rules may be applied in any order: each
+ * demands its own segments, and together they limit the number.
  */
 function expectDeleted({ stage: { check, occurred } }: DrawnLog, args: Args, deleted: number): void {
   const { segments } = args;

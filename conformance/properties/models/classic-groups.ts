@@ -34,6 +34,10 @@ function idle({ group }: State, at: number): ClassicMember | undefined {
   return one?.waiting ? undefined : one;
 }
 
+/**
+ * Lets a new member join with these protocols, and checks the responses. Without a common protocol it must be
+ * refused.
+ */
 async function joinAsNew(
   state: State,
   at: number,
@@ -59,8 +63,8 @@ async function joinAsNew(
 }
 
 /**
- * A follower of a stable group that changes nothing gets its generation again. So does a new process of a
- * static member.
+ * Checks that a follower of a stable group that changes nothing gets its generation again. So does a new
+ * process of a static member.
  */
 async function joinUnchanged({ stage, group }: State, one: ClassicMember, version: number): Promise<void> {
   const rule = one.id === '' ? 'GRP-013' : 'GRP-005';
@@ -91,7 +95,10 @@ const join = stepKind(
   },
 );
 
-/** While the members are joining, a request without a flaw is refused too. */
+/**
+ * Returns the error that a request with this flaw must get. While the members are joining, a request without
+ * a flaw is refused too.
+ */
 const errorFor = ({ phase }: ClassicGroup, used: Flaw): number =>
   phase === 'PreparingRebalance' ? rebalanceInProgress : refusals[used];
 
@@ -120,6 +127,7 @@ const heartbeat = stepKind(8, { member, flaw, version: between(0, 4) }, async (s
   state.stage.check.errorCode('GRP-006.1', 'Heartbeat', errorCode, errorFor(state.group, step.flaw));
 });
 
+/** Checks that the committed offset is that of the model. */
 async function verifyOffset({ stage, group, topic, committed }: State, rule: RequirementId): Promise<void> {
   const { committedOffset } = await fetchStableOffset(stage.client, group.id, topic);
   stage.check(rule, 'the committed offset', committedOffset, committed);
@@ -176,6 +184,7 @@ const replace = stepKind(2, { version: joinVersion }, async (state: State, step)
   );
 });
 
+/** Checks the state, the protocol and the members in DescribeGroups against the model. */
 async function verifyDescription({ stage, group }: State, step?: { version: number }): Promise<void> {
   if (group.phase === 'Empty') return;
   const { groupState, protocolData, members } = await group.describe(step?.version);

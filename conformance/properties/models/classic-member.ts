@@ -37,6 +37,7 @@ export class ClassicMember {
     this.instanceId = own.instanceId;
   }
 
+  /** The member's subscription for this protocol. */
   metadataFor(protocol: string): Uint8Array {
     return subscription(`${this.topic}-${protocol}`);
   }
@@ -61,11 +62,12 @@ export class ClassicMember {
     return this.#requests(flaw).heartbeatRequest(this.#stage.version('Heartbeat', wanted));
   }
 
-  /** Each of these returns the error code. */
+  /** Sends Heartbeat, perhaps with a flaw, and returns the error code. */
   async heartbeat(wanted?: number, flaw?: Flaw): Promise<number> {
     return (await this.#stage.client.call(...this.heartbeatRequest(wanted, flaw))).errorCode;
   }
 
+  /** Sends OffsetCommit, perhaps with a flaw, and returns the error code. */
   async commit(topic: string, offset: bigint, wanted: number, flaw: Flaw): Promise<number> {
     const request = this.#requests(flaw).commitRequest(
       this.#stage.version('OffsetCommit', wanted),
@@ -75,6 +77,7 @@ export class ClassicMember {
     return errorCodeOf('OffsetCommit', await this.#stage.client.call(...request));
   }
 
+  /** Sends LeaveGroup, and returns the error code. */
   async leave(wanted: number): Promise<number | undefined> {
     const version = this.#stage.version('LeaveGroup', Math.max(wanted, this.instanceId ? 3 : 0));
     const response = await this.#stage.client.call(
@@ -83,6 +86,7 @@ export class ClassicMember {
     return version >= 3 ? response.members?.[0]?.errorCode : response.errorCode;
   }
 
+  /** Returns a builder of this member's requests, with a wrong member id or generation if `flaw` says so. */
   #requests(flaw: Flaw = 'none', hasInstanceId = flaw !== 'member'): ClassicRequests {
     const requests = new ClassicRequests(this.#groupId, {
       instanceId: hasInstanceId ? this.instanceId : undefined,

@@ -34,6 +34,7 @@ export class ClassicGroup {
     this.id = id;
   }
 
+  /** All members of the group. */
   get all(): ClassicMember[] {
     return [...this.members.values()];
   }
@@ -70,13 +71,13 @@ export class ClassicGroup {
     await this.rebalanceBegins('GRP-006');
   }
 
-  /** A JoinGroup of a member that starts a rebalance or takes part in it. */
+  /** Sends the JoinGroup of a member, which starts a rebalance or takes part in it. */
   async rejoin(one: ClassicMember, version = newestJoin): Promise<void> {
     await this.#send(one, one.joinRequest(version));
     await this.rebalanceBegins('GRP-005');
   }
 
-  /** The members learn of the rebalance, and it completes if all of them have joined. */
+  /** Checks that the members learn of a rebalance, and completes it if all of them have joined. */
   async rebalanceBegins(requirement: RequirementId): Promise<void> {
     const { check, reaches } = this.#stage;
     const isNew = this.phase !== 'PreparingRebalance';
@@ -105,7 +106,10 @@ export class ClassicGroup {
     this.#joined(answers);
   }
 
-  /** A SyncGroup after the members have joined. The leader gives nothing to the member `leftOut`. */
+  /**
+   * Sends a member's SyncGroup, and checks the assignments once the leader has sent them. The leader gives
+   * nothing to the member `leftOut`.
+   */
   async sync(one: ClassicMember, version = newestSync, leftOut?: ClassicMember): Promise<void> {
     const assigns = one === this.leader && this.phase === 'CompletingRebalance';
     if (assigns)
@@ -121,6 +125,7 @@ export class ClassicGroup {
       this.expectAssignment('GRP-015', each, await this.#answer(each));
   }
 
+  /** Checks that a SyncGroup response has the member's assignment. */
   expectAssignment(requirement: RequirementId, one: ClassicMember, { errorCode, assignment }: Tree): void {
     this.#stage.check.success(
       requirement,
@@ -130,13 +135,14 @@ export class ClassicGroup {
     );
   }
 
-  /** All members do what is left to make the group stable. */
+  /** Lets all members do what is left to make the group stable. */
   async settle(): Promise<void> {
     for (const one of this.all)
       if (this.phase === 'PreparingRebalance' && !one.waiting) await this.rejoin(one);
     if (this.phase === 'CompletingRebalance') await this.sync(this.leader!);
   }
 
+  /** Returns the group's row of DescribeGroups. */
   async describe(wanted = 5): Promise<Tree> {
     const { client, version } = this.#stage;
     return (
@@ -147,6 +153,7 @@ export class ClassicGroup {
     );
   }
 
+  /** Gets a member id by a first JoinGroup, where the version demands that. */
   async #takeId(one: ClassicMember, wanted: number): Promise<void> {
     const request = one.joinRequest(wanted);
     if (request[1] < 4 || one.instanceId !== undefined) return;
@@ -155,19 +162,23 @@ export class ClassicGroup {
     one.id = memberId as string;
   }
 
+  /** Sends a request of a member to the coordinator, without waiting for the response. */
   async #send(one: ClassicMember, request: Request): Promise<void> {
     one.waiting = await sendInOrder(this.#stage, await this.#stage.client.coordinatorOf('group', this.id), [
       request,
     ]);
   }
 
+  /** Awaits the response to a member's waiting request. */
   async #answer(one: ClassicMember): Promise<Tree> {
     const [answer] = await answersTo(one.waiting!);
     one.waiting = undefined;
     return answer!;
   }
 
-  /** The answers to JoinGroup, in the order of the members. */
+  /**
+   * Checks the answers to JoinGroup, which are in the order of the members, and adopts the new generation.
+   */
   #joined(answers: readonly Tree[]): void {
     const { check } = this.#stage;
     const { all } = this;

@@ -33,6 +33,7 @@ type Offset = ValuesOf<typeof offset>;
 type Stored = { readonly offset: number; readonly metadata: string; readonly leaderEpoch: number };
 
 const none: Stored = { offset: -1, metadata: '', leaderEpoch: -1 };
+/** Names a partition, for maps and for checks. */
 const keyOf = ({ topic, partition }: Place): string => `topic ${topic}, partition ${partition}`;
 const allPlaces: readonly Place[] = [0, 1].flatMap((topic) =>
   partitions.map((partition) => ({ topic, partition })),
@@ -46,6 +47,7 @@ interface State {
   readonly returned: WeakSet<Stored>;
 }
 
+/** Identifies a topic by its id or its name, as the version demands. */
 const named = ({ name, topicId }: State['topics'][number], version: number): Tree =>
   version >= newest ? { topicId } : { name };
 
@@ -89,14 +91,17 @@ function commitRequest(state: State, at: number, offsets: readonly Offset[], ver
   ];
 }
 
-/** No OffsetFetch below version 5 shows the epoch. */
+/** Returns what OffsetFetch must show after this commit. No OffsetFetch below version 5 shows the epoch. */
 const storedBy = ({ stage }: State, { offset, metadata, leaderEpoch }: Offset, version: number): Stored => ({
   offset,
   metadata: metadata ?? '',
   leaderEpoch: version >= 6 && stage.version('OffsetFetch', newest) >= 5 ? leaderEpoch : -1,
 });
 
-/** From version 8 on the request names both groups. With `all` it names no topics. */
+/**
+ * Fetches the committed offsets of a group, by partition. From version 8 on the request names both groups.
+ * With `all` it names no topics.
+ */
 async function fetchOffsets(
   state: State,
   at: number,
@@ -156,6 +161,7 @@ async function verify(
   }
 }
 
+/** Commits these offsets, and notes them in the model. A partition that does not exist must get an error. */
 async function commitOffsets(
   state: State,
   at: number,
@@ -260,6 +266,7 @@ const deleteGroup = stepKind(2, { group, version: between(0, 2) }, async (state:
   await verify(state, step.group, 'GRP-021');
 });
 
+/** Creates a topic, and returns its name and id. */
 async function newTopic({ client }: Stage, name: string): Promise<State['topics'][number]> {
   return { name, ...(await client.createTopic(name, { partitions: partitions.length })) };
 }

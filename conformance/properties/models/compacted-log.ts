@@ -15,11 +15,11 @@ import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { between, listOf, oneOf, recordOf } from '../scenarios/fields.ts';
 import type { Stage } from '../scenarios/model.ts';
 
-/** A row without a size is a tombstone. */
+/** Returns the field that draws keyed records. A row without a size is a tombstone. */
 export const rowsField = (keys: number, mostRows: number) =>
   listOf(recordOf({ key: between(0, keys - 1), size: oneOf(1, 20, 60, 120, null) }), 1, mostRows);
 
-/** Each value differs from all that the table has. */
+/** Converts drawn records into keys and values. Each value differs from all that the table has. */
 export const rowsFor = (table: Table, drawn: readonly { key: number; size: number | null }[]): Row[] =>
   drawn.map(({ key, size }, at) => [
     `k${key}`,
@@ -29,7 +29,7 @@ export const rowsFor = (table: Table, drawn: readonly { key: number; size: numbe
 export const offsetsOf = (records: readonly Pick<Content, 'offset'>[]): bigint[] =>
   records.map(({ offset }) => offset);
 
-/** Each record that was found is one that was sent, unchanged and in order. */
+/** Checks that each record that was found is one that was sent, unchanged and in order. */
 export function expectUnchanged({ check }: Stage, { sent }: Table, found: readonly Content[]): void {
   const offsets = new Set(offsetsOf(found));
   check(

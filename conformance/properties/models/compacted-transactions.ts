@@ -41,8 +41,8 @@ interface State {
 }
 
 /**
- * A READ_COMMITTED consumer finds the last committed record of each key below the first open transaction, and
- * no other kind.
+ * Checks that a READ_COMMITTED consumer finds the last committed record of each key below the first open
+ * transaction, and no other kind.
  */
 async function verify({ stage, table, transactions }: State): Promise<void> {
   const resultOf = ({ offset }: Content): Transaction['result'] =>
@@ -108,6 +108,10 @@ const roll = stepKind(4, { waitMs }, async (state: State, step) => {
   await verify(state);
 });
 
+/**
+ * Commits the open transactions, waits for the cleaner, and checks that no aborted or overwritten record
+ * remains.
+ */
 async function cleanAll(state: State): Promise<void> {
   const { stage, table, writers, transactions } = state;
   for (const writer of writers) {

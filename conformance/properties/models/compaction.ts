@@ -26,6 +26,7 @@ interface State {
 /** The time that the cleaner gets after a step. */
 const waitMs = oneOf(0, 0, 50, 120, 400);
 
+/** Reads the log, and checks its records, the last value of each key and its end against the model. */
 async function verify({ stage, table }: State, lacking: RequirementId): Promise<void> {
   const found = dataOf(await table.read());
   expectUnchanged(stage, table, found);

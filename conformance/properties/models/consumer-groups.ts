@@ -44,12 +44,15 @@ interface State {
   unassigned: RequirementId;
 }
 
+/** The field of a heartbeat that names the member's topics. */
 const subscribed = ({ topics }: State, one: Member): Tree => ({
   subscribedTopicNames: one.topics.map((at) => topics[at]!.name),
 });
 
+/** Splits a text such as `0-2` into the numbers of topic and partition. */
 const numbersIn = (partition: string): number[] => partition.split('-').map(Number);
 
+/** The field of a heartbeat that lists the partitions which the member owns. */
 const listed = ({ topics }: State, { owned }: Member): Tree => ({
   topicPartitions: topics
     .map(({ id }, at) => ({
@@ -59,6 +62,7 @@ const listed = ({ topics }: State, { owned }: Member): Tree => ({
     .filter((each) => each.partitions.length > 0),
 });
 
+/** Converts an assignment into sorted texts such as `0-2`. */
 const partitionsIn = ({ topics }: State, assignment: unknown): string[] =>
   rowsOf((assignment as Tree | undefined)?.topicPartitions)
     .flatMap(({ topicId, partitions }) =>
@@ -73,6 +77,7 @@ const requestOf = ({ groupId }: State, one: Member, fields: Tree): Request => [
   { groupId, memberId: one.id, memberEpoch: one.epoch, ...fields },
 ];
 
+/** Checks the response to a heartbeat, and applies its epoch and assignment to the member. */
 function take(state: State, one: Member, answer: Tree, requirement: RequirementId): void {
   const { check } = state.stage;
   check.errorCode(requirement, 'a heartbeat', answer.errorCode);
@@ -86,6 +91,7 @@ function take(state: State, one: Member, answer: Tree, requirement: RequirementI
   one.owned = [...new Set([...one.owned, ...one.assigned])];
 }
 
+/** Sends a heartbeat with these fields, and applies its response. */
 async function heartbeat(
   state: State,
   one: Member,
@@ -95,6 +101,10 @@ async function heartbeat(
   take(state, one, await state.stage.client.request(...requestOf(state, one, fields)), requirement);
 }
 
+/**
+ * Returns the fields with which a member reports its partitions, after giving up the revoked ones if `what`
+ * says so.
+ */
 function fieldsFor(state: State, one: Member, what: 'nothing' | 'its-partitions' | 'gave-up'): Tree {
   if (what === 'gave-up') one.owned = one.assigned;
   return what === 'nothing' ? {} : listed(state, one);
@@ -200,6 +210,7 @@ const grow = stepKind(1, { topic: between(0, 1) }, async (state: State, step) =>
   state.unassigned = 'CGP-012';
 });
 
+/** Checks that ConsumerGroupDescribe comes to list the members as the model has them. */
 async function verifyDescription(state: State, requirement: RequirementId): Promise<void> {
   const {
     stage: { client, reaches },
@@ -227,8 +238,8 @@ async function verifyDescription(state: State, requirement: RequirementId): Prom
 }
 
 /**
- * All members do what they are told until each partition has its member. A broker may compute assignments
- * with a delay.
+ * Lets all members follow their assignments, and checks that each partition gets its member. A broker may
+ * compute assignments with a delay.
  */
 async function settleGroup(state: State): Promise<void> {
   const { stage, topics, members } = state;

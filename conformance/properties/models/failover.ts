@@ -31,7 +31,7 @@ export class Failover {
     );
   }
 
-  /** A subject that cannot be paused is killed. */
+  /** Kills or pauses a broker. A subject that cannot be paused is killed. */
   async lose(node: number, wanted: 'kill' | 'pause'): Promise<void> {
     const how = this.#stage.offers('pause') ? wanted : 'kill';
     this.lost = { node, how };

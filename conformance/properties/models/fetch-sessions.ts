@@ -55,6 +55,7 @@ const newSession = (stage: Stage, version: number): Session => ({
   partitions: new Map(),
 });
 
+/** Sends a Fetch of the session with this epoch. */
 async function fetchIn(state: State, epoch: number, request: SessionRequest = {}): Promise<SessionResponse> {
   const {
     stage: { client },
@@ -85,6 +86,7 @@ const write = stepKind(
   async (state: State, step) => void (await append(state, step.partition)),
 );
 
+/** Deletes the records before a drawn offset with DeleteRecords, and notes the new log start offset. */
 async function trim(
   { stage: { client }, topic, logs }: State,
   step: { partition: number; place: number },
@@ -96,6 +98,7 @@ async function trim(
   if (errorCode === 0) log.start = offset;
 }
 
+/** Checks whether an incremental Fetch has a partition, and with which offsets and records. */
 function expectPartition(
   { stage: { check }, topic, logs, session }: State,
   at: number,
@@ -140,6 +143,7 @@ const changes = {
   forget: oneOf(null, null, null, 0, 1, 2),
 };
 
+/** Sends the next incremental Fetch with drawn changes, and checks every partition. */
 async function fetchNext(state: State, step: ValuesOf<typeof changes>): Promise<void> {
   const { stage, topic, logs, session } = state;
   const { partitions } = session;

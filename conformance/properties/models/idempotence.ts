@@ -55,9 +55,11 @@ interface State {
   built: number;
 }
 
+/** The batches that this producer has appended to this partition. */
 const batchesOf = ({ partitions }: State, { partition, producer }: Writer): Appended[] =>
   partitions[partition]!.batches[producer]!;
 
+/** The epoch and sequence that follow a batch. */
 const after = ({ epoch, sequence, values }: Batch): Position => ({
   epoch,
   sequence: sequence + values.length,
@@ -69,7 +71,7 @@ function nextOf(state: State, by: Writer): Position {
   return last ? after(last) : { epoch: state.producers[by.producer]!.producerEpoch, sequence: 0 };
 }
 
-/** Batches of these sizes that follow each other. */
+/** Builds batches of these sizes with consecutive sequences. */
 async function build(
   state: State,
   by: Writer,
@@ -88,6 +90,7 @@ async function build(
   return built;
 }
 
+/** Builds one Produce request for each batch. */
 async function requestsFor(
   { stage, topic }: State,
   by: Writer,
@@ -102,7 +105,7 @@ async function requestsFor(
   return batches.map(({ bytes }) => ['Produce', version, produceBody(version, { ...place, records: bytes })]);
 }
 
-/** The error code, and after 0 the base offset. */
+/** Reduces a Produce response to its error code, and after 0 the base offset. */
 function resultOf(answer: Tree): readonly number[] {
   const { errorCode, baseOffset } = readProduce(answer);
   return errorCode === 0 ? [0, Number(baseOffset)] : [errorCode];
@@ -116,6 +119,7 @@ async function send(state: State, by: Writer, one: Batch): Promise<readonly numb
   return await eventually(ask, ([errorCode]) => !isRetriable(errorCode!));
 }
 
+/** Checks that a batch was appended at the end of the log, and adds it to the model. */
 function expectAppended(
   state: State,
   by: Writer,
@@ -131,6 +135,7 @@ function expectAppended(
   batches[by.producer] = [...earlier, { ...next, baseOffset }];
 }
 
+/** Checks that the partition has exactly the records of the model. */
 async function verify(
   { stage, topic, partitions }: State,
   partition: number,
@@ -180,6 +185,7 @@ const writeTwice = stepKind(3, { ...writer, size }, async (state: State, step) =
   await verify(state, step.partition, 'IDM-001');
 });
 
+/** Repeats an earlier batch, and checks that the response has its original offset. */
 async function expectRecognised(
   state: State,
   by: Writer,
@@ -221,6 +227,7 @@ const flaws = {
 
 type Flaw = keyof typeof flaws;
 
+/** Sends a batch with a wrong sequence or epoch, and checks that it is refused and not stored. */
 async function expectRefused(state: State, by: Writer, flaw: Flaw, blamed?: RequirementId): Promise<void> {
   const { errorCode, requirement, ...added } = flaws[flaw];
   const { epoch, sequence } = nextOf(state, by);
@@ -246,6 +253,9 @@ const refused = stepKind(
   async (state: State, step) => await expectRefused(state, step, step.flaw),
 );
 
+/**
+ * Checks that a partition still knows a producer: it recognises a retry, and refuses a gap and an old epoch.
+ */
 async function expectKnownAfterRestart(state: State, by: Writer): Promise<void> {
   const own = batchesOf(state, by);
   const last = own.at(-1);

@@ -62,6 +62,7 @@ class GroupHistory {
     this.#topic = topic;
   }
 
+  /** Creates a topic and a group of consumers that have not joined yet. */
   static async begin(stage: Stage): Promise<GroupHistory> {
     const topic = stage.topicName();
     await stage.client.createTopic(topic);
@@ -74,8 +75,8 @@ class GroupHistory {
   }
 
   /**
-   * Each wait is longer on a distant or slow subject. If one round outlasts the rebalance timeout, the
-   * consumers remove each other without end.
+   * Makes the case untestable if a round of the consumers is too slow. If one round outlasts the rebalance
+   * timeout, the consumers remove each other without end.
    */
   async #requireQuickRounds(): Promise<void> {
     const { client, untestable } = this.#stage;
@@ -110,6 +111,7 @@ class GroupHistory {
     );
   }
 
+  /** Lets one consumer take its next step: send a request, wait for its response, or work. */
   async move(at: number): Promise<void> {
     const { client } = this.#stage;
     const consumer = this.#consumers[at]!;
@@ -123,7 +125,10 @@ class GroupHistory {
     }
   }
 
-  /** After a consumer has left or crashed, another one takes its place. */
+  /**
+   * Lets a stable consumer leave, crash or hang. After a consumer has left or crashed, another one takes its
+   * place.
+   */
   async end(at: number, how: 'leave' | 'crash' | 'hang'): Promise<void> {
     const consumer = this.#consumers[at]!;
     if (consumer.phase !== 'stable') return;
@@ -137,6 +142,7 @@ class GroupHistory {
     consumer.phase = 'new';
   }
 
+  /** Sends the consumer's JoinGroup, or after joining its SyncGroup. */
   async #ask(consumer: Consumer): Promise<void> {
     const { member } = consumer;
     if (consumer.phase === 'new') {
@@ -150,6 +156,7 @@ class GroupHistory {
     consumer.phase = 'syncing';
   }
 
+  /** Checks the response to JoinGroup or SyncGroup, and advances the consumer's phase. */
   #answered(consumer: Consumer, answer: Tree): void {
     const { member, phase } = consumer;
     if (answer.errorCode === UNKNOWN_SERVER_ERROR || answer.errorCode === UNSUPPORTED_VERSION)
@@ -170,7 +177,7 @@ class GroupHistory {
     }
   }
 
-  /** All members of a generation agree, and its leader knows them all. */
+  /** Checks that all members of a generation agree, and that its leader knows them all. */
   #compare({ id, generation, joined }: Member): void {
     const common = `protocol ${joined.protocolName}, leader ${joined.leader}`;
     const known = this.#generations.get(generation) ?? { common, members: new Set<string>() };
@@ -198,6 +205,7 @@ class GroupHistory {
     );
   }
 
+  /** Lets a stable consumer send a heartbeat and a commit, and checks the results. */
   async #work(consumer: Consumer): Promise<void> {
     const { client, check } = this.#stage;
     const { member } = consumer;
@@ -235,13 +243,17 @@ class GroupHistory {
     );
   }
 
-  /** A client joins again with its id if only the generation has ended, and as a new member otherwise. */
+  /**
+   * Makes a consumer join again after an error: with its id if only the generation has ended, and as a new
+   * member otherwise.
+   */
   #again(consumer: Consumer, code: unknown): void {
     if (code !== 27) consumer.member.id = '';
     consumer.phase = 'new';
   }
 }
 
+/** Lets the consumers go on until the group is stable. */
 const settle = async (history: GroupHistory): Promise<void> => await history.settle();
 
 const move = stepKind(

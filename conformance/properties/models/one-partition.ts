@@ -49,9 +49,10 @@ interface State {
   built: number;
 }
 
+/** The log end offset of the model. */
 const endOf = ({ log }: State): bigint => BigInt(log.length);
 
-/** Their timestamps are not in order. */
+/** Makes up the records of the next batch. Their timestamps are not in order. */
 function newRecords(state: State, size: number, ageMs: number): Stored[] {
   const prefix = `b${state.built++}`;
   return Array.from({ length: size }, (_, at) => ({
@@ -60,6 +61,7 @@ function newRecords(state: State, size: number, ageMs: number): Stored[] {
   }));
 }
 
+/** Sends a batch with Produce, and returns the error code and the base offset. */
 async function produce(
   { stage, topic }: State,
   bytes: Uint8Array,
@@ -70,7 +72,7 @@ async function produce(
   return [errorCode, baseOffset];
 }
 
-/** `errorCode` is absent where any error will do. */
+/** Checks that a batch was refused. `errorCode` is absent where any error will do. */
 function expectRefused(
   { stage }: State,
   [found, baseOffset]: [number, bigint],
@@ -84,6 +86,7 @@ function expectRefused(
 
 type Codec = (typeof codecs)[number];
 
+/** Returns the codec, or `none` if it is zstd and the subject's versions cannot carry that. */
 const servedCodec = ({ stage }: State, codec: Codec): Codec =>
   codec !== 'zstd' || (serves(stage, 'Produce', 7) && serves(stage, 'Fetch', 10)) ? codec : 'none';
 

@@ -72,6 +72,7 @@ const write = stepKind(12, { producer, partition }, async ({ writers, logs }: St
   log.records.push({ value, transaction: writer.open });
 });
 
+/** Commits or aborts the writer's open transaction, if it has one. */
 async function endTransaction(writer: Writer, wanted: 'commit' | 'abort'): Promise<void> {
   if (writer.open === undefined) return;
   await writer.current.end(wanted === 'commit');
@@ -79,6 +80,10 @@ async function endTransaction(writer: Writer, wanted: 'commit' | 'abort'): Promi
   writer.open = undefined;
 }
 
+/**
+ * Fences the writer's producer by a new one, and checks that its id and epoch are new. `left` is the result
+ * of its open transaction.
+ */
 async function replaceProducer({ stage }: State, writer: Writer, left: Transaction['result']): Promise<void> {
   writer.fenced = writer.current;
   writer.current = await openFailoverProducer(writer.coordinator);
@@ -89,7 +94,10 @@ async function replaceProducer({ stage }: State, writer: Writer, left: Transacti
   writer.open = undefined;
 }
 
-/** No transaction is open. Reads each partition up to a new record behind all of them. */
+/**
+ * Checks that each record of a committed transaction is read once, and no other. No transaction may be open.
+ * It reads each partition up to a new record behind all of them.
+ */
 async function verifyRecords({ stage, failover, logs }: State): Promise<void> {
   const ended: RequirementId = failover.hasLost ? 'GUA-034' : 'TXN-005';
   for (const { partition: own, traffic, records } of logs) {
@@ -144,6 +152,7 @@ async function verify(state: State): Promise<void> {
   await verifyRecords(state);
 }
 
+/** The group or transaction coordinator that a step is about. */
 const coordinatorFor = ({ group, writers }: State, step: Failing): Coordinator =>
   step.role === 'group-coordinator' ? group : writers[step.producer]!.coordinator;
 
@@ -172,6 +181,7 @@ const move = stepKind(5, { ...failing, follower: between(0, 1) }, async (state: 
   await verify(state);
 });
 
+/** Finds the broker that has the role of a step: leader or coordinator. */
 async function holderOf(state: State, step: Failing): Promise<number> {
   if (step.role !== 'leader') return await coordinatorFor(state, step).node();
   return (await state.logs[step.producer]!.partition.untilLed()).leader;

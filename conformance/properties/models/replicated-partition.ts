@@ -65,6 +65,7 @@ const retry = stepKind(
   },
 );
 
+/** Chooses one of the running brokers by a drawn number. */
 const runningBroker = ({ failover: { brokers } }: State, at: number): number =>
   brokers.running[at % brokers.running.length]!;
 
@@ -87,7 +88,10 @@ const read = stepKind(
   },
 );
 
-/** The leader epoch in the request makes sure which of two leaders is the later one. */
+/**
+ * Checks that the latest offset has not decreased. The leader epoch in the request makes sure which of two
+ * leaders is the later one.
+ */
 async function listLatest({ stage, latest }: State, log: KnownLog): Promise<void> {
   const view = await log.partition.led();
   if (view === undefined) return;
@@ -114,6 +118,7 @@ async function sendOn(
   }
 }
 
+/** Receives the responses to all Produce requests in flight, and notes their results. */
 async function collect({ workload, inFlight }: State, requirement?: RequirementId): Promise<void> {
   for (const [connection, batches] of inFlight) {
     noteProduced(batches, await workload.brokers.answerOn(connection), requirement);
@@ -122,7 +127,10 @@ async function collect({ workload, inFlight }: State, requirement?: RequirementI
   inFlight.clear();
 }
 
-/** The idempotent producers first send their last batches to the leader that there is now. */
+/**
+ * Checks that the log has every acknowledged record. The idempotent producers first send their last batches
+ * to the leader that there is now.
+ */
 async function verify({ workload }: State, log: KnownLog): Promise<void> {
   await awaitStalled(workload);
   for (const writer of workload.idempotent) await writer.retry(log, 1);
@@ -150,6 +158,7 @@ const move = stepKind(3, { partition, follower: between(0, 1) }, async (state: S
   await verify(state, log);
 });
 
+/** Brings the lost broker back, and checks what it answers. */
 async function regain(state: State): Promise<void> {
   const { failover, workload } = state;
   const { lost } = failover;

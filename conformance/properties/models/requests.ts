@@ -29,6 +29,7 @@ interface State {
 
 const firstEffectMs = 1_000;
 
+/** Whether a request has made its change without any error. */
 const isAccepted = ({ body, outcome }: Exchange): boolean =>
   !body.validateOnly && hasError(outcome, new Set([NONE])) && !hasError(outcome, { has: Boolean });
 
@@ -36,9 +37,13 @@ const mayHaveEffect = {
   has: (code: unknown) => code === NONE || code === UNKNOWN_SERVER_ERROR || protocolRetriableErrors.has(code),
 };
 
+/** Whether a request cannot have made a change: it was only validated, or refused. */
 const isRefused = ({ body, outcome }: Exchange): boolean =>
   body.validateOnly === true || (hasError(outcome, { has: Boolean }) && !hasError(outcome, mayHaveEffect));
 
+/**
+ * Sends a generated request, and checks that its changes show if it was accepted, and not if it was refused.
+ */
 async function perform(state: State, step: RequestStep): Promise<void> {
   const { stage, sender, sequence } = state;
   if (sequence.hasHung) return stage.leaveOut('the steps after a request without a response');
@@ -55,6 +60,7 @@ async function perform(state: State, step: RequestStep): Promise<void> {
       await checkDescribed(state, exchange, change);
 }
 
+/** Checks that an accepted change comes to be described. */
 async function checkDescribed(
   { stage, effective }: State,
   { api }: Exchange,
@@ -72,6 +78,7 @@ async function checkDescribed(
   effective.add(api);
 }
 
+/** Checks that a refused or validated request has not made its change. */
 async function checkUnchanged(
   { stage, sender, sequence, effective }: State,
   { api }: Exchange,
@@ -93,6 +100,7 @@ async function checkUnchanged(
     );
 }
 
+/** Defines a kind of step for each generated API, with these counts. */
 const kindsFor = (counts: Readonly<Record<string, number>>, values?: Lane['values']): StepKinds<State> =>
   Object.fromEntries(
     generatedApis.map((api) => [
@@ -145,6 +153,7 @@ export const requests: Model<State> = {
 
 export const stepsPerSequence = 40;
 
+/** Draws the requests of one sequence for a lane. */
 export async function drawSequence({ apis, values }: Lane, seed: number): Promise<RequestStep[]> {
   const times = Math.ceil(stepsPerSequence / Object.values(apis).reduce((sum, count) => sum + count));
   const counts = Object.fromEntries(Object.entries(apis).map(([api, count]) => [api, count * times]));

@@ -50,6 +50,7 @@ const producer = between(0, 1);
 const content = { batches: between(1, 4), recordsEach: between(1, 2), olderBy: oneOf(0, 0, 3, 20) };
 const reading = { place, maxBytes: oneOf(1_048_576, 1, 450), version: between(4, 12) };
 
+/** The records from the log start offset on. */
 const remaining = ({ log, start }: TieredState): Stored[] => log.filter(({ offset }) => offset >= start);
 
 /** The remaining records below the first open transaction. */
@@ -58,14 +59,17 @@ function stable(state: TieredState): Stored[] {
   return remaining(state).filter(({ offset }) => firstOpen === undefined || offset < firstOpen.offset);
 }
 
+/** Chooses the record at this position, given in thousandths of the list. */
 const at = (records: readonly Stored[], thousandths: number): Stored | undefined =>
   records[Math.floor((records.length * thousandths) / 1_000)];
 
+/** Converts a drawn step into the options of a write. */
 const writingOf = ({ topic }: TieredState, step: { recordsEach: number; olderBy: number }): Writing => ({
   recordsEach: step.recordsEach,
   timestampOf: (index) => topic.timestampOf(index - step.olderBy),
 });
 
+/** Adds the records of an acknowledged batch to the model. */
 function noteStored(
   state: TieredState,
   bytes: Uint8Array,
@@ -77,6 +81,7 @@ function noteStored(
     state.log.push({ offset: baseOffset + offset, timestamp, beginsBatch: offset === 0n, transaction });
 }
 
+/** Writes the batches of a step, and adds them to the model. */
 export async function writeBatches(
   state: TieredState,
   step: { batches: number; recordsEach: number; olderBy: number },
@@ -125,6 +130,7 @@ export async function untilRemote(state: TieredState): Promise<void> {
   if (last) await state.topic.untilRemote(last.offset + 1n);
 }
 
+/** Converts a drawn step into the options of a Fetch. */
 const optionsOf = (
   { stage }: TieredState,
   step: { maxBytes: number; version: number },
@@ -133,7 +139,9 @@ const optionsOf = (
   version: stage.version('Fetch', step.version),
 });
 
-/** A Fetch must return at least one record, and only those that were written from this offset on. */
+/**
+ * Checks that a Fetch has returned at least one record, and only those that were written from this offset on.
+ */
 function checkServed(
   { stage, topic }: TieredState,
   from: bigint,
@@ -188,8 +196,8 @@ const fetchCommittedAt = stepKind(5, reading, async (state: TieredState, step) =
 });
 
 /**
- * A marker has the time of its broker, which is later than all times of the model, so a lookup may stop at
- * one.
+ * Checks the offset that ListOffsets finds for a time. A marker has the time of its broker, which is later
+ * than all times of the model, so a lookup may stop at one.
  */
 async function checkLookup(state: TieredState, time: bigint): Promise<void> {
   const { stage, topic, log, start } = state;
@@ -217,6 +225,7 @@ const listTime = stepKind(5, { place, laterMs: oneOf(0, 1, -1) }, async (state: 
   if (record) await checkLookup(state, record.timestamp + BigInt(step.laterMs));
 });
 
+/** Checks the log start offset and the latest offset against the model. */
 async function checkEnds(
   { stage, topic, log, start }: TieredState,
   requirement: RequirementId,
@@ -233,6 +242,7 @@ async function checkEnds(
   );
 }
 
+/** Deletes the records before an offset, checks the response, and notes the new log start offset. */
 export async function deleteBefore(state: TieredState, offset: bigint): Promise<void> {
   const { stage, topic } = state;
   const { errorCode } = await stage.eventually(
@@ -277,6 +287,7 @@ const restart = stepKind(2, { how: oneOf('clean', 'kill') }, async (state: Tiere
   await verify(state, 'TIR-039');
 });
 
+/** Creates a tiered topic and two transactional writers. */
 export async function beginTiered(stage: Stage, replicas?: readonly number[]): Promise<TieredState> {
   const topic = await TieredTopic.create(stage, { configs: stage.durable, ...(replicas && { replicas }) });
   const writers = [];

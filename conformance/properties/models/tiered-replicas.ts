@@ -19,8 +19,8 @@ interface State extends TieredState {
 }
 
 /**
- * A follower need not have had the log start offset of its leader (DRC-007), so the records are deleted once
- * more.
+ * Checks the log at a new leader. A follower need not have had the log start offset of its leader (DRC-007),
+ * so the records are deleted once more.
  */
 async function verifyNewLeader(state: State): Promise<void> {
   if (state.start > 0n) await deleteBefore(state, state.start);
@@ -28,8 +28,8 @@ async function verifyNewLeader(state: State): Promise<void> {
 }
 
 /**
- * Before that, the former leader can give the end of the log, and the new one then serve a read with a high
- * watermark that is still lower.
+ * Waits until all running brokers name the same leader. Before that, the former leader can give the end of
+ * the log, and the new one then serve a read with a high watermark that is still lower.
  */
 async function untilLeaderIsKnown(partition: Partition): Promise<void> {
   const { brokers } = partition;

@@ -83,11 +83,14 @@ const absent = 'no such topic';
 
 type Shape = typeof absent | { readonly partitions: number; readonly settings: Settings };
 
+/** Whether the subject describes topic settings. */
 const hasSettings = (stage: Stage): boolean => serves(stage, 'DescribeConfigs', 1);
 
+/** Whether the subject describes and changes topic settings. */
 const canConfigure = (stage: Stage): boolean =>
   hasSettings(stage) && (serves(stage, 'IncrementalAlterConfigs') || serves(stage, 'AlterConfigs'));
 
+/** Reads the id, the number of partitions and the settings of a slot's topic. */
 async function describe(stage: Stage, slot: Slot): Promise<{ id?: unknown; shape: Shape }> {
   const { client } = stage;
   const version = client.version('Metadata', 12);
@@ -110,7 +113,10 @@ async function describe(stage: Stage, slot: Slot): Promise<{ id?: unknown; shape
 /** The id of a topic where Metadata has none. */
 const noIds: readonly unknown[] = [undefined, 'AAAAAAAAAAAAAAAAAAAAAA'];
 
-/** The play goes on with the same topic, so that a wrong setting hides no lost record. */
+/**
+ * Removes the settings from the model that were found wrong. The play goes on with the same topic, so that a
+ * wrong setting hides no lost record.
+ */
 function ignoreWrongSettings({ topic: known, mayReturn }: Slot, found: Settings): void {
   const { settings } = known!;
   for (const key of names) if (found[key] !== settings[key]) mayReturn.add(key);
@@ -119,6 +125,9 @@ function ignoreWrongSettings({ topic: known, mayReturn }: Slot, found: Settings)
   );
 }
 
+/**
+ * Checks that every topic comes to be described as the model has it, or is absent, and that its id is right.
+ */
 async function verify({ stage, slots }: State, requirement: RequirementId): Promise<void> {
   for (const [at, slot] of slots.entries()) {
     const known = slot.topic;
@@ -156,6 +165,7 @@ async function verify({ stage, slots }: State, requirement: RequirementId): Prom
  */
 const outdated: readonly unknown[] = [3, 17, 36];
 
+/** The error code of the first topic or resource in a response. */
 const errorIn = (answer: Tree | undefined): unknown =>
   rowsOf(answer?.topics ?? answer?.responses)[0]?.errorCode;
 
@@ -170,11 +180,13 @@ async function expectCode(
   stage.check(requirement, 'the error code', code, expected, 'error');
 }
 
+/** Returns a function that sends the request and returns its error code. */
 const asking =
   ({ stage }: State, request: Request) =>
   async (): Promise<unknown> =>
     errorIn(await stage.client.request(...request));
 
+/** Replaces the settings of a slot's topic in the model. */
 function setAll(slot: Slot, settings: Settings): void {
   slot.topic!.settings = settings;
   for (const key of Object.keys(settings)) slot.everSet.add(key);
@@ -190,6 +202,7 @@ function createRequest({ stage, slots }: State, step: Creation, isOnlyValidated 
   ];
 }
 
+/** Adds a created topic to the model, and checks that it has inherited nothing from a deleted one. */
 async function created(state: State, step: Creation): Promise<void> {
   const slot = state.slots[step.topic]!;
   slot.topic = { records: Array.from({ length: step.partitions }, () => 0), settings: {} };
@@ -226,6 +239,7 @@ const create = stepKind(7, { ...creation, validateOnly }, async (state: State, s
   await (exists || step.validateOnly ? verify(state, requirement) : created(state, step));
 });
 
+/** The broker that Metadata names as the controller, or else the first one. */
 async function controllerOf({ client, cluster }: Stage): Promise<number> {
   const { controllerId } = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
   return cluster.nodes.find((node) => node === controllerId) ?? cluster.nodes[0]!;
@@ -255,6 +269,7 @@ const remove = stepKind(3, { topic, version: between(1, 6) }, async (state: Stat
   await verify(state, 'TOP-010');
 });
 
+/** Sends CreatePartitions, and checks its error code and its effect. */
 async function grow(state: State, step: ValuesOf<typeof growth>): Promise<void> {
   if (!serves(state.stage, 'CreatePartitions')) return state.stage.showAs();
   const { client, version } = state.stage;
@@ -269,7 +284,10 @@ async function grow(state: State, step: ValuesOf<typeof growth>): Promise<void> 
   await verify(state, requirement);
 }
 
-/** The request, and the settings after it; none if it has to be refused. */
+/**
+ * Builds the request that changes a topic's settings, and returns it with the settings after it; none if it
+ * has to be refused.
+ */
 function changeOf(
   { stage, slots }: State,
   step: Changing,
@@ -302,7 +320,10 @@ const configure = stepKind(8, { ...changing, validateOnly }, async (state: State
   await verify(state, settings ? requirement : 'CFG-003');
 });
 
-/** After a kill the number of records is unknown, because these topics are not flushed. */
+/**
+ * Writes one record, and checks its offset. After a kill the number of records is unknown, because these
+ * topics are not flushed.
+ */
 async function write(
   { stage: { client, check }, slots }: State,
   step: ValuesOf<typeof place>,
@@ -323,7 +344,7 @@ async function write(
   known.records[partition] = Number(baseOffset) + 1;
 }
 
-/** Each topic gets another partition, and each partition a record. */
+/** Gives each topic another partition, and each partition a record. */
 async function growAndWrite(state: State): Promise<void> {
   for (const [at, { topic: known }] of state.slots.entries()) {
     if (known === undefined) continue;
@@ -332,6 +353,7 @@ async function growAndWrite(state: State): Promise<void> {
   }
 }
 
+/** Checks that a topic still has all its partitions, each with the right number of records. */
 async function expectRecords(stage: Stage, slot: Slot): Promise<void> {
   const { name: topicName, topic: known } = slot;
   const missing = async (): Promise<number> => {

@@ -47,7 +47,7 @@ export class TransactionalWriter {
     });
   }
 
-  /** A new instance, which fences the earlier ones of its name. */
+  /** The open transaction, if there is one. */
   static async open(stage: Stage, topic: string, name: string, wanted = 4): Promise<TransactionalWriter> {
     const writer = new TransactionalWriter(stage, topic, stage.topicName(name));
     await writer.producer.init(stage.version('InitProducerId', wanted));
@@ -69,6 +69,7 @@ export class TransactionalWriter {
     return this.producer.addRequest([[this.#topic, partition]], version);
   }
 
+  /** Adds a partition to the open transaction or a new one, unless it is in it already. */
   async add(partition: number): Promise<void> {
     if (this.open?.partitions.has(partition)) return;
     await this.producer.add(this.#topic, partition);
@@ -130,6 +131,10 @@ export class TransactionalWriter {
     return await eventually(async () => await client.call(...request), isFinal);
   }
 
+  /**
+   * Returns the result if it has no error. An error fails the requirement that it contradicts, or else ends
+   * the case.
+   */
   #checked<Result extends { readonly errorCode: number }>(api: string, result: Result): Result {
     const { errorCode } = result;
     if (this.open?.hasSeenRestart) this.#stage.check.errorCode('TXN-011', api, errorCode);

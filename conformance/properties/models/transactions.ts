@@ -67,9 +67,14 @@ type Blame = Readonly<Record<'open' | 'aborted' | 'lacking', RequirementId>>;
 const usually: Blame = { open: 'MARK-003', aborted: 'MARK-007', lacking: 'TXN-005' };
 const afterRestart: Blame = { open: 'MARK-019', aborted: 'MARK-018', lacking: 'TXN-011' };
 
+/** Whether the record or offset belongs to an open transaction. */
 const isOpen = ({ transaction }: Written): boolean => transaction.result === 'open';
+/** Whether the record or offset belongs to a committed transaction. */
 const isCommitted = ({ transaction }: Written): boolean => transaction.result === 'committed';
 
+/**
+ * Checks that a read_committed consumer gets exactly the committed records below the first open transaction.
+ */
 async function verifyRecords(
   { stage, topic, logs }: State,
   at: number,
@@ -108,6 +113,10 @@ async function verifyRecords(
   );
 }
 
+/**
+ * Checks that the last stable offset comes to be the first offset of the first open transaction, or else the
+ * latest offset.
+ */
 async function verifyStableOffset({ stage, topic, logs }: State, at: number): Promise<void> {
   const firstOpen = logs[at]!.find(isOpen)?.offset;
   const look = async (): Promise<bigint[]> => {
@@ -118,6 +127,7 @@ async function verifyStableOffset({ stage, topic, logs }: State, at: number): Pr
   stage.check('MARK-006.2', `the last stable offset of partition ${at}`, found, expected);
 }
 
+/** Checks the committed offset of a partition against the transactions that have sent offsets. */
 async function verifyOffset({ stage, topic, sentOffsets, groupId }: State, at: number): Promise<void> {
   const sent = sentOffsets[at]!;
   if (groupId === undefined) return;
@@ -136,6 +146,7 @@ async function verifyOffset({ stage, topic, sentOffsets, groupId }: State, at: n
     );
 }
 
+/** Checks the records, the last stable offset and the committed offset of every partition. */
 async function verifyAll(state: State, blame: Blame): Promise<void> {
   for (const at of state.logs.keys()) {
     await verifyRecords(state, at, {}, blame);
@@ -150,6 +161,7 @@ const nextRecord = async ({ stage, logs }: State, at: number): Promise<RecordSpe
 
 const writing = { producer, partition, version: produceVersion };
 
+/** Writes a record in the producer's transaction, and adds it to the model. */
 async function write(state: State, step: ValuesOf<typeof writing>, repeated?: RecordSpec[]): Promise<void> {
   const writer = state.writers[step.producer]!;
   const records = repeated ?? (await nextRecord(state, step.partition));
@@ -268,6 +280,7 @@ const read = stepKind(
     await verifyRecords(state, at, { place, version, partitionMaxBytes }, usually),
 );
 
+/** Checks that DescribeTransactions shows a producer's open transaction. */
 async function verifyDescription(
   { stage, topic, writers }: State,
   step: { producer: number },

@@ -20,6 +20,7 @@ export interface Change {
 
 const usualDefaults: readonly unknown[] = ['delete', 'CreateTime', 'uncompressed', '-1', '86400000', null];
 
+/** Describes a change of a topic's number of partitions, and how to read it. */
 const partitions = (sender: Sender, topic: string, value: Value | undefined): Change => ({
   what: `the number of partitions of ${topic.slice(1)}`,
   value,
@@ -31,6 +32,7 @@ const partitions = (sender: Sender, topic: string, value: Value | undefined): Ch
   },
 });
 
+/** Describes a change of a topic setting, and how to read it. */
 const setting = (sender: Sender, topic: string, { name, value }: Tree): Change => ({
   what: `${name} of ${topic.slice(1)}`,
   value,
@@ -42,6 +44,7 @@ const setting = (sender: Sender, topic: string, { name, value }: Tree): Change =
   },
 });
 
+/** Describes a change of a committed offset, and how to read it. */
 const offset = (
   sender: Sender,
   groupId: string,
@@ -59,6 +62,7 @@ const offset = (
   },
 });
 
+/** Lists the changes that a request asks for. */
 export function changesOf({ api, body }: Sent, sender: Sender): Change[] {
   const { known } = sender;
   const topics = rowsOf(body.topics);

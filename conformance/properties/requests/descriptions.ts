@@ -9,15 +9,18 @@ import { settings } from './values.ts';
 /** Returns nothing for a name of another kind. `body` is that of the request which has changed something. */
 type Description = (name: string, body: Tree) => RequestStep[];
 
+/** Restricts a description to the valid names of one kind. */
 const about =
   (kind: string, describe: Description): Description =>
   (name, body) =>
     name.startsWith(kind) && !name.endsWith('!') ? describe(name, body) : [];
 
+/** Builds the Metadata request for a topic. */
 export const describePartitions = (name: string): RequestStep => step('Metadata', { topics: [{ name }] });
+/** Builds the OffsetFetch request for all offsets of a group. */
 export const describeOffsets = (groupId: string): RequestStep =>
   step('OffsetFetch', { groupId, topics: null, groups: [{ groupId, topics: null }] }, 9);
-/** Those of values.ts, and these. */
+/** Builds the DescribeConfigs request for the settings of values.ts, and for these. */
 export function describeSettings(resourceName: string, names: readonly string[] = []): RequestStep {
   const configurationKeys = [...new Set([...Object.keys(settings[resourceKindOf(resourceName)]), ...names])];
   return step('DescribeConfigs', { resources: [{ resourceName, configurationKeys }] });
@@ -28,6 +31,7 @@ export const settingsIn = (body: Tree): string[] =>
     .flatMap(({ configs }) => rowsOf(configs))
     .map(({ name }) => String(name))
     .filter((name) => name !== 'unknown.setting');
+/** Builds the DescribeTransactions request for an id. */
 export const describeTransaction = (name: string): RequestStep =>
   step('DescribeTransactions', { transactionalIds: [name] });
 
@@ -92,8 +96,11 @@ const descriptions: typeof ofMetadata = {
   EndTxn: [transaction, records, offsets],
 };
 
+/** Whether requests of this API change something that can be described. */
 export const isWrite = (api: string): boolean => api in descriptions;
+/** Whether requests of this API change the cluster's metadata. */
 export const changesMetadata = (api: string): boolean => api in ofMetadata;
 
+/** Lists the requests that show the effect of a request on the named resources. */
 export const descriptionsAfter = (api: string, names: readonly string[], body: Tree): RequestStep[] =>
   (descriptions[api] ?? []).flatMap((describe) => names.flatMap((name) => describe(name, body)));

@@ -10,32 +10,40 @@ interface Fixture {
   steps(name: string): readonly RequestStep[];
 }
 
+/** Builds a step that sends this request. */
 export const step = (api: string, request: Template, version?: number): RequestStep => ({
   do: api,
   request,
   ...(version !== undefined && { version }),
 });
 
+/** Builds the step that creates a topic. */
 const create = (name: string, configs: Template[] = []): RequestStep =>
   step('CreateTopics', { topics: [{ name, configs }] });
+/** Builds the step that deletes these topics. */
 export const deleteTopics = (...topicNames: string[]): RequestStep =>
   step('DeleteTopics', { topicNames, topics: topicNames.map((name) => ({ name })) }, 5);
+/** Builds the step that writes a batch of this kind to a topic. */
 const produce = (name: string, records: string, transactionalId: string | null = null): RequestStep =>
   step('Produce', { transactionalId, topicData: [{ name, partitionData: [{ records }] }] }, 11);
+/** Builds the step that commits an offset of a group. */
 const commit = (groupId: string): RequestStep => step('OffsetCommit', { groupId }, 9);
 
+/** Builds the steps that make a stable group with a committed offset. */
 const join = (groupId: string, groupInstanceId: string | null = null): RequestStep[] => [
   step('JoinGroup', { groupId, groupInstanceId }),
   step('SyncGroup', { groupId }),
   commit(groupId),
 ];
 
+/** Builds the steps that begin a transaction with two records. */
 const begin = (transactionalId: string): RequestStep[] => [
   step('InitProducerId', { transactionalId }),
   step('AddPartitionsToTxn', { v3AndBelowTransactionalId: transactionalId }, 3),
   produce('@topic-plain', 'two', transactionalId),
 ];
 
+/** Defines the fixture of a transactional id whose transaction has ended. */
 const ended = (committed: boolean): Fixture => ({
   state: `has ${committed ? 'committed' : 'aborted'} two records in partition 0 of topic-plain`,
   steps: (transactionalId) => [...begin(transactionalId), step('EndTxn', { transactionalId, committed }, 4)],

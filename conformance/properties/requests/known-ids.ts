@@ -42,6 +42,7 @@ export class KnownIds {
     this.prefix = prefix;
   }
 
+  /** Notes the ids, members, sequences and addresses in a response, for later requests and comparisons. */
   learn(api: string, request: Tree, response: Tree): void {
     if (api === 'Metadata') for (const topic of rowsOf(response.topics)) this.#learnTopic(topic);
     if (api === 'CreateTopics' && request.validateOnly)
@@ -65,28 +66,32 @@ export class KnownIds {
     }
   }
 
+  /** Converts a real name back into its placeholder, which begins with `@`. */
   nameOf(name: Value | undefined): string {
     return String(name).replace(this.prefix, '@');
   }
 
-  /** Of an entry with a name or an id; empty for an unknown id. */
+  /** Returns the placeholder of the topic in an entry with a name or an id; empty for an unknown id. */
   topicOf({ name, topicId }: Partial<Tree>): string {
     return (
       [...this.topicIds].find(([, ids]) => ids.includes(String(topicId)))?.[0] ?? this.nameOf(name ?? '')
     );
   }
 
+  /** Gives an id a readable label that is the same on every subject. */
   #label(id: unknown, kind: string, name: string): void {
     const end = ` of ${name.slice(1)}`;
     const earlier = [...this.labels.values()].filter((label) => label.endsWith(end));
     if (!this.labels.has(id)) this.labels.set(id, `${kind} ${earlier.length + 1}${end}`);
   }
 
+  /** Notes the hosts, ports, racks and cluster id in a response. */
   #learnAddresses({ brokers, clusterId }: Tree): void {
     for (const { host, port, rack } of rowsOf(brokers))
       for (const value of [host, port, rack, clusterId]) this.addresses.add(value);
   }
 
+  /** Notes the broker settings that a request has set, so that they can be removed later. */
   #learnBrokerSettings({ resources, validateOnly }: Tree, { responses }: Tree): void {
     if (validateOnly) return;
     for (const { resourceType, resourceName, configs } of rowsOf(resources)) {
@@ -98,12 +103,14 @@ export class KnownIds {
     }
   }
 
+  /** Notes a new delegation token. */
   #learnToken({ hmac = null, tokenId, principalName }: Tree): void {
     this.hmacs.push(hmac);
     this.#label(tokenId, 'id', '@token');
     this.labels.set(principalName, 'the owner');
   }
 
+  /** Notes the id and the leaders of a topic in Metadata. */
   #learnTopic({ name: fullName, errorCode, topicId = zeroTopicId, partitions }: Tree): void {
     const name = this.nameOf(fullName);
     if (errorCode !== NONE || !name.startsWith('@')) return;
@@ -116,6 +123,7 @@ export class KnownIds {
     this.#label(topicId, 'id', name);
   }
 
+  /** Notes the member id and generation that a group has given out. */
   #learnMember(request: Tree, { memberId, generationId, memberEpoch }: Tree): void {
     const name = this.nameOf(request.groupId);
     if (memberId && memberId !== request.memberId) this.#label(memberId, 'member', name);
@@ -127,6 +135,7 @@ export class KnownIds {
     });
   }
 
+  /** Notes the next sequence of each producer whose batch was accepted. */
   #learnSequences(request: Tree, response: Tree): void {
     for (const { name, topicId, partitionData } of rowsOf(request.topicData)) {
       const answered = rowsOf(response.responses).find((row) => row.name === name && row.topicId === topicId);

@@ -26,6 +26,10 @@ export class MetadataBarrier {
     this.#topic = topic;
   }
 
+  /**
+   * Waits until every broker has applied all earlier changes of the metadata. Where it cannot tell, it only
+   * pauses.
+   */
   async pass(): Promise<void> {
     this.#isUsable ??= await this.#open().catch(() => false);
     // A broker may show a batch of changes before it has applied all of them. The second change is in a later
@@ -35,6 +39,7 @@ export class MetadataBarrier {
     if (!this.#isUsable) await this.#client.sleep(pauseMs);
   }
 
+  /** Connects to every broker, if the subject has the APIs that the barrier needs. */
   async #open(): Promise<boolean> {
     const client = this.#client;
     if (!client.versions('IncrementalAlterConfigs') || !client.versions('DescribeConfigs')) return false;
@@ -43,6 +48,7 @@ export class MetadataBarrier {
     return true;
   }
 
+  /** Changes a topic setting, and says whether every broker comes to show the new value. */
   async #changeAndAwait(): Promise<boolean> {
     const client = this.#client;
     const value = String(++this.#value);

@@ -33,19 +33,23 @@ export interface Scope extends Context {
 
 const unknownProducer = 987_654_321_987n;
 
+/** The topic of the entry that is being resolved. */
 function topicOf({ fields, use }: Scope): string {
   const name = fields.name ?? fields.topic;
   return use(typeof name === 'string' ? name : '@topic-plain');
 }
 
+/** Returns the current or an earlier id of the entry's topic, or else a made-up one. */
 function topicId(scope: Scope, age: number): string {
   const name = topicOf(scope);
   const unknown = `unknown${name.replace(/@topic|!/g, '')}`.padEnd(22, 'A');
   return scope.known.topicIds.get(name)?.[age] ?? unknown;
 }
 
+/** The known member of the request's group. */
 const memberOf = ({ known, fields }: Scope) => known.members.get(String(fields.groupId));
 
+/** The producer id and epoch of the request's transactional id, or of an unknown producer. */
 function producerOf({ known, fields, use }: Scope): { readonly id: bigint; readonly epoch: number } {
   const { transactionalId = fields.v3AndBelowTransactionalId ?? '@txn-open' } = fields;
   return (
@@ -58,11 +62,13 @@ export function resourceKindOf(name: unknown): keyof typeof settings {
   return String(name).startsWith('@group') ? 'group' : 'topic';
 }
 
+/** Chooses a setting of the entry's resource by a drawn number, with its values. */
 function settingAt({ fields }: Scope, index: number): [name: string, values: readonly string[]] {
   const all = Object.entries(settings[resourceKindOf(fields.resourceName)]);
   return all[index % all.length]!;
 }
 
+/** Encodes a subscription or assignment of the consumer protocol in version 0. */
 const ofConsumer = (message: string, body: Tree): Uint8Array =>
   joinBytes([new Uint8Array(2), encodeMessage(message, 0, body)]);
 
@@ -100,11 +106,13 @@ const references: Readonly<Record<string, (scope: Scope, distance: number) => Va
   $value: (scope, index) => settingAt(scope, split(String(scope.fields.name))[1])[1][index]!,
 };
 
+/** Splits a reference such as `$hmac+1` into its name and its distance. */
 function split(reference: string): [name: string, distance: number] {
   const [name = '', distance = 0] = reference.split(/(?=[+-]\d+$)/);
   return [name, Number(distance)];
 }
 
+/** Returns the value for which a reference stands. */
 export function referencedBy(reference: string, scope: Scope): Value {
   const [name, distance] = split(reference);
   if (!Object.hasOwn(references, name)) throw new Error(`${name} is no reference`);
@@ -138,7 +146,10 @@ const batchKinds: Readonly<Record<string, BatchKind>> = {
   'older-epoch': { producer: [-1, 0] },
 };
 
-/** The value of `records`. The batch is transactional if the request has a transactional id. */
+/**
+ * Builds the batch of this kind for the field `records`. It is transactional if the request has a
+ * transactional id.
+ */
 export function batchOf(kind: string, scope: Scope): Uint8Array {
   if (!Object.hasOwn(batchKinds, kind)) throw new Error(`${kind} is no kind of batch`);
   const { times = [1, 2], record, producer, ...spec } = batchKinds[kind]!;

@@ -6,6 +6,7 @@ import type { RequestStep } from './templates.ts';
 
 const dynamicGroupConfig = 8;
 
+/** Removes the topics, groups, settings and tokens that a sequence has made. */
 export async function removeAll(sender: Sender, names: readonly string[]): Promise<void> {
   for (const name of names) for (const removal of await removalsOf(name, sender)) await sender.send(removal);
   for (const at of sender.known.hmacs.keys())
@@ -14,12 +15,16 @@ export async function removeAll(sender: Sender, names: readonly string[]): Promi
   if (topics.length > 0) await sender.send(deleteTopics(...topics));
 }
 
+/** Builds the step that deletes these settings of a resource. */
 function resetting(resourceName: string, names: readonly string[]): RequestStep {
   const configs = names.map((name) => ({ name, configOperation: 1, value: null }));
   return step('IncrementalAlterConfigs', { resources: [{ resourceName, configs }] });
 }
 
-/** No request deletes a transactional id; its open transaction is aborted. */
+/**
+ * Lists the requests that remove one named resource. No request deletes a transactional id; its open
+ * transaction is aborted.
+ */
 async function removalsOf(name: string, sender: Sender): Promise<RequestStep[]> {
   const { producers, members } = sender.known;
   if (name === '@session') return [step('Fetch', { sessionId: '$session', topics: [] })];

@@ -26,6 +26,7 @@ interface Walk extends Scope {
   readonly edges: string[];
 }
 
+/** Converts the template of a step into a request of this version, with real names and ids. */
 export function resolve({ do: api, request }: RequestStep, version: number, context: Context): Resolved {
   const names = new Set<string>();
   const use = (name: string): string => {
@@ -50,6 +51,7 @@ export function faultOfStep(step: RequestStep): string | undefined {
   }
 }
 
+/** The first usual value of a field, which stands in where a template leaves it out. */
 function firstValue(field: Field, path: readonly string[]): Part {
   const first = field.fields ? {} : valuesAt(path, field).usual[0]!;
   const size = field.isArray || field.fields ? sizesAt(path).usual[0] : 1;
@@ -57,6 +59,7 @@ function firstValue(field: Field, path: readonly string[]): Part {
   return field.isArray ? Array<Part>(Number(size)).fill(first) : first;
 }
 
+/** Resolves a struct of a template, and fills in the fields that it leaves out. */
 function struct(fields: readonly Field[], given: Template, path: readonly string[], outer: Walk): Tree {
   const whole = {
     ...Object.fromEntries(fields.map((field) => [field.key, firstValue(field, [...path, field.key])])),
@@ -75,6 +78,7 @@ function struct(fields: readonly Field[], given: Template, path: readonly string
   return isById ? { ...body, name: null } : body;
 }
 
+/** Resolves one field of a template, which may be a list. */
 function part(field: Field, given: Part, path: readonly string[], walk: Walk): Value {
   if (!field.isArray) return entry(field, given, path, walk);
   if (given === null) return field.isNullable(walk.version) ? null : [];
@@ -84,6 +88,7 @@ function part(field: Field, given: Part, path: readonly string[], walk: Walk): V
   return given.map((each) => entry(field, each, path, walk));
 }
 
+/** Resolves a single value of a template, and notes if it is an edge case. */
 function entry(field: Field, given: Part, path: readonly string[], walk: Walk): Value {
   if (field.fields) return given === null ? null : struct(field.fields, given as Template, path, walk);
   if (valuesAt(path, field).edges.includes(given as Scalar)) walk.edges.push(`${field.key}=${given}`);
@@ -93,6 +98,7 @@ function entry(field: Field, given: Part, path: readonly string[], walk: Walk): 
   return field.type === 'bytes' && typeof value === 'string' ? utf8Bytes(value) : value;
 }
 
+/** Resolves a text: a `$` reference gets its value, and an `@` name the prefix of the case. */
 const textValue = (text: string, walk: Walk): Value =>
   text.startsWith('$')
     ? referencedBy(text, walk)

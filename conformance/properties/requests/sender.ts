@@ -59,7 +59,10 @@ export class Sender implements Context {
     this.#isCluster = terms.isCluster;
   }
 
-  /** In the nearest version that the subject has; `undefined` if it lacks the API. */
+  /**
+   * Converts a step into a request in the nearest version that the subject has; `undefined` if it lacks the
+   * API.
+   */
   resolve(step: RequestStep): Resolved | undefined {
     const range = this.client.versions(step.do);
     if (!range) return undefined;
@@ -67,6 +70,10 @@ export class Sender implements Context {
     return { ...resolved, body: this.#repeatable(resolved) };
   }
 
+  /**
+   * Sends a step, again while the subject is busy, and learns from the response. Returns `undefined` if the
+   * subject lacks the API.
+   */
   async send(step: RequestStep): Promise<Exchange | undefined> {
     const request = this.resolve(step);
     if (!request) return undefined;
@@ -84,7 +91,7 @@ export class Sender implements Context {
     return { ...request, outcome };
   }
 
-  /** The response, which is empty if there is none. */
+  /** Sends a step, and returns the response, which is empty if there is none. */
   async ask(step: RequestStep): Promise<Tree> {
     const outcome = (await this.send(step))?.outcome;
     return typeof outcome === 'object' ? outcome : {};
@@ -107,6 +114,7 @@ export class Sender implements Context {
     return { ...firstPartitionOf(body), ...('sessionId' in body && { sessionId: 0, sessionEpoch: -1 }) };
   }
 
+  /** Sends a request, and returns its response or a text that says why there is none. */
   async #outcomeOf(request: Resolved): Promise<Outcome> {
     try {
       const reply = await this.#replyTo(request);
@@ -119,6 +127,7 @@ export class Sender implements Context {
     }
   }
 
+  /** Sends a request on the connection that its API needs. */
   async #replyTo({ api, version, body }: Resolved): Promise<Reply> {
     if (this.loggedIn && api.endsWith('DelegationToken'))
       return await this.loggedIn.tryRequest(api, version, body);
@@ -134,6 +143,7 @@ export class Sender implements Context {
   }
 }
 
+/** Reduces each list of partitions in an entry to its first one. */
 function firstPartitionOf(entry: Tree): Tree {
   if (typeof entry !== 'object') return entry;
   return Object.fromEntries(

@@ -37,6 +37,7 @@ export interface Recorded extends Exchange {
 type Place = Pick<Recorded, 'key' | 'role' | 'fixture'>;
 
 const success: ReadonlySet<unknown> = new Set([NONE]);
+/** Whether requests of this API can end a transaction. */
 const endsTransaction = (api: string): boolean => api === 'EndTxn' || api === 'InitProducerId';
 
 export class Sequence {
@@ -56,7 +57,7 @@ export class Sequence {
     this.#barrier = barrier;
   }
 
-  /** Further steps could overtake the request that has no response. */
+  /** Whether a request has got no response. Further steps could overtake it. */
   get hasHung(): boolean {
     return this.exchanges.some(({ outcome }) => outcome === 'no response');
   }
@@ -80,6 +81,7 @@ export class Sequence {
     }
   }
 
+  /** Prepares and sends one step, records its exchange, and waits until its effects have settled. */
   async #perform(next: RequestStep, place: Place): Promise<Recorded | undefined> {
     if (!this.#sender.client.versions(next.do)) return await this.#inPlaceOf(next, place.role);
     await this.prepare(next);
@@ -101,7 +103,10 @@ export class Sequence {
     return recorded;
   }
 
-  /** Without CreateTopics the topics of fixtures are created automatically. */
+  /**
+   * Replaces a step whose API the subject lacks: without CreateTopics the topics of fixtures are created
+   * automatically.
+   */
   async #inPlaceOf({ do: api, request }: RequestStep, role: Recorded['role']): Promise<undefined> {
     if (api !== 'CreateTopics' || role !== 'fixture') return;
     const name = String(rowsOf(request.topics)[0]!.name);
@@ -111,6 +116,10 @@ export class Sequence {
     await this.#sender.send(describePartitions(name));
   }
 
+  /**
+   * Returns the names that a request affects, with those that its transaction or fetch session has used
+   * before.
+   */
   #withPartners({ api, names }: Exchange): string[] {
     const owner = names.find((name) => name === '@session' || (name.startsWith('@txn') && isWrite(api)));
     if (owner === undefined) return [...names];
@@ -119,6 +128,7 @@ export class Sequence {
     return owner === '@session' || endsTransaction(api) ? all : [...names];
   }
 
+  /** Sends what must precede a request, such as the query for a log directory. */
   async #before({ api, body }: Resolved): Promise<void> {
     const { known } = this.#sender;
     const groupId = known.nameOf(body.groupId);
@@ -141,6 +151,7 @@ export class Sequence {
     }
   }
 
+  /** Waits until the background work that a request has started has ended. */
   async #untilAtRest({ api, body, names, outcome }: Exchange): Promise<void> {
     if (endsTransaction(api) && body.transactionalId)
       await this.#until(
@@ -166,6 +177,7 @@ export class Sequence {
     }
   }
 
+  /** Repeats a request until its response satisfies `isDone` or the time is up. */
   async #until(question: RequestStep, isDone: (response: Tree) => boolean): Promise<void> {
     const ask = async (): Promise<Tree> => await this.#sender.ask(question);
     await this.#sender.client.within(thresholds.metadataMs, ask, isDone, { intervalMs: 5 });

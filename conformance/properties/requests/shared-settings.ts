@@ -32,6 +32,7 @@ export type SharedSettings = Readonly<Record<Kind, readonly Setting[]>>;
 /** Most settings of a broker are read-only, and all of those are refused alike. */
 const writableWeight = 10;
 
+/** Reads all settings that the subject describes for a topic, a group and a broker. */
 export async function describedSettings(sender: Sender, topic: string): Promise<DescribedSettings> {
   const of = async (resourceName: string): Promise<readonly Tree[]> => {
     const resources = [{ resourceName, configurationKeys: null }];
@@ -61,6 +62,7 @@ function valuesNear(kind: Kind, name: string, current: string): readonly string[
   return choices ?? [current];
 }
 
+/** Chooses the settings that both subjects describe, with the values to draw for them. */
 export function sharedSettings(first: DescribedSettings, second: DescribedSettings): SharedSettings {
   const of = (kind: Kind): Setting[] => {
     const shared = first[kind].flatMap((entry) => {

@@ -20,6 +20,7 @@ export type RequestStep = { readonly do: string; readonly version?: number; read
 /** Of the fields of a request. Most bugs that matter show with ordinary requests in an unusual order. */
 const edgePercents = [0, 0, 8, 8, 25];
 
+/** Draws the template of one request of this API. */
 function drawTemplate(api: string, random: Random, ofLane: Lane['values']): Template {
   const pick = <Item>(items: readonly Item[]): Item => items[random.nextInt(0, items.length - 1)]!;
   const edgePercent = pick(edgePercents);
@@ -55,7 +56,7 @@ export function nameOf(entry: Part): string {
   return nameOf(name ?? resourceName ?? Object.values(entry)[0] ?? null);
 }
 
-/** Each has one entry or one field less. */
+/** Yields the simpler forms of a template, each with one entry or one field less. */
 function* simpler(part: Part): Generator<Part> {
   if (part === null || typeof part !== 'object') return;
   if (Array.isArray(part)) {
@@ -71,6 +72,7 @@ function* simpler(part: Part): Generator<Part> {
   for (const at of fields.keys()) yield Object.fromEntries(fields.toSpliced(at, 1));
 }
 
+/** Returns the fast-check arbitrary that draws and shrinks the templates of an API. */
 function templates(fc: FastCheck, api: string, ofLane: Lane['values']): Arbitrary<Template> {
   class Templates extends fc.Arbitrary<Template> {
     generate(random: Random): Value<Template> {

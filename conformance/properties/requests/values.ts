@@ -15,6 +15,7 @@ export interface Values<Value = Scalar> {
   readonly edges: readonly Value[];
 }
 
+/** Defines the usual values of a field, and its edge cases. */
 const of = <Value = Scalar>(usual: readonly NoInfer<Value>[], ...edges: NoInfer<Value>[]): Values<Value> => ({
   usual,
   edges,
@@ -240,6 +241,7 @@ const sizeRows: Readonly<Record<string, Values<Size>>> = {
   'entity renewers OffsetFetch.groups': of<Size>([1, 2]),
 };
 
+/** Returns a function that finds the most specific row of the table for the path of a field. */
 function lookUpIn<Row>(table: Readonly<Record<string, Row>>): (path: readonly string[]) => Row | undefined {
   const byName = new Map(
     Object.entries(table).flatMap(([names, row]) => names.split(' ').map((name) => [name, row])),
@@ -257,12 +259,13 @@ function lookUpIn<Row>(table: Readonly<Record<string, Row>>): (path: readonly st
 
 const [rowAt, sizeRowAt] = [lookUpIn(rows), lookUpIn(sizeRows)];
 
-/** The path begins with the API, and ends with the field. */
+/** Returns the values to draw for a field. The path begins with the API, and ends with the field. */
 export function valuesAt(path: readonly string[], { type }: Field): Values {
   const values = rowAt(path) ?? (type === 'bool' ? of([false, true]) : undefined);
   if (values === undefined) throw new Error(`${path.join('.')} has no row in values.ts`);
   return values;
 }
 
+/** Returns the lengths to draw for a list. */
 export const sizesAt = (path: readonly string[]): Values<Size> =>
   sizeRowAt(path) ?? of<Size>([1, 1, 2], 0, 'twice');

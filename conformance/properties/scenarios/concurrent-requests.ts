@@ -12,7 +12,7 @@ export interface Sent {
   readonly request: Request;
 }
 
-/** On one connection, where the broker must keep their order. */
+/** Sends requests on one connection, where the broker must keep their order. It awaits no response. */
 export async function sendInOrder(
   { client }: Stage,
   node: number,
@@ -23,9 +23,10 @@ export async function sendInOrder(
   return requests.map((request) => ({ connection, request }));
 }
 
+/** Sends requests on one connection, and returns their responses. */
 export const askInOrder: typeof askAtOnce = async (...asked) => await answersTo(await sendInOrder(...asked));
 
-/** Each on a connection of its own, so that they race. */
+/** Sends each request on a connection of its own, so that they race, and returns their responses. */
 export async function askAtOnce(
   { client }: Stage,
   node: number,
@@ -52,7 +53,10 @@ export async function answersTo(sent: readonly Sent[]): Promise<Tree[]> {
   return answers;
 }
 
-/** Like `answersTo` after a fault, when a request may have none. */
+/**
+ * Receives the responses after a fault, with `undefined` for each request that has none, and closes the
+ * connections.
+ */
 export async function answersIfAny(sent: readonly Sent[], timeoutMs?: number): Promise<(Tree | undefined)[]> {
   const answers: (Tree | undefined)[] = [];
   const silent = new Set<Connection>();

@@ -13,8 +13,8 @@ const loadFastCheck = async (): Promise<FastCheck> => await import('fast-check')
 const places = 999_999;
 
 /**
- * Every kind as often as it says, in random order. Faults come in the later two thirds, when there is
- * something to lose.
+ * Draws the steps of a scenario: every kind as often as it says, in random order. Faults come in the later
+ * two thirds, when there is something to lose.
  */
 export async function drawSteps(model: AnyModel, seed: number, withFaults: boolean): Promise<Step[]> {
   const fc = await loadFastCheck();

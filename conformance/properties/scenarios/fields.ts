@@ -21,23 +21,28 @@ export type ValuesOf<Of extends Fields> = {
   readonly [Name in keyof Of]: Of[Name] extends Field<infer Value> ? Value : never;
 };
 
-/** Both bounds can be drawn. */
+/** Defines a field that draws an integer. Both bounds can be drawn. */
 export const between = (minimum: number, maximum: number): Field<number> => ({
   schema: { type: 'integer', minimum, maximum },
   arbitrary: (fc) => fc.integer({ min: minimum, max: maximum }),
 });
 
-/** A value that stands several times is drawn more often. The first is the simplest. */
+/**
+ * Defines a field that draws one of these values. A value that stands several times is drawn more often. The
+ * first is the simplest.
+ */
 export const oneOf = <const Value>(...values: readonly Value[]): Field<Value> => ({
   schema: { enum: [...new Set(values)] },
   arbitrary: (fc) => fc.constantFrom(...values),
 });
 
+/** Defines a field that draws a list of items. */
 export const listOf = <Value>(item: Field<Value>, minItems: number, maxItems: number): Field<Value[]> => ({
   schema: { type: 'array', items: item.schema, minItems, maxItems },
   arbitrary: (fc) => fc.array(item.arbitrary(fc), { minLength: minItems, maxLength: maxItems, size: 'max' }),
 });
 
+/** Defines a field that draws an object with these fields. */
 export function recordOf<Of extends Fields>(fields: Of): Field<ValuesOf<Of>> {
   const each = <Result>(of: (field: Field<unknown>) => Result): Record<string, Result> =>
     Object.fromEntries(Object.entries(fields).map(([name, field]) => [name, of(field)]));

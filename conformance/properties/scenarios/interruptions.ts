@@ -21,7 +21,7 @@ export interface Interruption {
   readonly delayMs: number;
 }
 
-/** The kinds `kill-during-<name>`, `stop-during-<name>` and `pause-during-<name>`. */
+/** Defines the steps `kill-during-<name>`, `stop-during-<name>` and `pause-during-<name>`. */
 export function interruptions<State, Of extends Fields>(
   name: string,
   fields: Of,

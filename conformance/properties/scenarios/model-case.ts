@@ -40,6 +40,7 @@ const finalReadMs = 2_000;
 /** The most time that slow rounds leave for their end, which needs no failover. */
 const lastRepairMs = 15_000;
 
+/** Derives the definition of a case from a model, except its id and its code. */
 function factsOf(model: Model, withFaults: boolean): Omit<CaseDefinition, 'id' | 'run'> {
   const { why, checks, apis, since, nodes, needs, waitsFor, faults } = model;
   return {
@@ -57,7 +58,7 @@ function factsOf(model: Model, withFaults: boolean): Omit<CaseDefinition, 'id' |
   };
 }
 
-/** Each history is another scenario. */
+/** Defines the case that plays drawn scenarios of a model without faults, one for each history. */
 export const drawnCase = (model: Model, histories = 3): CaseDefinition => ({
   ...factsOf(model, false),
   id: `properties/${model.name}`,
@@ -66,13 +67,16 @@ export const drawnCase = (model: Model, histories = 3): CaseDefinition => ({
   run: async (context) => await playDrawn(context, model, false),
 });
 
-/** A model whose faults outlast its topics is neither shrunk nor started again on the same cluster. */
+/** Turns off shrinking and new starts on the same cluster for a model whose faults outlast its topics. */
 const playedOnce = (model: Model): Model =>
   model.attemptsOnNewClusters
     ? { ...model, limits: { lastStepMs, ...model.limits, attempts: 0, newStarts: 0 } }
     : model;
 
-/** One scenario, because each needs a cluster of its own. */
+/**
+ * Defines the case that plays a model with faults. It has one scenario, because each needs a cluster of its
+ * own.
+ */
 export const drawnCaseWithFaults = (model: Model): CaseDefinition => ({
   ...factsOf(model, true),
   id: `properties/${model.name}-with-faults`,
@@ -80,7 +84,7 @@ export const drawnCaseWithFaults = (model: Model): CaseDefinition => ({
   run: async (context) => await playDrawn(context, playedOnce(model), true),
 });
 
-/** As many rounds of faults as there is time for. */
+/** Defines the case that plays as many rounds of faults as there is time for. */
 export const roundsCase = (model: Model): CaseDefinition => ({
   ...factsOf(model, true),
   id: `properties/${model.name}`,
@@ -88,6 +92,7 @@ export const roundsCase = (model: Model): CaseDefinition => ({
   run: async (context) => await playRounds(context, model),
 });
 
+/** Defines the case that plays a saved scenario. */
 export const savedCase = (id: string, model: Model, steps: readonly Step[]): CaseDefinition => ({
   ...factsOf(model, hasFaults(model, steps)),
   id,
@@ -95,7 +100,10 @@ export const savedCase = (id: string, model: Model, steps: readonly Step[]): Cas
   run: async (context) => await playOnce(venueOf(context, model), steps),
 });
 
-/** A whole sequence has the time limit of a case for each step. */
+/**
+ * Returns what plays the steps of a model in a case. A whole sequence has the time limit of a case for each
+ * step.
+ */
 function venueOf(context: CaseContext, model: Model, isWhole = true): Venue {
   let flushes: boolean | undefined;
   const playable = async (steps: readonly Step[]): Promise<readonly Step[]> => {
@@ -125,6 +133,7 @@ function venueOf(context: CaseContext, model: Model, isWhole = true): Venue {
   };
 }
 
+/** Cuts the steps after the first faults if the case runs in its short form, and says so in the result. */
 function inForm({ axis, leaveOut }: CaseContext, { faults }: Model, steps: readonly Step[]): readonly Step[] {
   if (axis.form !== 'short' || faults?.inShortForm === undefined) return steps;
   const places = steps.flatMap((step, at) => (step.do in faults.steps ? at : []));
@@ -134,6 +143,7 @@ function inForm({ axis, leaveOut }: CaseContext, { faults }: Model, steps: reado
   return steps.slice(0, places[faults.inShortForm]);
 }
 
+/** Draws a scenario, plays it past its failures, and shrinks these. */
 async function playDrawn(context: CaseContext, model: Model, withFaults: boolean): Promise<void> {
   const steps = inForm(context, model, await drawSteps(model, context.random(2 ** 31), withFaults));
   const { client } = context;
@@ -156,6 +166,7 @@ async function playDrawn(context: CaseContext, model: Model, withFaults: boolean
   });
 }
 
+/** Draws the rounds of faults as steps, as many as the form of the case and its clock permit. */
 function roundsOf(context: CaseContext, { faults, nodes = 1 }: Model): Step[] {
   const { axis, client, random } = context;
   const [name, { fields }] = Object.entries(faults!.steps)[0]!;

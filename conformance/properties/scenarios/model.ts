@@ -93,6 +93,7 @@ export type AnyModel<State = unknown> = Pick<
   'name' | 'steps' | 'faults' | 'limits' | 'isOver' | 'end' | 'restore' | 'discard'
 >;
 
+/** Defines a kind of step: how often a scenario has it, its drawn fields, and what it does. */
 export const stepKind = <State, Of extends Fields>(
   count: number,
   fields: Of,
@@ -109,25 +110,30 @@ export interface Scenario {
   readonly steps: readonly Step[];
 }
 
+/** Wraps steps in the form in which a scenario is saved. */
 export const scenarioOf = ({ name }: AnyModel, steps: readonly Step[]): Scenario => ({
   schemaVersion: 1,
   model: name,
   steps,
 });
 
+/** All kinds of steps of a model, with its faults. */
 export const kindsOf = ({ steps, faults }: AnyModel): Model['steps'] => ({ ...steps, ...faults?.steps });
 
+/** Whether any of the steps is a fault. */
 export const hasFaults = (model: AnyModel, steps: readonly Step[]): boolean =>
   steps.some((step) => !Object.hasOwn(model.steps, step.do));
 
 export const isKill = (step: Step): boolean => step.do.startsWith('kill') || step.how === 'kill';
 
+/** Replaces the kill in a step by a clean stop. */
 export const withCleanStop = (step: Step): Step => ({
   ...step,
   do: step.do.replace(/^kill/, 'stop'),
   ...(step.how === 'kill' && { how: 'clean' }),
 });
 
+/** Returns the field that draws a whole step of this kind. */
 export const stepField = (name: string, { fields }: StepKind<unknown>): Field<Step> =>
   recordOf({ do: oneOf(name), ...fields });
 

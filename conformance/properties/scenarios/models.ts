@@ -53,6 +53,7 @@ const allModels: readonly AnyModel[] = [...models, ...libraryModels];
 /** Far more than a shortened scenario has. */
 const mostSteps = 1_000;
 
+/** Builds the JSON Schema of the saved scenarios of all models. */
 export const scenarioSchema = (): object => ({
   $schema: 'https://json-schema.org/draft/2020-12/schema',
   $id: 'kafka-tck:/schemas/scenario.schema.json',

@@ -87,8 +87,8 @@ export interface Played {
 }
 
 /**
- * Failures with the same cause count as the same; wrong records are not the same as another wrong value.
- * One that has ended a broker has none, because no attempt can follow it.
+ * Returns a key under which failures count as the same; wrong records are not the same as another wrong
+ * value. One that has ended a broker has none, because no attempt can follow it.
  */
 export function causeOf({ error }: Pick<Failure, 'error'>): string | undefined {
   if (error instanceof Violation)
@@ -107,13 +107,17 @@ const noRefusals: readonly unknown[] = [
   code.MEMBER_ID_REQUIRED,
 ];
 
-/** A request that is refused with the wrong error has changed as little as with the right one. */
+/**
+ * Whether a request was refused, but with another error than expected. It has then changed as little as with
+ * the right one.
+ */
 const isOtherRefusal = ({ difference, actual, expected }: Violation): boolean =>
   difference.kind === 'error' &&
   [actual, expected].every(
     (each) => typeof each === 'number' && errorRow(each) && !noRefusals.includes(each),
   );
 
+/** Makes a check function that reports unequal values to `violated`, and equal ones to `holds`. */
 export const comparing =
   (violated: (violation: Violation) => void, holds?: (requirement: RequirementId) => void): Check =>
   (requirement, what, actual, expected, meaning) => {
@@ -124,10 +128,12 @@ export const comparing =
 
 const timeoutsMs = { patient: 60_000, impatient: 4_000 };
 
+/** Whether an error is the subject's failure: a violation, an unexpected response or a crash. */
 const isFailure = (error: unknown): error is Failure['error'] =>
   error instanceof Violation ||
   (error instanceof CaseEnded && (error.ending.kind === 'unexpected' || error.ending.kind === 'gone'));
 
+/** Begins a model, and plays the steps of one scenario on it. */
 export const playSteps = async (context: CaseContext, play: Play): Promise<Played> =>
   await playFrom(context, play, async (observer) => await play.model.begin(stageOf(context, play, observer)));
 
@@ -196,7 +202,7 @@ export async function playFrom(
   }
 }
 
-/** As in `31 of 63 steps with 8 of 11 faults`. */
+/** Says how much of a scenario was played, as in `31 of 63 steps with 8 of 11 faults`. */
 function shareText(model: AnyModel, some: readonly Step[], all: readonly Step[]): string {
   const faultsIn = (steps: readonly Step[]): number =>
     steps.filter((step) => hasFaults(model, [step])).length;
@@ -209,6 +215,7 @@ interface Observer extends Checks, Pick<Stage, 'showAs'> {
   timedOut(): void;
 }
 
+/** Builds the stage through which a model sends requests, waits and checks during one play. */
 function stageOf(context: CaseContext, play: Play, { check, advise, timedOut, showAs }: Observer): Stage {
   const { client, topicName } = context;
   const eventually: Stage['eventually'] = async (read, isDone) => {

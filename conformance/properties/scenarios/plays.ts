@@ -40,12 +40,14 @@ interface Plays extends Venue {
   add(failure: Failure): void;
 }
 
+/** Plays steps as the next attempt, and collects the requirements that have held. */
 async function play(plays: Plays, how: Omit<Play, 'model' | 'attempt'>): Promise<Played> {
   const played = await plays.play({ ...how, attempt: plays.count++ });
   if (!how.isImpatient) plays.held.push(...played.held);
   return played;
 }
 
+/** Plays the steps once, and reports their failures without shrinking them. */
 export const playOnce = async (
   venue: Venue,
   steps: readonly Step[],
@@ -75,14 +77,15 @@ export async function judged(venue: Venue, work: (plays: Plays) => Promise<void>
   await work(plays).finally(conclude);
 }
 
+/** Whether a failure counts: it is no violation of a requirement that the run does not enforce. */
 export const counts = ({ context }: Plays, { error }: Failure): boolean =>
   !(error instanceof Violation) || context.enforces(error.requirement);
 
 const hasEndedBroker = (failure: Failure): boolean => causeOf(failure) === undefined;
 
 /**
- * A failure that ends a play leaves its state unknown. Any part of a scenario is a scenario, so the rest is
- * played on new topics.
+ * Plays the steps, and after a failure that ends the play goes on with the rest on new topics. Such a failure
+ * leaves the state unknown, and any part of a scenario is a scenario.
  */
 export async function playPastFailures(
   plays: Plays,
@@ -103,7 +106,10 @@ export async function playPastFailures(
   }
 }
 
-/** Wrong records and a crash also count if only an attempt to shrink another failure has met them. */
+/**
+ * Searches for a shorter scenario with the same failure. Wrong records and a crash also count if only an
+ * attempt to shrink another failure has met them.
+ */
 export async function shrink(
   plays: Plays,
   first: Failure,
@@ -141,6 +147,7 @@ function report(plays: Plays, failure: Failure): void {
   plays.context.expect(error.named, error.actual, label, { ...error.meaning, after }).equals(error.expected);
 }
 
+/** Reports the collected failures as checks of the case, and ends it if one of them has ended a play. */
 function judge(plays: Plays): void {
   const { expect, keepScenario } = plays.context;
   const failures = [...plays.failures.values()];

@@ -15,12 +15,15 @@ export class ShownSteps {
     return [...this.#steps];
   }
 
+  /**
+   * Adds the step that is about to be played. The requests that it shows replace it, unless it is a fault.
+   */
   begin(step: Step, isFault: boolean): void {
     this.#steps.push(step);
     this.#mode = isFault ? 'ignore' : 'replace';
   }
 
-  /** Further requests belong to the last checks. */
+  /** Ends the current step. Further requests belong to the last checks. */
   end(): void {
     this.#mode = 'add';
   }

@@ -14,7 +14,7 @@ interface State {
   cluster: PlayedCluster;
 }
 
-/** A step after which the invariants are checked. */
+/** Wraps a step, so that the invariants are checked after it. */
 const verified = (kind: StepKind<PlayedCluster>): StepKind<State> => ({
   ...kind,
   async perform({ cluster }, values) {
@@ -23,12 +23,14 @@ const verified = (kind: StepKind<PlayedCluster>): StepKind<State> => ({
   },
 });
 
+/** Defines a kind of step after which the invariants are checked. */
 const step = <Of extends Fields>(...kind: Parameters<typeof stepKind<PlayedCluster, Of>>): StepKind<State> =>
   verified(stepKind(...kind));
 
 const broker = oneOf<number | 'leader'>(1, 2, 2, 3, 3, 4, 'leader', 'leader');
 const alterPartition = recordOf({ request: riskyFate, response: riskyFate });
 
+/** Returns the broker with this id, or the leader; the first broker if there is none. */
 const brokerOf = ({ brokers, controller }: PlayedCluster, which: number | 'leader'): Broker =>
   brokers[(which === 'leader' ? controller.partition.leader : which) - 1] ?? brokers[0]!;
 
@@ -227,6 +229,7 @@ const unconditional = [
   ...(['ELE-013', 'ELE-020', 'ELE-021', 'ELE-025', 'ELE-026', 'ELE-027', 'ELE-032', 'RAS-004'] as const),
 ];
 
+/** Builds the steps and checks of the cluster model, with or without eligible leader replicas. */
 function modelOf(
   keepsEligibleLeaders: boolean,
 ): Pick<LibraryModel<State>, 'checks' | 'conditional' | 'showsSteps' | 'steps' | 'begin' | 'end'> {

@@ -31,18 +31,21 @@ export type Altered = LibraryOk<'controller.alterPartition'>['response'];
 const clusterId = 'cluster';
 const metadataVersion = 30;
 
-/** 22 characters that stand for 16 bytes. */
+/** Makes up the UUID of a process or directory: 22 characters that stand for 16 bytes. */
 export const uuidOf = (kind: 'process' | 'directory', number: number): string =>
   `${kind}${number}_`.padEnd(22, 'A');
 
+/** Whether the broker is an eligible leader replica of the partition. */
 const isEligible = ({ partition }: Metadata, id: number): boolean =>
   partition.eligibleLeaderReplicas.includes(id);
 
+/** The fields that identify a broker's process in its registration. */
 const processOf = (id: number, incarnationId: string) => ({
   incarnationId,
   logDirs: [uuidOf('directory', id)],
 });
 
+/** Removes the incarnation ids and directories from the brokers of the metadata. */
 const withoutProcesses = ({ brokers, partition }: Metadata): Metadata => ({
   brokers: brokers.map(({ id, epoch, state }) => ({ id, epoch, state })),
   partition,
@@ -75,15 +78,17 @@ export class Controller {
     return this.metadata.partition;
   }
 
+  /** The broker epoch of this broker, if it is registered. */
   epochOf(id: number): string | undefined {
     return this.metadata.brokers.find((broker) => broker.id === id)?.epoch;
   }
 
+  /** The state of this broker, such as `FENCED`. */
   stateOf(id: number): string {
     return stateOf(this.metadata, id);
   }
 
-  /** A change for which there is no operation. */
+  /** Changes the partition directly and raises its partition epoch, where no operation makes that change. */
   edit(change: Partial<Partition>): void {
     this.#lastLeader = change.leader ?? this.#lastLeader;
     const partition = { ...this.partition, partitionEpoch: this.partition.partitionEpoch + 1, ...change };
@@ -97,13 +102,14 @@ export class Controller {
     this.edit({ leaderEpoch: epoch, partitionEpoch: epoch });
   }
 
-  /** Only a broker whose loss needs no further decision. */
+  /** Removes a broker's registration, but only if its loss needs no further decision. */
   unregister(id: number): void {
     if (this.#sessions.has(id) || isEligible(this.metadata, id) || this.eligible.includes(id)) return;
     this.metadata = { ...this.metadata, brokers: this.metadata.brokers.filter((broker) => broker.id !== id) };
     this.#incarnations.delete(id);
   }
 
+  /** Lets a broker's session expire, and checks that the controller fences it. */
   async expire(brokerId: number): Promise<void> {
     if (!this.#sessions.delete(brokerId)) return;
     const answer = await this.#stage.ask('controller.expireSession', this.#request({ brokerId }));
@@ -112,6 +118,7 @@ export class Controller {
     this.#accept(this.#change(answer.state));
   }
 
+  /** Sends a broker's heartbeat to the controller, and checks the resulting state. */
   async heartbeat({ id: brokerId, epoch: brokerEpoch }: Sender, wants: Intent = 'run'): Promise<void> {
     const isCaughtUp = wants !== 'replay';
     const [wantFence, wantShutDown] = [wants === 'fence', wants === 'shut-down'];
@@ -219,6 +226,7 @@ export class Controller {
     return isKnown ? undefined : epoch;
   }
 
+  /** Sends an AlterPartition proposal to the controller, checks its decision, and returns the response. */
   async alter(input: Proposal): Promise<Altered> {
     const { check, ask } = this.#stage;
     const before = this.partition;
@@ -262,6 +270,7 @@ export class Controller {
     return answer.response;
   }
 
+  /** Asks the controller for an election, and checks its result. */
   async elect(electionType: 'PREFERRED' | 'UNCLEAN'): Promise<void> {
     const { check, ask } = this.#stage;
     // After an unclean election of the new replica any change may end a reassignment, also an election
@@ -294,6 +303,7 @@ export class Controller {
     this.#accept({ ...this.#change(answer.state), mayBeUnclean: !isPreferred });
   }
 
+  /** Lists the reasons to refuse a proposal, each with whether it applies. */
   #refusalsOf({ brokerId, brokerEpoch, leaderEpoch, partitionEpoch, newIsr }: Proposal): Refusal[] {
     const { partition } = this;
     return [
@@ -311,16 +321,20 @@ export class Controller {
     ];
   }
 
+  /** Builds the arguments of an operation from the settings, the metadata and this input. */
   #request<Input>(input: Input): { config: Settings; state: Metadata; input: Input } {
     return { config: this.settings, state: this.metadata, input };
   }
 
-  /** The offset rises, as if others had written metadata meanwhile. */
+  /** Returns the settings with a new `nextOffset`. It rises, as if others had written metadata meanwhile. */
   #config(): Settings & { readonly nextOffset: string } {
     this.#nextOffset += 10;
     return { ...this.settings, nextOffset: String(this.#nextOffset) };
   }
 
+  /**
+   * Whether a reason for a refusal applies. It then checks the error code, and that the state is unchanged.
+   */
   #isRefused(what: string, errorCode: number, refusals: readonly Refusal[], after: Metadata): boolean {
     const { check } = this.#stage;
     const requirement = expectRefusal(this.#stage, what, errorCode, refusals);
@@ -328,7 +342,10 @@ export class Controller {
     return requirement !== undefined;
   }
 
-  /** The last replica stays in the ISR, and only a member of the ISR leads. */
+  /**
+   * Sets a broker's state without the library, and adjusts the ISR and the leader. The last replica stays in
+   * the ISR, and only a member of the ISR leads.
+   */
   #setState(id: number, state: BrokerState): void {
     const { brokers, partition: old } = this.#withBroker(id, { state });
     const active = old.isr.filter((each) => stateOf({ brokers, partition: old }, each) === 'UNFENCED');
@@ -339,6 +356,7 @@ export class Controller {
     this.#keep(this.#change({ brokers, partition: { ...old, leader, isr, leaderEpoch, partitionEpoch } }));
   }
 
+  /** Returns the metadata with this change to one broker. */
   #withBroker(id: number, change: BrokerChange): Metadata {
     const { brokers, partition } = this.metadata;
     const changed = { ...brokers.find((each) => each.id === id)!, ...change };
@@ -346,11 +364,15 @@ export class Controller {
     return { brokers: [...others, changed].sort((a, b) => a.id - b.id), partition };
   }
 
+  /** Checks that the brokers differ from the present ones by exactly this change. */
   #expectBroker(requirement: RequirementId, after: Metadata, id: number, change: BrokerChange): void {
     this.#stage.check(requirement, 'the brokers', after.brokers, this.#withBroker(id, change).brokers);
   }
 
-  /** Apache Kafka may list a replica as eligible that a reassignment has just removed. */
+  /**
+   * Describes the step from the present metadata to these. It ignores an eligible replica that a reassignment
+   * has just removed, which Apache Kafka may list.
+   */
   #change({ brokers, partition }: Metadata): Change {
     const assigned = partition.eligibleLeaderReplicas.filter((id) => partition.replicas.includes(id));
     const { settings, partition: before, eligible } = this;
@@ -365,11 +387,13 @@ export class Controller {
     };
   }
 
+  /** Checks a change against the rules of elections, and then adopts it. */
   #accept(change: Change): void {
     expectChange(this.#stage, change);
     this.#keep(change);
   }
 
+  /** Adopts a change as the model's state, without checks. */
   #keep(change: Change): void {
     const { leader, leaderEpoch } = change.after.partition;
     if (isUnclean(change)) this.uncleanEpoch = leaderEpoch;

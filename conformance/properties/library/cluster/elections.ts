@@ -23,6 +23,7 @@ export interface Change {
   readonly mayBeUnclean: boolean;
 }
 
+/** The state of a broker in the metadata, or `not registered`. */
 export const stateOf = ({ brokers }: Metadata, id: number): string =>
   brokers.find((broker) => broker.id === id)?.state ?? 'not registered';
 
@@ -38,9 +39,11 @@ export function candidatesOf({ before, after, isr, eligible }: Change): number[]
 const hasNewLeader = ({ before, after: { partition } }: Change): boolean =>
   partition.leader >= 0 && partition.leader !== before.leader;
 
+/** Whether the change has elected a leader without a candidate for a clean election. */
 export const isUnclean = (change: Change): boolean =>
   hasNewLeader(change) && candidatesOf(change).length === 0;
 
+/** Computes the eligible leader replicas that the partition must have after the change. */
 export function eligibleAfter(change: Change): number[] {
   const { settings, before, after, eligible } = change;
   const { isr, replicas } = after.partition;
@@ -49,6 +52,7 @@ export function eligibleAfter(change: Change): number[] {
   return ascending(without(replicas, isr).filter((id) => before.isr.includes(id) || eligible.includes(id)));
 }
 
+/** Checks the leader after a change against the candidates for a clean election. */
 function expectLeader({ check, advise }: Comparisons, change: Change): void {
   const { settings, before, after, eligible, lastLeader, mayBeUnclean } = change;
   const { leader, isr } = after.partition;
@@ -77,7 +81,10 @@ function expectLeader({ check, advise }: Comparisons, change: Change): void {
   else check('ELE-002', 'the leader, without a replica that has all records,', leader, -1);
 }
 
-/** A controller removes only the replicas of brokers that are not active, and adds only an elected leader. */
+/**
+ * Checks the ISR and the leader recovery state after a change. A controller removes only the replicas of
+ * brokers that are not active, and adds only an elected leader.
+ */
 function expectIsr({ check }: Comparisons, change: Change): void {
   const { before, after, isr } = change;
   const { leader, replicas, leaderRecoveryState } = after.partition;
@@ -89,10 +96,12 @@ function expectIsr({ check }: Comparisons, change: Change): void {
     check('ELE-026', 'the leader recovery state', leaderRecoveryState, recoveryState);
 }
 
+/** Returns the partition without its epochs and its reassignment, for comparison. */
 function assignmentOf(partition: Partition): object {
   return { ...partition, leaderEpoch: 0, partitionEpoch: 0, addingReplicas: [], removingReplicas: [] };
 }
 
+/** Checks how a change has moved the leader epoch and the partition epoch. */
 function expectEpochs({ check, advise }: Comparisons, change: Change): void {
   const { before } = change;
   const { partition } = change.after;
@@ -123,6 +132,7 @@ function expectEpochs({ check, advise }: Comparisons, change: Change): void {
     );
 }
 
+/** Records which conditions of the requirements this change has exercised. */
 function noteSituations({ occurred }: LibraryStage, change: Change): void {
   const { before, after } = change;
   const { replicas } = after.partition;
@@ -138,6 +148,10 @@ function noteSituations({ occurred }: LibraryStage, change: Change): void {
   });
 }
 
+/**
+ * Checks a change of the partition against all rules: leader, ISR, epochs, reassignment and eligible
+ * replicas.
+ */
 export function expectChange(checks: LibraryStage, change: Change): void {
   const { settings, before, after, isr, lastLeader } = change;
   const { check, advise } = checks;

@@ -104,6 +104,7 @@ export class Leadership {
     return !this.#hasLostTrack && isDeepStrictEqual(known, current);
   }
 
+  /** Gives the leader one more event, checks its decision, and returns the outcome. */
   async play(event: LeaderEvent): Promise<Outcome> {
     const { ask, check } = this.#stage;
     this.#events.push(event);
@@ -132,14 +133,17 @@ export class Leadership {
     return outcome;
   }
 
+  /** The leader's log end offset. */
   get #end(): number {
     return this.#log.epochs.length;
   }
 
+  /** Whether the ISR is smaller than `min.insync.replicas`. */
   get #isBelowMinimum(): boolean {
     return this.isr.length < this.config.minInsyncReplicas;
   }
 
+  /** Applies an event to the model, and returns what the rules demand of the leader's response. */
   #note(event: LeaderEvent): Demands {
     if (event.event === 'wait') this.#nowMs += event.ms;
     for (const follower of this.followers.values())
@@ -162,6 +166,7 @@ export class Leadership {
     } else if (errorCode !== code.REQUEST_TIMED_OUT) this.#hasLostTrack = true;
   }
 
+  /** Applies a follower's Fetch to the model, and returns what the rules demand of the response. */
   #noteFetch({ replicaId, replicaEpoch, currentLeaderEpoch, fetchOffset, lastFetchedEpoch }: Fetch): Demands {
     const { leaderEpoch, brokers } = this.config;
     const offset = Number(fetchOffset);
@@ -196,20 +201,24 @@ export class Leadership {
     return { fetcher: replicaId, hasMoved };
   }
 
+  /** Whether a follower may join the ISR: it is unfenced, and has fetched with its current broker epoch. */
   #isEligible(id: number): boolean {
     const broker = this.config.brokers.find((each) => each.id === id);
     return broker?.state === 'UNFENCED' && broker.epoch === this.followers.get(id)?.brokerEpoch;
   }
 
+  /** Whether a follower has reached the high watermark and the start of the leader epoch. */
   #hasCaughtUp(id: number, highWatermark: number): boolean {
     return (this.followers.get(id)?.offset ?? -1) >= Math.max(highWatermark, this.#startOffset);
   }
 
+  /** Whether a follower has lagged long enough to be removed from the ISR. */
   #mayLeave(id: number): boolean {
     const follower = this.followers.get(id);
     return follower !== undefined && follower.offset < this.#end && this.#nowMs - follower.surelyMs > lagMs;
   }
 
+  /** Whether no proposal is open. */
   get #mayPropose(): boolean {
     return this.proposal === undefined;
   }
@@ -221,11 +230,13 @@ export class Leadership {
     return fetcher !== undefined && this.#mayPropose && isReady(fetcher) ? [fetcher] : [];
   }
 
+  /** The lowest log end offset of these replicas, or −1 while the ISR is below its minimum. */
   #lowestEnd(ids: readonly number[]): number {
     if (this.#isBelowMinimum) return -1;
     return Math.min(...ids.map((id) => this.followers.get(id)?.offset ?? this.#end));
   }
 
+  /** Computes the outcome of an event by the rules, without the library. */
   #byRule(event: LeaderEvent, demands: Demands): Outcome {
     const { highWatermark } = this.#log;
     const errorCode = firstError(demands.refusals ?? []);
@@ -243,6 +254,7 @@ export class Leadership {
     };
   }
 
+  /** Records which conditions of the requirements this event has exercised. */
   #noteSituations(event: LeaderEvent, { fetcher }: Demands, outcome: Outcome): void {
     const before = this.#log.highWatermark;
     const hasAdvanced = Number(outcome.highWatermark) > before;
@@ -264,6 +276,7 @@ export class Leadership {
     });
   }
 
+  /** Checks the error code of a Fetch or an append, and the diverging epoch. */
   #expectResponse(
     event: LeaderEvent,
     { refusals = [], divergingEpoch = null }: Demands,
@@ -280,6 +293,7 @@ export class Leadership {
       check('REP-010', `the diverging epoch for ${what}`, outcome.divergingEpoch, divergingEpoch);
   }
 
+  /** Checks the ISR that the leader proposes after an event. */
   #expectProposal(event: LeaderEvent, demands: Demands, { proposedIsr, highWatermark }: Outcome): void {
     const { check } = this.#stage;
     if (proposedIsr && this.proposal)
@@ -303,6 +317,7 @@ export class Leadership {
     check('ISR-001', 'the lagging replicas that are not removed', isr.filter(isOverdue), []);
   }
 
+  /** Checks the high watermark after an event against its lower and upper bounds. */
   #expectHighWatermark(event: LeaderEvent, { hasMoved }: Demands, highWatermark: number): void {
     const { check } = this.#stage;
     const before = this.#log.highWatermark;

@@ -35,7 +35,7 @@ export interface Fates {
 
 export const reliable: Fates = { request: 'sent', response: 'sent' };
 
-/** A process with its own copy of the log. */
+/** Makes a new process of a broker, with its own copy of the log. */
 function processOf({ id, epoch, known, epochs }: Omit<Broker, 'highWatermark'>): Broker {
   return { id, epoch, known, epochs: [...epochs], highWatermark: 0 };
 }
@@ -72,13 +72,14 @@ export class PlayedCluster {
     this.learnAll();
   }
 
-  /** Those that believe that they lead, the latest first. */
+  /** The brokers that believe that they lead, the latest first. */
   get leaders(): Broker[] {
     return this.brokers
       .filter(({ leadership }) => leadership)
       .sort((a, b) => b.known.leaderEpoch - a.known.leaderEpoch);
   }
 
+  /** Gives a broker the controller's current metadata, which begins or ends its leadership. */
   learn(broker: Broker): void {
     const { controller } = this;
     const leads = controller.partition.leader === broker.id;
@@ -93,6 +94,7 @@ export class PlayedCluster {
       : undefined;
   }
 
+  /** Gives all brokers the current metadata, the leader first. */
   learnAll(): void {
     const { leader } = this.controller.partition;
     for (const broker of this.brokers.toSorted((a, b) => Number(b.id === leader) - Number(a.id === leader)))
@@ -116,10 +118,12 @@ export class PlayedCluster {
     return outcome;
   }
 
+  /** Appends a record at this broker, if it believes that it leads. */
   async append(leader: Broker | undefined, acks: 1 | -1 = 1): Promise<void> {
     if (leader?.leadership) await this.lead(leader, { event: 'append', acks }, reliable);
   }
 
+  /** Sends the leader's open proposal to the controller. */
   async #propose(broker: Broker, leadership: Leadership, fates: Fates): Promise<void> {
     const input: Proposal = {
       brokerId: broker.id,
@@ -161,6 +165,7 @@ export class PlayedCluster {
     });
   }
 
+  /** Lets a follower fetch up to this many records from its leader, over the unreliable network. */
   async fetch(follower: Broker, records: number, fates: Fates, ofAlterPartition: Fates): Promise<void> {
     const { id, epoch: replicaEpoch, known, epochs } = follower;
     const leader = this.brokers[known.leader - 1];
@@ -190,12 +195,12 @@ export class PlayedCluster {
     });
   }
 
-  /** The followers fetch all records, one after the other. */
+  /** Lets the followers fetch all records, one after the other. */
   async catchUp(followers: readonly Broker[], ofAlterPartition = reliable): Promise<void> {
     for (const follower of followers) await this.fetch(follower, 99, reliable, ofAlterPartition);
   }
 
-  /** A new process registers, and replaces the old one if the controller accepts it. */
+  /** Registers a new process of a broker, which replaces the old one if the controller accepts it. */
   async restart(broker: Broker, how: 'clean' | 'kill' | 'wipe', fate: Fate): Promise<void> {
     const { controller } = this;
     const incarnationId = uuidOf('process', ++this.#processes);
@@ -215,7 +220,7 @@ export class PlayedCluster {
     });
   }
 
-  /** The invariants of the whole cluster. */
+  /** Checks the invariants of the whole cluster, such as that the leader has every committed record. */
   verify(): void {
     const { stage, controller, brokers } = this;
     if (controller.uncleanEpoch > this.#uncleanEpoch) this.#forgetCommitted();
@@ -235,8 +240,8 @@ export class PlayedCluster {
   }
 
   /**
-   * An unclean election may lose any record. All brokers learn of it at once, so that no earlier leader
-   * commits another one.
+   * Forgets the committed records after an unclean election, which may lose any of them. All brokers learn of
+   * it at once, so that no earlier leader commits another one.
    */
   #forgetCommitted(): void {
     this.#uncleanEpoch = this.controller.uncleanEpoch;

@@ -13,6 +13,7 @@ export interface ReplicaLog {
   highWatermark: number;
 }
 
+/** Lists the leader epochs of a log with their start offsets. */
 export const epochsOf = ({ epochs }: ReplicaLog): Args['config']['epochs'] =>
   [...new Set(epochs)].map((leaderEpoch) => ({
     leaderEpoch,

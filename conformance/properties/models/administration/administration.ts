@@ -30,9 +30,11 @@ type Settings = Readonly<Record<string, string>>;
 
 const unlimited = { 'retention.ms': '-1', 'retention.bytes': '-1' };
 
+/** Keeps the settings that can be changed dynamically in this scope. */
 const dynamicOf = (scope: Scope, values: Values = new Map()): Values =>
   new Map([...values].filter(([name]) => dynamicSettings[scope].has(name)));
 
+/** Returns those of the topic settings that the subject accepts. */
 async function accepted({ brokers, stage, replicationFactor }: Walk, configs: Settings): Promise<Settings> {
   return await acceptedConfigs(brokers, {
     name: stage.topicName('settings'),
@@ -42,6 +44,7 @@ async function accepted({ brokers, stage, replicationFactor }: Walk, configs: Se
   });
 }
 
+/** Creates a topic that no step changes, and adds it to the model. */
 async function addBystander(walk: Walk, label: string, partitions: number, own: Settings): Promise<Topic> {
   const { brokers, replicationFactor } = walk;
   const slot = walk.newSlot(label);
@@ -86,6 +89,7 @@ async function learnDefaults(walk: Walk): Promise<void> {
   walk.topicDefaults = anyTopic.initial;
 }
 
+/** Prepares a walk: learns the subject's defaults, and creates the topics and clients. */
 async function begin(stage: Stage, replicationFactor: number, needed: Settings): Promise<Walk> {
   const walk = new Walk(stage, replicationFactor);
   await learnDefaults(walk);

@@ -34,6 +34,7 @@ export class WalkClients {
     this.#brokers = brokers;
   }
 
+  /** Opens the group and the producers, as far as the subject serves them. */
   async open(): Promise<void> {
     const brokers = this.#brokers;
     const { client, topicName, leaveOut } = this.#stage;
@@ -53,7 +54,7 @@ export class WalkClients {
     if (!this.#hasTransactions) leaveOut('transactions, which the subject does not serve');
   }
 
-  /** After a request with an unknown result. */
+  /** Switches to a new group, after a request with an unknown result. */
   replaceGroup(): void {
     this.group = new Coordinator(
       this.#brokers,
@@ -63,6 +64,7 @@ export class WalkClients {
     this.offsets.clear();
   }
 
+  /** Commits a new offset for the topic. If that is not acknowledged, it replaces the group. */
   async commit({ topic }: Partition): Promise<void> {
     const { group } = this;
     if (group === undefined) return;

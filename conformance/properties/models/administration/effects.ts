@@ -51,7 +51,10 @@ export const effects: readonly Effect[] = [
   },
 ];
 
-/** `undefined` while the partition has no leader that serves it. */
+/**
+ * Writes a probe record, and says whether the response shows the effect of a setting; `undefined` while the
+ * partition has no leader that serves it.
+ */
 export async function probe(
   partition: Partition,
   prefix: string,

@@ -22,8 +22,10 @@ export interface Entry {
   read(walk: Walk, node: number): Promise<number | null | undefined>;
 }
 
+/** A name that no client of the case uses. */
 const nameIn = ({ stage }: Walk): string => stage.topicName('nobody');
 
+/** Defines how one client quota is changed and read. */
 function quota(key: string, type: 'client-id' | 'ip'): Entry {
   const entityName = (walk: Walk): string => (type === 'ip' ? '127.0.0.9' : nameIn(walk));
   return {
@@ -45,6 +47,7 @@ function quota(key: string, type: 'client-id' | 'ip'): Entry {
   };
 }
 
+/** Defines an entry for each quota of this scope. */
 const quotasOf = (scope: 'quotaUser' | 'quotaIp', type: 'client-id' | 'ip'): [string, Entry][] =>
   [...configDefinitions(newestRelease).scopes[scope]!.keys()].map((key) => [
     `the quota ${key}`,
@@ -74,6 +77,7 @@ const credential: Entry = {
   },
 };
 
+/** An ACL that affects no client of the case. */
 const aclIn = (walk: Walk) => allow({ principal: `User:${nameIn(walk)}` }, 'Read', 'Topic', nameIn(walk));
 
 const acl: Entry = {
@@ -93,6 +97,7 @@ const acl: Entry = {
   },
 };
 
+/** Reduces every invalid manner of sending to `refused`. */
 export const asFlaw = (manner: Manner): Manner => (isValid(manner) ? manner : 'refused');
 
 /** By what a message calls them. */

@@ -16,12 +16,14 @@ import type { Topic, Walk } from './walk.ts';
 /** A cluster may elect whom it likes, so an election is given up after this time. */
 const electionMs = 5_000;
 
+/** Ends the current fault, if there is one. */
 export async function repair(walk: Walk): Promise<void> {
   const { repair: action } = walk;
   walk.repair = undefined;
   await action?.();
 }
 
+/** Repairs the previous fault, checks the laws if needed, and notes how to undo the next one. */
 async function beginFault(walk: Walk, undo: () => Promise<void>): Promise<void> {
   await repair(walk);
   // The deletion of committed offsets must have ended too.
@@ -34,6 +36,7 @@ async function beginFault(walk: Walk, undo: () => Promise<void>): Promise<void> 
   walk.hasRecovered = false;
 }
 
+/** Kills, stops or pauses a broker until the next repair, and returns its id. */
 async function lose(walk: Walk, wanted: 'kill' | 'clean' | 'pause', broker: number): Promise<number> {
   const { brokers, stage } = walk;
   const node = stage.cluster.nodes[broker % stage.cluster.nodes.length]!;
@@ -55,8 +58,8 @@ export const restartSteps: StepKinds<Walk> = {
 };
 
 /**
- * Two replicas lead in turn, if possible without a link between them. Each partition has records in other
- * leader epochs, which only the leader gets.
+ * Lets two replicas lead in turn, if possible without a link between them. Each partition has records in
+ * other leader epochs, which only the leader gets.
  */
 async function alternateLeaders(walk: Walk, epochs: number, pattern: number): Promise<void> {
   const { brokers, stage } = walk;

@@ -54,6 +54,10 @@ export async function checkLaws(walk: Walk): Promise<void> {
   if (hasAccepted(moves) && walk.repair === undefined) hold(laws.converges);
 }
 
+/**
+ * Checks that the topics work: moves end, writes succeed, and records, offsets and the effects of settings
+ * are right.
+ */
 async function checkUse(walk: Walk): Promise<void> {
   await untilNone(walk, async () => await unfinishedMove(walk));
   await untilNone(walk, async () => await wrongOffset(walk));
@@ -68,6 +72,7 @@ async function checkUse(walk: Walk): Promise<void> {
   await untilNone(walk, async () => await wrongEffect(walk));
 }
 
+/** Repeats a comparison until it finds no difference, and fails its check if one remains. */
 async function untilNone({ stage }: Walk, compare: () => Promise<Difference | undefined>): Promise<void> {
   const difference = await stage.eventually(compare, (found) => found === undefined);
   if (difference) stage.check(...difference);
@@ -77,9 +82,13 @@ async function untilNone({ stage }: Walk, compare: () => Promise<Difference | un
 const lawOf = ({ refused }: Walk, what: string, actual: unknown): RequirementId =>
   refused.has(`${what}=${actual}`) ? laws.refused : laws.nothingElse;
 
-/** A refused default shows in the topics, so these texts do not name a resource. */
+/**
+ * Names a setting in a check. A refused default shows in the topics, so these texts do not name a resource.
+ */
 export const settingText = (name: string): string => topicSettingOf.get(name) ?? name;
+/** Names the number of a topic's partitions in a check. */
 export const partitionsText = ({ label }: Slot): string => `the number of partitions of ${label}`;
+/** Names the committed offset of a topic in a check. */
 export const offsetText = ({ label }: Slot): string => `the committed offset of ${label}`;
 
 /** The settings of each resource, as this broker describes them. */
@@ -107,8 +116,8 @@ export async function describe(
 }
 
 /**
- * After a fault Apache Kafka may bring back the settings of a deleted topic (AMB-CFG-6).
- * `config/deleted-topic` is about that.
+ * Returns the value that a setting must have, or `undefined` if that is unknown. After a fault Apache Kafka
+ * may bring back the settings of a deleted topic (AMB-CFG-6). `config/deleted-topic` is about that.
  */
 function valueIn(walk: Walk, resource: Resource, name: string): string | null | undefined {
   const ofDeleted = walk.slots.find(({ topic }) => topic?.settings === resource)?.ofDeleted ?? [];
@@ -116,6 +125,7 @@ function valueIn(walk: Walk, resource: Resource, name: string): string | null | 
   return mayReturn && !resource.own.has(name) ? undefined : resource.valueOf(name);
 }
 
+/** Finds the first difference between the model and what this broker describes. */
 async function describedAt(walk: Walk, node: number): Promise<Difference | undefined> {
   const at = `at broker ${node}`;
   for (const slot of [...walk.bystanders, ...walk.slots]) {
@@ -154,6 +164,7 @@ async function describedAt(walk: Walk, node: number): Promise<Difference | undef
   return undefined;
 }
 
+/** Finds a partition whose move or ISR has not settled at some broker. */
 async function unfinishedMove(walk: Walk): Promise<Difference | undefined> {
   const { brokers } = walk;
   for (const node of brokers.running) {
@@ -197,6 +208,7 @@ async function movesListedAt({ brokers, topics }: Walk, node: number): Promise<s
   return topics.filter(({ settings }) => names.includes(settings.name)).map(({ settings }) => settings.label);
 }
 
+/** Finds a committed offset that differs from the model. */
 async function wrongOffset(walk: Walk): Promise<Difference | undefined> {
   const { clients } = walk;
   for (const slot of [...walk.bystanders, ...walk.slots]) {
@@ -212,8 +224,8 @@ async function wrongOffset(walk: Walk): Promise<Difference | undefined> {
 }
 
 /**
- * The first batch of a partition has the producer id and sequence of the first batch in the deleted topic of
- * its name.
+ * Writes a record to a partition, and checks that it is accepted. The first batch of a partition has the
+ * producer id and sequence of the first batch in the deleted topic of its name.
  */
 async function write({ brokers, clients, stage }: Walk, topic: Topic, log: Log): Promise<void> {
   const identity = log.acknowledged.length === 0 && log.start === 0n ? clients.producer : undefined;
@@ -238,7 +250,10 @@ async function write({ brokers, clients, stage }: Walk, topic: Topic, log: Log):
   stage.check(isInherited ? laws.successor : laws.converges, what, error, 'NONE', stall);
 }
 
-/** The transaction has the producer id of those that were aborted in the deleted topics. */
+/**
+ * Commits an offset of a new topic, and a transaction in the successor of a deleted one. The transaction has
+ * the producer id of those that were aborted in the deleted topics.
+ */
 async function beginToUse({ clients }: Walk, topic: Topic): Promise<void> {
   const [log] = topic.logs as [Log];
   await clients.commit(log.partition);
@@ -249,6 +264,7 @@ async function beginToUse({ clients }: Walk, topic: Topic): Promise<void> {
   topic.isUsed = true;
 }
 
+/** Reads all partitions, and finds the first whose records differ from the model. */
 async function wrongRecords(walk: Walk): Promise<Difference | undefined> {
   for (const { logs, prefix, settings, isSuccessor, mayHaveOpenTransaction } of walk.topics)
     for (const log of logs) {
@@ -280,6 +296,7 @@ async function wrongRecords(walk: Walk): Promise<Difference | undefined> {
   return undefined;
 }
 
+/** Finds a topic setting whose effect on a probe record contradicts its value. */
 async function wrongEffect(walk: Walk): Promise<Difference | undefined> {
   for (const { logs, prefix, settings } of walk.topics.filter(({ isSealed }) => !isSealed))
     for (const effect of walk.effects) {

@@ -8,7 +8,7 @@ import { operation } from './operation.ts';
 import { topicField } from './topic-steps.ts';
 import { isValid, type Manner, type Topic, timeoutMs, type Walk } from './walk.ts';
 
-/** All partitions of the topic; null cancels. */
+/** Reassigns all partitions of the topic, and notes their targets. Null cancels. */
 export async function reassign(
   walk: Walk,
   topic: Topic,
@@ -29,6 +29,7 @@ export async function reassign(
     log.target = outcome === 'accepted' && replicas ? replicas : undefined;
 }
 
+/** Sends ElectLeaders for all partitions of the topic. */
 export async function elect(walk: Walk, { settings, logs }: Topic): Promise<void> {
   const topicPartitions = [{ topic: settings.name, partitions: [...logs.keys()] }];
   await walk.send('ElectLeaders', { topicPartitions, timeoutMs });

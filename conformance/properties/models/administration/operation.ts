@@ -14,6 +14,7 @@ const common = {
   waits: oneOf(true, false, false),
 };
 
+/** Defines a step that sends an administrative request, once or twice, and may then check the laws. */
 export function operation<Of extends Fields>(
   api: Api,
   count: number,

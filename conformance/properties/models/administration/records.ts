@@ -9,11 +9,13 @@ import type { Log, Topic } from './walk.ts';
 /** A write that waits for a lost replica must not hold up the walk. */
 const writeTimeoutMs = 1_000;
 
-/** Each value is new, and is also the key, so that compaction keeps it. */
+/** Builds the next record of a topic. Each value is new, and is also the key, so that compaction keeps it. */
 export const nextRecord = async (topic: Topic, { partition }: Log): Promise<RecordSpec> =>
   await partition.recordOf(`${topic.prefix}${topic.written++}`);
 
-/** One attempt. Returns the error code, if there is a response. */
+/**
+ * Writes a record once, and notes it if it is acknowledged. Returns the error code, if there is a response.
+ */
 export async function tryWrite(
   log: Log,
   record: RecordSpec,

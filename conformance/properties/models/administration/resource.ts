@@ -26,6 +26,7 @@ export class Resource {
     this.#defaults = defaults;
   }
 
+  /** The resource type of the config APIs. */
   get type(): number {
     return resourceTypes[this.scope];
   }
@@ -42,7 +43,7 @@ export class Resource {
     return this.own.get(name) ?? this.#defaults?.own.get(above) ?? this.initial.get(name);
   }
 
-  /** A null deletes the setting. */
+  /** Sets these values on the resource. A null deletes the setting. */
   apply(changes: Values): void {
     for (const [name, value] of changes)
       if (value === null) this.own.delete(name);

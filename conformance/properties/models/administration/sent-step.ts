@@ -6,6 +6,7 @@ import type { Stage } from '../../scenarios/model.ts';
 
 const omitted: readonly string[] = ['timeoutMs', 'resourceType'];
 
+/** Flattens a part of a request into the names and values that are worth showing. */
 function valuesIn(name: string, value: unknown): [string, unknown][] {
   if (omitted.includes(name) || value === false || value instanceof Uint8Array) return [];
   if (typeof value === 'bigint') return [[name, String(value)]];
@@ -15,6 +16,7 @@ function valuesIn(name: string, value: unknown): [string, unknown][] {
   return Object.entries(value).flatMap(([inner, each]) => valuesIn(inner, each));
 }
 
+/** Shows a request in place of the current step in the report. */
 export function showSent({ showAs, topicName }: Stage, api: string, body: object): void {
   const values: Record<string, unknown> = {};
   for (const [name, value] of valuesIn('', body)) {

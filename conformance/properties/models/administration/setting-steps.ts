@@ -14,6 +14,7 @@ import type { Manner, Walk } from './walk.ts';
 /** `value` chooses one of two harmless values; null deletes the setting. */
 type Change = { readonly name: string; readonly value: number | null };
 
+/** Returns the field that draws up to four changes of these settings. */
 const changesOf = (names: readonly string[]) =>
   listOf(recordOf({ name: oneOf(...names), value: oneOf(0, 0, 1, null) }), 1, 4);
 
@@ -21,6 +22,7 @@ const withEffect = effects.map(({ setting }) => setting);
 const ofBrokers = [...dynamicSettings.broker.values()];
 const topicDefaults = ofBrokers.map(({ name }) => name).filter((name) => topicSettingOf.has(name));
 const defaultsWithEffect = topicDefaults.filter((name) => withEffect.includes(topicSettingOf.get(name)!));
+/** Repeats the names `count` times, so that they are drawn more often. */
 const times = (count: number, names: readonly string[]): string[] =>
   Array.from({ length: count }, () => names).flat();
 
@@ -33,7 +35,10 @@ export const flaws = {
   group: ['consumer.session.timeout.ms', 'no-number'],
 } as const;
 
-/** The settings that the subject does not describe are left out. */
+/**
+ * Converts drawn changes into harmless values of the settings. The settings that the subject does not
+ * describe are left out.
+ */
 export function valuesOf({ scope, initial, own, needed }: Resource, changes: readonly Change[]): Values {
   return new Map(
     distinct(changes, ({ name }) => name)
@@ -46,6 +51,7 @@ export function valuesOf({ scope, initial, own, needed }: Resource, changes: rea
   );
 }
 
+/** Changes the settings of a resource with this API, and updates the model by the outcome. */
 export async function configure(
   walk: Walk,
   resource: Resource,
@@ -74,7 +80,7 @@ export async function configure(
     resource.unknown.add(name);
 }
 
-/** One step for each API. */
+/** Defines the steps that change the settings of a resource, one for each API. */
 function changing(
   name: string,
   [incremental, replacing]: readonly [number, number],

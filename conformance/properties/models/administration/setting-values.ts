@@ -10,6 +10,7 @@ import { specifiedReleases } from '../../../../spec/protocol/releases.ts';
 
 export type Scope = 'topic' | 'broker' | 'group';
 
+/** The public settings of a scope that can be changed dynamically in any specified release. */
 const dynamicIn = (scope: Scope): ReadonlyMap<string, ConfigDefinition> =>
   new Map(
     specifiedReleases
@@ -55,9 +56,13 @@ const chosen: Readonly<Record<string, readonly string[]>> = {
 const large = 2_000_000_000n;
 const largest = [2n ** 31n - 1n, 2n ** 63n - 1n];
 
+/** Whether the walk must leave this setting at its initial value. */
 export const isConstant = (name: string): boolean => constant.has(topicSettingOf.get(name) ?? name);
 
-/** `initial` is the value before the walk. Without a result the setting can only be deleted. */
+/**
+ * Chooses a value of a setting that does not disturb the walk. `initial` is the value before the walk.
+ * Without a result the setting can only be deleted.
+ */
 export function harmlessValue(
   scope: Scope,
   name: string,

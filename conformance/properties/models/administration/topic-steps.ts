@@ -28,6 +28,7 @@ interface Creation {
   readonly flaw?: keyof typeof creationFlaws;
 }
 
+/** Sends CreateTopics for a slot, perhaps with a flaw, and updates the model by the outcome. */
 export async function create(walk: Walk, at: number, settings: Values, how: Creation = {}): Promise<void> {
   const { partitions = 1, manner = 'once', flaw = 'no-partitions' } = how;
   const slot = walk.slots[at]!;
@@ -54,6 +55,7 @@ export async function create(walk: Walk, at: number, settings: Values, how: Crea
 
 const leftovers = oneOf('nothing', 'open', 'abort');
 
+/** Deletes the topic of a slot, perhaps with an open or aborted transaction in it, and updates the model. */
 async function remove(walk: Walk, at: number, leaves: 'nothing' | 'open' | 'abort'): Promise<void> {
   const { clients } = walk;
   const slot = walk.slots[at]!;
@@ -84,6 +86,7 @@ const creation = {
   flaw: oneOf(...flawNames),
 };
 
+/** Converts drawn changes into the settings of a new topic. */
 const newSettings = (walk: Walk, drawn: Parameters<typeof valuesOf>[1]): Values =>
   valuesOf(walk.settingsOfNewTopic(), drawn);
 

@@ -28,6 +28,7 @@ export type Outcome = 'accepted' | 'refused' | 'unknown';
  */
 export type Manner = 'once' | 'twice' | 'validated' | 'refused';
 
+/** Whether a request that is sent in this manner must be accepted. */
 export const isValid = (manner: Manner): boolean => manner === 'once' || manner === 'twice';
 
 /** Shorter than the wait for a response. */
@@ -122,21 +123,24 @@ export class Walk {
     this.ofGroup = new Resource('group', nonAsciiId(stage.topicName('configured')), 'a group', this.defaults);
   }
 
+  /** All topics that exist in the model. */
   get topics(): Topic[] {
     return [...this.bystanders, ...this.slots].flatMap(({ topic }) => topic ?? []);
   }
 
+  /** Reserves a new topic name, without creating the topic. */
   newSlot(label: string): Slot {
     const name = this.stage.topicName(`${label}${this.names.length}`);
     this.names.push(name);
     return { name, label: `topic ${label}`, deletions: 0, everSet: new Set(), ofDeleted: new Set() };
   }
 
-  /** After a request with an unknown result, the steps get another name. */
+  /** Gives a slot another name, after a request with an unknown result. */
   abandon(at: number): void {
     this.slots[at] = this.newSlot(this.slots[at]!.label.at(-1)!);
   }
 
+  /** Returns the model of the settings that a new topic has. */
   settingsOfNewTopic({ name, label } = { name: '', label: '' }): Resource {
     const resource = new Resource('topic', name, label, this.defaults);
     resource.initial = this.topicDefaults;
@@ -145,6 +149,7 @@ export class Walk {
     return resource;
   }
 
+  /** Adds a created topic to the model, and returns it. */
   noteCreation(slot: Slot, partitions: number, settings: Values): Topic {
     const resource = this.settingsOfNewTopic(slot);
     resource.apply(settings);
@@ -162,6 +167,7 @@ export class Walk {
     return slot.topic;
   }
 
+  /** Extends the model of a topic to `count` partitions. */
   notePartitions({ logs, settings }: Topic, count: number): void {
     while (logs.length < count)
       logs.push({
@@ -193,6 +199,7 @@ export class Walk {
   }
 }
 
+/** Classifies a response as accepted, refused, or of unknown effect. */
 export function outcomeOf(response: Tree | undefined): Outcome {
   if (response === undefined) return 'unknown';
   const errorCode = Number(firstErrorOf(response) ?? code.NONE);

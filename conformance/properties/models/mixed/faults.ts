@@ -22,7 +22,7 @@ const preparation = {
 /** Only the questions. */
 export const noSituation: Situation = { needs: [], make: async () => undefined };
 
-/** The situation is about the leader of the log, unless the options name another broker. */
+/** Plays a fault with its questions on the leader of a log, unless the options name another broker. */
 export async function playAt(
   workload: Workload,
   situation: Situation,
@@ -43,9 +43,11 @@ export async function playAt(
   throwFirstEnding(workload);
 }
 
+/** Whether the subject offers all that this fault needs. */
 const isOffered = ({ judge }: Workload, { needs }: Situation): boolean =>
   needs.every((need) => judge.offers(need) || (need === 'links' && judge.offers('isolate')));
 
+/** Defines the step that plays this fault, if the subject offers it. */
 const fault = (count: number, situation: Situation): StepKind<Workload> =>
   stepKind(count, preparation, async (workload: Workload, step) => {
     if (isOffered(workload, situation)) await playAt(workload, situation, step);
@@ -54,6 +56,7 @@ const fault = (count: number, situation: Situation): StepKind<Workload> =>
 /** `nothing`: the broker returns at once. */
 const meanwhile = oneOf('nothing', 'writes', 'everything', 'everything');
 
+/** Defines the step that loses a broker, with or without requests meanwhile. It falls back to a kill. */
 const loss = (count: number, held: Situation, atOnce = held): StepKind<Workload> =>
   stepKind(count, { ...preparation, meanwhile }, async (workload: Workload, step) => {
     const wanted = step.meanwhile === 'nothing' ? atOnce : held;
@@ -61,6 +64,7 @@ const loss = (count: number, held: Situation, atOnce = held): StepKind<Workload>
     await playAt(workload, situation, { ...step, isShort: step.meanwhile !== 'everything' });
   });
 
+/** Defines the step that loses all brokers. */
 const lossOfAll = (situation: Situation): StepKind<Workload> =>
   stepKind(1, { ...preparation, lagging: oneOf(false, true) }, async (workload: Workload, step) => {
     await playAt(workload, situation, { ...step, isShort: !step.lagging });

@@ -23,6 +23,7 @@ const mixedStates = ['transactions', 'trimmed', 'compacted', 'limited'].map(
   (wanted) => states.find(({ name }) => name === wanted)!,
 );
 
+/** Creates the topics and opens the clients of the mixed workload. */
 async function begin(stage: Stage, wanted: readonly State[], replicationFactor: number): Promise<Workload> {
   const workload = new Workload(stage);
   const topics = await workload.topics.create(wanted, () => ({ partitions: 1, replicationFactor }));
