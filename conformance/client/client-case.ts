@@ -77,7 +77,10 @@ export async function withNewClient(context: ClientContext, number: number): Pro
 
 type Written = Omit<ClientCase, 'operations' | 'checks'> & { readonly checks: readonly CheckedId[] };
 
-/** The runner looks up the requirements of a user as it does those of the specification. */
+/**
+ * Returns a function that defines cases which need these operations. The runner looks up the requirements of
+ * a user as it does those of the specification.
+ */
 const caseWith =
   (...operations: readonly ClientOperation[]) =>
   (definition: Written): ClientCase =>

@@ -8,7 +8,10 @@ const apis = {
   transaction: ['InitProducerId', 'AddPartitionsToTxn', 'EndTxn'],
 };
 
-/** When the faults are ended, the stand-in gives its own response, NOT_COORDINATOR. */
+/**
+ * Makes FindCoordinator name a stand-in, whose requests the proxy passes to the real coordinator. When the
+ * faults are ended, the stand-in gives its own response, NOT_COORDINATOR.
+ */
 export async function coordinatorAt(
   { client, proxy, topicName }: ClientContext,
   kind: keyof typeof apis,
@@ -35,7 +38,10 @@ export async function coordinatorAt(
   ];
 }
 
-/** From now on the real coordinator refuses the client, and another broker stands in for it. */
+/**
+ * Moves the client's coordinator: from now on the real one refuses the client, and another broker stands in
+ * for it.
+ */
 export async function moveCoordinator(context: ClientContext, kind: keyof typeof apis): Promise<void> {
   const { client, proxy, topicName } = context;
   const real = await client.coordinatorOf(kind, topicName(kind));

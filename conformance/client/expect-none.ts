@@ -20,6 +20,7 @@ type Sentence = string | false | undefined;
 export const violation = (consequence: Consequence, message: Sentence): Violation | undefined =>
   typeof message === 'string' ? { message, consequence } : undefined;
 
+/** Orders violations by their consequence, the worst first. */
 export const worstFirst = (one: Violation, other: Violation): number =>
   consequences.indexOf(one.consequence) - consequences.indexOf(other.consequence);
 
@@ -44,5 +45,5 @@ export function expectNone(
     expect(requirement, sentence ?? 'none', faultOfTheClient, meaning).equals('none');
 }
 
-/** The sentence in the `actual` of such a check, which has it in quotes, and may have cut it. */
+/** Recovers the sentence from the `actual` of such a check, which has it in quotes, and may have cut it. */
 export const sentenceIn = (actual = ''): string => actual.replace(/^"|"$/g, '').replace(/\\(["\\])/g, '$1');

@@ -6,10 +6,11 @@ import { shown } from './record-texts.ts';
 import type { Focus, RunningClient } from './running-client.ts';
 import type { TopicRecord } from './topic.ts';
 
+/** Whether two records have the same partition, offset and value. */
 export const isSame = (one: TopicRecord, other: TopicRecord): boolean =>
   one.partition === other.partition && one.offset === other.offset && one.value === other.value;
 
-/** The requests that had one of these records. */
+/** Points the evidence at the Produce requests that had one of these records. */
 function focusOn(client: RunningClient, ...records: readonly NewRecord[]): Focus {
   const exchanges = client.proxy
     .sent('Produce')
@@ -32,8 +33,9 @@ export function misplacedRecords(client: RunningClient, stored: readonly TopicRe
 }
 
 /**
- * A record whose send failed may be in the log: its answer may have been lost. Order and single copies hold
- * for an idempotent producer.
+ * Finds the first violation of each consequence, such as a lost, repeated or reordered record, in a
+ * producer's writes. A record whose send failed may be in the log: its answer may have been lost. Order and
+ * single copies hold for an idempotent producer.
  */
 export function faultsOfWrites(
   client: RunningClient,

@@ -4,7 +4,10 @@ import { decodeMessage } from '../wire/codec.ts';
 import type { ClientContext } from './client-case.ts';
 import { rowsOf } from './proxy/answers.ts';
 
-/** All versions begin as version 0 does, after the number of the version. */
+/**
+ * Decodes the partitions of a consumer assignment. All versions begin as version 0 does, after the number of
+ * the version.
+ */
 export function assignedPartitions(assignment: Uint8Array): { topic: string; partition: number }[] {
   if (assignment.length === 0) return [];
   const { value } = decodeMessage('ConsumerProtocolAssignment', 0, assignment, { start: 2 });
@@ -23,6 +26,7 @@ export class OtherMembers {
     this.#context = context;
   }
 
+  /** Whether the runner's members have got a partition, or there are none. */
   get isSettled(): boolean {
     return this.given !== undefined || this.#members.size === 0;
   }
@@ -55,6 +59,9 @@ export class OtherMembers {
     await client.request('LeaveGroup', 3, { groupId: topicName('group'), members });
   }
 
+  /**
+   * Repeats a member's JoinGroup and SyncGroup until the client has given the runner's members a partition.
+   */
   async #untilAssigned(member: Member): Promise<void> {
     while (this.#members.has(member) && this.given === undefined) {
       if ((await member.join()).leader === member.id) {

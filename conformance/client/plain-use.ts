@@ -10,16 +10,19 @@ import { Consumer } from './consumer.ts';
 import { Producer } from './producer.ts';
 import { Topic } from './topic.ts';
 
+/** Lets a consumer read three records, without a fault. */
 async function consume(context: ClientContext, topic: Topic): Promise<void> {
   const consumer = await Consumer.reading(context, topic);
   await topic.write(3);
   await consumer.catchUp();
 }
 
+/** Lets a producer store records, without a fault. */
 async function produce(context: ClientContext, topic: Topic): Promise<void> {
   await (await Producer.writing(context, topic)).store();
 }
 
+/** Lets a producer commit one transaction, without a fault. */
 async function commit(context: ClientContext, topic: Topic): Promise<void> {
   const producer = await Producer.open(context, topic, { transactionalId: context.topicName('transaction') });
   await producer.performs('begin');
@@ -27,6 +30,7 @@ async function commit(context: ClientContext, topic: Topic): Promise<void> {
   await producer.performs('commit');
 }
 
+/** Defines a case without a fault, which shows whether the client works at all. */
 const useOf = (name: string, operations: ClientCase['operations'], use: typeof consume): ClientCase => ({
   id: `clients/plain-${name}`,
   why: 'Nothing goes wrong.',

@@ -5,12 +5,13 @@ export type Field = 'value' | 'key' | 'headers' | 'timestamp' | 'timestampType';
 
 const shownLength = 80;
 
+/** Formats a value as JSON, and shortens a long one. */
 export function shown(content: unknown): string {
   const text = JSON.stringify(content) ?? 'nothing';
   return text.length > shownLength ? `${text.slice(0, shownLength)}… (${text.length} characters)` : text;
 }
 
-/** "an empty value", "the key "k"". */
+/** Names a field with its content, such as `an empty value` or `the key "k"`. */
 export function described(field: Field, content: unknown): string {
   const name = field === 'timestampType' ? 'timestamp type' : field;
   if (content === '') return `an empty ${name}`;

@@ -21,6 +21,7 @@ export class RunnerDelay {
   readonly #beganMs = performance.now();
   #tickedMs = this.#beganMs;
 
+  /** Whether the runner was late by enough to explain a client's timeout. */
   get isNoticeable(): boolean {
     const harmlessMs = Math.max(noticeableMs, noticeableShare * (this.#tickedMs - this.#beganMs));
     return this.longestMs > noticeableMs || this.totalMs > harmlessMs;
@@ -33,10 +34,12 @@ export class RunnerDelay {
     return await answer.finally(() => this.#pending.delete(request));
   }
 
+  /** Stops measuring. */
   stop(): void {
     clearInterval(this.#timer);
   }
 
+  /** Measures how late the runner's timer and its pending work are. */
   #tick(): void {
     const nowMs = performance.now();
     const passedMs = nowMs - this.#tickedMs;

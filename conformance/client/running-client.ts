@@ -21,7 +21,10 @@ import { batchesIn, textOf } from './proxy/answers.ts';
 import type { BrokerProxy } from './proxy/proxy.ts';
 import type { Exchange } from './proxy/proxy-connection.ts';
 
-/** Asking for events costs CPU time on both sides, so a long wait asks less often. */
+/**
+ * Returns the pause after this many polls. Asking for events costs CPU time on both sides, so a long wait
+ * asks less often.
+ */
 const pauseMsAfter = (looks: number): number => (looks < 10 ? 50 : 200);
 /**
  * A client that has not done what is awaited after this time has stalled. The longest pause of a tested
@@ -96,6 +99,7 @@ export class RunningClient {
     this.#timeoutScale = timeoutScale;
   }
 
+  /** Performs an operation on the client. If the library does not support it, the case does not apply. */
   async call<Name extends ClientOperation>(operation: Name, args: ClientArgs<Name>): Promise<object> {
     if (this.#isKilled) throw new Error(`${operation} would start a killed client again`);
     this.#hasStarted = true;
@@ -113,7 +117,10 @@ export class RunningClient {
     });
   }
 
-  /** An adapter that fails at once has not just been slow. */
+  /**
+   * Sends an operation to the adapter, and notes whether a failure was a crash or silence. An adapter that
+   * fails at once has not just been slow.
+   */
   async #ask(operation: string, args: object): Promise<Answer> {
     const lateMs = performance.now() + shortPatienceMs * this.#timeoutScale;
     try {
@@ -130,11 +137,15 @@ export class RunningClient {
     await this.process.kill();
   }
 
+  /** Whether the client has started, and has neither been killed nor ended. */
   get isRunning(): boolean {
     return this.#hasStarted && !this.#isKilled && this.named('ended').length === 0;
   }
 
-  /** Several clients can share a proxy. The API or the records of a request rule out most of them. */
+  /**
+   * Whether this client may have sent the request. Several clients can share a proxy. The API or the records
+   * of a request rule out most of them.
+   */
   maySend(exchange: Exchange): boolean {
     if (/^(ApiVersions|Metadata|FindCoordinator)$/.test(exchange.api)) return true;
     if (exchange.api !== 'Produce') return /Producer|Txn/.test(exchange.api) === this.#isProducer;
@@ -145,11 +156,12 @@ export class RunningClient {
     return this.#isProducer && (!value || sent.some((record) => record.value === value));
   }
 
-  /** A report shows only what follows, because the client has passed all that came before. */
+  /** Makes reports show only what follows, because the client has passed all that came before. */
   beginEvidence(): void {
     this.shownFromMs = performance.now();
   }
 
+  /** The events of this kind that the client has reported. */
   named<Name extends ClientEvent['event']>(name: Name): Named<Name>[] {
     return this.events.filter((event): event is Named<Name> => event.event === name);
   }
@@ -160,8 +172,8 @@ export class RunningClient {
   }
 
   /**
-   * Those that it has reported after it received the situations of the case. Only they can meet a
-   * requirement.
+   * The errors that the client has reported after it received the situations of the case. Only they can meet
+   * a requirement.
    */
   get errors(): string[] {
     const sinceMs = this.#situationMs;
@@ -207,6 +219,9 @@ export class RunningClient {
     return this.calls.filter(({ operation }) => operation !== 'consumer.open')[results]?.operation;
   }
 
+  /**
+   * Says why a wait should end: the client has reported an error, repeats a request, or has used up its time.
+   */
   #stalled(
     waitedMs: number,
     before: { readonly errors: number; readonly requests: number },
@@ -269,6 +284,7 @@ export class RunningClient {
     if (unreached !== undefined) throw new CaseEnded(unreached);
   }
 
+  /** The time at which the client had received all situations of the case. */
   get #situationMs(): number {
     return Math.max(0, ...this.proxy.situations.map(({ receivedMs }) => receivedMs));
   }

@@ -34,10 +34,12 @@ export class TestBed {
     this.#timeoutScale = timeoutScale;
   }
 
+  /** The client that a report shows: the one that has failed, or else the first with requests. */
   get shownClient(): RunningClient {
     return this.blamed ?? this.clients.find(({ proxy }) => proxy.exchanges.length > 0) ?? this.clients[0]!;
   }
 
+  /** Opens another proxy in front of the brokers. */
   async newProxy(): Promise<BrokerProxy> {
     if (this.#isClosed) throw new Error('the case has ended');
     const proxy = await BrokerProxy.open(this.#session.nodes, this.delay);
@@ -52,7 +54,7 @@ export class TestBed {
     return client;
   }
 
-  /** A client of the runner serves one caller at a time. */
+  /** Makes another client of the runner, since each serves one caller at a time. */
   newRunnerClient(): KafkaClient {
     const client = new KafkaClient(this.#session, new Transcript());
     this.#runnerClients.push(client);
@@ -66,7 +68,10 @@ export class TestBed {
     await Promise.allSettled(this.#runnerClients.splice(0).map((client) => client.dispose()));
   }
 
-  /** A case that has reached its time limit is still running, and must start nothing more. */
+  /**
+   * Ends all clients and proxies, and refuses new ones. A case that has reached its time limit is still
+   * running, and must start nothing more.
+   */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.delay.stop();

@@ -51,7 +51,7 @@ const namedFields: Readonly<Record<string, string>> = {
 const startOf = ({ shownFromMs }: RunningClient, focus?: Focus): number =>
   (focus?.atMs ?? focus?.exchanges.at(-1)?.arrivedMs ?? shownFromMs) < shownFromMs ? 0 : shownFromMs;
 
-/** Those that a report is about, by their arrival. */
+/** Lists the exchanges that a report is about, by their arrival. */
 export const shownExchanges = (client: RunningClient, focus?: Focus): Exchange[] =>
   [...client.proxy.exchanges, ...client.proxy.ignored]
     .filter(
@@ -61,9 +61,11 @@ export const shownExchanges = (client: RunningClient, focus?: Focus): Exchange[]
     )
     .sort((one, other) => one.arrivedMs - other.arrivedMs);
 
+/** Whether the proxy has left a request without a response. */
 export const isUnanswered = ({ proxy }: RunningClient, exchange: Exchange): boolean =>
   exchange.outcome === 'silence' || (exchange.outcome === undefined && proxy.ignored.includes(exchange));
 
+/** Builds the timeline of a client from its calls, its exchanges, its events and the notes of the case. */
 export function timelineOf(client: RunningClient, focus?: Focus): TimelineLine[] {
   const others: TimelineLine[] = [
     ...client.proxy.notes.map((note) => ({ ...note, who: 'cluster' as const })),
@@ -84,7 +86,7 @@ export function timelineOf(client: RunningClient, focus?: Focus): TimelineLine[]
   }));
 }
 
-/** Settings may have been drawn, so a timeline always has them. */
+/** Describes a call of the application. Settings may have been drawn, so a timeline always has them. */
 function callLine({ operation, args, atMs }: RunningClient['calls'][number]): TimelineLine {
   if (!operation.endsWith('.open')) {
     const { topic: _, ...details } = args as { topic?: string };
@@ -96,6 +98,7 @@ function callLine({ operation, args, atMs }: RunningClient['calls'][number]): Ti
   return { atMs, who: 'application', text: `calls ${operation} with ${texts.join(', ')}`, isKept: true };
 }
 
+/** Describes a request and its response as lines of the timeline. */
 function exchangeLines(exchange: Exchange, isSilent: boolean, focus: Focus | undefined): TimelineLine[] {
   const {
     api,
@@ -134,11 +137,13 @@ function exchangeLines(exchange: Exchange, isSilent: boolean, focus: Focus | und
   return [{ ...last, atMs: arrivedMs, text: `${sent} → ${result}`, isRoutine: isUsual || isElsewhere }];
 }
 
+/** Lists the noteworthy fields of a row that have a value, each with its name. */
 const namedIn = (row: Tree): string[] =>
   Object.entries(namedFields).flatMap(([field, name]) =>
     Number(row[field] ?? -1) >= 0 ? `${name} ${row[field]}` : [],
   );
 
+/** Describes a sent batch by its values and sequence, and a fetched one by its offsets and epoch. */
 function batchText(batch: ParsedBatch, isSent: boolean): string {
   if (!isSent)
     return `${batch.control ? 'marker' : 'offsets'} ${batch.baseOffset} to ${lastOffset(batch)} of epoch ${batch.partitionLeaderEpoch}`;
@@ -148,7 +153,7 @@ function batchText(batch: ParsedBatch, isSent: boolean): string {
     : `${values} with producer epoch ${batch.producerEpoch} and sequence ${batch.baseSequence}`;
 }
 
-/** For example `partition 0 at 12 (current epoch 1)`. */
+/** Describes the noteworthy fields of a message, such as `partition 0 at 12 (current epoch 1)`. */
 function fieldsOf(message: Tree, only: number | undefined): string[] {
   const ofPartitions = partitionsIn(message).flatMap(({ index, row }) => {
     const offsets = offsetFields.filter((name) => name in row).map((name) => `at ${row[name]}`);
@@ -167,7 +172,10 @@ function fieldsOf(message: Tree, only: number | undefined): string[] {
   return [...namedIn(message), ...ofPartitions];
 }
 
-/** Consecutive records that were collected together have one line. */
+/**
+ * Describes the events that the client has reported. Consecutive records that were collected together have
+ * one line.
+ */
 function eventLines({ events, seenMs }: RunningClient, focus: Focus | undefined): TimelineLine[] {
   const lines: TimelineLine[] = [];
   let first = 0;
@@ -180,12 +188,14 @@ function eventLines({ events, seenMs }: RunningClient, focus: Focus | undefined)
   return lines;
 }
 
+/** Whether `next` delivers the record directly after `one`. */
 const follows = (one: ClientEvent, next: ClientEvent | undefined): boolean =>
   one.event === 'record' &&
   next?.event === 'record' &&
   next.partition === one.partition &&
   next.offset === one.offset + 1;
 
+/** Describes one event of the client. `earlier` counts the records before it that share its line. */
 function eventText(each: ClientEvent, earlier: number): string {
   switch (each.event) {
     case 'record':

@@ -17,6 +17,7 @@ export type RecordContent = Pick<TopicRecord, 'value' | 'key' | 'headers' | 'tim
 
 const EARLIEST = -2n;
 
+/** Makes the ending of a case that has not reached its situation. */
 const notReached = (reason: string): CaseEnded =>
   new CaseEnded({ kind: 'inconclusive', cause: 'not-reached', reason });
 
@@ -251,6 +252,7 @@ export class Topic {
   }
 }
 
+/** Converts the records of a batch into the form in which clients report them. */
 export const recordsOf = ({ records, timestampType }: ParsedBatch, partition: number): TopicRecord[] =>
   records.map(({ offset, key, value, headers, timestamp }) => ({
     partition,

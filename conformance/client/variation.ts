@@ -8,18 +8,20 @@ import type { FastCheck } from '../properties/scenarios/fields.ts';
 import type { ClientContext, Variation } from './client-case.ts';
 
 /**
- * With a short age, a client can miss that it has to ask for Metadata after an error. So the long one is
- * drawn most often.
+ * Returns the arbitrary for the maximum age of a client's metadata. With a short age, a client can miss that
+ * it has to ask for Metadata after an error. So the long one is drawn most often.
  */
 export const metadataAges = (fc: FastCheck): Arbitrary<number> =>
   fc.constantFrom(300_000, 300_000, 5_000, 1_000);
 
+/** Returns the arbitrary that chooses one offered value for each setting of a library. */
 export const librarySettings = (fc: FastCheck, offered: OfferedSettings = {}): Arbitrary<LibrarySettings> =>
   fc.record(
     Object.fromEntries(Object.entries(offered).map(([name, values]) => [name, fc.constantFrom(...values)])),
     { noNullPrototype: true },
   );
 
+/** Draws one value from an arbitrary, with the seed of the case. */
 export async function drawn<Value>(
   { random }: ClientContext,
   of: (fc: FastCheck) => Arbitrary<Value>,
@@ -28,7 +30,10 @@ export async function drawn<Value>(
   return fc.sample(fc.noBias(of(fc)), { seed: random(2 ** 31), numRuns: 1 })[0]!;
 }
 
-/** Call it before anything else draws, so that a repetition of the case gets the same variation. */
+/**
+ * Draws the settings and the workload of a case's clients. Call it before anything else draws, so that a
+ * repetition of the case gets the same variation.
+ */
 export async function varied(context: ClientContext): Promise<ClientContext> {
   const { consumer, producer } = context.testBed.library.settings;
   const variation = await drawn<Variation>(context, (fc) =>

@@ -17,7 +17,10 @@ interface Change extends Pick<ClientCase, 'why' | 'axes'> {
   apply(context: ClientContext, topic: Topic): unknown;
 }
 
-/** `faults` is a name in the table, or has one for each value of an axis. */
+/**
+ * Defines the change that gives two requests of an API a fault. `faults` is a name in the table, or has one
+ * for each value of an axis.
+ */
 function fault(
   api: string,
   faults: string | readonly [string, Record<string, string>],
@@ -35,6 +38,7 @@ function fault(
   };
 }
 
+/** Defines the change that moves the partition before a request of this API reaches its leader. */
 const move = (api: string): Change => ({
   why: `The partition moves before a ${api} reaches its leader.`,
   async apply({ proxy }, topic) {
@@ -45,13 +49,14 @@ const move = (api: string): Change => ({
 
 type Start = (context: ClientContext, topic: Topic, change: () => unknown) => Promise<Consumer | Producer>;
 
+/** Applies the change, writes three records, and opens a consumer of a new group. */
 const newConsumer: Start = async (context, topic, change) => {
   await change();
   await topic.write(3);
   return await Consumer.open(context, topic);
 };
 
-/** Its group has read the first of two batches. */
+/** Applies the change, and opens a consumer whose group has read the first of two batches. */
 const laterMember: Start = async (context, topic, change) => {
   await change();
   await topic.write(3);
@@ -62,6 +67,7 @@ const laterMember: Start = async (context, topic, change) => {
   return consumer;
 };
 
+/** Opens a consumer that has read, and then applies the change and writes three more records. */
 const reader: Start = async (context, topic, change) => {
   const consumer = await Consumer.reading(context, topic);
   const written = context.proxy.gate('Fetch');
@@ -72,6 +78,7 @@ const reader: Start = async (context, topic, change) => {
   return consumer;
 };
 
+/** Returns the start that opens a producer, applies the change, and then sends two records. */
 const writer =
   (idempotent: boolean): Start =>
   async (context, topic, change) => {
@@ -81,6 +88,7 @@ const writer =
     return producer;
   };
 
+/** Defines a case that applies one change to a client, and checks that the client continues. */
 function alias(
   name: string,
   checks: readonly RequirementId[],

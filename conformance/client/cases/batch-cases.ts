@@ -16,13 +16,18 @@ import { Topic } from '../topic.ts';
 
 const committedOnly = { isolation: 'read_committed' } as const;
 
-/** The case is about the answer with this offset. */
+/**
+ * Makes the proxy return one batch in each Fetch response. The case is about the response with this offset.
+ */
 function oneBatchAtATime({ proxy }: ClientContext, offset: number): void {
   proxy.on('Fetch', (call) => withRecords(call, ([first]) => first!.bytes));
   proxy.situation(batchAt(offset));
 }
 
-/** Three batches of five records, of which compaction has left only these of the second one. */
+/**
+ * Creates a topic with three batches of five records, of which compaction seems to have left only `kept` of
+ * the second one.
+ */
 async function compacted(context: ClientContext, kept: readonly number[]): Promise<Topic> {
   const topic = await Topic.create(context);
   for (let batches = 0; batches < 3; batches++) await topic.write(5);

@@ -13,6 +13,7 @@ import { varied } from '../variation.ts';
 const longFaultsPerClient = 8;
 const mostClients = 6;
 
+/** Distributes the trials over several clients, and runs them at the same time. */
 async function giveFaults(sweep: Sweep, trials: readonly Trial[], perClient: number): Promise<void> {
   if (trials.length === 0) return;
   const clients = Math.min(Math.ceil(trials.filter(({ next }) => next).length / perClient) || 1, mostClients);
@@ -25,6 +26,7 @@ async function giveFaults(sweep: Sweep, trials: readonly Trial[], perClient: num
   for (const result of results) if (result.status === 'rejected') throw result.reason;
 }
 
+/** Defines the case that gives each request of a role every fault of the table. */
 function eachFaultCase(role: Role): ClientCase {
   const checks =
     role.name === 'consumer' ? (['CLT-093', 'CLT-001'] as const) : (['CLT-094', 'CLT-002'] as const);

@@ -12,7 +12,7 @@ const takeovers = [
   { name: 'long', afterMs: longFaultMs },
 ];
 
-/** Metadata leaves out the brokers that are added to the returned set. */
+/** Makes Metadata leave out the brokers that are added to the returned set. */
 function fencedBrokers({ proxy }: ClientContext, controllerId: number): Set<unknown> {
   const fenced = new Set<unknown>();
   proxy.on(
@@ -28,6 +28,7 @@ function fencedBrokers({ proxy }: ClientContext, controllerId: number): Set<unkn
   return fenced;
 }
 
+/** Defines the case in which brokers stay down, and a client in this role must move to the others. */
 function failoverCase(role: Role): ClientCase {
   const checks =
     role.name === 'consumer' ? (['CLT-095', 'CLT-001'] as const) : (['CLT-096', 'CLT-002'] as const);

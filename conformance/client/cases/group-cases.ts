@@ -10,7 +10,7 @@ import type { Fault } from '../proxy/fault.ts';
 import { answerTo, answerWith, batchAt } from '../situations.ts';
 import { Topic } from '../topic.ts';
 
-/** The topic has six records, of which the last three came after the fault. */
+/** Checks that the consumer continues, and commits the three records that came after the fault. */
 async function readsAndCommits(consumer: Consumer, requirement: RequirementId): Promise<void> {
   await consumer.continues(requirement);
   if (consumer.missing.length === 0)

@@ -13,6 +13,7 @@ import { Sweep } from '../recovery/sweep.ts';
 import { Topic } from '../topic.ts';
 import { varied } from '../variation.ts';
 
+/** Holds one message of the client during each event, and checks that the client recovers. */
 async function holdDuring(
   context: ClientContext,
   role: Role,
@@ -30,6 +31,7 @@ async function holdDuring(
   await sweep.run(trials, (some) => new FaultSeries(sweep).run(some));
 }
 
+/** Defines the case in which each request or response of a role arrives late. */
 function lateCase(role: Role): ClientCase {
   const checks: Checks = role.name === 'consumer' ? ['CLT-099', 'CLT-001'] : ['CLT-100', 'CLT-002'];
   const apis = Object.keys(role.requests).filter((api) => api !== 'ApiVersions');

@@ -10,14 +10,14 @@ const soon = { metadataMaxAgeMs: 1_000 };
 const outageMs = 6_000;
 const connections = ['closed', 'silent'];
 
-/** Its partition has moved, so that the topic that replaces it has a lower leader epoch. */
+/** Creates a topic and moves its partition, so that the topic that replaces it has a lower leader epoch. */
 async function movedTopic(context: ClientContext): Promise<Topic> {
   const topic = await Topic.create(context);
   await topic.moveTo(topic.brokers[1]);
   return topic;
 }
 
-/** The client gets no answer until the outage is over. */
+/** Makes all brokers unreachable for a while, and runs `meanwhile` during that outage. */
 async function outage(
   { axis, client, proxy }: ClientContext,
   meanwhile: () => Promise<unknown>,

@@ -9,7 +9,7 @@ import { readUnreplicated } from '../recovery/unreplicated-records.ts';
 import { answerTo, positionOutsideTheLog } from '../situations.ts';
 import { Topic } from '../topic.ts';
 
-/** A consumer whose group has read up to offset 2, in a log that begins at offset 4. */
+/** Prepares a consumer whose group has read up to offset 2, in a log that begins at offset 4. */
 async function behindTheLog(context: ClientContext, topic: Topic): Promise<Consumer> {
   await topic.write(4);
   await topic.write(4);
@@ -21,8 +21,8 @@ async function behindTheLog(context: ClientContext, topic: Topic): Promise<Consu
 }
 
 /**
- * The consumer has to begin at the end of the log. Returns when it has asked for the records from there, or
- * has reported an error.
+ * Opens a consumer that has to begin at the end of the log. Returns when it has asked for the records from
+ * there, or has reported an error.
  */
 async function atTheEnd({ proxy, subject }: ClientContext, topic: Topic, consumer: Consumer): Promise<void> {
   const end = BigInt(topic.records.at(-1)!.offset + 1);

@@ -72,11 +72,14 @@ function withAllParts({ subject }: ClientContext): { records: RecordContent[]; f
   };
 }
 
-/** Only headers with the same key have an order. */
+/**
+ * Returns a field of a record in the form in which it is compared. Only headers with the same key have an
+ * order.
+ */
 const comparable = (record: Parts, field: Field): unknown =>
   field === 'headers' ? record.headers?.toSorted((a, b) => a.key.localeCompare(b.key)) : record[field];
 
-/** The first part in which each record differs from the one with its value. */
+/** Describes the first part in which each record differs from the one with its value. */
 function differences(
   expected: readonly Parts[],
   found: readonly Parts[],
@@ -120,6 +123,7 @@ async function reads(
   );
 }
 
+/** Creates a topic with these settings, and opens a consumer of it. */
 async function openConsumer(
   context: ClientContext,
   configs = {},
@@ -155,6 +159,7 @@ async function writes(
   ]);
 }
 
+/** Creates a topic with these settings, and opens a producer for it with the case's codec. */
 async function openProducer(
   context: ClientContext,
   configs = {},

@@ -10,8 +10,8 @@ import { answerTo } from '../situations.ts';
 import { Topic } from '../topic.ts';
 
 /**
- * A consumer that has read, and has sent four more Fetch requests. The case does not apply if it asks for no
- * session.
+ * Opens a consumer, and waits until it has read and has sent four more Fetch requests. The case does not
+ * apply if it asks for no session.
  */
 async function withSessions(context: ClientContext, topic: Topic): Promise<Consumer> {
   const { proxy, subject } = context;
@@ -24,6 +24,7 @@ async function withSessions(context: ClientContext, topic: Topic): Promise<Consu
   throw new CaseEnded({ kind: 'inapplicable', reason: 'the client asks for no fetch session' });
 }
 
+/** Whether a Fetch continues a session. */
 const isIncremental = ({ request }: Pick<Call, 'request'>): boolean => (request.sessionEpoch as number) > 0;
 const unless = 'the client continues no fetch session';
 

@@ -10,10 +10,12 @@ import { Topic } from '../topic.ts';
 
 const name = 'transaction';
 
+/** Opens a producer with the case's transactional id. */
 async function opened(context: ClientContext, topic: Topic): Promise<Producer> {
   return await Producer.open(context, topic, { transactionalId: context.topicName(name) });
 }
 
+/** Opens a transactional producer, and begins a transaction. */
 async function inTransaction(context: ClientContext, topic: Topic): Promise<Producer> {
   const producer = await opened(context, topic);
   await producer.performs('begin');
@@ -21,15 +23,15 @@ async function inTransaction(context: ClientContext, topic: Topic): Promise<Prod
 }
 
 /**
- * The committed values. A new producer with the same id first ends what is open, and gets its epoch only
- * after the markers are written.
+ * Reads the committed values. The committed values. A new producer with the same id first ends what is open,
+ * and gets its epoch only after the markers are written.
  */
 async function committed(context: ClientContext, topic: Topic): Promise<(string | null)[]> {
   await openProducer(context, { name });
   return (await topic.stored('read_committed')).map(({ value }) => value);
 }
 
-/** The result of a step as a fault, if the client has reported nothing. */
+/** Converts the result of a step into a stall, if the client has reported neither success nor an error. */
 const silence = (result: string): Violation | undefined =>
   violation('stall', result !== 'done' && result !== 'error' && result);
 

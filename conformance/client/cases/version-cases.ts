@@ -33,7 +33,7 @@ const ofRelease23: Readonly<Record<string, number>> = {
 
 type Highest = (api: string) => number | undefined;
 
-/** The real answer without the versions that an older release lacks. */
+/** Answers ApiVersions as the real broker does, but without the versions that an older release lacks. */
 async function asOlderBroker(call: Call, highest: Highest): Promise<Tree> {
   if (call.version > highest('ApiVersions')!)
     return { errorCode: errorCodes.UNSUPPORTED_VERSION, apiKeys: [] };
@@ -46,7 +46,7 @@ async function asOlderBroker(call: Call, highest: Highest): Promise<Tree> {
   return { errorCode: 0, apiKeys };
 }
 
-/** The requests to these brokers that such a release does not serve. */
+/** Describes the requests to these brokers that such a release does not serve. */
 const beyond = ({ proxy }: ClientContext, highest: Highest, nodes: readonly number[]): string[] =>
   proxy.exchanges
     .filter(
@@ -58,7 +58,9 @@ const beyond = ({ proxy }: ClientContext, highest: Highest, nodes: readonly numb
         `it sent ${api} v${version}, and the broker had advertised up to v${highest(api)}`,
     );
 
+/** The highest version of an API in Apache Kafka 2.3. */
 const asRelease23: Highest = (api) => ofRelease23[api];
+/** The highest version of an API in Apache Kafka 3.9. */
 const asRelease39: Highest = (api) => specifiedRange(api, '3.9.2')?.max;
 const unless = 'the client does not send ApiVersions';
 const tooOld = 'the client does not work with brokers of this release';

@@ -3,6 +3,7 @@ import { leaderless } from '../fuzz/fault-table.ts';
 import { rowsOf, withPartitions } from '../proxy/answers.ts';
 import type { Fault } from '../proxy/fault.ts';
 
+/** Makes Metadata show this partition without a leader, until the returned fault ends. */
 export function withoutLeader({ proxy }: ClientContext, partition: number): Fault {
   return proxy.on('Metadata', async ({ forward }) => {
     const answer = await forward();

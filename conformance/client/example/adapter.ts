@@ -8,6 +8,7 @@ import { ExampleConsumer } from './consumer.ts';
 import { ExampleProducer } from './producer.ts';
 
 const events: ClientEvent[] = [];
+/** Queues an event for the runner. */
 const emit = (event: ClientEvent): void => void events.push(event);
 let consumer: ExampleConsumer;
 let producer: ExampleProducer;

@@ -40,6 +40,7 @@ export class Broker {
     this.#timeoutMs = timeoutMs;
   }
 
+  /** Connects to a broker, and learns its API versions. */
   static async connect(address: string, timeoutMs: number): Promise<Broker> {
     const socket = await RawClient.connect(address).catch(() => {
       throw new Retriable(`no connection to ${address}`);
@@ -52,12 +53,14 @@ export class Broker {
     return broker;
   }
 
+  /** The highest version of an API that the client and the broker share. */
   version(api: string): number {
     const advertised = this.#versions.get(api);
     if (advertised === undefined) throw new Retriable(`the broker does not serve ${api}`);
     return Math.min(known[api]!, advertised); // CLT-003
   }
 
+  /** Sends a request once the broker's last throttle time has passed, and returns the response. */
   async ask(api: string, body: Tree): Promise<Tree> {
     const throttledMs = this.#readyMs - performance.now();
     if (throttledMs > 0) await new Promise((resolve) => setTimeout(resolve, throttledMs)); // CLT-069
@@ -66,6 +69,7 @@ export class Broker {
     return answer;
   }
 
+  /** Sends one request, and waits for its response until the request timeout. */
   async #exchange(api: string, version: number, body: Tree): Promise<Tree> {
     const request = encodeRequest(api, version, body, { correlationId: 0, clientId: 'example' });
     const timer = setTimeout(() => this.#socket.close(), this.#timeoutMs); // CLT-030, CLT-089, CLT-090

@@ -75,18 +75,20 @@ export class Cluster {
     this.#renewAtMs = performance.now() + this.#settings.metadataMaxAgeMs;
   }
 
+  /** Returns a connection to some known broker. */
   async any(): Promise<Broker> {
     const addresses = [...this.#addresses.values()];
     return await this.#connection(addresses[this.#attempts % addresses.length] ?? '');
   }
 
+  /** Returns a connection to the broker with this id. */
   async broker(id: number): Promise<Broker> {
     const address = this.#addresses.get(id);
     if (address === undefined) throw new Retriable('a partition has no leader'); // CLT-010
     return await this.#connection(address);
   }
 
-  /** Of a group, or with the key type 1 of a transactional id. */
+  /** Returns a connection to the coordinator of a group, or with the key type 1 of a transactional id. */
   async coordinator(key: string, keyType: 0 | 1): Promise<Broker> {
     if (this.#coordinator === undefined) {
       const found = await (await this.any()).ask('FindCoordinator', { key, keyType });
@@ -96,6 +98,7 @@ export class Cluster {
     return await this.#connection(this.#coordinator);
   }
 
+  /** Returns the open connection to an address, or makes a new one. */
   async #connection(address: string): Promise<Broker> {
     const open = this.#connections.get(address);
     if (open?.isClosed === false) return open;

@@ -38,6 +38,7 @@ export class ExampleConsumer {
     for (;;) await this.#cluster.retrying(() => this.#poll());
   }
 
+  /** Queues a change of the positions for the next poll. */
   seek({ offsets }: ClientArgs<'consumer.seek'>): void {
     const move = (): void => {
       for (const { partition, offset } of offsets) {
@@ -48,18 +49,21 @@ export class ExampleConsumer {
     this.#calls.push(move); // CLT-098
   }
 
+  /** Queues a pause or its end for the next poll. */
   setPaused(isPaused: boolean): void {
     this.#calls.push(() => {
       this.#isPaused = isPaused;
     });
   }
 
+  /** Queues a commit of all positions for the next poll. */
   commit(): void {
     this.#calls.push(async () => {
       for (const [partition, { offset }] of this.#positions) await this.#group.commit(partition, offset);
     });
   }
 
+  /** Performs the queued calls of the application, and reports each result. */
   async #serveCalls(): Promise<void> {
     for (const call of this.#calls.splice(0)) {
       try {
@@ -71,6 +75,10 @@ export class ExampleConsumer {
     }
   }
 
+  /**
+   * Does one round of work: joins if necessary, serves calls, fetches from each leader, and sends a
+   * heartbeat.
+   */
   async #poll(): Promise<void> {
     await this.#cluster.renew(this.#settings.topic);
     if (this.#group.assigned === undefined) {
@@ -96,12 +104,14 @@ export class ExampleConsumer {
     return this.#cluster.leaders.get(partition)?.id ?? -1;
   }
 
+  /** Sets the first position of a partition: the committed offset, or else that of the reset policy. */
   async #begin(partition: number): Promise<void> {
     const committed = await this.#group.committed(partition);
     const offset = committed >= 0n ? committed : await this.#reset(partition); // CLT-060, CLT-097
     this.#positions.set(partition, { offset, epoch: -1 });
   }
 
+  /** Looks up the offset that the reset policy demands. */
   async #reset(partitionIndex: number): Promise<bigint> {
     const { reset } = this.#settings;
     if (reset === 'none') throw new Fatal('the partition has no position'); // CLT-055
@@ -115,6 +125,7 @@ export class ExampleConsumer {
     return row!.offset as bigint;
   }
 
+  /** Fetches these partitions from their leader, and delivers their records. */
   async #fetch(leader: number, numbers: readonly number[]): Promise<void> {
     const broker = await this.#cluster.broker(leader);
     const partitions = numbers.map((partition) => ({
@@ -142,6 +153,10 @@ export class ExampleConsumer {
     for (const row of rows) await this.#take(row); // CLT-059, CLT-068
   }
 
+  /**
+   * Delivers the records of one fetched partition and commits its position, or resets it if it is out of
+   * range.
+   */
   async #take(row: Tree): Promise<void> {
     const partition = row.partitionIndex as number;
     const position = this.#positions.get(partition)!;

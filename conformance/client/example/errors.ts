@@ -33,8 +33,10 @@ const retriable: ReadonlySet<string> = new Set([
   'INVALID_FETCH_SESSION_EPOCH',
 ]);
 
+/** The name of an error code. */
 export const nameOf = (errorCode: unknown): string => errorName(errorCode as number) ?? `error ${errorCode}`;
 
+/** Throws `Retriable` or `Fatal` for an error code other than 0. */
 export function throwIfError(errorCode: unknown): void {
   if (errorCode === 0) return;
   const name = nameOf(errorCode);

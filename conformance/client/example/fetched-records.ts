@@ -17,6 +17,7 @@ export interface Position {
 
 type Taken = Omit<TopicRecord, 'partition'>;
 
+/** Converts a fetched record into the form that the application gets. */
 function forApplication(batch: ParsedBatch, record: ParsedRecord): Taken {
   const createTime = batch.baseTimestamp + record.timestampDelta; // CLT-073
   return {
@@ -29,6 +30,7 @@ function forApplication(batch: ParsedBatch, record: ParsedRecord): Taken {
   };
 }
 
+/** Returns the records of a fetched partition that the application must get, and advances the position. */
 export function takeRecords(partition: Tree, position: Position): Taken[] {
   const { batches } = readBatches((partition.records ?? new Uint8Array(0)) as Uint8Array); // CLT-044, CLT-051
   let pending = rowsOf(partition.abortedTransactions);

@@ -31,6 +31,7 @@ export class Membership {
     this.#topic = topic;
   }
 
+  /** Joins the group, assigns the partitions if it is the leader, and learns its own. */
   async join(): Promise<void> {
     const protocols = [{ name: 'round-robin', metadata: subscription(this.#topic) }];
     const joined = await this.#ask('JoinGroup', {
@@ -55,13 +56,14 @@ export class Membership {
     this.assigned = rowsOf(own.assignedPartitions).flatMap(({ partitions }) => partitions as number[]);
   }
 
+  /** Sends a heartbeat, or gives up the assignment if the number of partitions has changed. */
   async heartbeat(): Promise<void> {
     if (this.#cluster.leaders.size !== this.#partitionsAtJoin)
       this.assigned = undefined; // CLT-015
     else this.#check((await this.#ask('Heartbeat', { generationId: this.#generationId })).errorCode);
   }
 
-  /** −1 if the group has none. */
+  /** Fetches the committed offset of a partition; −1 if the group has none. */
   async committed(partition: number): Promise<bigint> {
     const coordinator = await this.#cluster.coordinator(this.#groupId, 0);
     const topics = [{ name: this.#topic, partitionIndexes: [partition] }];
@@ -79,6 +81,7 @@ export class Membership {
     this.#check(rowsOf(rowsOf(answer.topics)[0]!.partitions)[0]!.errorCode); // CLT-087, CLT-088
   }
 
+  /** Encodes the partitions that round robin gives one member. */
   #share(member: number, members: number): Uint8Array {
     const partitions = [...this.#cluster.leaders.keys()].filter(
       (partition) => partition % members === member, // CLT-104
@@ -90,12 +93,16 @@ export class Membership {
     ]);
   }
 
+  /**
+   * Throws for an error code, after it has dropped the member id or assignment that the error invalidates.
+   */
   #check(errorCode: unknown): void {
     if (nameOf(errorCode) === 'UNKNOWN_MEMBER_ID') this.#memberId = ''; // CLT-065
     if (endsGeneration.includes(nameOf(errorCode))) this.assigned = undefined;
     throwIfError(errorCode);
   }
 
+  /** Sends a request of this member to the coordinator. */
   async #ask(api: string, body: Tree): Promise<Tree> {
     const coordinator = await this.#cluster.coordinator(this.#groupId, 0);
     return await coordinator.ask(api, { groupId: this.#groupId, memberId: this.#memberId, ...body });

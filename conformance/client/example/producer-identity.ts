@@ -22,12 +22,16 @@ export class ProducerIdentity {
     this.#transactionalId = transactionalId;
   }
 
-  /** A producer with a transactional id does this once: a second time would fence a successor. */
+  /**
+   * Gets a producer id if the producer needs one and has none. A producer with a transactional id does this
+   * once: a second time would fence a successor.
+   */
   async obtain(): Promise<void> {
     if (this.#id !== undefined || !this.#isIdempotent) return; // CLT-042
     await this.#initialise();
   }
 
+  /** Sends InitProducerId, and starts all sequences anew. */
   async #initialise(): Promise<void> {
     const answer = await this.#ask('InitProducerId', { ...this.#id, transactionTimeoutMs: 60_000 });
     throwIfError(answer.errorCode);
@@ -35,6 +39,7 @@ export class ProducerIdentity {
     this.#sequences.clear();
   }
 
+  /** The producer fields for the next batch of a partition. */
   headerFor(partition: number): BatchSpec {
     if (this.#id === undefined) return {}; // CLT-105
     return {
@@ -44,17 +49,22 @@ export class ProducerIdentity {
     };
   }
 
+  /** Advances the sequence of a partition by the records that were stored. */
   advance(partition: number, records: number): void {
     this.#sequences.set(partition, (this.#sequences.get(partition) ?? 0) + records);
   }
 
-  /** The batch may be stored or not, so its sequence must not be used for other records. */
+  /**
+   * Gives up the producer id, or marks the transaction as failed. The batch may be stored or not, so its
+   * sequence must not be used for other records.
+   */
   batchFailed(): void {
     if (this.#transactionalId === null)
       this.#id = undefined; // CLT-034, CLT-094
     else this.#hasFailed = true;
   }
 
+  /** Adds those partitions to the transaction that it does not have yet. */
   async addPartitions(name: string, wanted: readonly number[]): Promise<void> {
     if (this.#hasFailed) throw new Fatal('the transaction has to be aborted first');
     const partitions = wanted.filter((partition) => !this.#added.has(partition));
@@ -82,13 +92,17 @@ export class ProducerIdentity {
     this.#added.clear();
   }
 
-  /** With its id and epoch in the request, it cannot fence a successor. */
+  /**
+   * Aborts the transaction by asking for a new epoch. With its id and epoch in the request, it cannot fence a
+   * successor.
+   */
   async #abortWithNewEpoch(): Promise<void> {
     await this.#initialise();
     this.#added.clear();
     this.#hasFailed = false;
   }
 
+  /** Sends a request to the transaction coordinator, or without a transactional id to any broker. */
   async #ask(api: string, body: Tree): Promise<Tree> {
     const transactionalId = this.#transactionalId;
     const broker = await (transactionalId === null

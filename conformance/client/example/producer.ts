@@ -7,6 +7,7 @@ import { Cluster } from './cluster.ts';
 import { throwIfError } from './errors.ts';
 import { ProducerIdentity } from './producer-identity.ts';
 
+/** Converts a record of the application into the form in which it is encoded. */
 const forLog = ({ key = null, value, headers = [], timestamp = Date.now() }: NewRecord): RecordSpec => ({
   key, // CLT-077
   value, // CLT-078
@@ -18,6 +19,7 @@ const maxBatchBytes = 1_000_000;
 /** More than the lengths and deltas of a record take. */
 const recordOverheadBytes = 32;
 
+/** Estimates the encoded size of a record in bytes. */
 function sizeOf({ key, value, headers = [] }: NewRecord): number {
   const texts = [key, value, ...headers.flatMap((header) => [header.key, header.value])]; // CLT-109
   return recordOverheadBytes + Buffer.byteLength(texts.join(''));
@@ -52,14 +54,17 @@ export class ExampleProducer {
     this.#identity = new ProducerIdentity(this.#cluster, settings);
   }
 
+  /** Queues the records for delivery, in parts that fit into a request. */
   send({ topic, records }: ClientArgs<'producer.send'>): void {
     for (const part of fitting(records)) this.#enqueue({ topic, records: part });
   }
 
+  /** Delivers the records after all earlier work. */
   #enqueue(sent: ClientArgs<'producer.send'>): void {
     this.#work = this.#work.then(() => this.#deliver(sent)); // CLT-033
   }
 
+  /** Begins, commits or aborts a transaction after all earlier work, and reports the result. */
   transaction({ action }: ClientArgs<'producer.transaction'>): void {
     const step = (): Promise<void> =>
       action === 'begin' ? this.#identity.obtain() : this.#identity.endTransaction(action === 'commit');
@@ -71,6 +76,7 @@ export class ExampleProducer {
       );
   }
 
+  /** Sends the records until they are stored or the delivery timeout ends, and reports those that failed. */
   async #deliver({ topic, records }: ClientArgs<'producer.send'>): Promise<void> {
     const open = new Map<number, NewRecord[]>();
     for (const { partition = 0, ...each } of records)
@@ -112,6 +118,7 @@ export class ExampleProducer {
     for (const row of rows) if (open.has(row.index as number)) throwIfError(row.errorCode); // CLT-035
   }
 
+  /** Reports the records of an acknowledged partition as sent, and advances its sequence. */
   #stored({ index, baseOffset, logAppendTimeMs }: Tree, open: Map<number, readonly NewRecord[]>): void {
     const values = open.get(index as number)!;
     open.delete(index as number);

@@ -16,13 +16,13 @@ type Faults = Readonly<Record<string, Fault['react']>>;
 const throttleTimeMs = 200;
 const lateMs = 300;
 
-/** The broker has done nothing. */
+/** Defines faults that refuse a request with these errors, before the broker has done anything. */
 const errors = (names: readonly ErrorName[], applies: (call: Call) => boolean = () => true): Faults =>
   Object.fromEntries(
     names.map((name) => [name, (call: Call) => (applies(call) ? refusal(call, name) : undefined)]),
   );
 
-/** The broker has done the work. */
+/** Defines faults that return these errors after the broker has done the work. */
 const errorsAfterwards = (...names: readonly ErrorName[]): Faults =>
   Object.fromEntries(
     names.map((name) => [
@@ -31,6 +31,7 @@ const errorsAfterwards = (...names: readonly ErrorName[]): Faults =>
     ]),
   );
 
+/** Defines a fault that forwards a request, and changes its response. */
 const changed =
   (change: (answer: Tree) => Tree): Fault['react'] =>
   async ({ forward }) =>
@@ -49,6 +50,7 @@ const ofAnyApi: Faults = {
 const namesTopicById = ({ api, version }: Call): boolean =>
   (api === 'Produce' || api === 'Fetch') && version >= 13;
 
+/** Whether a request states a current leader epoch. */
 const hasLeaderEpoch = ({ request }: Call): boolean =>
   Number(rowsOf(rowsOf(request.topics)[0]?.partitions)[0]?.currentLeaderEpoch ?? -1) >= 0;
 
@@ -105,9 +107,11 @@ const ofProduce: Faults = {
   ),
 };
 
+/** Replaces each topic of a response by one that has only its name and this error. */
 const withTopicError = (answer: Tree, name: ErrorName): Tree =>
   withRows(answer, 'topics', (row) => ({ name: row.name!, errorCode: errorCodes[name] }));
 
+/** Changes a partition of Metadata to have no leader. */
 export const leaderless = (row: Tree): Tree => ({
   ...row,
   errorCode: errorCodes.LEADER_NOT_AVAILABLE,
@@ -202,7 +206,10 @@ const successes: readonly string[] = [
   'null metadata',
 ];
 
-/** The other faults are unusual responses to a request that has succeeded. */
+/**
+ * Whether a fault is an error or an outage. The other faults are unusual responses to a request that has
+ * succeeded.
+ */
 export const isErrorOrOutage = (name: string): boolean => !successes.includes(name);
 
 const readOnlyApis: readonly string[] = [
@@ -227,8 +234,8 @@ export function distinctFaults(api: string): string[] {
 }
 
 /**
- * A late request that only reads has the effect of a later one. A Fetch is the exception, because it names
- * the position.
+ * Lists the messages of an API that are worth delaying. A late request that only reads has the effect of a
+ * later one. A Fetch is the exception, because it names the position.
  */
 export const lateMessages = (api: string): Message[] =>
   api === 'Fetch' || !readOnlyApis.includes(api)

@@ -8,10 +8,14 @@ import type { RunningClient } from '../running-client.ts';
 import type { Topic, TopicRecord } from '../topic.ts';
 import type { Transaction, Workload, Writer } from './workload.ts';
 
+/** Turns violations into findings under CLT-091, each of which names the client. */
 const of = (client: RunningClient, who: string, faults: readonly Violation[]): Finding[] =>
   faults.map((fault) => ({ ...fault, requirement: 'CLT-091', client, message: `${who}: ${fault.message}` }));
 
-/** These can also be checked in a scenario that has stalled. */
+/**
+ * Finds what the producers have lost, repeated or reordered. This can also be checked in a scenario that has
+ * stalled.
+ */
 export async function writerFindings(topic: Topic, { writers }: Workload): Promise<Finding[]> {
   const stored = await topic.stored('read_uncommitted');
   return writers.flatMap((writer) =>
@@ -19,7 +23,10 @@ export async function writerFindings(topic: Topic, { writers }: Workload): Promi
   );
 }
 
-/** The records of the topic have to be the committed ones. */
+/**
+ * Finds the violations of all producers, transactions and consumers of a scenario. The records of the topic
+ * have to be the committed ones.
+ */
 export async function historyFindings(topic: Topic, workload: Workload): Promise<Finding[]> {
   const { transactions, members } = workload;
   const found = [
@@ -32,6 +39,7 @@ export async function historyFindings(topic: Topic, workload: Workload): Promise
   return [...found, ...of(members[0]!, 'the group', faultsOfGroup(topic, members))];
 }
 
+/** Finds the violations of one producer by comparing its results with the stored records. */
 export function faultsOfWriter(
   { kind, client, producer }: Writer,
   stored: readonly TopicRecord[],
@@ -40,6 +48,7 @@ export function faultsOfWriter(
   return [...faultsOfWrites(client, producer.sent, own, kind !== 'plain'), ...misplacedRecords(client, own)];
 }
 
+/** Checks that the records of a transaction are all committed or none, as its result says. */
 export function faultsOfTransaction(
   { values, result }: Transaction,
   committed: readonly TopicRecord[],
@@ -53,13 +62,14 @@ export function faultsOfTransaction(
   return isRight ? [] : [{ consequence: result === 'committed' ? 'lost' : 'records', message }];
 }
 
+/** Finds the records that a consumer must not deliver, or has delivered at a wrong position. */
 async function faultsOfMember(topic: Topic, member: RunningClient): Promise<Violation[]> {
   const foreign = member.named('record').find((record) => !topic.records.some((one) => isSame(one, record)));
   if (foreign) return [await foreignRecord(member, topic, foreign)];
   return positionsOf(member, topic, true).flatMap(({ violation }) => violation ?? []);
 }
 
-/** Together the members skip nothing. */
+/** Finds the records that all members of a group together have skipped. */
 function faultsOfGroup(topic: Topic, members: readonly RunningClient[]): Violation[] {
   const delivered = members.flatMap((member) => member.named('record'));
   const isRead = (record: TopicRecord): boolean => delivered.some((one) => isSame(one, record));

@@ -39,6 +39,7 @@ const mixedFaults: ClientCase = {
 
 export const mixedCases: readonly ClientCase[] = [mixedFaults];
 
+/** Defines the case that plays a saved scenario for a client. */
 export const savedClientCase = (id: string, steps: readonly Step[]): ClientCase => ({
   ...facts,
   id,
@@ -46,6 +47,7 @@ export const savedClientCase = (id: string, steps: readonly Step[]): ClientCase 
   run: async (context) => judge(context, await play(context, steps)),
 });
 
+/** Searches for shorter scenarios that still fail, until the time for that is up. */
 async function shrunk(context: ClientContext, first: Played): Promise<Played[]> {
   const endMs = performance.now() + shrinkingMs;
   let attempt = 0;
@@ -70,6 +72,7 @@ async function shrunk(context: ClientContext, first: Played): Promise<Played[]> 
   });
 }
 
+/** Reports the findings of a played scenario as checks of the case. */
 function judge({ expect, testBed }: ClientContext, played: Played): void {
   const { findings, effective } = played;
   testBed.blamed ??= (violationIn(played) ?? findings[0])?.client;

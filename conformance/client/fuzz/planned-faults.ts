@@ -29,15 +29,18 @@ export class PlannedFaults {
       proxy.on(api, (call) => this.#react(call), { isOptional: true });
   }
 
+  /** Plans the fault of a step for the next requests of its API. */
   add(step: FaultStep): void {
     const [api, name] = step.fault.split(': ') as [string, string];
     this.#waiting.push({ step, api, name, left: step.times });
   }
 
+  /** Drops the faults that no request has met yet. */
   end(): void {
     this.#waiting = [];
   }
 
+  /** Gives a request the first planned fault that applies to it, and otherwise forwards it. */
   async #react(call: Call): Promise<Reaction> {
     if (this.dropsCommits && call.api === 'OffsetCommit') return 'close';
     const request = call.api === 'JoinGroup' ? { ...call.request, ...groupTimeouts } : call.request;

@@ -34,6 +34,7 @@ interface Scene {
   readonly workload: Workload;
 }
 
+/** Plays the steps of a scenario on a new topic. Returns the findings, and the steps that had an effect. */
 export async function play(context: ClientContext, steps: readonly Step[]): Promise<Played> {
   const { proxy } = context;
   const topic = await Topic.used(context, partitionCount);
@@ -65,7 +66,10 @@ export async function play(context: ClientContext, steps: readonly Step[]): Prom
   return { findings, effective: begun.filter((step) => step.do !== 'fault' || faults.met.has(step)) };
 }
 
-/** A record makes the clients send the messages of ordinary work. */
+/**
+ * Holds the next such message for a short time. A record makes the clients send the messages of ordinary
+ * work.
+ */
 async function hold({ context: { client, proxy }, workload }: Scene, message: Message): Promise<void> {
   await workload.settle('idempotent');
   const held = proxy.hold(message);
@@ -78,6 +82,7 @@ async function hold({ context: { client, proxy }, workload }: Scene, message: Me
   setTimeout(() => held.release(), holdMs).unref();
 }
 
+/** Lets other members join the client's group and leave again, which causes two rebalances. */
 async function joinAndLeave({ context }: Scene, count: number): Promise<void> {
   if (context.proxy.sent('JoinGroup').length === 0) return;
   const others = new OtherMembers(context);
@@ -86,6 +91,7 @@ async function joinAndLeave({ context }: Scene, count: number): Promise<void> {
   await others.leave();
 }
 
+/** Performs one step of a scenario. */
 async function perform(scene: Scene, step: Step): Promise<unknown> {
   const { topic, faults, workload } = scene;
   const { proxy } = scene.context;
@@ -133,6 +139,7 @@ async function perform(scene: Scene, step: Step): Promise<unknown> {
   }
 }
 
+/** Ends a scenario: lets the clients recover, and returns the findings about them and about the history. */
 async function finish(scene: Scene): Promise<Finding[]> {
   const { context, topic, workload } = scene;
   if (workload.members.length === 0) await workload.startMember();
@@ -148,7 +155,7 @@ async function finish(scene: Scene): Promise<Finding[]> {
   return [...(await historyFindings(topic, workload)), ...instead, ...recoveries, ...silent];
 }
 
-/** Each record has a result, and one that is sent after the faults is stored. */
+/** Checks that each record gets a result, and that one which is sent after the faults is stored. */
 async function recoveryOfProducers({ faults, workload }: Scene): Promise<Finding[]> {
   const writers = workload.writers.filter(({ kind }) => kind !== 'transactional');
   for (const writer of writers) await workload.results(writer);
@@ -171,7 +178,9 @@ async function recoveryOfProducers({ faults, workload }: Scene): Promise<Finding
   return findings;
 }
 
-/** The group comes to deliver these records. The application replaces a member that has given up. */
+/**
+ * Checks that the group comes to deliver these records. The application replaces a member that has given up.
+ */
 async function groupReads({ faults, workload }: Scene, last: Topic['records']): Promise<Finding[]> {
   const { members } = workload;
   const isRead = async (): Promise<boolean> => {

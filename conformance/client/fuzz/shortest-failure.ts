@@ -17,8 +17,8 @@ export const violationIn = ({ findings }: Played): Finding | undefined =>
   findings.filter(({ requirement }) => requirements[requirement].level === 'MUST').sort(worstFirst)[0];
 
 /**
- * The shortest attempt with the worst violation, then one attempt for each other consequence that counts at
- * once.
+ * Shrinks a failing scenario. Returns the shortest attempt with the worst violation, then one attempt for
+ * each other consequence that counts at once.
  */
 export async function shortestFailures(
   first: Played,

@@ -20,6 +20,7 @@ import { faultTable, lateMessages } from './fault-table.ts';
 export const partitionCount = 3;
 export const scenarioModel = 'client-faults';
 
+/** Names all faults of an API, as steps do. */
 const faultNames = (api: string): string[] => Object.keys(faultTable[api]!).map((name) => `${api}: ${name}`);
 const partition = whole(0, partitionCount - 1);
 const producer = oneOf('plain', 'idempotent');
@@ -59,12 +60,13 @@ export type CallName = (typeof calls)[number];
 /** A saved scenario. */
 export const clientScenario = object({ model: oneOf(scenarioModel), steps: list(step) });
 
-/** It only changes what later steps do. */
+/** Whether a step only changes what later steps do. */
 export const isPreparation = (each: Step): boolean => /^(set|metadata-age|most-members|fault)$/.test(each.do);
 
 /** Most rules are about these APIs, and each step uses them. */
 const busyApis = ['Produce', 'Produce', 'Produce', 'Fetch', 'Fetch', 'Metadata', 'OffsetCommit'];
 
+/** Returns the fast-check arbitraries of the four kinds of steps. */
 function arbitraries(fc: FastCheck) {
   const any = fc.constantFrom;
   const kind = (names: readonly Step['do'][], fields = {}) =>
@@ -108,8 +110,8 @@ function arbitraries(fc: FastCheck) {
 }
 
 /**
- * Each setting is a step, so that shrinking finds those that matter. Some APIs are sent only when a client
- * starts, so faults come first.
+ * Draws the steps of a scenario. Each setting is a step, so that shrinking finds those that matter. Some APIs
+ * are sent only when a client starts, so faults come first.
  */
 export async function drawSteps(context: ClientContext): Promise<Step[]> {
   const groups = await drawn<Step[][]>(context, (fc) => {

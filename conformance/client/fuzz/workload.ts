@@ -70,7 +70,7 @@ export class Workload {
     this.#faults = faults;
   }
 
-  /** For the clients that start later. */
+  /** Applies a step that changes the settings of the clients that start later. */
   configure(step: Step): void {
     const { leaveOut, testBed } = this.#context;
     const variation = this.#variation;
@@ -103,8 +103,8 @@ export class Workload {
   }
 
   /**
-   * The last events of the member must be known before it can commit any more, or its records would look
-   * skipped.
+   * Kills the oldest running consumer. The last events of the member must be known before it can commit any
+   * more, or its records would look skipped.
    */
   async killMember(): Promise<void> {
     const { client } = this.#context;
@@ -118,7 +118,7 @@ export class Workload {
     this.#faults.dropsCommits = false;
   }
 
-  /** As a coordinator does whose members have paused for too long. */
+  /** Removes the members from their group, as a coordinator does whose members have paused for too long. */
   async removeMembers(): Promise<void> {
     const { client, proxy } = this.#context;
     const synced = proxy
@@ -129,7 +129,9 @@ export class Workload {
     if (members.length > 0) await client.request('LeaveGroup', 3, { groupId: synced[0]!.groupId!, members });
   }
 
-  /** The application of the oldest member makes a call. A seek returns to a record that it has delivered. */
+  /**
+   * Lets the application of the oldest member make a call. A seek returns to a record that it has delivered.
+   */
   async call(name: CallName): Promise<void> {
     const { client, leaveOut, testBed, topicName } = this.#context;
     const needed = name === 'stay-paused' ? operationsOf.pause : operationsOf[name];
@@ -194,6 +196,10 @@ export class Workload {
       : [...first, ...(await writer.producer.send(...partitions.slice(1)))];
   }
 
+  /**
+   * Waits until the producer has reported the result of every record. A producer that has reported an error
+   * may stall.
+   */
   async results({ client, producer }: Writer): Promise<void> {
     await this.until(client, 'report the result of a record', () => producer.isSettled).catch(
       (error: unknown) => {
@@ -203,8 +209,8 @@ export class Workload {
   }
 
   /**
-   * After an error the application makes a new producer, which aborts what is open. After `begin` the
-   * transaction stays open.
+   * Sends records to these partitions in a transaction, and ends it as `end` says. After an error the
+   * application makes a new producer, which aborts what is open. After `begin` the transaction stays open.
    */
   async transact(end: 'begin' | 'commit' | 'abort', partitions: readonly number[]): Promise<void> {
     const writer = await this.#writer('transactional');
@@ -233,6 +239,7 @@ export class Workload {
     }
   }
 
+  /** Begins, commits or aborts a transaction, and says whether the client has reported success. */
   async #step({ client }: Writer, action: 'begin' | 'commit' | 'abort'): Promise<boolean> {
     const [done, errors] = [client.named('done').length, client.allErrors.length];
     const isDone = (): boolean => client.named('done').length > done;
@@ -241,11 +248,13 @@ export class Workload {
     return isDone();
   }
 
+  /** Returns the current producer of this kind, and opens it on first use. */
   async #writer(kind: Kind): Promise<Writer | undefined> {
     if (!this.#current.has(kind)) this.#current.set(kind, await this.#open(kind));
     return this.#current.get(kind);
   }
 
+  /** Starts a new client as a producer of this kind; `undefined` if the library lacks it. */
   async #open(kind: Kind): Promise<Writer | undefined> {
     const { proxy, testBed, topicName } = this.#context;
     if (kind === 'transactional' && !testBed.library.operations.has('producer.transaction')) return undefined;

@@ -29,6 +29,7 @@ const ofOtherSequences = ['OUT_OF_ORDER_SEQUENCE_NUMBER', 'UNKNOWN_PRODUCER_ID',
 /** From this version on, a broker adds the partition to the transaction itself (KIP-890). */
 const addsPartitionsSince = 12;
 
+/** Says what is malformed in a batch, or false. */
 function faultOfForm({
   error,
   crcValid,
@@ -47,6 +48,7 @@ function faultOfForm({
   );
 }
 
+/** Yields the violations in a batch's producer id, epoch and transaction. */
 function* faultsOfIdentity(
   { exchange, told, calls }: Seen,
   batch: ParsedBatch,
@@ -76,6 +78,9 @@ function* faultsOfIdentity(
     yield { requirement: 'CLT-106', what: 'writes to a partition that it has not added to this transaction' };
 }
 
+/**
+ * Yields the violations in the sequences of records, given the earlier attempts that may have been stored.
+ */
 function* faultsOfSequences(attempts: readonly Attempt[], earlier: readonly Attempt[]): Iterable<Broken> {
   for (const { producer, sequence, value } of attempts) {
     const own = earlier.filter((each) => each.producer === producer);
@@ -88,11 +93,15 @@ function* faultsOfSequences(attempts: readonly Attempt[], earlier: readonly Atte
   }
 }
 
-/** The Java client gives the sequence of an expired batch to the next one, and then allows only an abort. */
+/**
+ * Whether a producer's next EndTxn is a commit. The Java client gives the sequence of an expired batch to the
+ * next one, and then allows only an abort.
+ */
 const isCommitted = ({ producerId }: ParsedBatch, later: readonly Exchange[]): boolean =>
   later.find(({ api, request }) => api === 'EndTxn' && request.producerId === producerId)?.request
     .committed === true;
 
+/** Returns the rule that checks the form, identity and sequences of every batch in a Produce request. */
 export function batchRule(all: readonly Exchange[]): Rule {
   const mayBeStored = new Map<ToldPartition, Attempt[]>();
   let topicIds = 0;

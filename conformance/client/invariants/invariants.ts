@@ -36,6 +36,7 @@ const invariants = {
 
 type Invariant = keyof typeof invariants;
 
+/** Makes the finding for a broken invariant. */
 function finding(requirement: Invariant, message: string, focus: Focus): Finding {
   return { requirement, consequence: invariants[requirement], client: focus.client, message, focus };
 }
@@ -65,10 +66,12 @@ export function brokenInvariants(clients: readonly RunningClient[]): Finding[] {
   return [...found.values(), ...clients.flatMap((client) => errorWithoutCause(client, told) ?? [])];
 }
 
+/** Whether an exchange gives the client a cause for an error: it was changed, held, unanswered or refused. */
 const isFault = ({ isChanged, held, outcome }: Exchange): boolean =>
   Boolean(isChanged || held || typeof outcome === 'string') ||
   errorsIn(outcome ?? null).some((name) => name !== 'MEMBER_ID_REQUIRED');
 
+/** Finds an error that the client has reported although all its requests had succeeded (CLT-108). */
 function errorWithoutCause(client: RunningClient, told: Told): Finding | undefined {
   const { events, seenMs, calls, proxy } = client;
   const errors = events.flatMap((each, at) =>
@@ -119,6 +122,10 @@ export async function silentMember(consumers: readonly RunningClient[]): Promise
   return [finding('CLT-107', `it had to send another heartbeat, but ${instead}`, focus)];
 }
 
+/**
+ * Checks each invariant against the findings. One that the case does not declare is checked only if it is
+ * broken.
+ */
 export function expectInvariants(
   expect: CaseExpect<CheckedId>,
   findings: readonly Finding[],
@@ -131,7 +138,10 @@ export function expectInvariants(
   }
 }
 
-/** A wrong request also counts if it keeps the case from reaching its situation. */
+/**
+ * Runs a case, and then checks the invariants on all requests of its clients. A wrong request also counts if
+ * it keeps the case from reaching its situation.
+ */
 export async function runWithInvariants(definition: ClientCase, context: ClientContext): Promise<void> {
   const { expect, proxy, subject, testBed } = context;
   const broken = (): Finding[] =>

@@ -32,6 +32,10 @@ export type Rule = (seen: Seen) => Iterable<Broken>;
 const toLeader = /^(Produce|Fetch|ListOffsets|OffsetForLeaderEpoch)$/;
 const toCoordinator = /^((Join|Sync|Leave)Group|Heartbeat|Offset(Commit|Fetch)|AddPartitionsToTxn|EndTxn)$/;
 
+/**
+ * Checks that a request goes to a leader or coordinator that a response has named, and names no partition
+ * twice.
+ */
 function* destination({ exchange: { api, node, request }, told }: Seen): Iterable<Broken> {
   const requirement = 'CLT-102';
   const isForCoordinator = toCoordinator.test(api) || (api === 'InitProducerId' && request.transactionalId);
@@ -50,6 +54,7 @@ function* destination({ exchange: { api, node, request }, told }: Seen): Iterabl
   }
 }
 
+/** Checks that the leader epochs in a request agree with what the client was told. */
 function* leaderEpochs({ exchange: { request }, told }: Seen): Iterable<Broken> {
   const requirement = 'CLT-102';
   for (const { topic, index: partition, row } of partitionsIn(request)) {
@@ -66,6 +71,7 @@ function* leaderEpochs({ exchange: { request }, told }: Seen): Iterable<Broken> 
   }
 }
 
+/** Checks the ids with which a request identifies its sender, such as session, member and replica. */
 function* identity({ exchange: { api, node, request }, told, calls }: Seen): Iterable<Broken> {
   const requirement = 'CLT-102';
   const { sessionId, sessionEpoch, memberId, groupId } = request;
@@ -83,6 +89,9 @@ function* identity({ exchange: { api, node, request }, told, calls }: Seen): Ite
     yield { requirement, what: `has the replica id ${replicaId} of a broker` };
 }
 
+/**
+ * Checks the isolation level and the offsets of a request against the settings and what the client was told.
+ */
 function* offsets({ exchange: { api, request }, told, calls }: Seen): Iterable<Broken> {
   const requirement = 'CLT-103';
   const levels = calls('consumer.open').map(({ isolation }) => Number(isolation === 'read_committed'));
@@ -99,6 +108,7 @@ function* offsets({ exchange: { api, request }, told, calls }: Seen): Iterable<B
   }
 }
 
+/** Checks that a SyncGroup assigns no partition twice. */
 function* assignment({ exchange: { api, request } }: Seen): Iterable<Broken> {
   if (api !== 'SyncGroup') return;
   const all = rowsOf(request.assignments).flatMap((each) =>
@@ -109,6 +119,7 @@ function* assignment({ exchange: { api, request } }: Seen): Iterable<Broken> {
   if (partition !== undefined) yield { requirement: 'CLT-104', what: `assigns partition ${partition} twice` };
 }
 
+/** Checks that EndTxn commits no transaction that the application has aborted. */
 function* endOfTransaction({ exchange: { api, request }, calls }: Seen): Iterable<Broken> {
   if (api !== 'EndTxn' || !request.committed) return;
   const actions = calls('producer.transaction').map(({ action }) => action);

@@ -27,9 +27,11 @@ export interface ToldPartition {
   readonly addedMs: Map<string, number>;
 }
 
+/** The batches in a partition of a request or response. */
 export const batchesOf = (row: Tree): readonly ParsedBatch[] =>
   row.records instanceof Uint8Array ? readBatches(row.records).batches : [];
 
+/** The largest of these numbers, with −1 for a missing one. */
 const highest = (...values: readonly (Value | undefined)[]): number =>
   Math.max(...values.map((value) => Number(value ?? -1)));
 
@@ -51,10 +53,12 @@ export class Told {
   hasCompressedBatch = false;
   readonly #partitions = new Map<string, ToldPartition>();
 
+  /** The name of a topic in a message, which may give only its id. */
   nameOf({ name, topic, topicId }: Tree): string | undefined {
     return name || topic ? String(name || topic) : this.topicNames.get(topicId);
   }
 
+  /** Returns what the client was told about a partition, and creates that record on first use. */
   partition(topic: Tree, index: number): ToldPartition {
     const key = `${this.nameOf(topic)} ${index}`;
     const known = this.#partitions.get(key) ?? {
@@ -65,6 +69,7 @@ export class Told {
     return known;
   }
 
+  /** Notes what a response has told the client. */
   learn(exchange: Exchange, response: Tree): void {
     const { api, node, request, arrivedMs } = exchange;
     if (api === 'Metadata') for (const topic of rowsOf(response.topics)) this.#learnTopic(topic);
@@ -91,12 +96,14 @@ export class Told {
       this.endedMs.set(request.producerId, highest(this.endedMs.get(request.producerId), arrivedMs));
   }
 
+  /** Notes the id of a topic, and whether it has replaced a topic of the same name. */
   #learnTopic({ name, topicId, errorCode }: Tree): void {
     if (errorCode || topicId === undefined || this.topicNames.has(topicId)) return;
     this.hasLoss ||= [...this.topicNames.values()].includes(String(name));
     this.topicNames.set(topicId, String(name));
   }
 
+  /** Notes the brokers, epochs and offsets that a response has stated for a partition. */
   #learnPartition({ api, request, answeredMs }: Exchange, known: ToldPartition, row: Tree): void {
     const hint = (row.currentLeader ?? {}) as Tree;
     for (const broker of [row.leaderId, hint.leaderId, row.preferredReadReplica]) known.brokers.add(broker);

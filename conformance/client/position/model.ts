@@ -57,6 +57,7 @@ export class Position {
     }
   }
 
+  /** Moves the position after a seek, and forgets the offsets that were committed before it. */
   #seek(offset: number, calledMs: number): void {
     this.offset = offset;
     this.#isAfterSeek = true;
@@ -64,6 +65,9 @@ export class Position {
     this.#committed = this.#committed.filter(({ sinceMs }) => sinceMs > calledMs);
   }
 
+  /**
+   * Checks a delivered offset against the positions that the consumer may have, and advances the position.
+   */
   #deliver(offset: number, seenMs: number): void {
     const isAtPosition = [this.offset, ...this.#refusedSeeks].some((from) => this.#leadsTo(from, offset));
     const isInReach = this.#history.isShared || offset <= this.#nextFrom(this.#highest);
@@ -77,15 +81,20 @@ export class Position {
     this.#isAfterSeek = false;
   }
 
-  /** A position behind a truncated record has really been out of range. */
+  /**
+   * Whether a consumer at position `from` may deliver this offset next. A position behind a truncated record
+   * has really been out of range.
+   */
   #leadsTo(from: number, offset: number): boolean {
     return offset === this.#nextFrom(from) || (offset < from && this.#history.truncated.includes(from - 1));
   }
 
+  /** The first offset of the log at or after `from`. */
   #nextFrom(from: number): number {
     return this.#history.offsets.find((offset) => offset >= from) ?? from;
   }
 
+  /** Describes the delivery of this offset as a skip or as a step back. */
   #violationBy(offset: number): Violation {
     const next = this.#nextFrom(this.offset);
     const place = `offset ${offset} of partition ${this.#history.partition}`;

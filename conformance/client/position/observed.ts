@@ -10,7 +10,7 @@ import type { Focus, RunningClient } from '../running-client.ts';
 import type { Topic, TopicRecord } from '../topic.ts';
 import { type Committed, Position, type PositionStep } from './model.ts';
 
-/** By partition. */
+/** Replays a consumer's events on the model of its position, and returns the position in each partition. */
 export function positionsOf(consumer: RunningClient, topic: Topic, isShared = false): Position[] {
   return Array.from({ length: topic.partitions }, (_, partition) => {
     const offsetsOf = (records: readonly TopicRecord[]): number[] =>
@@ -32,7 +32,7 @@ export function positionsOf(consumer: RunningClient, topic: Topic, isShared = fa
   });
 }
 
-/** A record that the consumer must not deliver at all. */
+/** Returns the violation for a record that the consumer must not deliver at all. */
 export async function foreignRecord(
   client: RunningClient,
   topic: Topic,
@@ -42,7 +42,10 @@ export async function foreignRecord(
   return { consequence: 'records', message, focus: focusOnRecord(client, record) };
 }
 
-/** The delivery of a record, by default its first, with the Fetch that had returned it. */
+/**
+ * Points the evidence at the delivery of a record, by default its first, and at the Fetch that had returned
+ * it.
+ */
 export function focusOnRecord(
   client: RunningClient,
   { partition, offset }: Pick<TopicRecord, 'partition' | 'offset'>,
@@ -64,6 +67,7 @@ export function focusOnRecord(
   return { client, partition, atMs, exchanges: fetch ? [fetch] : [] };
 }
 
+/** Converts a consumer's deliveries and seeks in a partition into steps of the model. */
 function stepsOf({ calls, events, seenMs }: RunningClient, partition: number): PositionStep[] {
   const open = calls.filter(({ operation }) => operation !== 'consumer.open');
   return events.flatMap((each, at): PositionStep[] => {
@@ -79,7 +83,8 @@ function stepsOf({ calls, events, seenMs }: RunningClient, partition: number): P
 }
 
 /**
- * A consumer knows the committed offset from OffsetFetch, or still from an earlier one or its last commit.
+ * Lists the committed offsets that a consumer may know: from OffsetFetch, or still from an earlier one or its
+ * last commit.
  */
 function committedOffsets({ proxy }: RunningClient, topic: Topic, partition: number): Committed[] {
   const offsetIn = (body: Tree): number | undefined => {

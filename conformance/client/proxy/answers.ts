@@ -39,12 +39,14 @@ export const partitionsIn = (message: Tree): { topic: Tree; index: number; row: 
       ),
     );
 
+/** Keeps only these fields of a row. */
 const picked = (row: Tree, ...names: readonly string[]): Tree =>
   Object.fromEntries(Object.entries(row).filter(([name]) => names.includes(name)));
 
 const noRecords = new Uint8Array(0);
 const nowhere = { nodeId: -1, host: '', port: -1 };
 
+/** Builds the results of AddPartitionsToTxn with this error for every partition. */
 const notAdded = (topics: Value | undefined, partitionErrorCode: number): Tree[] =>
   rowsOf(topics).map(({ name, partitions }) => ({
     name: name!,
@@ -146,6 +148,7 @@ export function refusal(
   }
 }
 
+/** Builds the partition of a Produce response that has this error. */
 export const refusedBatch = (index: number, name: ErrorName): Tree => ({
   index,
   errorCode: errorCodes[name],
@@ -202,4 +205,5 @@ export function errorsIn(value: Value): string[] {
   );
 }
 
+/** Decodes bytes as UTF-8, and keeps null. */
 export const textOf = (bytes: Uint8Array | null): string | null => bytes && Buffer.from(bytes).toString();

@@ -10,6 +10,7 @@ export class Gate {
     this.#api = api;
   }
 
+  /** Waits until the gate is open. */
   async pass(): Promise<undefined> {
     if (!this.#isOpen) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     return undefined;
@@ -20,6 +21,7 @@ export class Gate {
     await client.prepares(`send ${this.#api}`, () => this.#waiting.length > 0);
   }
 
+  /** Opens the gate, and lets all waiting requests pass. */
   open(): void {
     this.#isOpen = true;
     for (const resume of this.#waiting.splice(0)) resume();

@@ -9,6 +9,7 @@ import { Gate } from './gate.ts';
 /** For example `Fetch-response`. */
 export type Message = `${string}-${'request' | 'response'}`;
 
+/** The API of a message such as `Fetch-response`. */
 export const apiOf = (message: Message): string => message.split('-')[0]!;
 
 const hasRecords = (response: Reaction): boolean =>
@@ -28,18 +29,20 @@ export class Hold {
     this.#gate = new Gate(apiOf(message));
   }
 
-  /** A Fetch response without records cannot move a position. */
+  /** Whether this message is to be held. A Fetch response without records cannot move a position. */
   applies(message: Message, response: Reaction): boolean {
     return (
       !this.#isReleased && message === this.#message && (message !== 'Fetch-response' || hasRecords(response))
     );
   }
 
+  /** Notes that the message has arrived, and waits for its release. */
   async pass(): Promise<void> {
     this.isReached = true;
     await this.#gate.pass();
   }
 
+  /** Lets the held message go on, and holds no further one. */
   release(): void {
     this.#isReleased = true;
     this.#gate.open();

@@ -86,6 +86,7 @@ export class ProxyConnection {
     this.#socket = socket;
   }
 
+  /** Handles the client's requests one after the other, until the socket closes. */
   serve(): void {
     const frames = new FrameSplitter(mostFrameBytes);
     this.#socket.on('error', () => this.#socket.destroy());
@@ -110,15 +111,21 @@ export class ProxyConnection {
     else this.#isSilent = true;
   }
 
+  /** Whether the client can no longer get a response on this connection. */
   get #isLost(): boolean {
     return this.#socket.destroyed || this.#isSilent;
   }
 
+  /**
+   * Closes the connection after an error. Unless a broker has closed its side, that is a failure of the
+   * proxy.
+   */
   #failed(error: unknown): void {
     if (!(error instanceof BrokerClosed)) this.#proxy.failure ??= error;
     this.#socket.destroy();
   }
 
+  /** Records one request, applies outages, holds and faults, and sends its response. */
   async #handle(requestBytes: Uint8Array, arrivedMs: number): Promise<void> {
     if (this.#socket.destroyed) return;
     if (this.#proxy.exchanges.length + this.#proxy.ignored.length > manyExchanges)
@@ -160,6 +167,10 @@ export class ProxyConnection {
     }
   }
 
+  /**
+   * Records a request that gets no response, and closes the connection if the client repeats it after the
+   * outage.
+   */
   #ignore(exchange: Exchange): void {
     this.#proxy.ignored.push(exchange);
     // The client has given up waiting and repeats its request. Now the machine is back, and knows nothing of
@@ -167,6 +178,7 @@ export class ProxyConnection {
     if (!this.#isSilent && exchange.api === this.#unanswered) this.#socket.destroy();
   }
 
+  /** Delays a request or response while a hold applies to it. */
   async #hold(exchange: Exchange, side: 'request' | 'response', response?: Reaction): Promise<void> {
     const hold = this.#proxy.holds.find((each) => each.applies(`${exchange.api}-${side}`, response));
     if (hold === undefined) return;
@@ -174,7 +186,7 @@ export class ProxyConnection {
     await hold.pass();
   }
 
-  /** The first fault that reacts decides. */
+  /** Returns the reaction of the first fault that applies to a request, or else the broker's response. */
   async #outcomeOf(exchange: Exchange): Promise<Exclude<Reaction, undefined>> {
     const { api, version, node, request } = exchange;
     let forwarded: Promise<Tree> | undefined;
@@ -196,6 +208,10 @@ export class ProxyConnection {
     return await forward();
   }
 
+  /**
+   * Passes a request to a broker, and decodes its response. Unless the case grants fetch sessions, it asks
+   * for none.
+   */
   async #forward({ api, version, request, requestBytes }: Exchange, node: number, body: Tree): Promise<Tree> {
     const isDeclined = api === 'Fetch' && request.sessionEpoch === 0 && !this.#proxy.grantsSessions;
     const sent = isDeclined ? { ...body, sessionEpoch: -1 } : body;
@@ -209,6 +225,7 @@ export class ProxyConnection {
     return decodeResponse(api, writtenVersion({ api, version }, answer), answer).body;
   }
 
+  /** Exchanges one frame with a broker, on this connection's own socket to it. */
   async #ask(node: number, bytes: Uint8Array): Promise<Uint8Array> {
     const { host, port } = this.#proxy.nodes.find(({ id }) => id === node)!;
     const broker = this.#brokers.get(node) ?? (await RawClient.connect(`${host}:${port}`));
@@ -220,8 +237,8 @@ export class ProxyConnection {
   }
 
   /**
-   * Brokers are named in Metadata, FindCoordinator, DescribeCluster and the leader hints of Produce and
-   * Fetch.
+   * Replaces the ports of the brokers in a response by those of the proxy. Brokers are named in Metadata,
+   * FindCoordinator, DescribeCluster and the leader hints of Produce and Fetch.
    */
   #withOwnPorts(answer: Tree): Tree {
     const moved = (row: Tree): Tree => {
@@ -237,8 +254,8 @@ export class ProxyConnection {
 }
 
 /**
- * What the runner cannot read goes to the broker as it is: a newer ApiVersions gets its error there, and
- * anything else is closed.
+ * Decodes a request, or returns `undefined`. What the runner cannot read goes to the broker as it is: a newer
+ * ApiVersions gets its error there, and anything else is closed.
  */
 function decodedOrNot(bytes: Uint8Array): ReturnType<typeof decodeRequest> | undefined {
   try {

@@ -36,10 +36,12 @@ export class Situation {
     this.facts = facts;
   }
 
+  /** Whether the client has received the situation. */
   get isReceived(): boolean {
     return Number.isFinite(this.receivedMs);
   }
 
+  /** Notes the time at which the client first receives the situation. */
   receive(): void {
     this.receivedMs = Math.min(this.receivedMs, performance.now());
   }

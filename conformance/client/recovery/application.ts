@@ -46,6 +46,7 @@ export interface Scene {
   readonly application: Application;
 }
 
+/** Whether the application has gone on without wrong data, a broken invariant, a stall or giving up. */
 export const hasRecovered = ({ wrong, stalled, gaveUp, broken = [] }: Outcome): boolean =>
   wrong.length + broken.length === 0 && stalled === undefined && gaveUp === undefined;
 

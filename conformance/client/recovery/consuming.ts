@@ -28,7 +28,10 @@ export class Consuming implements Application {
     this.#consumer = new Consumer(context, topic);
   }
 
-  /** Partition 0 has a committed offset, so that a wrong reset shows. Partition 1 has none. */
+  /**
+   * Opens the consumer. Partition 0 has a committed offset, so that a wrong reset shows. Partition 1 has
+   * none.
+   */
   async open(): Promise<void> {
     const { sessionTimeoutMs, requestTimeoutMs } = timeouts;
     await this.#topic.write(2);
@@ -42,11 +45,13 @@ export class Consuming implements Application {
     });
   }
 
+  /** Writes records, and waits until the consumer has delivered them. */
   async warmUp(): Promise<void> {
     await this.work();
     await this.#consumer.catchUp();
   }
 
+  /** Writes a record to partitions 0 and 1, and a transaction if the topic has a partition for it. */
   async work(): Promise<void> {
     if (this.#topic.partitions > ofTransactions) await this.#nextTransaction();
     for (const partition of [1, 0]) await this.#topic.write(1, partition);
@@ -72,6 +77,7 @@ export class Consuming implements Application {
     };
   }
 
+  /** Writes further records, and returns whether the consumer delivers and commits them. */
   async recover(): Promise<Outcome> {
     const { subject } = this.#context;
     const blocked = await subject.until(() => subject.openCall === undefined);
@@ -86,13 +92,20 @@ export class Consuming implements Application {
     return { wrong, broken: wrong.length === 0 ? await silentMember([subject]) : [] };
   }
 
+  /**
+   * Returns the outcome of a consumer that has not gone on: it has given up if it reported an error, and
+   * otherwise stalled.
+   */
   #failure(wrong: Outcome['wrong'], instead: string): Outcome {
     const error = this.#context.subject.errors.at(-1);
     if (error === undefined) return { wrong, stalled: `${instead}, and reported no error` };
     return { wrong, gaveUp: instead.includes(error) ? instead : `${instead}, after it reported "${error}"` };
   }
 
-  /** A library may commit only after new records, so more follow. */
+  /**
+   * Waits until the consumer commits again, or says what it did instead. A library may commit only after new
+   * records, so more follow.
+   */
   async #commits(): Promise<string | undefined> {
     const { offset } = this.#topic.records.at(-1)!;
     let nextMs = performance.now() + writeIntervalMs;

@@ -28,6 +28,7 @@ export interface Event {
 const callMs = 600;
 const rebalanceMs = 5_000;
 
+/** Lets the application make a call, and waits a short time for its result. */
 async function call<Name extends ClientOperation>(
   { context: { subject } }: Scene,
   operation: Name,
@@ -37,6 +38,7 @@ async function call<Name extends ClientOperation>(
   await subject.within(callMs, () => subject.openCall === undefined);
 }
 
+/** Defines an event that happens entirely while the message is held. */
 const inOneStep =
   (whileHeld: (scene: Scene) => Promise<unknown>) =>
   (scene: Scene): Steps => ({ whileHeld: () => whileHeld(scene) });
@@ -136,7 +138,10 @@ const rebalance: Event = {
   },
 };
 
-/** The coordinator is last, because it moves back when its trial ends. */
+/**
+ * Lists the events during which a message of this role is held. The coordinator is last, because it moves
+ * back when its trial ends.
+ */
 export function eventsOf({ name, coordinator }: Role): Event[] {
   const events =
     name === 'consumer'

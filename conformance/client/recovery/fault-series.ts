@@ -23,6 +23,7 @@ export class FaultSeries {
     if (this.#sweep.prompt) this.#working ??= await this.#sweep.workingScene();
   }
 
+  /** Gives the client one trial after the other while there is time, and then stops it. */
   async run(trials: readonly Trial[]): Promise<void> {
     const { context, situation } = this.#sweep;
     for (const trial of trials) {
@@ -38,6 +39,10 @@ export class FaultSeries {
     await this.#stop();
   }
 
+  /**
+   * Gives one trial to the working client. If its prompt brings no request of the API, it uses the start of a
+   * new client.
+   */
   async #give(trial: Trial): Promise<Reached> {
     await this.prepare();
     const { prompt } = this.#sweep;
@@ -53,6 +58,7 @@ export class FaultSeries {
     return started;
   }
 
+  /** Runs a trial on the working client, and checks that the client recovers. */
   async #apply(trial: Trial, prompt: Prompt | null): Promise<Reached> {
     const { setting, situation } = this.#sweep;
     const scene = this.#working!;
@@ -76,6 +82,7 @@ export class FaultSeries {
     return reached;
   }
 
+  /** Kills the working client. */
   async #stop(): Promise<void> {
     await this.#working?.context.subject.kill();
     this.#working = undefined;

@@ -11,6 +11,7 @@ import { type Trial, untilMet } from './trial.ts';
 /** The client gets this long to act on the event, and again on the late message. Neither needs to show. */
 const reactionMs = 300;
 
+/** Defines the trial with only the event, which shows whether a failure needs the late message. */
 const eventAlone = (event: Event): Trial => ({
   part: event.name,
   label: event.name,
@@ -25,6 +26,7 @@ const eventAlone = (event: Event): Trial => ({
   },
 });
 
+/** Defines the trial in which a message is held while an event happens. */
 export const lateTrial = (role: Role, message: Message, event: Event): Trial => ({
   part: event.name,
   label: `late ${message.replace('-', ' ')} while ${event.name}`,

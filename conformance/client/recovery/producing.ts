@@ -35,6 +35,7 @@ export class Producing implements Application {
     this.#kind = kind;
   }
 
+  /** Opens the producer with short timeouts. */
   async open(): Promise<void> {
     const { requestTimeoutMs, deliveryTimeoutMs } = timeouts;
     this.#producer = await Producer.open(this.#context, this.#topic, {
@@ -46,6 +47,7 @@ export class Producing implements Application {
     });
   }
 
+  /** Sends records until they are stored. If that fails without a fault, the case is inconclusive. */
   async warmUp(): Promise<void> {
     await this.#workUntilStored();
     const instead = this.#last.stalled ?? this.#last.gaveUp;
@@ -58,12 +60,14 @@ export class Producing implements Application {
     this.#wrongInWarmUp = await this.#wrong();
   }
 
+  /** Sends one round of records, in a transaction if the producer is transactional. */
   async work(streamRecords = this.#context.variation?.streamRecords ?? 1): Promise<void> {
     this.#last = await (this.#kind === 'transactional'
       ? this.#transact(streamRecords)
       : this.#send(streamRecords));
   }
 
+  /** Sends further records after the fault, and returns whether all results are right. */
   async recover(mayExpire: boolean): Promise<Outcome> {
     if (this.#wrongInWarmUp.length > 0) return { wrong: this.#wrongInWarmUp, isFromWarmUp: true };
     const during = this.#last;
@@ -80,11 +84,13 @@ export class Producing implements Application {
     };
   }
 
+  /** Whether the producer has neither stalled nor failed in a transaction. */
   get #canWork(): boolean {
     const hasFailed = this.#kind === 'transactional' && this.#context.subject.allErrors.length > 0;
     return !hasFailed && this.#last.stalled === undefined;
   }
 
+  /** Sends rounds of records until one is stored, or the rounds are used up. */
   async #workUntilStored(): Promise<void> {
     await this.work(1);
     for (let round = 1; round < roundsToRecover && this.#last.gaveUp && this.#canWork; round++) {
@@ -93,6 +99,7 @@ export class Producing implements Application {
     }
   }
 
+  /** Sends records, and waits for their results. */
   async #send(streamRecords: number): Promise<Round> {
     const { client, subject } = this.#context;
     const producer = this.#producer;
@@ -110,6 +117,7 @@ export class Producing implements Application {
     return { stalled, gaveUp: error === undefined ? undefined : `it gave up a record with "${error}"` };
   }
 
+  /** Sends records in one transaction, and commits it, or aborts it if a record has failed. */
   async #transact(streamRecords: number): Promise<Round> {
     const notBegun = await this.#step('begin');
     if (notBegun) return notBegun;
@@ -125,6 +133,7 @@ export class Producing implements Application {
     return { stalled: notEnded?.stalled, gaveUp: sent.gaveUp ?? notEnded?.gaveUp };
   }
 
+  /** Begins, commits or aborts a transaction. Returns nothing on success, and otherwise how it has failed. */
   async #step(action: 'begin' | 'commit' | 'abort'): Promise<Round | undefined> {
     const result = await this.#producer.transaction(action);
     if (result === 'done') return undefined;
@@ -133,6 +142,7 @@ export class Producing implements Application {
       : { stalled: result };
   }
 
+  /** Finds the violations in the stored records and in the transactions. */
   async #wrong(): Promise<Violation[]> {
     const { client, subject } = this.#context;
     const writer = { kind: this.#kind, client: subject, producer: this.#producer };

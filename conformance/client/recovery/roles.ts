@@ -29,6 +29,7 @@ const reconnect: Prompt = {
   run: ({ proxy }) => proxy.closeConnections(),
 };
 
+/** Defines the prompt that refuses one request of an API with this error. */
 const refuse = (api: string, error: ErrorName): Prompt => ({
   name: `${api}: ${error} (once)`,
   run: ({ proxy }) => proxy.on(api, (call) => refusal(call, error), once),
@@ -38,7 +39,10 @@ const rebalance = refuse('Heartbeat', 'REBALANCE_IN_PROGRESS');
 
 const moveLeader: Prompt = { name: 'one of two partitions moves', run: (_, topic) => topic.moveLeader() };
 
-/** The broker's own response would name the new leader, and the client would need no Metadata. */
+/**
+ * Defines the prompt that moves the leader and refuses one request. The broker's own response would name the
+ * new leader, and the client would need no Metadata.
+ */
 const loseLeader = (api: string): Prompt => ({
   name: `${moveLeader.name}, and a ${api} is refused`,
   async run(context, topic) {

@@ -34,7 +34,10 @@ export class Sweep {
     this.prompt = setting.role.requests[setting.api] ?? null;
   }
 
-  /** A repetition is short if the same trials fail again. If not, they may fail only after the others. */
+  /**
+   * Runs the trials with `give`. The case does not apply if the client never sends the API. A repetition is
+   * short if the same trials fail again. If not, they may fail only after the others.
+   */
   async run(
     trials: readonly Trial[],
     give: (trials: readonly Trial[], isRepetition: boolean) => Promise<void>,
@@ -54,6 +57,7 @@ export class Sweep {
     throw new CaseEnded({ kind: 'inapplicable', reason: `the client sends no ${this.setting.api}` });
   }
 
+  /** Prepares a new client with its own topic and application, without opening it. */
   async newScene(): Promise<Scene> {
     const context = await withNewClient(this.context, ++this.#clients);
     const hasTransactions = this.setting.role.name === 'consumer' && context.variation?.transactions;
@@ -61,6 +65,7 @@ export class Sweep {
     return { context, topic, application: this.setting.role.application(context, topic) };
   }
 
+  /** Prepares a new client, opens it, and lets it work once without a fault. */
   async workingScene(): Promise<Scene> {
     const scene = await this.newScene();
     await scene.application.open();
@@ -79,6 +84,7 @@ export class Sweep {
     return simpler && (await this.#control(simpler.label, (scene) => simpler.run(scene, () => undefined)));
   }
 
+  /** Applies only the prompt, and waits for the request that it should cause. */
   async #promptAlone({ context, topic, application }: Scene, prompt: Prompt): Promise<void> {
     const sent = (): number => context.proxy.sent(this.setting.api).length;
     const before = sent();
@@ -87,6 +93,10 @@ export class Sweep {
     await untilMet(context.subject, () => sent() > before);
   }
 
+  /**
+   * Tries one step alone on a new client, once for each name. Returns the name if the client does not recover
+   * from it.
+   */
   #control(name: string, step: (scene: Scene) => Promise<unknown>): Promise<string | undefined> {
     const control = async (): Promise<string | undefined> => {
       const scene = await this.workingScene();

@@ -28,15 +28,17 @@ class TimedFault {
     this.#duration = duration;
   }
 
+  /** Whether a request has met the fault. */
   get isMet(): boolean {
     return this.#count > 0;
   }
 
-  /** Of a long fault that has begun. */
+  /** How much longer a long fault that has begun lasts; otherwise 0. */
   get remainingMs(): number {
     return this.isMet && this.#duration === 'long' ? Math.max(0, this.#endMs - performance.now()) : 0;
   }
 
+  /** Applies the fault to a request, as long as its number of requests or its time lasts. */
   async react(call: Call): Promise<Reaction> {
     this.isAsked = true;
     if (this.#duration === 'brief' ? this.#count >= briefRequests : performance.now() > this.#endMs)
@@ -49,6 +51,7 @@ class TimedFault {
   }
 }
 
+/** Defines the trial that gives an API one fault. A brief error or outage is followed by a long one. */
 export const faultTrial = (api: string, name: string, duration: Duration = 'brief'): Trial => ({
   part: name,
   label: `${api}: ${name} (${duration})`,

@@ -30,7 +30,10 @@ export interface Trial {
 /** A working client that has not sent the request this long after its prompt is not going to. */
 const promptMs = 2_000;
 
-/** The time runs once the client has results, because a new client may take long to start. */
+/**
+ * Waits a limited time until `isMet` holds. The time runs once the client has results, because a new client
+ * may take long to start.
+ */
 export async function untilMet(client: RunningClient, isMet: () => boolean): Promise<void> {
   await client.until(() => isMet() || client.events.length > 0);
   await client.within(promptMs, isMet);

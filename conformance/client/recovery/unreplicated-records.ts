@@ -6,7 +6,10 @@ import { rowsOf, withPartitions, withRows } from '../proxy/answers.ts';
 import type { Call, Fault, Reaction } from '../proxy/fault.ts';
 import type { Scene } from './application.ts';
 
-/** The records are gone when the returned fault ends. Until then the case must not write to the partition. */
+/**
+ * Lets the consumer read two records that the log does not have, as from a leader that later loses them. The
+ * records are gone when the returned fault ends. Until then the case must not write to the partition.
+ */
 export async function readUnreplicated(
   { context, topic }: Omit<Scene, 'application'>,
   partition: number,
