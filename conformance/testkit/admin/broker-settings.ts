@@ -4,7 +4,10 @@ import type { CaseContext } from '../../case.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import { BROKER, described } from './configs.ts';
 
-/** The value that the runner has set, or else the one in DescribeConfigs; `undefined` if there is neither. */
+/**
+ * Returns a broker setting: the value that the runner has set, or else the one in DescribeConfigs;
+ * `undefined` if there is neither.
+ */
 export async function brokerSetting(
   { client, cluster, config }: CaseContext,
   name: string,

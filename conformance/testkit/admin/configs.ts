@@ -89,7 +89,7 @@ export async function change(
   return (await requester.call(api, options.version ?? client.version(api), body)).responses;
 }
 
-/** The error codes of a change, in the order of the results. */
+/** Changes the settings of these resources, and returns the error codes in the order of the results. */
 export async function errorsOf(
   client: Client,
   resources: readonly ChangedResource[],
@@ -117,7 +117,7 @@ export async function describeAll(
   return answer.results;
 }
 
-/** The entries of one resource, by name. */
+/** Sends DescribeConfigs for one resource, and returns its entries by name. */
 export async function described(
   client: Client,
   type: number,
@@ -129,7 +129,7 @@ export async function described(
   return new Map(result?.configs.map((row) => [row.name, row]));
 }
 
-/** Values by name, for comparison. */
+/** Returns the values of these settings of a topic, by name. */
 export async function valuesOf(
   client: Client,
   topic: string,
@@ -173,6 +173,7 @@ export async function requireSettings(
 /** A broker applies metadata with a delay. */
 const limits = { timeoutMs: 20_000, intervalMs: 50 };
 
+/** Describes one setting with its synonyms. */
 const entryOf = async (client: Client, [type, name, key]: ConfigKey): Promise<ConfigEntry | undefined> =>
   (await described(client, type, name, [key], { includeSynonyms: true })).get(key);
 
@@ -183,7 +184,7 @@ export const until = (
   isDone: (entry: ConfigEntry | undefined) => boolean,
 ): Promise<ConfigEntry | undefined> => client.eventually(() => entryOf(client, key), isDone, limits);
 
-/** The same for a value. */
+/** Describes a setting until it has this value or the time is up, and returns the last value. */
 export const untilValue = async (
   client: Client,
   key: ConfigKey,

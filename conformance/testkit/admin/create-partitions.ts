@@ -16,7 +16,7 @@ import { metadataUntil, topicNamed } from '../cluster/metadata.ts';
 
 export type Growth = readonly [name: string, count: number, assignments?: readonly (readonly number[])[]];
 
-/** The results of the response. */
+/** Sends CreatePartitions, and returns the results of the response. */
 export async function growResults(
   client: Client,
   topics: readonly Growth[],
@@ -35,7 +35,7 @@ export async function growResults(
   return answer.results;
 }
 
-/** Error codes by topic. */
+/** Sends CreatePartitions, and returns the error codes by topic. */
 export async function grow(
   client: Client,
   topics: readonly Growth[],
@@ -45,7 +45,10 @@ export async function grow(
   return new Map(results.map((row) => [row.name, row.errorCode]));
 }
 
-/** The topic from Metadata. Waits some seconds until it has this many partitions, all with a leader. */
+/**
+ * Waits some seconds until the topic has this many partitions, all with a leader. Returns its row of
+ * Metadata.
+ */
 export async function grown(client: Client, name: string, partitions: number): Promise<Tree | undefined> {
   const version = client.version('Metadata', 12);
   const whole = (body: MetadataResponse): boolean => {

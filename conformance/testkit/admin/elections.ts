@@ -7,7 +7,7 @@ import { errorOfReassignment } from './reassignments.ts';
 /** The election types of ElectLeaders. */
 export const electionTypes = { preferred: 0, unclean: 1 } as const;
 
-/** The error code of the election. */
+/** Sends ElectLeaders for partition 0, and returns its error code. */
 export async function errorOfElection(
   client: Client,
   topic: string,

@@ -16,7 +16,7 @@ export const threeDirectories = { 'log.dirs': 'data,data-2,data-3' } as const;
 /** A client, or the same for the requests to one broker. */
 type AtBroker = Pick<Client, 'call' | 'version'>;
 
-/** For requests about the directories of the broker that leads partition 0. */
+/** Connects to the broker that leads partition 0, for requests about its directories. */
 export async function atLeaderOf(client: Client, topic: string): Promise<AtBroker> {
   const connection = await client.connect(await client.leaderOf(topic));
   return { call: connection.call, version: client.version.bind(client) };
@@ -149,10 +149,14 @@ export async function expectMoved(
   expect(requirement, places, 'directories of the partition').equals([`${directoryNumber(to)}/${topic}-0`]);
 }
 
+/** Whether a directory with this name is the future replica of the partition. */
 const isCopyOf = (name: string, topic: string, partition: number): boolean =>
   name.startsWith(`${topic}-${partition}.`) && name.endsWith('-future');
 
-/** A topic with three partitions of one batch each, and the index in log.dirs for each partition. */
+/**
+ * Creates a topic with three partitions of one batch each, and returns the index in log.dirs for each
+ * partition.
+ */
 export async function spreadTopic(context: CaseContext, bytes: Uint8Array): Promise<Spread> {
   const { client, topicName } = context;
   const topic = topicName();

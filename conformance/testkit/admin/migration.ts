@@ -14,6 +14,7 @@ export const migrates = { 'zookeeper.metadata.migration.enable': 'true' };
 export const migratesNoMore = { 'zookeeper.metadata.migration.enable': 'false' };
 export const inKraftMode = { ...migratesNoMore, 'process.roles': 'broker' };
 
+/** Stops a node cleanly, and starts it with these settings. */
 export async function restartWith(
   { cluster }: Pick<CaseContext, 'cluster'>,
   node: number,
@@ -32,6 +33,7 @@ export interface Migration {
   readonly offset: number;
 }
 
+/** Reads the controller and the progress of the migration from ZooKeeper. */
 export async function migrationIn(zookeeper: ZooKeeper): Promise<Migration> {
   const controller = await storedController(zookeeper);
   const progress = await zookeeper.get('/migration');

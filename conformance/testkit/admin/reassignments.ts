@@ -1,7 +1,7 @@
 /** Starts, cancels and lists reassignments of partition 0. */
 import type { Client } from '../../driver/client/client.ts';
 
-/** The error code of a reassignment of partition 0; `null` cancels it. */
+/** Reassigns partition 0 to these replicas, and returns the error code. `null` cancels the reassignment. */
 export async function errorOfReassignment(
   client: Client,
   topic: string,

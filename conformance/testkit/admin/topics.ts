@@ -18,6 +18,7 @@ import type { Draft, RequestOf } from '../../wire/messages.ts';
 
 export type NewTopic = Draft<CreateTopicsRequest.CreatableTopic>;
 
+/** Builds a topic for CreateTopics, by default with one partition and one replica. */
 export function aTopic(name: string, fields: NewTopic = {}): NewTopic {
   return { name, numPartitions: 1, replicationFactor: 1, ...fields };
 }
@@ -32,7 +33,7 @@ export function assigned(
   return { name, numPartitions: -1, replicationFactor: -1, assignments, ...fields };
 }
 
-/** The results of a CreateTopics request, in the order of the response. */
+/** Sends CreateTopics, and returns the results in the order of the response. */
 export async function createResults(
   client: Client,
   version: number,
@@ -43,7 +44,7 @@ export async function createResults(
   return answer.topics;
 }
 
-/** The results of a CreateTopics request, by name. */
+/** Sends CreateTopics, and returns the results by name. */
 export async function create(
   client: Client,
   version: number,
@@ -54,7 +55,7 @@ export async function create(
   return new Map(results.map((result) => [result.name, result]));
 }
 
-/** The results of a DeleteTopics request in any version, by name. */
+/** Deletes topics by name with any version of DeleteTopics, and returns the results. */
 export async function deleteByName(
   client: Client,
   version: number,
@@ -65,6 +66,7 @@ export async function deleteByName(
   return answer.responses;
 }
 
+/** Returns those of the topics that Metadata lists without an error. */
 async function listed(client: Client, names: readonly string[]): Promise<readonly string[]> {
   const version = client.version('Metadata', 8);
   const { topics } = await client.call('Metadata', version, { topics: version === 0 ? [] : null });
@@ -73,7 +75,7 @@ async function listed(client: Client, names: readonly string[]): Promise<readonl
 
 const limits = { timeoutMs: 20_000, intervalMs: 50 };
 
-/** Those of the names that Metadata lists, for a check that must fail if they are not as many as wanted. */
+/** Waits until Metadata lists `wanted` of these topics or the time is up, and returns those that it lists. */
 export const existing = (
   client: Client,
   names: readonly string[],

@@ -23,6 +23,7 @@ export class VoterAdministrator {
     this.#leader = leader;
   }
 
+  /** Connects to the leader of the quorum. */
   static async open({ client }: Pick<CaseContext, 'client'>, leader: number): Promise<VoterAdministrator> {
     return new VoterAdministrator(client, await ControllerConnection.open({ client }, leader));
   }
@@ -39,6 +40,7 @@ export class VoterAdministrator {
     }));
   }
 
+  /** Returns the id and directory id of one voter, as the leader sees it. */
   async voter(id: number): Promise<VoterKey> {
     return (await this.voters()).find((voter) => voter.id === id)!;
   }
@@ -52,6 +54,7 @@ export class VoterAdministrator {
     );
   }
 
+  /** Sends RemoveRaftVoter, and returns its error code. */
   async remove(voter: VoterKey): Promise<number> {
     return Number((await this.#leader.request('RemoveRaftVoter', removalOf(voter))).errorCode);
   }
@@ -66,6 +69,7 @@ export class VoterAdministrator {
   }
 }
 
+/** Builds the body of RemoveRaftVoter for this voter. */
 export const removalOf = ({ id, directoryId }: VoterKey): Tree => ({
   clusterId: null,
   voterId: id,

@@ -54,6 +54,7 @@ export class ConcurrentClient {
     return () => isDone;
   }
 
+  /** Sends a request to a node on an idle or new connection. Returns `undefined` if no response arrives. */
   async ask<Name extends Api>(
     node: number,
     [api, version, body]: Request<Name>,
@@ -87,14 +88,14 @@ export class ConcurrentClient {
     return await this.#client.within(timeoutMs, async () => holds(), Boolean, limits);
   }
 
-  /** Later requests to the node use new connections. */
+  /** Closes the idle connections to a node, so that later requests use new ones. */
   async disconnect(node: number): Promise<void> {
     const idle = this.#idle.get(node) ?? [];
     this.#idle.delete(node);
     for (const connection of idle) await connection.close();
   }
 
-  /** Each task ends at its next request or pause. */
+  /** Ends each task at its next request or pause, and closes the connections. */
   async close(): Promise<void> {
     this.#end ??= { error: new CaseEnded({ kind: 'stopped' }) };
     while (this.#isTicking) await nextTurn();
@@ -105,6 +106,7 @@ export class ConcurrentClient {
     if (this.#end) throw this.#end.error;
   }
 
+  /** Waits for the next reply on the connection, or without one for the whole time. */
   #wait(timeoutMs: number, connection?: Connection): Promise<Reply> {
     return new Promise((end) => {
       this.#waits.add({ timeoutMs, waitedMs: 0, dueMs: connection ? 0 : timeoutMs, connection, end });
@@ -112,7 +114,9 @@ export class ConcurrentClient {
     });
   }
 
-  /** Time passes only while all tasks wait. */
+  /**
+   * Advances the time and polls the connections until no wait is left. Time passes only while all tasks wait.
+   */
   async #tick(): Promise<void> {
     this.#isTicking = true;
     await nextTurn();
@@ -132,6 +136,7 @@ export class ConcurrentClient {
     this.#isTicking = false;
   }
 
+  /** Adds time to a wait, polls its connection when that is due, and ends it on a reply or timeout. */
   async #advance(wait: VirtualWait, ms: number): Promise<void> {
     wait.waitedMs += ms;
     if (wait.waitedMs < wait.dueMs) return;
@@ -143,6 +148,7 @@ export class ConcurrentClient {
   }
 }
 
+/** Turns the error of a failed connection into `undefined`, and throws any other. */
 function withoutConnection(error: unknown): undefined {
   if (error instanceof OperationFailed && error.error.code.startsWith('CONNECTION_')) return undefined;
   throw error;

@@ -43,6 +43,7 @@ export class ControllerConnection {
     this.#versions = versions;
   }
 
+  /** Connects to a controller, and negotiates the versions of its APIs. */
   static async open({ client }: Pick<Surroundings, 'client'>, node: number): Promise<ControllerConnection> {
     const connection = await client.connect(node);
     const { apiKeys } = await connection.call('ApiVersions', 3, software);
@@ -57,6 +58,7 @@ export class ControllerConnection {
     return new ControllerConnection(node, connection, versions);
   }
 
+  /** The highest version of the API that the controller and the specification share, or −1. */
   version(api: string): number {
     return this.#versions.get(api) ?? -1;
   }
@@ -70,7 +72,10 @@ export class ControllerConnection {
     return await this.#connection.call(api, this.version(api), body, options);
   }
 
-  /** Like `call`, for invalid requests and for code that is generic over APIs. */
+  /**
+   * Sends an untyped request in the negotiated version, for invalid requests and for code that is generic
+   * over APIs.
+   */
   async request(api: string, body: Tree, options?: RequestOptions): Promise<Tree> {
     return await this.#connection.request(api, this.version(api), body, options);
   }
@@ -97,8 +102,7 @@ export class ControllerConnection {
 }
 
 /**
- * The active controller, as far as clients are told. In KRaft mode Metadata names any broker, and
- * DescribeQuorum the right node.
+ * Finds the active controller. It prefers DescribeQuorum, because in KRaft mode Metadata names any broker.
  */
 export async function controllerOf(client: Client): Promise<number> {
   const quorum = client.versions('DescribeQuorum') && (await client.call('DescribeQuorum', 0, ofMetadataLog));
@@ -175,7 +179,10 @@ async function ledQuorum(
   return undefined;
 }
 
-/** The quorum for the check that follows; `undefined` if none of these controllers ever leads it. */
+/**
+ * Waits until one of these controllers leads the quorum, and returns the quorum; `undefined` if none ever
+ * does.
+ */
 export const leaderAmong = async (
   context: Pick<Surroundings, 'client'>,
   controllers: readonly number[],

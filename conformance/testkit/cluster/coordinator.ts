@@ -48,7 +48,10 @@ export class Coordinator {
     this.#kind = kind;
   }
 
-  /** The coordinator of a new key: on this broker, if it coordinates any. */
+  /**
+   * Draws new keys until this broker coordinates one, and returns that coordinator. After `mostKeys` it takes
+   * any.
+   */
   static async on(
     node: number,
     brokers: Brokers,
@@ -71,7 +74,7 @@ export class Coordinator {
     return node;
   }
 
-  /** What the timeout of a wait for the coordinator means now. */
+  /** Describes a wait for the coordinator, with the requirement that its timeout violates now. */
   awaited(what: string): Awaited {
     if (this.#kind === 'group') return this.brokers.failoverOf(this.#role, 'GUA-029', what);
     return this.brokers.failoverOf(this.#role, this.hasOpenTransaction ? 'GUA-035' : 'GUA-060', what);
@@ -85,7 +88,10 @@ export class Coordinator {
     );
   }
 
-  /** One request; `undefined` also for a retriable error. */
+  /**
+   * Sends one request to the coordinator. Returns `undefined` without a coordinator or response, and for a
+   * retriable error.
+   */
   async tryAsk<Name extends Api>(request: Request<Name>): Promise<ResponseOf<Name> | undefined> {
     const node = await this.find();
     const response = node === undefined ? undefined : await this.brokers.ask(node, ...request);
@@ -120,8 +126,8 @@ export class Coordinator {
   }
 
   /**
-   * The same for a case that checks the result. It also waits with one replica, which is enough on shared
-   * storage.
+   * Waits for a new coordinator after a failover, for a case that checks the result. It also waits with one
+   * replica, which is enough on shared storage.
    */
   async trySuccessor(): Promise<number | undefined> {
     const node = await this.brokers.afterFailover(async () => await this.find());
@@ -168,6 +174,7 @@ export class Coordinator {
     return Number(response?.results[0]?.configs.find(({ name }) => name === setting)?.value ?? 3) < 3;
   }
 
+  /** The name under which `Brokers` notes who holds this role. */
   get #role(): string {
     return `${this.#kind} coordinator of ${this.key}`;
   }

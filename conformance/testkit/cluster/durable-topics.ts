@@ -43,7 +43,7 @@ export interface View {
   readonly partitions: readonly PartitionView[];
 }
 
-/** What this broker says, or any that runs. */
+/** Reads the brokers and the topic from the Metadata of this broker, or of any that runs. */
 export async function viewOf(brokers: Brokers, topic: string, node?: number): Promise<View | undefined> {
   const version = brokers.client.version('Metadata', 12);
   const body = withoutCreation(brokers.client, version, [topic]);
@@ -67,6 +67,7 @@ export async function viewOf(brokers: Brokers, topic: string, node?: number): Pr
   };
 }
 
+/** Converts a partition of a Metadata response into a `PartitionView`. */
 export const partitionView = (
   row: ResponseOf<'Metadata'>['topics'][number]['partitions'][number],
 ): PartitionView => ({
@@ -80,6 +81,7 @@ export const partitionView = (
 export const hasWholeIsr = ({ replicas, isr }: PartitionView): boolean =>
   replicas.every((id) => isr.includes(id));
 
+/** Whether the partition has at least three replicas, all in sync. */
 export const survivesOneLoss = (view: PartitionView): boolean =>
   view.replicas.length >= 3 && hasWholeIsr(view);
 
@@ -90,15 +92,20 @@ export const replicasInSync = ({ lastReturn, isWhole }: Brokers, topic: string):
   return promised(lastReturn === 'start' ? 'GUA-009' : 'GUA-064', what);
 };
 
+/** Whether Metadata lists this broker. */
 export const isListed = (view: View, node: number): boolean => view.brokers.some(({ id }) => id === node);
 
+/** Whether the topic has partitions, each with a leader. */
 export const isLed = ({ partitions }: View): boolean =>
   partitions.length > 0 && partitions.every(({ leader }) => leader >= 0);
 
-/** Every partition has a leader, and all of its replicas are in sync. */
+/** Whether every partition has a leader, and all of its replicas are in sync. */
 export const isInSync = (view: View): boolean => isLed(view) && view.partitions.every(hasWholeIsr);
 
-/** `replicasInSync` for a wait that reads a `View`. */
+/**
+ * Describes a wait for all replicas to be in sync. Its timeout shows the first partition of the `View` that
+ * is not.
+ */
 export const viewInSync = (brokers: Brokers, topic: string): Awaited => ({
   ...replicasInSync(brokers, topic),
   shown: ({ partitions }: View) => partitions.find((one) => !hasWholeIsr(one)),
@@ -161,12 +168,13 @@ export async function acceptedConfigs(brokers: Brokers, topic: NewTopic): Promis
   return accepted;
 }
 
+/** Says that the topic of a case could not be created, with the error. */
 const notCreated = (errorCode: number): string =>
   `the topic that the case needs could not be created: ${errorName(errorCode) ?? errorCode}`;
 
 /**
- * A controller fences brokers for late heartbeats. Its refusal of replicas then says nothing about what it
- * supports.
+ * Whether Metadata lists fewer brokers than are running. A controller fences brokers for late heartbeats, and
+ * its refusal of replicas then says nothing about what it supports.
  */
 async function hasFencedBroker(brokers: Brokers): Promise<boolean> {
   const answer = await brokers.askAny('Metadata', brokers.client.version('Metadata', 4), { topics: [] });
@@ -193,6 +201,7 @@ export async function tryCreateTopic(brokers: Brokers, topic: NewTopic): Promise
   return errorCode === errorCodes.TOPIC_ALREADY_EXISTS ? errorCodes.NONE : errorCode;
 }
 
+/** Creates the topic, or ends the case as inconclusive. */
 export async function createTopic(brokers: Brokers, topic: NewTopic): Promise<void> {
   const errorCode = await tryCreateTopic(brokers, topic);
   if (errorCode !== errorCodes.NONE)
@@ -229,6 +238,7 @@ async function hasSharedStorage(brokers: Brokers, name: string): Promise<boolean
   return brokers.hasSharedStorage === true;
 }
 
+/** Sends CreateTopics until a controller answers it, and returns the error code. */
 async function sendCreation(brokers: Brokers, topic: NewTopic, validateOnly: boolean): Promise<number> {
   const { name, partitions: numPartitions, replicationFactor } = topic;
   const configs = Object.entries(topic.configs ?? {}).map(([key, value]) => ({ name: key, value }));
@@ -243,6 +253,7 @@ async function sendCreation(brokers: Brokers, topic: NewTopic, validateOnly: boo
   });
 }
 
+/** Repeats DeleteTopics until the topic is deleted or unknown. */
 export async function deleteTopic(brokers: Brokers, name: string): Promise<void> {
   const version = brokers.client.version('DeleteTopics', 5);
   await brokers.waitFor(brokers.topicChange(`the deletion of ${name}`), async () => {

@@ -16,8 +16,8 @@ export async function describedState(
 }
 
 /**
- * For a case about placement. A broker that is fenced on a busy machine gets no new replicas, so the case is
- * then untestable.
+ * Runs `createTopics`, and makes the case untestable unless Metadata lists all brokers before and after. A
+ * broker that is fenced on a busy machine gets no new replicas.
  */
 export async function withAllBrokers<Result>(
   { client, cluster, untestable }: CaseContext,

@@ -41,7 +41,7 @@ export const withPausedFollower = {
 
 export type Roles = readonly [leader: number, other: number, held: number];
 
-/** Three brokers, of which the last is not the controller. */
+/** Chooses the leader, another follower and the follower to hold back, which is not the controller. */
 export async function rolesOf({ client, cluster }: CaseContext): Promise<Roles> {
   const controller = await controllerOf(client);
   const held = cluster.nodes.findLast((node) => node !== controller)!;
@@ -50,8 +50,8 @@ export async function rolesOf({ client, cluster }: CaseContext): Promise<Roles> 
 }
 
 /**
- * `replica.lag.time.max.ms`. A subject that does not describe it is taken to notice a lag as soon as a lost
- * broker.
+ * Returns `replica.lag.time.max.ms`. A subject that does not describe it is taken to notice a lag as soon as
+ * a lost broker.
  */
 export const lagTimeOf = async (context: CaseContext): Promise<number> =>
   Number(await brokerSetting(context, 'replica.lag.time.max.ms')) ||
@@ -130,6 +130,7 @@ export async function whilePaused<Seen>(
   }
 }
 
+/** Makes the case untestable unless these followers are in the ISR. */
 async function requireInSync(
   { client }: CaseContext,
   topic: string,
@@ -157,7 +158,10 @@ export async function tryCuts(
   }
 }
 
-/** For a case that cuts links between brokers itself. It leaves no link cut. */
+/**
+ * Makes sure that cutting a link between brokers has an effect, for a case that cuts links itself. It leaves
+ * no link cut.
+ */
 export async function requireEffectiveCuts(context: CaseContext): Promise<void> {
   const [leader, follower] = context.cluster.nodes as [number, number];
   await cutAndProve(context, leader, [follower]);

@@ -14,6 +14,7 @@ export function partitionOfKey(key: string, partitions: number): number {
   return hash === -(2n ** 31n) ? 0 : Number((hash < 0n ? -hash : hash) % BigInt(partitions));
 }
 
+/** Returns the partitions of a topic from Metadata. */
 export async function partitionsOf(client: Client, topic: string): Promise<readonly MetadataPartition[]> {
   const metadata = await client.call('Metadata', client.version('Metadata', 8), {
     topics: [{ name: topic }],

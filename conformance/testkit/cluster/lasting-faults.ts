@@ -36,16 +36,21 @@ export class LastingFaults {
     this.#client = client;
   }
 
+  /** Whether the subject can cut links or isolate nodes. */
   get canCut(): boolean {
     return this.hasLinks || this.#context.offers('isolate');
   }
 
+  /** Whether all starts of nodes that were begun have ended. */
   get haveStarted(): boolean {
     this.#starts = this.#starts.filter((isDone) => !isDone());
     return this.#starts.length === 0;
   }
 
-  /** An adapter refuses to set links that the nodes do not use. */
+  /**
+   * Finds out whether links between the nodes can be cut. An adapter refuses to set links that the nodes do
+   * not use.
+   */
   async tryLinks(): Promise<void> {
     const [from, to] = this.#cluster.nodes;
     if (this.#context.offers('links'))
@@ -66,6 +71,7 @@ export class LastingFaults {
     await Promise.all(ended.map((each) => this.#start(each)));
   }
 
+  /** Kills or cleanly stops those of the nodes that run. A subject without clean stops gets a kill. */
   async stop(nodes: readonly number[], how: 'kill' | 'clean' = 'kill', powerLoss?: PowerLoss): Promise<void> {
     const stop = async (node: number): Promise<void> => {
       if (this.stopped.has(node)) return;
@@ -79,7 +85,7 @@ export class LastingFaults {
     await Promise.all(nodes.map(stop));
   }
 
-  /** Where the subject offers no pause, it kills them. */
+  /** Pauses these nodes. Where the subject offers no pause, it kills them. */
   async pause(nodes: readonly number[]): Promise<void> {
     if (!this.#context.offers('pause')) return await this.stop(nodes);
     const running = nodes.filter((node) => !this.stopped.has(node) && !this.paused.has(node));
@@ -115,6 +121,7 @@ export class LastingFaults {
     this.#starts.push(this.#client.spawn(startAll));
   }
 
+  /** Begins faults at the boundaries of nodes, and remembers them. */
   async beginAtBoundaries(faults: readonly BoundaryFault[]): Promise<void> {
     for (const fault of faults) {
       await this.#cluster.beginFault(fault);
@@ -122,10 +129,12 @@ export class LastingFaults {
     }
   }
 
+  /** Ends all faults that `beginAtBoundaries` has begun. */
   async endAtBoundaries(): Promise<void> {
     for (const fault of this.#atBoundaries.splice(0)) await this.#cluster.endFault(fault);
   }
 
+  /** Starts a node. A refused start ends the case as a crash, unless the node may exit. */
   async #start(node: number): Promise<void> {
     await this.#cluster.start(node).catch((error: unknown) => {
       if (!(error instanceof OperationFailed) || error.error.code !== 'START_REFUSED') throw error;
@@ -135,7 +144,10 @@ export class LastingFaults {
     });
   }
 
-  /** New cuts come first, so that the cluster is not whole in between. */
+  /**
+   * Cuts, delays or mends each link whose delay has changed. New cuts come first, so that the cluster is not
+   * whole in between.
+   */
   async #setLinks(delayOf: DelayOf): Promise<void> {
     const { nodes, controllers, zookeeper, cut, slow, mend } = this.#cluster;
     const all = [...nodes, ...controllers, ...(zookeeper === undefined ? [] : [zookeeper])];
@@ -155,6 +167,10 @@ export class LastingFaults {
     }
   }
 
+  /**
+   * Awaits an operation, and says whether the subject supports it. If not, the result notes that these faults
+   * were left out.
+   */
   async #isSupported(faults: string, operation: Promise<unknown>): Promise<boolean> {
     try {
       await operation;

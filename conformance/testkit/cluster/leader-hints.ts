@@ -8,7 +8,7 @@ import type { Tree } from '../../wire/tree.ts';
 import { brokersOf } from './metadata.ts';
 import { type PartitionState, partitionState } from './replicas.ts';
 
-/** A connection to a broker, as soon as its Metadata has this leader of partition 0. */
+/** Connects to a broker, and waits until its Metadata has this leader of partition 0. */
 export async function brokerThatKnows(
   client: Client,
   node: number,
@@ -32,7 +32,8 @@ export interface LeaderHint {
 }
 
 /**
- * `given` demands that there is a hint, `right` that it agrees with Metadata. Counts the evidence `hints`.
+ * Checks the current leader that an error response names. `given` demands that there is a hint, `right` that
+ * it agrees with Metadata. Counts the evidence `hints`.
  */
 export async function expectLeaderHint(
   { client, expect, evidence }: CaseContext,

@@ -25,6 +25,7 @@ export async function listsEveryNode(context: Context, brokers = new Brokers(con
   return known.get(client)!;
 }
 
+/** Creates a topic with one replica, and says whether Metadata lists more for it. */
 async function hasMoreReplicas(brokers: Brokers, name: string): Promise<boolean> {
   const body = { topics: [{ name, numPartitions: 1, replicationFactor: 1 }], timeoutMs: 5_000 };
   const version = brokers.client.version('CreateTopics', 7);
@@ -34,6 +35,7 @@ async function hasMoreReplicas(brokers: Brokers, name: string): Promise<boolean>
   return (view?.partitions[0]?.replicas.length ?? 0) > 1;
 }
 
+/** Makes the case untestable if the subject lists every node as a replica. */
 export async function requireListedReplicas(context: Context): Promise<void> {
   if (await listsEveryNode(context))
     untestable('declined', 'Metadata lists other replicas than those that are assigned (TOP-062)');

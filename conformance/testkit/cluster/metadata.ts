@@ -38,7 +38,10 @@ export function withoutCreation(
   return { topics: version === 0 ? [] : null };
 }
 
-/** A response without what can change between requests: throttle time, controller, placement and order. */
+/**
+ * Removes from a Metadata response what can change between requests: throttle time, controller, placement and
+ * order.
+ */
 export function settled({ throttleTimeMs: _throttle, controllerId: _controller, ...rest }: Tree): Tree {
   const body = rest as MetadataResponse;
   const topics = body.topics
@@ -47,6 +50,7 @@ export function settled({ throttleTimeMs: _throttle, controllerId: _controller, 
   return { ...rest, brokers: brokersOf(body), topics };
 }
 
+/** Reduces the partitions of a topic to their indexes and error codes, sorted. */
 const withoutPlacement = ({ partitions }: MetadataTopic): Tree[] =>
   partitions
     .toSorted((a, b) => a.partitionIndex - b.partitionIndex)

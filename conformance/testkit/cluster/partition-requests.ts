@@ -59,7 +59,7 @@ export class Partition {
     return found && this.brokers.running.includes(found.leader) ? found : undefined;
   }
 
-  /** What the timeout of a wait for the leader means now. */
+  /** Describes a wait for the leader, with the requirement that its timeout violates now. */
   awaited(what: string): Awaited {
     if (this.brokers.lastReturn) return promised('GUA-003', `${what} after all brokers have returned`);
     const role = `${this.topic}-${this.index}`;
@@ -90,11 +90,12 @@ export class Partition {
     return found && (await ask(found.leader));
   }
 
-  /** The key of the record is its value, so that compaction keeps it. */
+  /** Builds a record with the current time. Its key is its value, so that compaction keeps it. */
   async recordOf(value: string): Promise<RecordSpec> {
     return { key: value, value, timestamp: await wallClock(this.brokers.client) };
   }
 
+  /** Builds a batch with one record of this value. */
   async batchOf(value: string): Promise<Uint8Array> {
     return batch([await this.recordOf(value)]);
   }
@@ -105,6 +106,7 @@ export class Partition {
     return ['Produce', version, produceBody(version, asked)];
   }
 
+  /** Sends Produce to this broker, and returns the partition's row of the response, if any. */
   async produce(
     node: number,
     records: Uint8Array,
@@ -113,6 +115,7 @@ export class Partition {
     return producedRow(await this.brokers.ask(node, ...this.produceRequest(records, options)));
   }
 
+  /** Sends Fetch to this broker, and returns the partition's row of the response, if any. */
   async fetch(
     node: number,
     offset: bigint,
@@ -128,14 +131,17 @@ export class Partition {
     return ['Fetch', version, fetchBody(version, { ...this.#place, offset, maxWaitMs: 0, ...options })];
   }
 
+  /** Asks this broker for the latest offset. */
   async listLatest(node: number, options: ReadOptions = {}): Promise<ListedRow | undefined> {
     return await this.listOffset(node, -1n, options);
   }
 
+  /** Asks this broker for the earliest offset. */
   async listEarliest(node: number): Promise<ListedRow | undefined> {
     return await this.listOffset(node, -2n);
   }
 
+  /** Sends OffsetForLeaderEpoch to this broker, and returns the partition's row of the response, if any. */
   async endOfEpoch(
     node: number,
     leaderEpoch: number,
@@ -147,6 +153,7 @@ export class Partition {
     return (await this.brokers.ask(node, 'OffsetForLeaderEpoch', version, body))?.topics[0]?.partitions[0];
   }
 
+  /** Sends ListOffsets to this broker, and returns the partition's row of the response, if any. */
   async listOffset(
     node: number,
     timestamp: bigint,
@@ -155,16 +162,19 @@ export class Partition {
     return (await this.brokers.ask(node, ...this.listRequest(timestamp, options)))?.topics[0]?.partitions[0];
   }
 
+  /** Builds a ListOffsets request for the partition. */
   listRequest(timestamp: bigint, options: ReadOptions = {}): Request<'ListOffsets'> {
     const version = this.brokers.client.version('ListOffsets', 7);
     return ['ListOffsets', version, listOffsetsBody(version, { ...this.#place, timestamp, ...options })];
   }
 
+  /** The fields that name the partition in a request. */
   get #place(): { topic: string; id: string; partition: number } {
     return { topic: this.topic, id: '', partition: this.index };
   }
 }
 
+/** The only partition of a Produce response. */
 export const producedRow = (answer: Tree | undefined): ProducedRow | undefined =>
   onlyRow(answer?.responses, 'partitionResponses') as ProducedRow | undefined;
 

@@ -5,6 +5,9 @@ const unstatedMs = 60_000;
 /** A busy machine adds to the time that the subject states. */
 const marginMs = 10_000;
 
-/** The work may have passed the log just before the case wrote to it, so twice the stated time counts. */
+/**
+ * Returns how long to wait for background work with this stated interval. The work may have passed the log
+ * just before the case wrote to it, so twice the stated time counts.
+ */
 export const patienceFor = (statedMs: number | undefined): number =>
   statedMs === undefined ? unstatedMs : 2 * statedMs + marginMs;

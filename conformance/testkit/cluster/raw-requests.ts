@@ -21,7 +21,7 @@ export function bytesOf(...parts: readonly (Uint8Array | readonly number[])[]): 
   return Uint8Array.from(parts.flatMap((part) => [...part]));
 }
 
-/** A valid body that changes nothing. */
+/** Builds a valid request body that changes nothing. */
 export function plainBody(api: string, version: number): Tree {
   if (api === 'ApiVersions')
     return version >= 3 ? { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' } : {};

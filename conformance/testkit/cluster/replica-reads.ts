@@ -14,8 +14,8 @@ export const servesAsFollower = async (
   (await client.fetch(topic, 0, 0n, { connection, maxWaitMs: 0 })).errorCode !== NOT_LEADER_OR_FOLLOWER;
 
 /**
- * A connection on which this in-sync replica serves its records. If it must lead for that, the leader is
- * killed.
+ * Returns a connection on which this in-sync replica serves its records. If it must lead for that, it kills
+ * the leader.
  */
 export async function servingReplica(context: CaseContext, topic: string, node: number): Promise<Connection> {
   const { client, cluster, untestable } = context;

@@ -36,7 +36,7 @@ export interface PartitionState {
 }
 
 /**
- * Broker ids as they stand in a `PartitionState`. The first node of a cluster need not have the lowest one.
+ * Sorts broker ids, as a `PartitionState` has them. The first node of a cluster need not have the lowest one.
  */
 export const sorted = (ids: unknown): number[] => [...(ids as readonly number[])].sort((a, b) => a - b);
 
@@ -82,9 +82,13 @@ export async function listedBrokers(client: Client): Promise<number[]> {
   return sorted(body.brokers.map(({ nodeId }) => nodeId));
 }
 
+/** Describes a wait that a requirement promises, or without one a wait that only prepares the case. */
 export const awaitedAs = (what: string, promisedBy?: RequirementId): Awaited =>
   promisedBy === undefined ? preparation(what) : promised(promisedBy, what);
 
+/**
+ * Polls the ids of the brokers in Metadata until `isDone` holds or the time is up, and returns the last ones.
+ */
 export const eventualBrokers = async (
   client: Client,
   isDone: (ids: number[]) => boolean,
@@ -105,11 +109,13 @@ export const untilListed = async (
 
 type Condition = (state: PartitionState) => boolean;
 
+/** Returns the condition that the ISR consists of exactly these brokers. */
 export const hasIsr =
   (brokers: readonly number[]): Condition =>
   ({ isr }) =>
     isr.join() === sorted(brokers).join();
 
+/** Polls partition 0 until `isDone` holds or the time is up, and returns its last state. */
 export const eventualPartition = async (
   client: Client,
   topic: string,
@@ -118,6 +124,7 @@ export const eventualPartition = async (
 ): Promise<PartitionState> =>
   await client.eventually(async () => await partitionState(client, topic), isDone, limits);
 
+/** Polls partition 0 until it has this ISR or the time is up, and returns its last state. */
 export const eventualIsr = async (
   client: Client,
   topic: string,

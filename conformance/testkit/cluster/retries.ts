@@ -5,6 +5,7 @@ import { type RetriableErrors, transactionErrors } from '../../driver/client/ret
 import { CaseEnded } from '../../driver/endings.ts';
 import type { Waiter } from '../../driver/waits.ts';
 
+/** Ends the case as inconclusive if a request that it needs has got an error. */
 export function mustSucceed(api: string, errorCode: unknown): void {
   if (errorCode === NONE) return;
   const reason = `${api}, which the case needs, was answered with ${errorName(Number(errorCode)) ?? errorCode}`;

@@ -1,6 +1,7 @@
 /** The versions, offsets or positions from `first` up to `end`, which is excluded. */
 export function sequence(first: number, end: number, step?: number): Iterable<number>;
 export function sequence(first: bigint, end: bigint, step?: bigint): Iterable<bigint>;
+/** Yields the numbers from `first` up to `end`, which is excluded. */
 export function* sequence(
   first: number | bigint,
   end: number | bigint,

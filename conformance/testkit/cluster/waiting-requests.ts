@@ -18,7 +18,7 @@ interface Waiting {
   isSilent(timeoutMs: number): Promise<boolean>;
 }
 
-/** How long a request that was just sent must stay unanswered to count as waiting. */
+/** Measures how long a request that was just sent must stay unanswered to count as waiting. */
 export async function timeToArriveMs(
   client: CaseContext['client'],
   askAgain: Waiting['askAgain'],

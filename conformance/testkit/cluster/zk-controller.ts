@@ -10,6 +10,7 @@ export interface StoredController {
   readonly znode: Znode;
 }
 
+/** Reads the controller and its epoch from ZooKeeper; `undefined` if there is none. */
 export async function storedController(zookeeper: ZooKeeper): Promise<StoredController | undefined> {
   const znode = await zookeeper.get('/controller');
   const epoch = await zookeeper.get('/controller_epoch');
@@ -27,6 +28,7 @@ export const eventualController = async (
     (now) => now !== undefined && now.znode.czxid > before.znode.czxid,
   );
 
+/** Builds the data of the znode `/controller` for this broker. */
 export const controllerData = (brokerid: number): string =>
   JSON.stringify({ version: 2, brokerid, timestamp: '0', kraftControllerEpoch: -1 });
 

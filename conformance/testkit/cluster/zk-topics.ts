@@ -33,7 +33,7 @@ export async function createAssigned(
   );
 }
 
-/** The error code of CreateTopics with these replicas. */
+/** Sends CreateTopics with these replicas, and returns the error code. */
 export async function errorOfCreation(
   client: Client,
   name: string,
@@ -60,10 +60,11 @@ export interface StoredPartition {
   readonly partitionEpoch: number;
 }
 
+/** The path of a partition's state znode. */
 export const statePath = (topic: string, partition = 0): string =>
   `/brokers/topics/${topic}/partitions/${partition}/state`;
 
-/** The stored state, or `undefined` if the partition has none. */
+/** Reads the state of a partition from ZooKeeper; `undefined` if it has none. */
 export async function storedPartition(
   zookeeper: ZooKeeper,
   topic: string,

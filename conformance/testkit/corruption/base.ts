@@ -32,6 +32,7 @@ export class BaseLog {
     this.#nowMs = nowMs;
   }
 
+  /** Creates the topic with small segments, and writes the log that the corruptions damage. */
   static async write(context: Pick<CaseContext, 'client' | 'untestable'>, topic: string): Promise<BaseLog> {
     const { client, untestable } = context;
     await createInSmallSegments(context, topic, base.segmentBytes, {

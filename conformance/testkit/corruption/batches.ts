@@ -55,6 +55,7 @@ export const flips: readonly Image[] = [
   ),
 ];
 
+/** Defines a flipped bit in a batch that a broker trusts after a clean stop (RCV-020). */
 const trusted = (id: string, title: string, number: number): Image => ({
   id,
   title,

@@ -35,6 +35,7 @@ export interface ImageGroup {
   readonly images: readonly Image[];
 }
 
+/** Defines a group of corruptions, which becomes one case. */
 const group = (slug: string, why: string, images: readonly Image[]): ImageGroup => ({ slug, why, images });
 
 export const imageGroups = {

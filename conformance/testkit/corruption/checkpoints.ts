@@ -26,6 +26,10 @@ async function setOffset(files: PartitionFiles, file: string, offset: bigint): P
   await files.writeText(`../${file}`, `0\n${rows.length}\n${rows.map((row) => `${row}\n`).join('')}`);
 }
 
+/**
+ * Defines a missing or wrong checkpoint that must lose no record (CKP-003), after a kill and after a clean
+ * stop.
+ */
 const lost = (id: string, title: string, damage: Work): Image[] =>
   afterBoth({ id, title, requirement: 'CKP-003', damage, expected: {} });
 
@@ -73,6 +77,7 @@ export const lyingRecoveryPoint: Image = {
   expected: { keeps: base.batches - 1 },
 };
 
+/** Defines a wrong high watermark in its checkpoint (CKP-005), after a kill and after a clean stop. */
 const clamped = (id: string, title: string, damage: Work): Image[] =>
   afterBoth({ id, title, requirement: 'CKP-005', damage, expected: {} });
 
@@ -86,6 +91,7 @@ export const highWatermarkRows: readonly Image[] = [
   ),
 ];
 
+/** Defines a changed offset in the checkpoint of log start offsets, after a kill and after a clean stop. */
 const started = (
   requirement: 'RCV-021' | 'RCV-023',
   id: string,
@@ -115,6 +121,7 @@ export const logStartRows: readonly Image[] = [
   }),
 ];
 
+/** Defines a checkpoint with unreadable text, on which the start must be refused (CKP-020). */
 const unreadable = (id: string, title: string, file: string, text: string): Image => ({
   id,
   title,
@@ -155,6 +162,7 @@ export const unreadableCheckpoints: readonly Image[] = [
   unreadable('epochs-count', 'The leader epochs are fewer than announced', leaderEpochs, '0\n5\n0 0\n'),
 ];
 
+/** Defines a damaged checkpoint of the cleaner (CMP-020). */
 const cleaned = (id: string, title: string, damage: Work): Image => ({
   id,
   title,

@@ -10,6 +10,7 @@ import { noise } from './tails.ts';
 
 type Work = (files: PartitionFiles) => Promise<void>;
 
+/** Defines a stray file that must not disturb the log (RCV-005), after a kill and after a clean stop. */
 const stray = (id: string, title: string, damage: Work, expected: ExpectedState = {}): Image[] =>
   afterBoth({ id, title, requirement: 'RCV-005', damage, expected });
 
@@ -42,6 +43,7 @@ export const strays: readonly Image[] = [
   }),
 ];
 
+/** Defines a segment whose files are renamed to another base offset (RCV-009). */
 const renamed = (id: string, title: string, from: number, to: (files: PartitionFiles) => bigint): Image => ({
   id,
   title,
@@ -112,9 +114,11 @@ export const emptied: readonly Image[] = [
   },
 ];
 
+/** Lists the producer snapshots of the partition. */
 const snapshotsOf = async (files: PartitionFiles): Promise<string[]> =>
   (await files.names()).filter((name) => name.endsWith('.snapshot'));
 
+/** Defines a change to every producer snapshot (RCV-014). */
 const snapshots = (
   id: string,
   title: string,
@@ -164,6 +168,7 @@ export const namelessSegments: readonly Image[] = [
   expected: { start: 'refused' },
 }));
 
+/** Defines a `partition.metadata` without a valid topic id, on which the start must be refused (RCV-032). */
 const withoutTopicId = (id: string, title: string, text: string): Image => ({
   id,
   title: `partition.metadata ${title}`,

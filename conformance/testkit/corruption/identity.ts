@@ -16,6 +16,7 @@ const otherClusterId = 'bPpYKYWfQcyT7KCZ4rVfPA';
 type Edit = (text: string) => string;
 type Id = 'RCV-010' | 'RCV-025' | 'RCV-026' | 'RCV-027';
 
+/** Defines a corruption that edits `meta.properties`. */
 const row = (requirement: Id, id: string, title: string, edit: Edit, expected: ExpectedState): Image => ({
   id,
   title: `meta.properties ${title}`,
@@ -27,6 +28,7 @@ const row = (requirement: Id, id: string, title: string, edit: Edit, expected: E
   expected,
 });
 
+/** Returns an edit that removes the lines that match `key`. */
 const without =
   (key: RegExp): Edit =>
   (text) =>
@@ -35,6 +37,7 @@ const without =
       .filter((line) => !key.test(line))
       .join('\n');
 
+/** Returns an edit that sets `directory.id`. */
 const directoryId =
   (id: string): Edit =>
   (text) =>
@@ -43,8 +46,8 @@ const directoryId =
 const nodeLine = /^node\.id=(.*)$/m;
 
 /**
- * The properties in version 1 with one line each, because an earlier image may have left them in another
- * format.
+ * Rewrites `meta.properties` in version 1 with one line for each property, because an earlier image may have
+ * left it in another format.
  */
 function normalised(text: string): string {
   const { properties } = readProperties(new TextEncoder().encode(text));
@@ -53,7 +56,7 @@ function normalised(text: string): string {
   return `version=1\nnode.id=${node}\ncluster.id=${value('cluster.id')}\ndirectory.id=${value('directory.id')}\n`;
 }
 
-/** The format of releases before KRaft. */
+/** Rewrites `meta.properties` in the format of releases before KRaft. */
 const asVersion0: Edit = (text) => text.replace('version=1', 'version=0').replace('node.id', 'broker.id');
 
 /** RCV-010, RCV-025 and RCV-026: the broker does not start, and changes no file. */

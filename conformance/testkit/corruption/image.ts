@@ -76,7 +76,7 @@ export interface Image {
   readonly expected: ExpectedState;
 }
 
-/** The same damage after a kill and after a clean stop. The latter has the suffix `-marked`. */
+/** Defines a corruption twice: after a kill, and with the suffix `-marked` after a clean stop. */
 export function afterBoth(image: Omit<Image, 'after'>): Image[] {
   return (['kill', 'stop'] as const).map((after) => ({
     ...image,

@@ -10,6 +10,7 @@ import { noise } from './tails.ts';
 
 type Work = (files: PartitionFiles) => Promise<void>;
 
+/** Returns the damage that removes the files with these suffixes from every segment. */
 const every = (suffixes: readonly string[]): Work => {
   return async (files) => {
     for (const at of files.segments.keys()) {
@@ -18,12 +19,13 @@ const every = (suffixes: readonly string[]): Work => {
   };
 };
 
+/** Defines lost indexes (IDX-004), after a kill and after a clean stop. */
 const lost = (id: string, title: string, damage: Work): Image[] =>
   afterBoth({ id, title, requirement: 'IDX-004', damage, expected: {} });
 
 /**
- * After a clean stop Apache Kafka replaces a lost time index by an empty one, so lookups by timestamp miss
- * records of the segment.
+ * Expects nothing of lookups by timestamp after a clean stop. Apache Kafka then replaces a lost time index by
+ * an empty one, so they miss records of the segment.
  */
 const withoutTimes = (image: Image): Image =>
   image.after === 'stop' ? { ...image, expected: { times: 'unknown' } } : image;
@@ -45,6 +47,7 @@ export const lostIndexes: readonly Image[] = [
   }),
 ];
 
+/** Defines a damaged index that a broker must not trust after a kill (IDX-005). */
 const untrusted = (id: string, title: string, damage: Work): Image => ({
   id,
   title,

@@ -16,6 +16,7 @@ export class MemoryDisk implements NodeDisk {
     this.#files = files;
   }
 
+  /** Copies all files of a disk into memory, except `.lock`. */
   static async of(disk: NodeDisk): Promise<MemoryDisk> {
     const files = new Map<string, Uint8Array>();
     const visit = async (path: string): Promise<void> => {
@@ -78,12 +79,14 @@ export class MemoryDisk implements NodeDisk {
     };
   }
 
+  /** Returns the bytes of a file, or throws `Unreadable`. */
   #file(path: string): Uint8Array {
     const bytes = this.#files.get(path);
     if (bytes === undefined) throw new Unreadable(path, 'there is no such file');
     return bytes;
   }
 
+  /** Lists the files and directories directly in this directory. */
   #entries(path: string): TreeEntry[] {
     const prefix = path === '.' || path === '' ? '' : `${path.replace(/\/\.$/, '')}/`;
     const found = new Map<string, TreeEntry>();

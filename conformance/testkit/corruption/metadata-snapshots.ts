@@ -36,13 +36,14 @@ async function metadataBatches(files: PartitionFiles): Promise<readonly ParsedBa
   return (await Promise.all(read)).flatMap((bytes) => readBatches(bytes).batches);
 }
 
+/** Builds a control record of this type. */
 const control = (type: number, value: Uint8Array, timestamp: bigint): RecordSpec => ({
   key: Uint8Array.of(0, 0, 0, type),
   value,
   timestamp,
 });
 
-/** A snapshot of everything in the log: header, records, footer. */
+/** Builds a snapshot of everything in the metadata log: header, records, footer. */
 async function snapshotOfLog(files: PartitionFiles, added: readonly Uint8Array[] = []): Promise<Forged> {
   const batches = await metadataBatches(files);
   const last = batches.at(-1)!;
@@ -85,6 +86,7 @@ const inPlaceOfLog =
 
 /** Within a batch: where its newest timestamp ends. */
 const LAST_BYTE_OF_TIME = 42;
+/** Flips one bit in the records of a snapshot, which only the checksum reveals. */
 const flipped = ([header, records, footer]: readonly Uint8Array[]): readonly Uint8Array[] => {
   const bytes = records!.slice();
   bytes[LAST_BYTE_OF_TIME]! ^= 0x10; // Only the checksum tells.
@@ -94,6 +96,7 @@ const flipped = ([header, records, footer]: readonly Uint8Array[]): readonly Uin
 type Id = 'SNP-004' | 'SNP-005' | 'SNP-008' | 'FEA-005';
 type Work = (files: PartitionFiles) => Promise<void>;
 
+/** Defines a corruption of the metadata snapshots, which is tested alone after a clean stop. */
 const row = (
   requirement: Id,
   id: string,

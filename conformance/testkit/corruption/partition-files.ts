@@ -89,6 +89,7 @@ export class PartitionFiles {
     this.#note(name, differing(before, bytes));
   }
 
+  /** Reads a file as text. */
   async text(name: string): Promise<string> {
     return new TextDecoder().decode(await this.read(name));
   }
@@ -117,6 +118,7 @@ export class PartitionFiles {
     await this.write(name, bytes);
   }
 
+  /** Removes a file if it exists, and records the damage. */
   async remove(name: string): Promise<void> {
     const before = await this.#keep(name);
     if (before === undefined) return;
@@ -163,6 +165,7 @@ export class PartitionFiles {
     }
   }
 
+  /** Resolves a name in the partition's directory. With `../` it is in the log directory. */
   #path(name: string): string {
     return name.startsWith('../') ? name.slice(3) : `${this.topic}-0/${name}`;
   }
@@ -175,12 +178,14 @@ export class PartitionFiles {
     return found.some((entry) => entry.name === path.slice(slash + 1));
   }
 
+  /** Reads a file, and remembers its original content so that it can be restored. */
   async #keep(name: string): Promise<Uint8Array | undefined> {
     const now = (await this.has(name)) ? await this.read(name) : undefined;
     if (!this.#originals.has(name)) this.#originals.set(name, now);
     return now;
   }
 
+  /** Records a damaged range of a file. */
   #note(name: string, [from, to]: readonly [number, number]): void {
     this.damages.push({ file: this.#path(name), from, to });
   }

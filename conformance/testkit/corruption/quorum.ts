@@ -22,6 +22,7 @@ const rising: ExpectedState = { epochs: 'rising' };
 type Work = (files: PartitionFiles) => Promise<void>;
 type Id = 'CKP-011' | 'CKP-012' | 'CKP-013' | 'RCV-028';
 
+/** Defines a corruption of the quorum's files, which is tested alone after a clean stop. */
 const row = (requirement: Id, id: string, title: string, damage: Work, expected: ExpectedState): Image => ({
   id,
   title,
@@ -33,11 +34,13 @@ const row = (requirement: Id, id: string, title: string, damage: Work, expected:
   expected,
 });
 
+/** Returns the damage that edits the JSON of the quorum's state file. */
 const edited =
   (edit: (state: Record<string, unknown>) => Record<string, unknown>): Work =>
   async (files) =>
     files.writeText(STATE, JSON.stringify(edit(JSON.parse(await files.text(STATE)))));
 
+/** Removes `data_version` from the quorum's state. */
 const withoutVersion = ({ data_version: _, ...rest }: Record<string, unknown>): Record<string, unknown> =>
   rest;
 
@@ -134,6 +137,7 @@ async function nextBatch(files: PartitionFiles): Promise<{ file: string; bytes: 
   return { file, bytes };
 }
 
+/** Defines a spoiled batch at the end of the metadata log (RCV-028), after a kill and after a clean stop. */
 const appended = (id: string, title: string, spoil: (batch: Uint8Array) => Uint8Array): Image[] =>
   afterBoth({
     id,
@@ -173,6 +177,7 @@ export const metadataTails: readonly Image[] = [
   }),
 ];
 
+/** Defines damage to the metadata log after which the topic is forgotten (RCV-029). */
 const forgotten = (id: string, title: string, damage: Work): Image => ({
   id,
   title,
@@ -202,6 +207,7 @@ export const metadataLosses: readonly Image[] = [
   }),
 ];
 
+/** Finds the first position of a sequence of bytes, or −1. */
 function indexOf(bytes: Uint8Array, wanted: Uint8Array): number {
   for (let at = 0; at + wanted.length <= bytes.length; at++)
     if (wanted.every((byte, i) => bytes[at + i] === byte)) return at;

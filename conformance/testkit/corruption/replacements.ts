@@ -16,13 +16,13 @@ const untouched: ExpectedState = { gone: /\.(cleaned|swap|deleted)$/ };
 // Release 2.8 leaves the .swap of an index.
 const replaced: ExpectedState = { without: [1], gone: /\.(cleaned|log\.swap|deleted)$/ };
 
-/** The bytes of the new segment. */
+/** Builds the segment that a cleaning would make of the first two, without their second batch. */
 function merged(files: PartitionFiles): Uint8Array {
   const batches = [...files.segment(0).stream.batches, ...files.segment(1).stream.batches];
   return joinBytes(batches.filter((_, number) => number !== 1).map(({ bytes }) => bytes));
 }
 
-/** The last entry of the time index: the largest timestamp and its offset. */
+/** Builds the last entry of the new segment's time index: the largest timestamp and its offset. */
 function timesOf(files: PartitionFiles): Uint8Array {
   const last = files.segment(1).stream.batches.at(-1)!;
   const entry = new DataView(new ArrayBuffer(12));
@@ -50,6 +50,7 @@ async function renewThird(files: PartitionFiles, suffix: string): Promise<void> 
     await files.write(`${files.name(2, kind)}${suffix}`, new Uint8Array(0));
 }
 
+/** Gives the files of a segment the suffix `.deleted`. */
 async function renameToDeleted(files: PartitionFiles, at: number): Promise<void> {
   for (const kind of ['log', 'index', 'timeindex']) {
     const name = files.name(at, kind);
@@ -62,6 +63,10 @@ async function removeOld(files: PartitionFiles, at: number): Promise<void> {
   for (const kind of ['log', 'index', 'timeindex']) await files.remove(files.name(at, kind));
 }
 
+/**
+ * Defines a replacement of segments that was interrupted at one step (RCV-004), after a kill and after a
+ * clean stop.
+ */
 const step = (id: string, title: string, expected: ExpectedState, damage: Work): Image[] =>
   afterBoth({ id, title, requirement: 'RCV-004', damage, expected });
 

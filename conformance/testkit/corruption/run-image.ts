@@ -27,7 +27,8 @@ import { base, type Image } from './image.ts';
 import { PartitionFiles } from './partition-files.ts';
 
 /**
- * A case for these images. It runs once after a kill and once after a clean stop, if the images need both.
+ * Defines the case for these images. It runs once after a kill and once after a clean stop, if the images
+ * need both.
  */
 export function imageCase(id: string, why: string, images: readonly Image[]): CaseDefinition {
   return defineCase({
@@ -64,9 +65,11 @@ interface DamagedLog {
   readonly log: BaseLog;
 }
 
+/** Whether the cluster is in KRaft mode and has more than one node. */
 const hasOtherVoters = ({ nodes, controllers, zookeeper }: Cluster): boolean =>
   zookeeper === undefined && nodes.length + controllers.length > 1;
 
+/** Whether the image needs a start of its own. */
 const isAlone = ({ alone, expected }: Image): boolean => alone === true || expected.start !== undefined;
 
 /**
@@ -135,7 +138,7 @@ async function checkAlone(context: CaseContext, damagedLog: DamagedLog): Promise
   else context.evidence('judged');
 }
 
-/** With a topic the node also has to serve that. */
+/** Starts the node, and says whether it refuses or exits. With a topic the node also has to serve that. */
 async function startIsRefused(context: CaseContext, node: number, topic?: string): Promise<boolean> {
   try {
     await context.cluster.start(node);
@@ -150,8 +153,8 @@ async function startIsRefused(context: CaseContext, node: number, topic?: string
 }
 
 /**
- * In ZooKeeper mode a broker reads its high watermarks only when it has become a leader, so it answers first
- * and ends then.
+ * Whether the node exits before it serves the topic. In ZooKeeper mode a broker reads its high watermarks
+ * only when it has become a leader, so it answers first and ends then.
  */
 async function endsBeforeServing(
   { client, cluster }: CaseContext,
@@ -178,6 +181,10 @@ function survivors({ expected }: Image, contents: readonly Content[]): Content[]
   });
 }
 
+/**
+ * Checks that the restarted broker has the state that the image expects: records, files, identity and
+ * producer.
+ */
 async function expectState(context: CaseContext, { image, log }: DamagedLog): Promise<void> {
   const { client, expect, evidence } = context;
   const { requirement: id, expected } = image;
@@ -206,7 +213,10 @@ async function expectState(context: CaseContext, { image, log }: DamagedLog): Pr
   evidence('judged');
 }
 
-/** The topic does not exist, its old directory is kept, and a new topic with its name starts at offset 0. */
+/**
+ * Checks that the topic does not exist, its old directory is kept, and a new topic with its name starts at
+ * offset 0.
+ */
 async function expectForgotten(context: CaseContext, image: Image, log: BaseLog): Promise<void> {
   const { client, expect, evidence } = context;
   const { requirement: id } = image;
@@ -244,8 +254,8 @@ async function expectIdentity({ client, cluster, expect }: CaseContext, image: I
 }
 
 /**
- * Exactly the remaining records are served. Of batches that are served damaged, only the wrong checksum is
- * checked.
+ * Checks that exactly the remaining records are served. Of batches that are served damaged, it checks only
+ * the wrong checksum.
  */
 async function expectRecords(
   { client, expect }: CaseContext,
@@ -269,7 +279,7 @@ async function expectRecords(
   expect(requirement, sound, `[${id}] records`).equals(wanted);
 }
 
-/** A Fetch at any offset returns only records that were sent, at their original offsets. */
+/** Checks that a Fetch at any offset returns only records that were sent, at their original offsets. */
 async function expectNoWrongRecord(context: CaseContext, image: Image, log: BaseLog): Promise<void> {
   const { client, expect, evidence } = context;
   const before = new Map(log.contents.map((record) => [record.offset, record]));
@@ -286,7 +296,7 @@ async function expectNoWrongRecord(context: CaseContext, image: Image, log: Base
   evidence('judged');
 }
 
-/** ListOffsets finds the first, the middle and the last record by their timestamps. */
+/** Checks that ListOffsets finds the first, the middle and the last record by their timestamps. */
 async function expectTimes(
   { client, expect }: CaseContext,
   image: Image,
@@ -309,7 +319,7 @@ async function expectTimes(
   }
 }
 
-/** Segment files contain only valid batches, and files that must be removed are gone. */
+/** Checks that segment files contain only valid batches, and that files which must be removed are gone. */
 async function expectSoundFiles(
   { client, cluster, expect }: CaseContext,
   image: Image,
@@ -343,7 +353,7 @@ async function expectBeside(
   expect(requirement, found, `[${id}] whether the old directory was kept`).equals(true);
 }
 
-/** A gap in the sequence is rejected, and the batch with the next sequence is appended. */
+/** Checks that a gap in the sequence is rejected, and that the batch with the next sequence is appended. */
 async function expectProducer(context: CaseContext, image: Image, log: BaseLog, end: number): Promise<void> {
   const { requirement: id, expected } = image;
   if (expected.producers !== 'forgotten') {

@@ -62,10 +62,11 @@ export const zeroTails: readonly Image[] = [3, 61, 4_096].map(
   }),
 );
 
-/** Bytes without a meaning; always the same. */
+/** Returns this many meaningless bytes, always the same. */
 export const noise = (count: number): Uint8Array =>
   Uint8Array.from({ length: count }, (_, at) => (at * 197 + 41) & 0xff);
 
+/** Defines bytes that are appended to the last segment after a kill (RCV-001). */
 const garbageTail = (id: string, title: string, bytes: (files: PartitionFiles) => Uint8Array): Image => ({
   id,
   title,

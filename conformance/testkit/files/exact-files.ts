@@ -5,7 +5,7 @@ import { readCommitted } from '../producers/markers.ts';
 import { endOf, type Log } from '../records/log-scripts.ts';
 import { filesOf, indexEntries, type SegmentFiles, timeEntries } from './partition-directory.ts';
 
-/** Where segments begin if each takes batches until the next one does not fit. */
+/** Computes the base offsets of the segments, if each takes batches until the next one does not fit. */
 export function basesOf(log: Log, segmentBytes: number): bigint[] {
   const bases = [0n];
   let sizeBytes = 0;
@@ -49,8 +49,8 @@ export const snapshotsOf = async ({ cluster }: CaseContext, topic: string): Prom
     .map((name) => BigInt(name.slice(0, 20)));
 
 /**
- * A Fetch of one batch of a closed segment lists no transaction that begins behind the index entry after the
- * next batch.
+ * Checks that a Fetch of one batch of a closed segment lists no transaction that begins behind the index
+ * entry after the next batch.
  */
 export async function expectShortLists(
   context: CaseContext,

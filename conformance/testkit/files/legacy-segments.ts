@@ -29,8 +29,10 @@ export interface Piece {
 /** The bytes of all parts, in order. */
 export const bytesOf = (pieces: readonly Piece[]): Uint8Array => joinBytes(pieces.map(({ bytes }) => bytes));
 
+/** The records that a consumer must get from these pieces. */
 export const seenIn = (pieces: readonly Piece[]): Content[] => pieces.flatMap(({ seen }) => seen);
 
+/** Gives the messages consecutive offsets from `base` on. */
 const numbered = (specs: readonly Message[], base: bigint): Message[] =>
   specs.map((one, at) => ({ ...one, offset: base + BigInt(at) }));
 
@@ -41,8 +43,8 @@ export const plain = (magic: Format, specs: readonly Message[], base: bigint): P
 });
 
 /**
- * A wrapper as a broker stores it. Its inner offsets are absolute in format 0 and relative in format 1; its
- * own is that of the last message.
+ * Builds a compressed wrapper as a broker stores it. Its inner offsets are absolute in format 0 and relative
+ * in format 1; its own is that of the last message.
  */
 export function packed(
   magic: Format,
@@ -55,7 +57,7 @@ export function packed(
   return { bytes: wrapped(magic, codec, inner, said), seen: seenOf(magic, specs, base) };
 }
 
-/** One message with LogAppendTime. */
+/** Builds one stored message with LogAppendTime. */
 export const stamped = (spec: Message, base: bigint): Piece => ({
   bytes: message(1, { ...spec, offset: base, attributes: 8 }),
   seen: seenOf(1, [spec], base),

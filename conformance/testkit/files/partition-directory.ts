@@ -106,7 +106,10 @@ export async function untilStored(
   );
 }
 
-/** The same with their indexes. After a kill those of the last segment are 10 MiB each. */
+/**
+ * Reads all segments of a partition with their indexes. After a kill those of the last segment are 10 MiB
+ * each.
+ */
 export async function indexedSegmentsOf(
   disk: NodeDisk,
   topic: string,

@@ -63,6 +63,7 @@ export async function untilCommitted(
   await untilDone(client, 'OffsetCommit', attempt, coordinatorErrors, 100);
 }
 
+/** Decodes a field of bytes as UTF-8. */
 export const text = (value: Tree[string] | undefined): string =>
   new TextDecoder().decode(value as Uint8Array);
 
@@ -231,6 +232,7 @@ export class Member extends ClassicRequests {
     await untilCommitted(this.#client, async () => [await this.commit(topic, offset)]);
   }
 
+  /** Sends a request on the member's connection, or to the current coordinator if the member follows it. */
   async #call<Name extends Api>(request: Request<Name>): Promise<ResponseOf<Name>> {
     const requester = this.#followsCoordinator ? this.#client : this.connection;
     return await requester.call(...request, { timeoutMs: responseTimeoutMs });
@@ -351,6 +353,7 @@ export class Group {
       untestable('declined', `the ${api} did not wait for the event that the case was going to cause`);
   }
 
+  /** Makes sure that the member's SyncGroup request is waiting. */
   async requireWaitingSync(member: Member): Promise<void> {
     await this.requireWaiting(member, 'SyncGroup');
   }
@@ -361,6 +364,7 @@ export class Group {
   }
 }
 
+/** Lets a new member join: the present ones notice the rebalance, and all join again. */
 async function admit(newcomer: Member, present: readonly Member[]): Promise<void> {
   await newcomer.sendJoin();
   for (const member of present) await member.heartbeatUntilError();
@@ -369,9 +373,10 @@ async function admit(newcomer: Member, present: readonly Member[]): Promise<void
 }
 
 /**
- * Between the request for its id and the next one the first member is not in the group, so a coordinator may
- * delete the group as unused. JoinGroup gets COORDINATOR_NOT_AVAILABLE during the deletion, and
- * UNKNOWN_MEMBER_ID after it. Clients then ask for another id.
+ * Repeats the first member's JoinGroup if the coordinator has deleted the group meanwhile. Between the
+ * request for its id and the next one the first member is not in the group, so a coordinator may delete the
+ * group as unused. JoinGroup gets COORDINATOR_NOT_AVAILABLE during the deletion, and UNKNOWN_MEMBER_ID after
+ * it. Clients then ask for another id.
  */
 export async function rejoinIfGroupDeleted(client: Client, member: Member): Promise<void> {
   for (let attempt = 0; attempt < maxJoins; attempt++) {
@@ -401,10 +406,7 @@ export async function findGroup(
   return node === undefined ? untestable('no coordinator can be found') : new Group(client, id, node);
 }
 
-/**
- * For checks that assume one coordinator. The returned step ends the case as inconclusive if the group has
- * moved.
- */
+/** Notes the group's coordinator, and returns a step that ends the case as inconclusive if it has moved. */
 export async function watchCoordinator(client: Client, groupId: string): Promise<() => Promise<void>> {
   const first = await client.coordinatorOf('group', groupId);
   return async () => {
@@ -413,6 +415,7 @@ export async function watchCoordinator(client: Client, groupId: string): Promise
   };
 }
 
+/** Whether this node answers OffsetFetch for the group without an error of the coordinator. */
 async function isReady(client: Client, groupId: string, name: string, node: number): Promise<boolean> {
   const connection = await client.connect(node);
   const version = client.version('OffsetFetch', 7);

@@ -5,9 +5,10 @@
 import type { Request, RequestOf } from '../../wire/messages.ts';
 import { offsetsOf } from './commits.ts';
 
+/** Encodes a text as UTF-8. */
 export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-/** The metadata of a consumer: version 0, its topics, no user data. */
+/** Encodes the metadata of a consumer: version 0, its topics, no user data. */
 export function subscription(...topics: readonly string[]): Uint8Array {
   const names = topics.map(bytes);
   const size = 2 + 4 + names.reduce((sum, name) => sum + 2 + name.length, 0) + 4;

@@ -26,8 +26,8 @@ const noOffset = -1n;
 const firstWithRequireStable = 7;
 
 /**
- * RequireStable, where the version has it. Without it a new coordinator may answer from a high watermark that
- * lags (AMB-GOF-2).
+ * Returns the field RequireStable, where the version has it. Without it a new coordinator may answer from a
+ * high watermark that lags (AMB-GOF-2).
  */
 export const requireStableIn = (version: number): { requireStable?: true } =>
   version < firstWithRequireStable ? {} : { requireStable: true };
@@ -56,13 +56,13 @@ export class Commits {
     this.#partitions = Array.from({ length: partitions }, (_, partition) => partition);
   }
 
-  /** One commit at this broker; returns its error code. */
+  /** Commits the next offset at this broker, and returns the error code. */
   async commitAt(node: number, partition = 0): Promise<number | undefined> {
     const commit = this.#next(partition);
     return this.#note(commit, await this.#brokers.ask(node, ...this.#request(commit)));
   }
 
-  /** One commit at the coordinator, if there is one; returns that broker if it acknowledges. */
+  /** Commits the next offset at the coordinator, if there is one. Returns that broker if it acknowledges. */
   async tryCommit(partition = 0): Promise<number | undefined> {
     const node = await this.#coordinator.find();
     return node !== undefined && (await this.commitAt(node, partition)) === NONE ? node : undefined;
@@ -96,12 +96,15 @@ export class Commits {
     }
   }
 
-  /** With RequireStable, as consumers send it. */
+  /** The OffsetFetch request for the partitions, with RequireStable, as consumers send it. */
   get fetchRequest(): Request<'OffsetFetch'> {
     return offsetFetchRequest(this.#brokers, this.#coordinator.key, this.#topic, this.#partitions);
   }
 
-  /** Also gets an answer while a transaction has offsets pending. */
+  /**
+   * The OffsetFetch request without RequireStable, which is also answered while a transaction has offsets
+   * pending.
+   */
   get unstableFetchRequest(): Request<'OffsetFetch'> {
     return offsetFetchRequest(this.#brokers, this.#coordinator.key, this.#topic, this.#partitions, {
       isStable: false,
@@ -144,14 +147,15 @@ export class Commits {
     });
   }
 
+  /** Repeats OffsetFetch until the coordinator answers it. */
   async fetch(): Promise<ResponseOf<'OffsetFetch'>> {
     const awaited = this.#coordinator.awaited('a coordinator that answers OffsetFetch');
     return await this.#brokers.waitFor(awaited, async () => await this.tryFetch());
   }
 
   /**
-   * One OffsetFetch at the coordinator. `undefined` also while a commit waits for its replicas: a consumer
-   * asks again then.
+   * Sends one OffsetFetch to the coordinator. Returns `undefined` also while a commit waits for its replicas:
+   * a consumer asks again then.
    */
   async tryFetch(): Promise<ResponseOf<'OffsetFetch'> | undefined> {
     const answer = await this.#coordinator.tryAsk(this.fetchRequest);
@@ -164,16 +168,19 @@ export class Commits {
     return isPossible ? found : (this.#last.get(partition) ?? noOffset);
   }
 
+  /** Chooses the next offset to commit, and notes that its outcome is unknown. */
   #next(partition: number): Commit {
     const commit = { partition, offset: ++this.#offset };
     this.#unknown.add(commit);
     return commit;
   }
 
+  /** Builds the OffsetCommit request for a commit. */
   #request({ partition, offset }: Commit): Request<'OffsetCommit'> {
     return commitRequest(this.#brokers, this.#coordinator.key, offsetsOf(this.#topic, partition, offset));
   }
 
+  /** Records a commit as acknowledged if the response says so, and returns the error code. */
   #note(commit: Commit, answer: Tree | undefined): number | undefined {
     const errorCode = answer && errorCodeOf('OffsetCommit', answer);
     if (errorCode !== NONE) return errorCode;
@@ -184,7 +191,7 @@ export class Commits {
   }
 }
 
-/** One commit, if the cluster acknowledges and returns it. */
+/** Tries one commit, and returns a `Commits` for further ones if the cluster acknowledges and returns it. */
 export async function workingCommits({ brokers, topic }: Partition): Promise<Commits | undefined> {
   if (!Object.keys(commitApis).every((api) => brokers.client.versions(api))) return undefined;
   const commits = new Commits(new Coordinator(brokers, 'group', nonAsciiId(topic)), topic, 1);

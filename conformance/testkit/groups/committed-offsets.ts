@@ -30,7 +30,10 @@ export interface Offset {
   readonly leaderEpoch?: number;
 }
 
-/** The error codes in the order of the offsets. `changes` replace fields of the request. */
+/**
+ * Sends OffsetCommit, and returns the error codes in the order of the offsets. `changes` replace fields of
+ * the request.
+ */
 export async function commit(
   client: Client,
   groupId: string,
@@ -58,8 +61,8 @@ export async function commit(
 }
 
 /**
- * Like `commit`. If the broker takes commits only from members, which GOF-006 reports, a member joins,
- * commits and leaves.
+ * Commits like `commit`. If the broker takes commits only from members, which GOF-006 reports, a member
+ * joins, commits and leaves.
  */
 export async function commitOrJoin(
   ...[client, groupId, offsets, version, changes]: Parameters<typeof commit>
@@ -73,10 +76,11 @@ export async function commitOrJoin(
   return asMember;
 }
 
-/** The same for offsets that the case needs. */
+/** Commits offsets that the case needs, and repeats that until they are accepted. */
 export const storeOffsets = async (...asked: Parameters<typeof commit>): Promise<void> =>
   await untilCommitted(asked[0], async () => await commitOrJoin(...asked));
 
+/** Builds one partition of an OffsetCommit request. */
 function entry({ partition = 0, offset, metadata = '', leaderEpoch = -1 }: Offset, version: number) {
   const epoch = version >= 6 ? { committedLeaderEpoch: leaderEpoch } : {};
   return { partitionIndex: partition, committedOffset: offset, committedMetadata: metadata, ...epoch };
@@ -84,7 +88,10 @@ function entry({ partition = 0, offset, metadata = '', leaderEpoch = -1 }: Offse
 
 type FetchedOffset = NonNullable<ResponseOf<'OffsetFetch'>['topics']>[number]['partitions'][number];
 
-/** The answer for one partition. After a restart or a failover, use `fetchStableOffset`. */
+/**
+ * Sends OffsetFetch for one partition, and returns its row. After a restart or a failover, use
+ * `fetchStableOffset`.
+ */
 export async function fetchOffset(
   client: Client,
   groupId: string,
@@ -105,7 +112,9 @@ export async function fetchOffset(
   return (found?.partitions ?? [])[0] ?? {};
 }
 
-/** As a consumer asks: with RequireStable, and again while a commit is pending. */
+/**
+ * Fetches the committed offset as a consumer does: with RequireStable, and again while a commit is pending.
+ */
 export const fetchStableOffset = async (
   client: Client,
   groupId: string,

@@ -159,7 +159,7 @@ export async function openConsumers(
   return ids.map((id) => new Consumer(client, connection, groupId, names, id, options));
 }
 
-/** A new topic, and members of a new group that subscribe to it and have not joined yet. */
+/** Creates a topic, and members of a new group that subscribe to it and have not joined yet. */
 export async function openOnTopic(
   context: CaseContext,
   count: number,
@@ -171,7 +171,7 @@ export async function openOnTopic(
   return [topic, ...(await openConsumers(context, count, { topics: [topic], ...options }))];
 }
 
-/** Clients make up a uuid, written as Kafka writes them. */
+/** Makes up a member id, as clients do: a UUID in Kafka's notation. */
 export const memberId = ({ random }: Pick<CaseContext, 'random'>, index: number): string =>
   `${String.fromCharCode(97 + index)}${Array.from({ length: 21 }, () => random(36).toString(36)).join('')}`;
 
@@ -182,8 +182,8 @@ const maxBeats = 160;
 const calmBeats = 6;
 
 /**
- * The members send heartbeats until they have this many partitions together and nothing changes any more.
- * `watch` sees each answer. Returns whether they came so far.
+ * Sends heartbeats until the members have this many partitions together and nothing changes any more. `watch`
+ * sees each answer. Returns whether they came so far.
  */
 export async function settle(
   { client }: Pick<CaseContext, 'client'>,
@@ -218,6 +218,7 @@ export async function untilAssigned(
   context.untestable('the broker refuses heartbeats of the members (CGP-001)');
 }
 
+/** Ends the case with a violation of CGP-003, because the members have not got their partitions. */
 function endUnassigned(members: readonly Consumer[], partitions: number): never {
   const owned = members.flatMap((member) => member.has()).length;
   const epochs = members.map(({ epoch }) => epoch).join(', ');
@@ -227,7 +228,7 @@ function endUnassigned(members: readonly Consumer[], partitions: number): never 
   );
 }
 
-/** One member sends heartbeats until it has these partitions. Returns those that it has in the end. */
+/** Sends heartbeats of one member until it has these partitions. Returns those that it has in the end. */
 export async function beatUntil(
   { client }: Pick<CaseContext, 'client'>,
   member: Consumer,
@@ -241,7 +242,7 @@ export async function beatUntil(
   return await client.within(maxBeats * beatMs, beat, isDone, { intervalMs: beatMs });
 }
 
-/** The same for partitions that the case needs. */
+/** Sends heartbeats until the member has the partitions that the case needs, or ends the case. */
 export async function untilOwned(
   context: Pick<CaseContext, 'client'>,
   member: Consumer,
@@ -258,5 +259,6 @@ export function sharedBy(members: readonly Consumer[]): string[] {
   return all.filter((partition, i) => all.indexOf(partition) !== i);
 }
 
+/** Names all partitions of a topic, as sorted texts such as `orders-0`. */
 export const partitionsOf = (topic: string, count: number): string[] =>
   Array.from({ length: count }, (_, partition) => `${topic}-${partition}`).sort();

@@ -4,11 +4,12 @@ import type { Tree } from '../../wire/tree.ts';
 import { rowsOf } from '../cluster/brokers.ts';
 import type { Group } from './classic-member.ts';
 
-/** The row of the group, with its members in the order of their ids. */
+/** Describes the group, with its members in the order of their ids. */
 export async function describeSorted(group: Group): Promise<Tree> {
   const { members, ...row } = await group.describe();
   return { ...row, members: byMemberId(members) };
 }
 
+/** Sorts the members of a response by their ids. */
 export const byMemberId = (members: unknown): Tree[] =>
   rowsOf(members).toSorted((one, other) => (String(one.memberId) < String(other.memberId) ? -1 : 1));

@@ -35,6 +35,7 @@ interface Address {
   readonly port: number;
 }
 
+/** Builds the listeners of a BrokerRegistration, both at this address. */
 export const listenersAt = ({ host, port }: Address): BrokerRegistrationRequest['listeners'] =>
   ['PLAINTEXT', 'BROKERS'].map((name) => ({ name, host, port, securityProtocol: 0 }));
 
@@ -67,7 +68,7 @@ export class FakeBroker {
     this.#surroundings = surroundings;
   }
 
-  /** A broker that talks to the active controller. */
+  /** Makes a fake broker, and connects it to the active controller. It is not registered yet. */
   static async open(context: CaseContext, id = unusedId(context), address?: Address): Promise<FakeBroker> {
     const { cluster, untestable } = context;
     const [only = untestable('no node of the cluster is only a controller'), ...others] = cluster.controllers;
@@ -77,7 +78,7 @@ export class FakeBroker {
     return new FakeBroker(id, context.client, controller, { ...surroundings, ...(address && { address }) });
   }
 
-  /** A broker that is registered and unfenced. */
+  /** Makes a fake broker, registers it, and waits until it is unfenced. */
   static async join(context: CaseContext, id = unusedId(context), address?: Address): Promise<FakeBroker> {
     const broker = await FakeBroker.open(context, id, address);
     await broker.register('first');
@@ -90,6 +91,7 @@ export class FakeBroker {
     return this.#surroundings.features;
   }
 
+  /** The id of the fake broker's only log directory. */
   get logDirs(): readonly string[] {
     return [uuidOf(`directory of ${this.id}`)];
   }
@@ -183,7 +185,9 @@ export class FakeBroker {
     return await this.#controller.call(api, body);
   }
 
-  /** Like `call`, for invalid requests and for code that is generic over APIs. */
+  /**
+   * Sends an untyped request to the controller, for invalid requests and for code that is generic over APIs.
+   */
   async request(api: string, body: Tree): Promise<Tree> {
     return await this.#controller.request(api, body);
   }
@@ -213,6 +217,7 @@ export const unusedId = ({ random }: Pick<CaseContext, 'random'>): number => 1_0
 
 const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
 
+/** Reads from the cluster what a fake broker needs to register, such as the supported features. */
 async function surroundingsOf({ client, cluster }: CaseContext): Promise<Surroundings> {
   // A broker answers a moment before it learns that it may serve.
   const metadata = await client.waitFor(

@@ -142,6 +142,9 @@ export class FakeLeader {
     return found ?? this.positions.slice(seen).at(-1);
   }
 
+  /**
+   * Serves the follower until it fetches at a position for which `isDone` holds, and returns that position.
+   */
   async waitFor(awaited: Awaited, isDone: (position: Position) => boolean = () => true): Promise<Position> {
     const seen = this.positions.length;
     const read = async () => this.positions.slice(seen).find(isDone);
@@ -179,6 +182,10 @@ export class FakeLeader {
     return endOf(this.batches);
   }
 
+  /**
+   * Builds the response to a follower's ListOffsets or Fetch. `changed` replaces fields of each fetched
+   * partition.
+   */
   #answerTo(request: NodeRequest, changed: Fetched = {}): Tree {
     if (isApi('ListOffsets')(request))
       return {
@@ -222,15 +229,18 @@ export class FakeLeader {
     return { epoch: upTo.at(-1)?.partitionLeaderEpoch ?? epoch, endOffset: endOf(upTo) };
   }
 
+  /** The bytes of the batches that one response has from this offset on. */
   #recordsFrom(offset: bigint): Uint8Array {
     const behind = this.batches.filter((one) => lastOffset(one) >= offset);
     return concat(...behind.slice(0, this.batchesInAnswer).map(({ bytes }) => bytes));
   }
 }
 
+/** Returns the position of each partition in a Fetch request. */
 const positionsIn = ({ body }: Incoming<'Fetch'>): readonly Position[] =>
   body.topics.flatMap(({ partitions }) => partitions.map(positionOf));
 
+/** Returns the fetch offset and the epochs of one partition of a Fetch request. */
 const positionOf = ({
   fetchOffset,
   lastFetchedEpoch = -1,

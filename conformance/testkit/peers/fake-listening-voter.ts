@@ -45,6 +45,7 @@ export class FakeListeningVoter {
     this.#parts = parts;
   }
 
+  /** Replaces one voter of the quorum by a fake one that listens for the requests of a real controller. */
   static async open(context: CaseContext): Promise<FakeListeningVoter> {
     const { client, cluster, untestable } = context;
     const { leader: node, epoch } = await untilLed(context);
@@ -124,6 +125,7 @@ export class FakeListeningVoter {
     await sender.beginEpoch({ leaderEpoch }, { leaderEndpoints: endpointsOf(listener) });
   }
 
+  /** Builds the fake voter's response to a request. It grants every vote. */
   #answerTo({ api, body }: NodeRequest): Tree {
     if (api === 'ApiVersions') return { errorCode: NONE, apiKeys: this.#parts.apiKeys };
     const partition = onlyRow(body.topics) ?? {};
@@ -148,4 +150,5 @@ export class FakeListeningVoter {
   }
 }
 
+/** Builds the endpoints of a controller at this address. */
 const endpointsOf = ({ host, port }: Listener): Tree[] => [{ name: 'CONTROLLER', host, port }];

@@ -26,10 +26,12 @@ export interface LoggedRecord {
 const [headerType, footerType] = [3, 4];
 const onlyInLogs = /^(NoOp|BeginTransaction|EndTransaction)Record$|^[A-Z_]+$/;
 
+/** Encodes a metadata record of this type in version 0. */
 export const metadataRecord = (name: string, fields: Tree): RecordSpec => ({
   value: encodeStored(name, 0, fields),
 });
 
+/** Encodes a ConfigRecord that sets one value. */
 export const configRecord = (
   resourceType: number,
   resourceName: string,
@@ -37,11 +39,13 @@ export const configRecord = (
   value: string,
 ): RecordSpec => metadataRecord('ConfigRecord', { resourceType, resourceName, name, value });
 
+/** Encodes a control record of the metadata log. */
 const controlRecord = (type: number, name: string, fields: Tree): RecordSpec => ({
   key: Uint8Array.of(0, 0, 0, type),
   value: encodeMessage(name, 0, { version: 0, ...fields }),
 });
 
+/** The offset after the last record of a batch. */
 const endOf = (batch: ParsedBatch): bigint => lastOffset(batch) + 1n;
 
 export class FakeMetadataLog {
@@ -50,10 +54,12 @@ export class FakeMetadataLog {
   snapshot: { readonly id: EpochEnd; readonly bytes: Uint8Array } | undefined;
   #timestamp = 0n;
 
+  /** The last epoch and the end offset of the log. */
   get end(): EpochEnd {
     return this.endOfEpoch(Number.POSITIVE_INFINITY);
   }
 
+  /** All records of the log, decoded. */
   get records(): readonly LoggedRecord[] {
     return this.batches.flatMap((batch) =>
       batch.records.map((record) => {
@@ -68,7 +74,7 @@ export class FakeMetadataLog {
     );
   }
 
-  /** The last epoch that is not above this one. */
+  /** Returns the last epoch that is not above this one, with its end offset. */
   endOfEpoch(epoch: number): EpochEnd {
     const last = this.batches.findLast(({ partitionLeaderEpoch }) => partitionLeaderEpoch <= epoch);
     if (last === undefined) return this.snapshot?.id ?? { epoch: 0, endOffset: 0n };
@@ -80,6 +86,7 @@ export class FakeMetadataLog {
     return this.batches.findLast(({ baseOffset }) => baseOffset < offset)?.partitionLeaderEpoch ?? 0;
   }
 
+  /** The bytes of the batches from the one with this offset on. */
   bytesFrom(offset: bigint): Uint8Array {
     return joinBytes(this.batches.filter((batch) => endOf(batch) > offset).map(({ bytes }) => bytes));
   }
@@ -93,6 +100,7 @@ export class FakeMetadataLog {
     }
   }
 
+  /** Appends one record in this epoch, by default a NoOpRecord. */
   append(epoch: number, record = metadataRecord('NoOpRecord', {})): void {
     this.copy(this.#batch([record], { epoch, endOffset: this.end.endOffset }));
   }
@@ -127,7 +135,7 @@ export class FakeMetadataLog {
     this.batches = [];
   }
 
-  /** Only control records have a key. */
+  /** Builds the batch that follows `after`. It is a control batch if its first record has a key. */
   #batch(records: readonly RecordSpec[], after: EpochEnd): Uint8Array {
     return buildBatch({
       records: records.map((record) => ({ ...record, timestamp: this.#timestamp })),

@@ -53,6 +53,7 @@ export class FakeQuorumMember {
     this.sender = sender;
   }
 
+  /** Makes a fake member with a listener of its own and a connection to the controller `node`. */
   static async open(context: CaseContext, id: number, node: number): Promise<FakeQuorumMember> {
     return new FakeQuorumMember(await context.client.listen(), await FakeVoter.open(context, { id, node }));
   }
@@ -61,6 +62,7 @@ export class FakeQuorumMember {
     return [{ name: 'CONTROLLER', host: this.listener.host, port: this.listener.port }];
   }
 
+  /** Takes the new requests from the listener, and adds them to `received` and `waiting`. */
   async receive(): Promise<void> {
     for (const request of await this.listener.take()) {
       const { body } = request;

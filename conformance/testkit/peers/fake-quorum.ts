@@ -89,7 +89,7 @@ export class FakeQuorum {
     this.epoch = epoch;
   }
 
-  /** The fake nodes can be added to the voters. */
+  /** Prepares fake nodes beside the real controller, which can then be added to the voters. */
   static async open(context: CaseContext): Promise<FakeQuorum> {
     const { client, untestable } = context;
     const { leader: node, epoch } = await untilLed(context);
@@ -106,7 +106,7 @@ export class FakeQuorum {
     return quorum;
   }
 
-  /** They are voters, and have the whole log. */
+  /** Adds the fake nodes to the voters, and waits until they have the whole log. */
   static async join(context: CaseContext): Promise<FakeQuorum> {
     const quorum = await FakeQuorum.open(context);
     for (const voter of quorum.voters) {
@@ -129,10 +129,12 @@ export class FakeQuorum {
     return await this.#context.client.eventually(async () => await read(), isDone, this.#whileWorking());
   }
 
+  /** Lets the fake voters answer and fetch until `isDone` holds. */
   async waitFor(awaited: Awaited, isDone: () => boolean | Promise<boolean>): Promise<void> {
     await this.#context.client.waitFor(awaited, async () => await isDone(), Boolean, this.#whileWorking());
   }
 
+  /** Returns the limits of a wait in whose pauses the fake voters work. */
   #whileWorking(): WaitLimits {
     let rounds = 0;
     const pause = async (): Promise<void> => {
@@ -143,8 +145,8 @@ export class FakeQuorum {
   }
 
   /**
-   * The next request of the API that arrives at the voter. Of Fetch and FetchSnapshot only those of the real
-   * controller count.
+   * Waits for the next request of the API that arrives at the voter. Of Fetch and FetchSnapshot only those of
+   * the real controller count.
    */
   async next(
     voter: FakeQuorumMember,
@@ -158,7 +160,10 @@ export class FakeQuorum {
     );
   }
 
-  /** The reply to a request that was sent on the connection, and that needs the fake voters. */
+  /**
+   * Waits for the reply to a request that was sent on the connection, and lets the fake voters work
+   * meanwhile.
+   */
   async replyOn(connection: Connection): Promise<Reply> {
     return await this.eventually(
       async () => await connection.receive(1),
@@ -191,7 +196,10 @@ export class FakeQuorum {
     return reply.kind === 'answer' ? reply.body.errorCode : reply.kind;
   }
 
-  /** The voter says that it has the log below the offset. Returns the partition of the response. */
+  /**
+   * Sends a Fetch in which the voter says that it has the log below the offset. Returns the partition of the
+   * response.
+   */
   async fetch(voter: FakeQuorumMember, fetchOffset: bigint, fields: Tree = {}): Promise<Tree> {
     const { partition } = await voter.sender.fetch({
       currentLeaderEpoch: this.epoch,
@@ -204,7 +212,7 @@ export class FakeQuorum {
     return partition;
   }
 
-  /** The voter leads a later epoch, and tells the real controller. */
+  /** Makes the voter the leader of a later epoch, and tells the real controller. */
   async lead(voter: FakeQuorumMember, epoch = this.epoch + 1): Promise<void> {
     for (const each of this.voters) each.follows = false;
     this.leader = voter;
@@ -255,6 +263,7 @@ export class FakeQuorum {
     return { topics: [{ name: metadataTopic, partitions: [{ ...own, ...fields }] }] };
   }
 
+  /** Lets each fake voter answer its waiting requests, and fetch once if it follows. */
   async #work(): Promise<void> {
     this.#rounds++;
     for (const voter of this.voters) {
@@ -271,6 +280,7 @@ export class FakeQuorum {
     }
   }
 
+  /** Returns the response of a healthy voter, for requests whose response the case has not set. */
   #usualAnswer(voter: FakeQuorumMember, request: Received): Answer {
     switch (request.api) {
       case 'ApiVersions':
@@ -294,6 +304,7 @@ export class FakeQuorum {
     }
   }
 
+  /** Answers a Fetch as the voter's role and the fake log demand. */
   #fetched(voter: FakeQuorumMember, request: Received): Answer {
     const { log, highWatermark } = this;
     const { currentLeaderEpoch, lastFetchedEpoch } = request.partition;

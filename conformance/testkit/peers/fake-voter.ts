@@ -74,6 +74,7 @@ export class FakeVoter {
     return await this.#ask('EndQuorumEpoch', { ...own, ...partition }, { leaderEndpoints: [], ...request });
   }
 
+  /** Sends a Fetch of the metadata log as this voter. */
   async fetch(partition: Tree, request: Parameters<typeof metadataFetch>[2] = {}): Promise<VoterAnswer> {
     const body = metadataFetch(this.id, partition, { clusterId: this.#clusterId, ...request });
     const answer = await this.#controller.call('Fetch', body);
@@ -94,6 +95,7 @@ export class FakeVoter {
     return verdictOf(answer, answer.topics);
   }
 
+  /** Sends a request of the quorum about the metadata partition. */
   async #ask(api: string, partition: Tree, request: Tree): Promise<VoterAnswer> {
     const { topicName = metadataTopic, ...changed } = request;
     const partitions = [{ partitionIndex: 0, ...partition }];
@@ -103,6 +105,7 @@ export class FakeVoter {
   }
 }
 
+/** Extracts the partition and the first error code from a response of the quorum. */
 function verdictOf({ errorCode }: Tree, topics: unknown): VoterAnswer {
   const [topic] = (topics ?? []) as readonly Tree[];
   const [partition = {}] = (topic?.partitions ?? []) as readonly Tree[];

@@ -64,12 +64,14 @@ export class FakeZkBroker {
     return new FakeZkBroker(id, await ZooKeeper.open(context), context.client, await context.client.listen());
   }
 
+  /** Makes a fake broker, and registers it in ZooKeeper. */
   static async register(context: Surroundings, id: number): Promise<FakeZkBroker> {
     const fake = await FakeZkBroker.open(context, id);
     await fake.register(context);
     return fake;
   }
 
+  /** The path of this broker's znode. */
   get path(): string {
     return `/brokers/ids/${this.id}`;
   }
@@ -102,6 +104,7 @@ export class FakeZkBroker {
     );
   }
 
+  /** Serves the controller until `isDone` holds for the requests received. */
   async waitFor(awaited: Awaited, isDone: Condition): Promise<void> {
     await this.#client.waitFor(
       awaited,
@@ -111,6 +114,7 @@ export class FakeZkBroker {
     );
   }
 
+  /** Serves the controller until a request of this API has arrived, which `promisedBy` demands. */
   async untilReceived(api: Api, promisedBy: RequirementId): Promise<void> {
     await this.waitFor(promised(promisedBy, `${api} at broker ${this.id}`), (requests) =>
       requests.some(isApi(api)),
@@ -136,6 +140,7 @@ export class FakeZkBroker {
     }
   }
 
+  /** Answers a request, leaves it waiting, or closes its connection. */
   async answer(request: NodeRequest, answer: Answer = goodAnswer(request)): Promise<void> {
     this.waiting = answer === silence ? request : undefined;
     if (answer === hangUp) await this.#listener.hangUp(request);
@@ -158,6 +163,7 @@ export type ControlPartition = Partial<
     StopReplicaRequest.StopReplicaPartitionState
 > & { readonly topic: string; readonly topicId: string; readonly partitionIndex: number };
 
+/** Lists the partitions in a request of the controller, each with its topic. */
 export const partitionsOf = ({ body }: Pick<NodeRequest, 'body'>): readonly ControlPartition[] =>
   ((body as LeaderAndIsrRequest).topicStates ?? []).flatMap(
     ({ topicName: topic, topicId = '', partitionStates }) =>

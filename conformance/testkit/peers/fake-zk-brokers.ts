@@ -25,7 +25,10 @@ export async function joined(
   return fake;
 }
 
-/** The error code of AlterPartition for partition 0, with the epochs of its state znode. */
+/**
+ * Proposes an ISR for partition 0 with AlterPartition, with the epochs of its state znode. Returns the error
+ * code.
+ */
 export async function errorOfProposal(
   client: Client,
   leader: FakeZkBroker,

@@ -57,6 +57,9 @@ export class FakeZkController {
     this.brokerEpoch = known.brokerEpoch;
   }
 
+  /**
+   * Connects to a broker as a controller, with the current controller epoch and broker epoch from ZooKeeper.
+   */
   static async open({ client, cluster }: CaseContext, node = cluster.nodes[0]!): Promise<FakeZkController> {
     const zookeeper = await ZooKeeper.open({ client, cluster });
     const epoch = Number((await zookeeper.get('/controller_epoch'))!.data);
@@ -99,6 +102,7 @@ export class FakeZkController {
     return errorCodesOf(answer, answer.topics?.[0]?.partitionErrors);
   }
 
+  /** Sends StopReplica for these partitions, and returns the error codes. */
   async stopReplica(topic: string, partitions: Partitions, changed: ControlHeader = {}): Promise<ErrorCodes> {
     const states = [partitions].flat();
     const partitionStates = states.map((state) => ({
@@ -114,7 +118,10 @@ export class FakeZkController {
     return errorCodesOf(answer, answer.partitionErrors);
   }
 
-  /** Without `states` the request has no partitions. The live brokers are those in ZooKeeper. */
+  /**
+   * Sends UpdateMetadata, and returns the error codes. Without `states` the request has no partitions. The
+   * live brokers are those in ZooKeeper.
+   */
   async updateMetadata(
     topic: string,
     states: Partitions = [],
@@ -141,6 +148,7 @@ export class FakeZkController {
     );
   }
 
+  /** Reads the endpoints of a broker from its znode. */
   async #endpointsOf(id: string): Promise<UpdateMetadataRequest.UpdateMetadataEndpoint[]> {
     const { endpoints } = jsonOf(await this.zookeeper.get(`/brokers/ids/${id}`));
     return (endpoints as readonly string[]).map((endpoint) => {
@@ -149,6 +157,7 @@ export class FakeZkController {
     });
   }
 
+  /** The live brokers as LeaderAndIsr lists them. */
   async #liveLeaders(): Promise<Tree[]> {
     return (await this.liveBrokers()).map(({ id, endpoints }) => {
       const { host, port } = endpoints!.at(-1)!;
@@ -170,6 +179,7 @@ export class FakeZkController {
     );
   }
 
+  /** Sends a request with the controller's id and epochs, unless `body` replaces them. */
   async #send<Name extends 'LeaderAndIsr' | 'UpdateMetadata' | 'StopReplica'>(
     api: Name,
     body: RequestOf<Name>,
@@ -192,6 +202,7 @@ export class FakeZkController {
 
 type Result = { readonly errorCode: number };
 
+/** Returns the error code of a response and those of its partitions. */
 const errorCodesOf = ({ errorCode }: Result, partitions: readonly Result[] = []): ErrorCodes => ({
   errorCode,
   partitions: partitions.map((partition) => partition.errorCode),

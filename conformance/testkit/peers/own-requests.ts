@@ -8,6 +8,7 @@ import type { Tree } from '../../wire/tree.ts';
 /** A received request of a known API. */
 export type Incoming<Name extends Api> = Omit<NodeRequest, 'body'> & { readonly body: Requests[Name] };
 
+/** Returns a type guard for requests of this API. */
 export const isApi =
   <Name extends Api>(api: Name) =>
   (request: NodeRequest): request is Incoming<Name> =>

@@ -18,7 +18,7 @@ export const followersOf = (
   { leader }: Pick<Quorum, 'leader'>,
 ): [number, number] => cluster.controllers.filter((id) => id !== leader) as [number, number];
 
-/** A fake with the id of a voter that is not the receiver, at the leader or at the first follower. */
+/** Makes a fake with the id of another voter, and connects it to the leader or to the first follower. */
 export async function voterAt(context: CaseContext, quorum: Quorum, isLeader: boolean): Promise<FakeVoter> {
   const [first, second] = followersOf(context, quorum);
   return await FakeVoter.open(context, { id: second, node: isLeader ? quorum.leader : first });
@@ -30,7 +30,7 @@ export async function epochAt(context: CaseContext, node: number): Promise<unkno
   return ((await observer.fetch({})).partition.currentLeader as Tree | undefined)?.leaderEpoch;
 }
 
-/** The quorum when its log grows no more: all controllers have registered, and have all records. */
+/** Waits until the quorum's log grows no more: all controllers have registered, and have all records. */
 export async function quorumAtRest(context: CaseContext): Promise<Quorum> {
   const { client, cluster } = context;
   const { leader } = await untilLed(context);
@@ -51,8 +51,8 @@ export async function quorumAtRest(context: CaseContext): Promise<Quorum> {
 }
 
 /**
- * The quorum in epoch 2 or later, so that there are epochs before it: an unfit candidate of a later epoch
- * makes it elect again.
+ * Returns the quorum in epoch 2 or later, so that there are epochs before it. If necessary, an unfit
+ * candidate of a later epoch makes it elect again.
  */
 export async function leaderOfLaterEpoch(context: CaseContext): Promise<Quorum> {
   const quorum = await untilLed(context);

@@ -4,7 +4,7 @@ import type { Tree } from '../../wire/tree.ts';
 import { rowsOf } from '../cluster/brokers.ts';
 import { sorted } from '../cluster/replicas.ts';
 
-/** The row of the id, with its partitions as sorted texts such as `orders-0`. */
+/** Describes a transactional id, with its partitions as sorted texts such as `orders-0`. */
 export async function describeTransaction(client: Client, transactionalId: string): Promise<Tree> {
   const answer = await client.call('DescribeTransactions', 0, { transactionalIds: [transactionalId] });
   const { topics, ...row } = rowsOf(answer.transactionStates)[0] ?? {};
@@ -14,7 +14,7 @@ export async function describeTransaction(client: Client, transactionalId: strin
   return { ...row, partitions: partitions.sort() };
 }
 
-/** The results in the markers of a partition, once there are `least` of them. */
+/** Waits until a partition has `least` transaction markers, and returns `COMMIT` or `ABORT` for each. */
 export async function markersIn(
   client: Client,
   topic: string,

@@ -10,7 +10,10 @@ import { Partition, produceTimeoutMs } from '../cluster/partition-requests.ts';
 import { mustSucceed } from '../cluster/retries.ts';
 import { TransactionalProducer } from './transactional-producer.ts';
 
-/** A new instance, which fences the earlier ones with this transactional id. */
+/**
+ * Opens a transactional producer that follows failovers. It fences the earlier ones with this transactional
+ * id.
+ */
 export async function openFailoverProducer(coordinator: Coordinator): Promise<TransactionalProducer> {
   const producer = new TransactionalProducer(coordinator.brokers.client, coordinator.key, {
     timeoutMs: 600_000, // Longer than a case, so that no transaction ends by itself.
@@ -38,6 +41,7 @@ export async function writeToEach(
   }
 }
 
+/** Sends a Produce to the current leader, and any other request to the current coordinator. */
 async function send<Name extends Api>(
   coordinator: Coordinator,
   request: Request<Name>,

@@ -58,7 +58,7 @@ export class IdempotentProducer implements ProducerId {
     this.producerEpoch = producerEpoch;
   }
 
-  /** A producer with a new producer id. Without InitProducerId it writes plain batches. */
+  /** Opens a producer with a new producer id. Without InitProducerId it writes plain batches. */
   static async open(client: Client, topic: string): Promise<IdempotentProducer> {
     return new IdempotentProducer(
       client,
@@ -77,6 +77,7 @@ export class IdempotentProducer implements ProducerId {
     return producer;
   }
 
+  /** Whether the producer has no producer id. */
   get #isPlain(): boolean {
     return this.producerId === noProducerId.producerId;
   }
@@ -138,7 +139,7 @@ export class IdempotentProducer implements ProducerId {
       untestable('declined', 'a retried batch was stored twice, which only InitProducerId can prevent');
   }
 
-  /** A batch with any base sequence. The same arguments give the same bytes. */
+  /** Builds a batch with any base sequence. The same arguments give the same bytes. */
   bytes(baseSequence: number, options: BatchOptions = {}): Uint8Array {
     const {
       count = 1,

@@ -60,6 +60,7 @@ export async function writeMarkers(
   return codes;
 }
 
+/** Groups the partitions of a marker by topic. */
 function topicsOf(partitions: Marker['partitions']): Tree[] {
   const names = [...new Set(partitions.map(([topic]) => topic))];
   return names.map((name) => ({
@@ -144,6 +145,7 @@ export interface Ends {
   readonly lastStableOffset: bigint;
 }
 
+/** Reads the latest offsets, the high watermark and the last stable offset of partition 0. */
 export async function endsOf(
   { client, canCheck }: CaseContext,
   topic: string,

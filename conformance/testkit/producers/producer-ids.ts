@@ -7,13 +7,17 @@ import type { Request } from '../../wire/messages.ts';
 import type { Brokers } from '../cluster/brokers.ts';
 import type { ProducerId } from './idempotent-producer.ts';
 
+/** Builds an InitProducerId request without a transactional id. */
 export const producerIdRequest = (client: Client): Request<'InitProducerId'> => [
   'InitProducerId',
   client.version('InitProducerId', 4),
   { transactionalId: null, transactionTimeoutMs: 60_000 },
 ];
 
-/** One attempt. If the broker refers to a coordinator, which GUA-098 reports, the others are asked. */
+/**
+ * Asks a broker once for a producer id. If it refers to a coordinator, which GUA-098 reports, the others are
+ * asked.
+ */
 export async function tryProducerId(brokers: Brokers, node: number): Promise<ProducerId | undefined> {
   for (const asked of [node, ...brokers.others(node)]) {
     const response = await brokers.ask(asked, ...producerIdRequest(brokers.client));
@@ -24,7 +28,7 @@ export async function tryProducerId(brokers: Brokers, node: number): Promise<Pro
   return undefined;
 }
 
-/** A new id from this broker, which may first have to ask for a block of them. */
+/** Waits for a new producer id from this broker, which may first have to ask for a block of them. */
 export const producerIdFrom = async (brokers: Brokers, node: number): Promise<ProducerId> =>
   await brokers.waitFor(
     preparation(`a producer id from broker ${node}`),

@@ -33,12 +33,15 @@ export async function tryCommitOffset(
   return { errorCode: errorCodeOf('TxnOffsetCommit', await client.call(...request)) };
 }
 
-/** The same for an offset that the case needs. */
+/** Commits an offset that the case needs in a transaction, and repeats that until it is accepted. */
 export async function commitOffset(...asked: Parameters<typeof tryCommitOffset>): Promise<void> {
   await untilDone(asked[0], 'TxnOffsetCommit', async () => await tryCommitOffset(...asked));
 }
 
-/** The offset, once no transaction is open for it. */
+/**
+ * Waits until no transaction is open for the committed offset of partition 0, and returns the offset or the
+ * error.
+ */
 export async function stableOffset(client: Client, groupId: string, topic: string): Promise<bigint | string> {
   const body = { groupId, topics: [{ name: topic, partitionIndexes: [0] }], requireStable: true };
   const found = await client.eventually(

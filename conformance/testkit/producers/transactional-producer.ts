@@ -294,15 +294,18 @@ export class TransactionalProducer implements ProducerId {
     await this.end(committed);
   }
 
+  /** The fields that name the producer in a request. */
   get #name(): ProducerId & { readonly transactionalId: string } {
     const { transactionalId, producerId, producerEpoch } = this;
     return { transactionalId, producerId, producerEpoch };
   }
 
+  /** Returns the given sequence, or else the next one of the partition. */
   #sequenceOf(topic: string, { sequence, partition = 0 }: WriteOptions): number {
     return sequence ?? this.#sequences.get(`${topic}-${partition}`) ?? 0;
   }
 
+  /** Returns the version in which this producer sends the API. */
   #version(api: TransactionApi): number {
     return this.#client.version(api, this.#options.versions?.[api] ?? classic[api]);
   }

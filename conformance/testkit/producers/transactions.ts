@@ -27,7 +27,7 @@ export const fixedCoordinator = {
   'transaction.state.log.min.isr': '1',
 };
 
-/** The first answer whose error is not retriable, for cases that check it. */
+/** Repeats a request until its error is not retriable, and returns that answer for the case to check. */
 export const settled = async <Answer extends { readonly errorCode: number }>(
   client: Client,
   ask: () => Promise<Answer>,
@@ -56,7 +56,10 @@ export const endedWith = async (
   committed: boolean,
 ): Promise<number> => (await settled(client, async () => await producer.tryEnd(committed))).errorCode;
 
-/** A producer without an id, at the coordinator of its new transactional id. */
+/**
+ * Makes a producer with a new transactional id, and connects it to its coordinator. It has no producer id
+ * yet.
+ */
 export async function newProducer(
   { client, topicName }: Pick<CaseContext, 'client' | 'topicName'>,
   { name = 'producer', timeoutMs = 60_000 } = {},

@@ -29,6 +29,7 @@ interface Sent {
   readonly transactional?: boolean;
 }
 
+/** Builds the records of a batch, whose values name its sequence. */
 const contentOf = (sequence: number, now: bigint, { count = 1, valueBytes = 1 }: Sent): RecordSpec[] =>
   records(count, now, `s${sequence}-`.padEnd(valueBytes, 'x'));
 
@@ -45,7 +46,10 @@ export class TxnWriter {
     this.#producer = producer;
   }
 
-  /** A second writer of the same name has the same transactional id, and fences the first. */
+  /**
+   * Opens a transactional writer for the topic. A second writer of the same name has the same transactional
+   * id, and fences the first.
+   */
   static async open(context: CaseContext, topic: string, name: string): Promise<TxnWriter> {
     return new TxnWriter(context, topic, await openProducer(context, { name, timeoutMs }));
   }
@@ -58,7 +62,7 @@ export class TxnWriter {
     return this.#producer.producerEpoch;
   }
 
-  /** For the steps after a restart. */
+  /** Makes the writer look up its coordinator from now on, for the steps after a restart. */
   followCoordinator(): void {
     this.#producer.followCoordinator();
   }
@@ -81,6 +85,7 @@ export class TxnWriter {
     return await this.addRecords(contentOf(this.#sequence, now, { count, valueBytes }));
   }
 
+  /** Writes records in the open transaction or a new one, and returns their base offset. */
   async addRecords(content: readonly RecordSpec[]): Promise<bigint> {
     await this.begin();
     const { baseOffset } = await this.#producer.write(this.#topic, content, { sequence: this.#sequence });

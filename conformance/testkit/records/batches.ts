@@ -40,11 +40,17 @@ export function records(count: number, newest: bigint, prefix = 'v'): RecordSpec
 export const batch = (content: readonly RecordSpec[], spec: BatchSpec = {}): Uint8Array =>
   textBatch(content.map(labelledRecord), spec);
 
-/** The same with strings as plain UTF-8, for records that other code than the test kit reads. */
+/**
+ * Builds one batch of format 2 whose strings are plain UTF-8, for records that other code than the test kit
+ * reads.
+ */
 export const textBatch = (content: readonly RecordSpec[], spec: BatchSpec = {}): Uint8Array =>
   buildBatch({ records: content, ...spec });
 
-/** One of the two, for the producers that cases for clients and users' own cases use too. */
+/**
+ * Builds a batch with labels, or with plain text if the client writes text, as in cases for clients and
+ * users' own cases.
+ */
 export const batchFor = (client: Client, content: readonly RecordSpec[], spec?: BatchSpec): Uint8Array =>
   client.writesText ? textBatch(content, spec) : batch(content, spec);
 

@@ -26,7 +26,10 @@ const leastDirtyRatio = '0.00001';
 /** The key of records that only fill a segment. */
 const fillerKey = '~';
 
-/** On a real clock at most a second, on a virtual clock four times the previous pause. */
+/**
+ * Returns the next pause of a wait for the cleaner: on a real clock at most a second, on a virtual clock four
+ * times the previous one.
+ */
 const pauseMs = (clock: Client['clock'], pauses: number): number =>
   clock === 'real' ? Math.min(1_000, (pauses + 1) * 100) : 100 * 4 ** pauses;
 
@@ -88,6 +91,10 @@ export class Table {
     await this.sendRecords(records, spec);
   }
 
+  /**
+   * Produces one batch, notes its records, and returns its base offset. A rejection makes the case
+   * untestable.
+   */
   async sendRecords(records: readonly Keyed[], spec: BatchSpec = {}): Promise<bigint> {
     const { client, untestable } = this.#context;
     const bytes = batch(records, spec);
@@ -246,6 +253,7 @@ export class Table {
     ).equals([]);
   }
 
+  /** Fails CMP-004 for tombstones that were removed too early, and returns their offsets. */
   #reportEarlyTombstones(wanted: readonly Content[], found: readonly Content[]): bigint[] {
     const early = earlyTombstones(wanted, found);
     if (early.length > 0)

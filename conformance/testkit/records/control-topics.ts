@@ -28,6 +28,10 @@ const kinds = {
 } as const;
 type Work = keyof typeof kinds;
 
+/**
+ * Ends the case with a violation if the subject never compacts or never applies retention. A control topic
+ * shows that, once.
+ */
 export async function requireWork(context: CaseContext, work: Work): Promise<void> {
   const { preconditions } = context.client;
   if (preconditions.learnt[work] === undefined) await learnWork(context, work);
@@ -38,6 +42,10 @@ export async function requireWork(context: CaseContext, work: Work): Promise<voi
     );
 }
 
+/**
+ * Finds out with control topics whether the subject does this background work, and whether it needs large
+ * segments for it.
+ */
 async function learnWork(context: CaseContext, work: Work): Promise<void> {
   const { client, cluster, topicName } = context;
   const setting = await segmentSetting(client, topicName('control-probe'), smallSegmentBytes);

@@ -21,8 +21,8 @@ export interface Replica {
 }
 
 /**
- * Batches, offsets, producers and transactions, which leaders and followers have alike. All records must be
- * committed.
+ * Checks the batches, offsets, producers and transactions of a replica, which leaders and followers have
+ * alike. All records must be committed.
  */
 export async function expectReplica(
   context: CaseContext,
@@ -75,6 +75,7 @@ export async function expectReplica(
   if (context.canCheck({ DescribeProducers: 0 })) await expectProducers(context, id, replica);
 }
 
+/** Checks that DescribeProducers lists exactly the producers that the log implies. */
 export async function expectProducers(
   { expect }: CaseContext,
   id: RequirementId,
@@ -111,7 +112,10 @@ export async function expectProducers(
   ).equals(wanted.sort());
 }
 
-/** The same of a leader, which also finds records by their times, and the ends of its epochs. */
+/**
+ * Checks a leader like `expectReplica`, and also that it finds records by their times, and the ends of its
+ * epochs.
+ */
 export async function expectLeader(context: CaseContext, id: RequirementId, replica: Replica): Promise<void> {
   const { client, expect } = context;
   const { topic, log, what, logStartOffset = 0n } = replica;

@@ -55,6 +55,7 @@ export interface SessionEpoch {
 
 const defaultVersion = (client: Client): number => client.version('Fetch', 12);
 
+/** Builds a Fetch request of a session with this id and epoch. */
 export async function sessionBody(
   client: Client,
   { id, epoch }: SessionEpoch,
@@ -102,6 +103,7 @@ export async function fetchWith(
   return readResponse(await connection.call('Fetch', version, body), names);
 }
 
+/** Reduces a Fetch response to its session id, its error and its partitions by name. */
 export function readResponse(
   body: FetchResponse,
   names: ReadonlyMap<string, string> = new Map(),
@@ -121,6 +123,7 @@ export function readResponse(
   return { errorCode: body.errorCode!, sessionId: body.sessionId!, partitions };
 }
 
+/** Returns the offsets of the records in these bytes. */
 const offsetsIn = (records: Uint8Array): bigint[] =>
   parseBatches(records, { tolerant: true }).flatMap((one) => one.records.map(({ offset }) => offset));
 
@@ -140,6 +143,7 @@ export class ClientSession {
     this.opening = opening;
   }
 
+  /** Sends the next Fetch of the session, and advances its epoch unless there is an error. */
   async fetch(request: SessionRequest = {}, connection?: Requester): Promise<SessionResponse> {
     const { id, epoch } = this;
     const whole = { version: this.#version, ...request };
@@ -154,6 +158,7 @@ export class ClientSession {
   }
 }
 
+/** Opens a fetch session with a full Fetch. The case is untestable if the broker creates none. */
 export async function openSession(
   client: Client,
   untestable: (reason: string) => never,

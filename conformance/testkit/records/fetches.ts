@@ -36,7 +36,7 @@ export async function fill(
 export const offsetsOf = (result: Pick<FetchResult, 'batches'>): bigint[] =>
   result.batches.flatMap((one) => one.records.map((record) => record.offset));
 
-/** The same for one partition of a response with several. */
+/** Returns the offsets of the records in one partition of a Fetch response. */
 export const offsetsIn = (row: Pick<FetchResponse.PartitionData, 'records'> | undefined): bigint[] =>
   offsetsOf({ batches: row?.records ? parseBatches(row.records, { tolerant: true }) : [] });
 

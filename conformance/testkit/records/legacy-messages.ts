@@ -24,6 +24,7 @@ export type Message = Omit<LegacyMessageSpec, 'magic'>;
 /** The codecs of formats 0 and 1. */
 export const oldCodecs = ['gzip', 'snappy', 'lz4'] as const;
 
+/** Builds one message of format 0 or 1. */
 export const message = (magic: Format, spec: Message): Uint8Array =>
   buildLegacyMessage(labelledRecord({ magic, ...spec }));
 
@@ -74,11 +75,12 @@ export const newestOf = (specs: readonly Message[]): bigint =>
  */
 export const lz4ChecksumAt = (frame: Uint8Array): number => ((frame[4]! & 0x08) === 0 ? 6 : 14);
 
-/** The header checksum. In format 0 it wrongly includes the magic number. */
+/** Computes the header checksum of an LZ4 frame. In format 0 it wrongly includes the magic number. */
 export function lz4Checksum(frame: Uint8Array, withMagic: boolean): number {
   return (xxh32(frame.subarray(withMagic ? 0 : 4, lz4ChecksumAt(frame))) >>> 8) & 0xff;
 }
 
+/** Copies an LZ4 frame, and gives it the header checksum of format 0. */
 function withWrongChecksum(frame: Uint8Array): Uint8Array {
   const copy = frame.slice();
   copy[lz4ChecksumAt(frame)] = lz4Checksum(frame, true);
@@ -102,7 +104,7 @@ export const seenOf = (magic: Format, specs: readonly Message[], base = 0n): Con
     headers: [],
   }));
 
-/** The same records in format 0, which has no timestamps. */
+/** Returns the records as format 0 has them, without timestamps and headers. */
 export const timeless = (all: readonly Content[]): Content[] =>
   all.map((one) => ({ ...one, timestamp: -1n, headers: [] }));
 

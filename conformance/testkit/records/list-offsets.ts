@@ -115,8 +115,8 @@ export function firstAtOrAfter(
 }
 
 /**
- * In ZooKeeper mode a broker can lead a partition before it has the metadata, without which it refuses
- * Produce.
+ * Whether Metadata has the topic without an error. In ZooKeeper mode a broker can lead a partition before it
+ * has the metadata, without which it refuses Produce.
  */
 async function isKnown(client: Client, topic: string): Promise<boolean> {
   const version = client.version('Metadata', 12);

@@ -24,8 +24,8 @@ export const served = async ({ client }: CaseContext, topic: string, partition =
   contents(await client.fetchAll(topic, partition));
 
 /**
- * The same while a node completes the copy of a partition in another log directory. When Apache Kafka puts
- * the copy in the place of the log, it closes the connection of a consumer that is reading the old files.
+ * Reads all records of partition 0 while its copy in another log directory is completed, and reads again if
+ * the connection is closed. Apache Kafka closes it when it puts the copy in the place of the log.
  */
 export async function servedDuringMove(context: CaseContext, topic: string): Promise<Content[]> {
   try {

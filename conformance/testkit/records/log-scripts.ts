@@ -28,9 +28,10 @@ const firstSequence = 2 ** 31 - 3;
 
 export type Log = readonly ParsedBatch[];
 
+/** The log end offset after these batches. */
 export const endOf = (log: Log): bigint => (log.length === 0 ? 0n : lastOffset(log.at(-1)!) + 1n);
 
-/** The producers at the end of the log, and its aborted transactions. */
+/** Replays a log, and returns the producers at its end and its aborted transactions. */
 export function replayed(log: Log): { producers: ProducerTable['states']; aborted: EndedTransaction[] } {
   const table = new ProducerTable();
   const ended = log.flatMap((one) => table.add(one) ?? []);
@@ -49,6 +50,7 @@ export function scripted(log: Log, script: string, circumstances: Circumstances)
   return whole;
 }
 
+/** Builds the batch or marker that one word of a script stands for. */
 function nextBatch(log: Log, word: string, { now, leaderEpoch }: Circumstances): ParsedBatch {
   const [letter = '', sign = ''] = word;
   const producerId = firstProducerId + BigInt(letter.charCodeAt(0));
@@ -65,6 +67,7 @@ function nextBatch(log: Log, word: string, { now, leaderEpoch }: Circumstances):
   return parseBatches(bytes)[0]!;
 }
 
+/** Builds a batch of `count` records that is at least twice as large as a marker. */
 function dataBatch(count: number, timestamp: bigint, spec: BatchSpec): Uint8Array {
   for (let valueBytes = 50; ; valueBytes++) {
     const content = Array.from({ length: count }, (_, at) => ({
@@ -77,6 +80,7 @@ function dataBatch(count: number, timestamp: bigint, spec: BatchSpec): Uint8Arra
   }
 }
 
+/** Builds the control batch of a COMMIT or ABORT marker. */
 export function markerBatch(
   commits: boolean,
   coordinatorEpoch: number,
@@ -108,6 +112,7 @@ export async function writeScript(
   return [...log, ...(await client.fetchAll(topic, 0, endOf(log)))];
 }
 
+/** Sends a scripted batch as a marker or with Produce, and returns the error code. */
 async function send(context: CaseContext, topic: string, one: ParsedBatch): Promise<number> {
   const { client } = context;
   const { producerId, producerEpoch, control, transactional, records } = one;

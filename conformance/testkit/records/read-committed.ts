@@ -45,7 +45,8 @@ export async function committedIn(
 }
 
 /**
- * The values of these records, once there are `least` of them: markers are written after EndTxn is answered.
+ * Waits until a read_committed consumer gets `least` records, and returns their values. Markers are written
+ * after EndTxn is answered.
  */
 export const committedValues = async (
   client: Client,

@@ -26,6 +26,7 @@ const smallSegmentBytes = 600;
  */
 const settings = new WeakMap<Client, ReturnType<typeof segmentSetting>>();
 
+/** Returns the topic setting for small segments, if the subject accepts one. It asks once for each client. */
 function smallSegments({ client, topicName }: CaseContext): ReturnType<typeof segmentSetting> {
   const setting = settings.get(client) ?? segmentSetting(client, topicName('probe'), smallSegmentBytes);
   settings.set(client, setting);

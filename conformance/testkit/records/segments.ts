@@ -38,6 +38,7 @@ export async function segmentSetting(
   return undefined;
 }
 
+/** Validates a topic with this setting without creating it, and returns the error code. */
 export async function errorOfValidation(
   client: Client,
   name: string,

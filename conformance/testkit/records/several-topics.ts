@@ -44,7 +44,7 @@ async function emptyTopics({ client, topicName }: Context): Promise<Place[][]> {
   return [...byLeader.values()];
 }
 
-/** The same, with the batch of each partition stored. */
+/** Creates the topics of `emptyTopics`, and stores the batch of each partition. */
 export async function filledTopics(context: Context): Promise<Place[][]> {
   const lists = await emptyTopics(context);
   for (const { topic, partition, bytes } of lists.flat()) await context.client.store(topic, partition, bytes);
@@ -58,10 +58,11 @@ export interface Layout {
   readonly number: string;
 }
 
+/** Returns the id or the name of the topic, as the API's layout wants it. */
 const nameOf = (place: Place, layout: Layout): string =>
   layout.topic === 'topicId' ? place.topicId : place.topic;
 
-/** The topics of a request. */
+/** Builds the topics of a request from these partitions, in the layout of its API. */
 export function entriesOf(
   places: readonly Place[],
   layout: Layout,

@@ -61,7 +61,7 @@ export class Traffic {
     return traffic;
   }
 
-  /** One Produce to this broker; returns the record if it is acknowledged. */
+  /** Writes one record to this broker, and returns it if it is acknowledged. */
   async writeAt(node: number, options: WriteOptions = {}): Promise<StoredRecord | undefined> {
     const value = this.#nextValue();
     return this.#note(
@@ -113,7 +113,7 @@ export class Traffic {
     }
   }
 
-  /** One Fetch from this broker, behind what was read before. */
+  /** Fetches once from this broker behind what was read before, and adds the records to `read`. */
   async readAt(node: number): Promise<void> {
     const records = recordsOf(await this.#partition.fetch(node, this.#position));
     this.read.push(...records.filter(({ offset }) => offset >= this.#position));
@@ -178,6 +178,7 @@ export class Traffic {
     return `r${this.#sent++}`;
   }
 
+  /** Records a write as acknowledged if its response has no error, and returns the record. */
   #note(value: string, row: ProducedRow | undefined): StoredRecord | undefined {
     if (!succeeded(row)) return undefined;
     const record = { offset: row!.baseOffset, value };

@@ -55,7 +55,7 @@ export async function requireWaitingFetch(
   await other.close();
 }
 
-/** Like `sendFetch`, for a Produce. */
+/** Sends a Produce for partition 0 without waiting for its response, and returns the correlation id. */
 export async function sendProduce(
   client: Client,
   connection: Connection,

@@ -54,15 +54,18 @@ const settings = { 'retention.ms': '90000000', 'retention.bytes': '900000000' };
 const partitionIndexes = [0, 1];
 const offsetTransactionApis = { ...transactionApis, ...groupOffsetApis };
 
+/** Makes up two topic names with this stem. */
 const twoNames = ({ topicName }: CaseContext, stem: string): string[] =>
   [1, 2].map((at) => topicName(`${stem}${at}`));
 
+/** Creates two topics with two partitions each, and returns their names. */
 async function twoTopics(context: CaseContext): Promise<string[]> {
   const names = twoNames(context, 't');
   for (const name of names) await context.client.createTopic(name, { partitions: 2, mayHaveMore: true });
   return names;
 }
 
+/** Makes a group id of this case that is not ASCII. */
 const groupIdOf = ({ topicName }: CaseContext, suffix: string): string => nonAsciiId(topicName(suffix));
 
 /** The suffixes of two groups with one coordinator, so that the client does not divide their request. */
@@ -77,6 +80,9 @@ async function twoGroups(context: CaseContext): Promise<string[]> {
   }
 }
 
+/**
+ * Opens a producer that follows its coordinator, with a long transaction timeout if the broker accepts one.
+ */
 const lastingProducer = async (context: CaseContext): Promise<TransactionalProducer> =>
   ((await openPatientProducer(context)) ?? (await openProducer(context))).followCoordinator();
 
@@ -101,6 +107,7 @@ const partitionCounts = (context: CaseContext, names: readonly string[]): (() =>
     return names.map((name) => topics.find((topic) => topic.name === name)?.partitions.length ?? 0);
   });
 
+/** Builds the resource of DescribeConfigs that asks for the tested settings of a topic. */
 const describedResource = (
   resourceName: string,
 ): { resourceType: number; resourceName: string; configurationKeys: string[] } => ({
@@ -109,6 +116,7 @@ const describedResource = (
   configurationKeys: Object.keys(settings),
 });
 
+/** Defines the state in which the fields of an API that alters settings are tested. */
 const alteration = (api: string, lastVersion: number): FieldState => ({
   api,
   versions: [0, lastVersion],
@@ -134,7 +142,7 @@ const alteration = (api: string, lastVersion: number): FieldState => ({
   },
 });
 
-/** Each partition begins with a record of an open transaction. */
+/** Returns a preparation in which each partition begins with a record of an open transaction. */
 const withOpenTransaction =
   (fields: Tree, topicField: string, entryOf: (partition: number) => Tree): FieldState['prepare'] =>
   async (context) => {
@@ -151,13 +159,14 @@ const withOpenTransaction =
     return { body: { replicaId: -1, ...fields, topics } };
   };
 
+/** Builds the topics of a commit with one offset for each partition. */
 const commitsOf = (names: readonly string[]): { name: string; partitions: Tree[] }[] =>
   names.map((name) => ({
     name,
     partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, committedOffset: 7n })),
   }));
 
-/** The entries of OffsetFetch for groups whose offsets are in an open transaction. */
+/** Commits offsets of these groups in an open transaction, and returns their entries for OffsetFetch. */
 async function withPendingOffsets(context: CaseContext, suffixes: readonly string[]): Promise<Tree[]> {
   const names = await twoTopics(context);
   const producer = await lastingProducer(context);
@@ -169,7 +178,7 @@ async function withPendingOffsets(context: CaseContext, suffixes: readonly strin
   return groupIds.map((groupId) => ({ groupId, topics: names.map((name) => ({ name, partitionIndexes })) }));
 }
 
-/** A commit of the only member of a group. */
+/** Prepares a commit request of the only member of a new group, and the read that shows its effect. */
 async function commitOfMember(context: CaseContext, generationField: string): Promise<PreparedRequest> {
   const names = await twoTopics(context);
   const group = await findGroup(context);

@@ -18,6 +18,9 @@ async function createReplicated({ client, cluster, topicName }: CaseContext): Pr
   return names;
 }
 
+/**
+ * Builds an AlterPartitionReassignments request that moves all partitions of the topics to these replicas.
+ */
 const reassignmentOf = (names: readonly string[], replicas: number[]): Tree => ({
   timeoutMs,
   topics: names.map((name) => ({

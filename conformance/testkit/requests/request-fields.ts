@@ -17,6 +17,7 @@ export function variedFields(api: string, version: number, values: Tree = {}): [
     .map((field) => [field.key, values[field.key] ?? !defaultOf(field, version)]);
 }
 
+/** Returns the name of the first field that is a list. */
 const listIn = (row: Value): string | undefined =>
   typeof row === 'object' && row !== null
     ? Object.entries(row).find(([, value]) => Array.isArray(value))?.[0]
@@ -30,7 +31,7 @@ export function entryCounts(row: Tree): number[] {
   return [entries.length, ...entryCounts(entries[0] ?? {})];
 }
 
-/** One request for each innermost entry. */
+/** Splits a request into one request for each innermost entry. */
 export function singleRequests(row: Tree): Tree[] {
   const list = listIn(row);
   if (list === undefined) return [row];

@@ -58,6 +58,7 @@ export const refusalCodes = {
 
 export type Acl = CreateAclsRequest.AclCreation;
 
+/** Builds an ACL that allows the account an operation on a literal resource, from any host. */
 export const allow = (
   { principal }: { readonly principal: string },
   operation: Operation,
@@ -73,8 +74,10 @@ export const allow = (
   permissionType: 3,
 });
 
+/** Builds an ACL that denies the account an operation on a literal resource. */
 export const deny = (...acl: Parameters<typeof allow>): Acl => ({ ...allow(...acl), permissionType: 2 });
 
+/** Turns an ACL for a literal name into one for a prefix. */
 export const prefixed = (acl: Acl): Acl => ({ ...acl, resourcePatternType: patternTypes.prefixed });
 
 export const everyAcl: DescribeAclsRequest = {
@@ -98,7 +101,7 @@ export const filterFor = (acl: Tree): Tree => ({
   permissionType: acl.permissionType!,
 });
 
-/** Sorted texts, equal for equal ACLs of requests and responses. */
+/** Formats ACLs as sorted texts, which are equal for equal ACLs of requests and responses. */
 export const textsOf = (acls: readonly Tree[]): string[] =>
   acls
     .map((acl) => {
@@ -107,6 +110,7 @@ export const textsOf = (acls: readonly Tree[]): string[] =>
     })
     .sort();
 
+/** Flattens a DescribeAcls response into one row for each ACL. */
 export const aclsIn = ({ resources }: DescribeAclsResponse): Tree[] =>
   resources.flatMap((resource) => resource.acls.map((acl) => ({ ...resource, ...acl })));
 
@@ -196,6 +200,7 @@ export class Acls {
     return await this.#context.client.within(this.#graceLeftMs, read, isWanted, { intervalMs });
   }
 
+  /** Sends a request that changes ACLs, and ends the case as inconclusive if it is refused. */
   async #change(api: string, body: Tree, results: string): Promise<void> {
     const { client } = this.#context;
     const codes = valuesAt(await client.request(api, client.version(api), body), `${results}.errorCode`);

@@ -38,12 +38,16 @@ export type Token = CreateDelegationTokenResponse;
 type Changes = RequestOf<'CreateDelegationToken'>;
 type Principal = DescribeDelegationTokenRequest.DescribeDelegationTokenOwner;
 
+/** Splits the principal of an account into the type and name that requests have. */
 export const principalOf = ({ principal }: Account): Principal => ({
   principalType: 'User',
   principalName: principal.slice('User:'.length),
 });
 
-/** The response, unless the subject has delegation tokens switched off. */
+/**
+ * Sends CreateDelegationToken, and returns the response. The case is untestable if the subject has tokens
+ * switched off.
+ */
 export async function askForToken(requester: Requester, changes: Changes = {}, version = 1): Promise<Token> {
   const body = { renewers: [], maxLifetimeMs: lifetimeMs, ...changes };
   const response = await requester.call('CreateDelegationToken', version, body);
@@ -52,7 +56,7 @@ export async function askForToken(requester: Requester, changes: Changes = {}, v
   return response;
 }
 
-/** A token that the case needs. */
+/** Creates a delegation token for the owner, or ends the case as inconclusive. */
 export async function tokenOf({ security }: Context, owner: Account, changes: Changes = {}): Promise<Token> {
   const token = await askForToken(security.as(owner), changes);
   if (token.errorCode === NONE) return token;
@@ -63,6 +67,7 @@ export async function tokenOf({ security }: Context, owner: Account, changes: Ch
   });
 }
 
+/** Returns the SCRAM mechanism that logs in with a delegation token. */
 export const tokenLogin = (name: ScramName, { tokenId, hmac }: Pick<Token, 'tokenId' | 'hmac'>): Mechanism =>
   scram({
     name,
@@ -72,6 +77,7 @@ export const tokenLogin = (name: ScramName, { tokenId, hmac }: Pick<Token, 'toke
     extensions: { tokenauth: 'true' },
   });
 
+/** Sends RenewDelegationToken. */
 export const renew = (
   requester: Requester,
   { hmac }: Pick<Token, 'hmac'>,
@@ -79,6 +85,7 @@ export const renew = (
 ): Promise<RenewDelegationTokenResponse> =>
   requester.call('RenewDelegationToken', 1, { hmac, renewPeriodMs });
 
+/** Sends ExpireDelegationToken. */
 export const expire = (
   requester: Requester,
   { hmac }: Pick<Token, 'hmac'>,
@@ -87,8 +94,8 @@ export const expire = (
   requester.call('ExpireDelegationToken', 1, { hmac, expiryTimePeriodMs });
 
 /**
- * The node that decides may learn of a new token a moment after its creation. The caller checks the error
- * code.
+ * Repeats a request while the token is not found. The node that decides may learn of a new token a moment
+ * after its creation. The caller checks the error code.
  */
 export const whenKnown = <Response extends { readonly errorCode: number }>(
   { client }: Context,
@@ -108,7 +115,10 @@ export async function entriesFor(
   return wanted.map(({ tokenId }) => tokens.find((entry) => entry.tokenId === tokenId));
 }
 
-/** Also a refused request names the client. A renewer that is no user makes sure that no token is created. */
+/**
+ * Finds the principal of a connection, which even a refused CreateDelegationToken names. A renewer that is no
+ * user makes sure that no token is created.
+ */
 export async function principalOn(connection: Connection): Promise<string> {
   const renewers = [{ principalType: 'Group', principalName: 'ktck' }];
   const { principalType, principalName } = await connection.call('CreateDelegationToken', 1, {

@@ -16,15 +16,18 @@ export const scramNames = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 /** What `resultOf` gives for SASL_AUTHENTICATION_FAILED. */
 export const failed = `error ${SASL_AUTHENTICATION_FAILED}`;
 
+/** Describes the outcome of a login by its kind or its error code. */
 export const resultOf = (outcome: LoginOutcome): string =>
   outcome.kind === 'refused' ? `error ${outcome.errorCode}` : outcome.kind;
 
 /** Every user may send it. */
 export const brokersRequest = ['Metadata', 1, { topics: [] }] as const;
 
+/** Whether the reply is a response that lists brokers. */
 export const listsBrokers = (reply: Reply): boolean =>
   reply.kind === 'answer' && (reply.body.brokers as readonly Tree[]).length > 0;
 
+/** Whether the broker answers a request for its brokers on this connection. */
 export const isServed = async (connection: Connection): Promise<boolean> =>
   listsBrokers(await connection.tryRequest(...brokersRequest));
 
@@ -37,7 +40,7 @@ export interface Attempt {
 export const accepted: Attempt = { result: 'accepted', isServed: true };
 export const refused: Attempt = { result: failed, isServed: false };
 
-/** One login and one request on a new connection. */
+/** Logs in on a new connection, and says how that ended and whether a request is then served. */
 export async function attempt(
   { security }: Context,
   mechanism: Mechanism,
@@ -53,7 +56,10 @@ export async function attempt(
 /** Each login costs both sides 4,096 hashes, so the pauses grow. */
 const limits = { timeoutMs: 50_000, intervalMs: (pauses: number) => Math.round(25 * 1.5 ** pauses) };
 
-/** The last result on each broker, after each has had time to learn of a change. The caller checks them. */
+/**
+ * Logs in on each broker until the result is `wanted` or the time is up. Returns the distinct last results
+ * for the caller to check.
+ */
 export async function onAllBrokers(
   context: Context,
   mechanism: Mechanism,
@@ -80,14 +86,14 @@ export async function waitForLogin(context: Context, id: RequirementId, mechanis
   }
 }
 
-/** A new connection after its handshake. */
+/** Opens a connection, and sends SaslHandshake for this mechanism. */
 export async function afterHandshake({ security }: Context, mechanism: string): Promise<Connection> {
   const connection = await security.connect();
   await connection.call('SaslHandshake', 1, { mechanism });
   return connection;
 }
 
-/** The bytes of the answer to a token, or `undefined` after an error or a close. */
+/** Sends SaslAuthenticate, and returns the bytes of the answer, or `undefined` after an error or a close. */
 export async function replyTo(
   connection: Connection,
   authBytes: Uint8Array,
@@ -98,6 +104,6 @@ export async function replyTo(
     : undefined;
 }
 
-/** The broker sends nothing more, and closes the connection. */
+/** Waits for the next frame, and says whether one came, the connection was closed, or the time ran out. */
 export const endOf = async (connection: Connection): Promise<string> =>
   (await connection.receiveFrame()).kind;

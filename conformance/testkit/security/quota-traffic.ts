@@ -28,9 +28,11 @@ export const rate = 1_000;
 export const burstBytes = 13 * rate;
 export const smallBytes = 100;
 
+/** The throttle time of a response in milliseconds. */
 export const throttleOf = ({ throttleTimeMs }: Tree): number => Number(throttleTimeMs ?? 0);
 export const isThrottled = (response: Tree): boolean => throttleOf(response) > 0;
 
+/** The first partition of a Produce or Fetch response. */
 export const firstPartition = ({ responses }: Tree): Tree | undefined => {
   const [topic] = rowsOf(responses);
   return rowsOf(topic?.partitionResponses ?? topic?.partitions)[0];
@@ -63,11 +65,12 @@ export class Traffic {
     return await Traffic.to(client, topic);
   }
 
+  /** Prepares traffic to the leader of the topic. */
   static async to(client: Client, topic: string): Promise<Traffic> {
     return new Traffic(client, topic, await client.leaderOf(topic), await wallClock(client));
   }
 
-  /** The same topic for the client of an account. */
+  /** Returns the same traffic for the client of an account. */
   as(client: Client): Traffic {
     return new Traffic(client, this.topic, this.#node, this.#timestamp);
   }
@@ -76,6 +79,7 @@ export class Traffic {
     return await this.#client.connect(this.#node);
   }
 
+  /** Builds a batch of exactly this size. */
   batch(sizeBytes: number): Uint8Array {
     return sizedBatch(sizeBytes, this.#timestamp);
   }
@@ -90,14 +94,17 @@ export class Traffic {
     return fetchBody(this.fetchVersion, asked);
   }
 
+  /** Produces a batch of this size under this client id. */
   async produce(clientId: string, sizeBytes: number, over?: Connection): Promise<ProduceResponse> {
     return await this.request(clientId, 'Produce', this.produceVersion, this.produceBody(sizeBytes), over);
   }
 
+  /** Sends a Fetch under this client id. */
   async fetch(clientId: string, body: RequestOf<'Fetch'>, over?: Connection): Promise<FetchResponse> {
     return await this.request(clientId, 'Fetch', this.fetchVersion, body, over);
   }
 
+  /** Sends a request under this client id, on `over` or on a connection of its own. */
   async request<Name extends Api>(
     clientId: string,
     api: Name,
@@ -144,5 +151,6 @@ export async function applyQuotas(
   await context.client.waitFor(awaited, () => traffic.produce(last, burstBytes), isThrottled);
 }
 
+/** Builds the entry that limits the produce rate of a client id. */
 export const produceQuota = (clientId: string | null): QuotaEntry =>
   set(ofClient(clientId), { producer_byte_rate: rate });

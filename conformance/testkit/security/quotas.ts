@@ -26,24 +26,27 @@ export type Values = Readonly<Record<string, number | null>>;
 export type QuotaEntry = AlterClientQuotasRequest.EntryData;
 export type Component = DescribeClientQuotasRequest.ComponentData;
 
+/** The quota entity of a client id; `null` is the default one. */
 export const ofClient = (clientId: string | null): Entity => ({ 'client-id': clientId });
 
+/** Builds an entry of AlterClientQuotas. The value `null` removes a quota. */
 export const set = (entity: Entity, values: Values): QuotaEntry => ({
   entity: Object.entries(entity).map(([entityType, entityName]) => ({ entityType, entityName })),
   ops: Object.entries(values).map(([key, value]) => ({ key, value: value ?? 0, remove: value === null })),
 });
 
-/** `client-id=a,user=<default>`: the parts of an entity have no order. */
+/** Formats an entity, such as `client-id=a,user=<default>`, with its parts sorted. */
 export const entityText = (entity: Entity): string =>
   Object.entries(entity)
     .map(([type, name]) => `${type}=${name ?? '<default>'}`)
     .sort()
     .join();
 
+/** Formats the entity of an entry like `entityText`. */
 const textOf = ({ entity }: Pick<QuotaEntry, 'entity'>): string =>
   entityText(Object.fromEntries(entity.map(({ entityType, entityName }) => [entityType, entityName])));
 
-/** For each entry, the error codes that the response has for its entity. */
+/** Sends AlterClientQuotas. Returns, for each entry, the error codes that the response has for its entity. */
 export async function alterQuotas(
   client: Client,
   entries: readonly QuotaEntry[],
@@ -56,6 +59,7 @@ export async function alterQuotas(
   );
 }
 
+/** Sets quotas that the case needs. A refusal makes the case untestable. */
 export async function setQuotas(
   { client, untestable }: CaseContext,
   entries: readonly QuotaEntry[],
@@ -68,6 +72,7 @@ export async function setQuotas(
 /** `matchType` */
 export const [byName, byDefault, byAnyName] = [0, 1, 2];
 
+/** Builds a component of the filter of DescribeClientQuotas. */
 export const component = (entityType: string, matchType: number, match: string | null = null): Component => ({
   entityType,
   matchType,
@@ -84,7 +89,7 @@ export const describeQuotas = async (
 export const entitiesIn = ({ entries }: DescribeClientQuotasResponse): string[] =>
   (entries ?? []).map(textOf).sort();
 
-/** `client-id=a: producer_byte_rate=5` for each entity of a response, or its error. */
+/** Formats each entity of a response, such as `client-id=a: producer_byte_rate=5`, or its error. */
 function described(response: DescribeClientQuotasResponse): string[] {
   if (response.errorCode !== NONE) return [`error ${response.errorCode}`];
   return (response.entries ?? []).map((entry) =>
@@ -95,6 +100,7 @@ function described(response: DescribeClientQuotasResponse): string[] {
   );
 }
 
+/** Formats an entity with its sorted values. */
 const line = (entity: string, values: readonly (readonly unknown[])[]): string =>
   `${entity}: ${values
     .map((pair) => pair.join('='))
@@ -106,10 +112,11 @@ export interface Described {
   readonly wanted: readonly string[];
 }
 
-/** Without values the entity is wanted to be absent. */
+/** Returns the lines that describe an entity with these values. Without values it must be absent. */
 const linesFor = (entity: Entity, values: Values): string[] =>
   Object.keys(values).length === 0 ? [] : [line(entityText(entity), Object.entries(values))];
 
+/** Describes the quotas of exactly this entity, as lines. */
 async function describeEntity(client: Client, entity: Entity, over: Requester): Promise<string[]> {
   const filter = Object.entries(entity).map(([type, name]) =>
     component(type, name === null ? byDefault : byName, name),
@@ -117,7 +124,10 @@ async function describeEntity(client: Client, entity: Entity, over: Requester): 
   return described(await describeQuotas(client, filter, { over }));
 }
 
-/** The description of exactly this entity, for a check that must fail if it never has these values. */
+/**
+ * Describes exactly this entity until it has these values or the time is up. Returns the found and the wanted
+ * lines for a check.
+ */
 export async function untilDescribed(
   client: Client,
   entity: Entity,

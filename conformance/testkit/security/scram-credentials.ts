@@ -27,6 +27,7 @@ export async function offeredScram({ security }: Context): Promise<ScramName> {
   return name;
 }
 
+/** Builds the entry of AlterUserScramCredentials that sets a user's password. */
 export const upsertion = (
   name: string,
   mechanism: ScramName,
@@ -40,11 +41,13 @@ export const upsertion = (
   saltedPassword: saltedPassword(mechanism, password, salt, iterations),
 });
 
+/** Builds the entry of AlterUserScramCredentials that deletes a user's credential. */
 export const deletion = (name: string, mechanism: ScramName): Deletion => ({
   name,
   mechanism: scramCodes[mechanism],
 });
 
+/** Returns the SCRAM mechanism that logs in with this user and password. */
 export const scramOf = (user: string, name: ScramName, password: string): Mechanism =>
   scram({ name, user, password, nonce: 'ktckNonce' });
 
@@ -55,6 +58,7 @@ export function codesByUser({ results }: AlterUserScramCredentialsResponse): Rec
   return Object.fromEntries(codes);
 }
 
+/** Sends AlterUserScramCredentials, and returns the error codes by user. */
 export async function alter(
   client: Client,
   upsertions: readonly Upsertion[],
@@ -63,6 +67,7 @@ export async function alter(
   return codesByUser(await client.call('AlterUserScramCredentials', 0, { upsertions, deletions }));
 }
 
+/** Sends DescribeUserScramCredentials for these users, or with `null` for all. */
 export const describe = (
   client: Client,
   names: readonly string[] | null,

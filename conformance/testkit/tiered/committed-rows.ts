@@ -14,7 +14,10 @@ export interface CommittedRead {
   readonly next: bigint;
 }
 
-/** The offset must be below the last stable offset, because an empty answer is asked again. */
+/**
+ * Fetches once with read_committed, and returns the rows that were served and those that a consumer delivers.
+ * The offset must be below the last stable offset, because an empty answer is asked again.
+ */
 export async function fetchCommitted(
   topic: TieredTopic,
   offset: bigint,

@@ -27,8 +27,10 @@ export interface Row {
   readonly content: string;
 }
 
+/** Returns the label of a key or value, or `null`. */
 const textOf = (bytes: Uint8Array | null): string => (bytes === null ? 'null' : labelOf(bytes));
 
+/** Builds a value of the label and `fillBytes` pseudo-random bytes that follow from it. */
 function valueWith(label: string, fillBytes: number): Uint8Array {
   const value = new Uint8Array(label.length + 1 + fillBytes);
   value.set(Buffer.from(`${label} `, 'latin1'));
@@ -78,6 +80,7 @@ export const rowsOf = (batches: readonly ParsedBatch[]): Row[] =>
       })),
     );
 
+/** Checks that the rows that were read are exactly the expected ones. */
 export function expectRows(
   { expect }: CaseContext,
   id: RequirementId,

@@ -26,6 +26,7 @@ export const tieredConfigs = ({ cluster }: CaseContext): Configs =>
 /** Whether a case can choose with Kafka's settings which records stay local. */
 export const hasLocalRetention = (context: CaseContext): boolean => localBytes in tieredConfigs(context);
 
+/** Says how the subject shows the boundary between its tiers. Without ListOffsets v8 it is hidden. */
 export function boundaryOf({ client, cluster }: CaseContext): NonNullable<RemoteTier['boundary']> {
   const { boundary = 'visible' } = cluster.remoteTier ?? {};
   const hasEarliestLocal = (client.versions('ListOffsets')?.max ?? 0) >= 8;
@@ -64,6 +65,7 @@ export const tieringPauses: WaitLimits = {
   intervalMs: (_, pausedMs) => Math.min(2_000, Math.max(100, Math.floor(pausedMs / 10))),
 };
 
+/** Returns the limits of a wait for records to move to the remote tier. */
 export const tieringLimits = ({ cluster }: CaseContext): WaitLimits => ({
   ...tieringPauses,
   timeoutMs: patienceFor(cluster.waits.tieringMs),

@@ -99,6 +99,7 @@ export class TieredTopic {
     this.#partition = partition;
   }
 
+  /** Creates a topic that uses the remote tier. */
   static async create(
     context: CaseContext,
     { suffix, tiering, isLarge = false, ...options }: TieredOptions = {},
@@ -118,7 +119,7 @@ export class TieredTopic {
     });
   }
 
-  /** Another partition, with its own list of records. Ask once for each. */
+  /** Returns another partition of the topic, with its own list of records. Ask once for each. */
   partition(index: number): TieredTopic {
     return new TieredTopic(this.#context, { ...this.#facts, mark: `${this.#facts.mark}p${index}` }, index);
   }
@@ -143,6 +144,7 @@ export class TieredTopic {
     return filledBatch(records, this.batchBytes, spec);
   }
 
+  /** Adds the records of an acknowledged batch to those that the topic must serve. */
   noteStored(bytes: Uint8Array, baseOffset: bigint): void {
     this.#rows.push(
       ...rowsOf(parseBatches(bytes)).map((row) => ({ ...row, offset: baseOffset + row.offset })),
@@ -160,7 +162,10 @@ export class TieredTopic {
     }
   }
 
-  /** A Produce that was repeated after a change of the leader may have been stored both times. */
+  /**
+   * Ends the case as inconclusive if a Produce that was repeated after a change of the leader was stored both
+   * times.
+   */
   async #endIfRepeated(baseOffset: bigint): Promise<void> {
     const before = rowsOf((await this.fetch(baseOffset - 1n)).batches).find(
       ({ offset }) => offset === baseOffset - 1n,
@@ -188,13 +193,14 @@ export class TieredTopic {
     await setTopicConfigs(this.#context, this.name, configs);
   }
 
-  /** From now on records move to the remote tier as soon as possible. */
+  /** Changes the topic so that its records move to the remote tier as soon as possible. */
   async evict(): Promise<void> {
     if (Object.keys(tieredConfigs(this.#context)).length > 0) await this.change(tieredConfigs(this.#context));
   }
 
   /**
-   * ListOffsets, again after retriable errors; `undefined` if the subject has no version for this timestamp.
+   * Sends ListOffsets, again after retriable errors. Returns `undefined` if the subject has no version for
+   * this timestamp.
    */
   async listOffset(timestamp: bigint): Promise<ListedOffset | undefined> {
     const { client } = this.#context;
@@ -227,8 +233,8 @@ export class TieredTopic {
   }
 
   /**
-   * The same for the log start offset. A subject without segments may delete in units of any size, so it is
-   * not failed for keeping more.
+   * Waits until the log start offset is at least `least`, and returns the last one. A subject without
+   * segments may delete in units of any size, so it is not failed for keeping more.
    */
   async untilLogStart(least: bigint): Promise<bigint | string> {
     const start = await this.untilOffset(special.earliest, least);
@@ -282,7 +288,10 @@ export class TieredTopic {
     await this.#waitForOffset(awaited, special.earliestLocal, least, meanwhile);
   }
 
-  /** The case is untestable if the subject does not answer this special timestamp. */
+  /**
+   * Waits until the offset for a special timestamp is at least `least`. The case is untestable if the subject
+   * does not answer this timestamp.
+   */
   async #waitForOffset(
     awaited: AwaitedState,
     timestamp: bigint,
@@ -304,8 +313,8 @@ export class TieredTopic {
   }
 
   /**
-   * One Fetch, again after a retriable error or an empty answer below the high watermark: the remote tier may
-   * be slow.
+   * Fetches at an offset, again after a retriable error or an empty answer below the high watermark: the
+   * remote tier may be slow.
    */
   async fetch(offset: bigint, options: FetchOptions = {}): Promise<FetchResult> {
     return await untilTiered(
@@ -336,15 +345,17 @@ export class TieredTopic {
   }
 }
 
+/** The name of an error code. */
 const nameOf = (errorCode: number): string => errorName(errorCode) ?? `error ${errorCode}`;
 
+/** Whether a wait can end: the offset has reached `least`, or it is the name of an error. */
 const isFinal = (offset: bigint | string, least: bigint): boolean =>
   typeof offset === 'string' || offset >= least;
 
 const isAtLeast = (offset: bigint | string, least: bigint): boolean =>
   typeof offset === 'bigint' && offset >= least;
 
-/** The usual topic of the cases: 23 records, of which the first 20 are only in the remote tier. */
+/** Creates the usual topic of the cases: 23 records, of which the first 20 are only in the remote tier. */
 export async function mostlyRemote(context: CaseContext, options: TieredOptions = {}): Promise<TieredTopic> {
   const topic = await TieredTopic.create(context, options);
   await topic.write(23);
