@@ -83,6 +83,7 @@ export async function checkModel<Model extends keyof ModelSteps, Kind extends st
   }
 }
 
+/** Throws a TypeError for unknown or invalid options of `checkModel`. */
 function requireValid(options: ModelOptions): void {
   const { seed = 0, runs = 1, steps } = options;
   const unknown = unknownOption('checkModel', options, ['seed', 'runs', 'steps']);
@@ -94,6 +95,7 @@ function requireValid(options: ModelOptions): void {
     throw new TypeError('checkModel runs the given steps once: leave out seed and runs.');
 }
 
+/** Returns the case of the named model, or one that plays exactly these steps. */
 function caseOf(name: string, steps: readonly Step[] | undefined): LibraryCase {
   const names = modelCases.map(({ id }) => id.replace('properties/', ''));
   const drawn = modelCases[names.indexOf(name)];
@@ -105,6 +107,7 @@ function caseOf(name: string, steps: readonly Step[] | undefined): LibraryCase {
   return savedLibraryCase(drawn.id, model, steps);
 }
 
+/** Returns the lines that say how to repeat a failure, and how to keep it as a regression test. */
 function adviceOf(model: string, seed: number, scenarios: readonly Scenario[]): string[] {
   const call = (options: string): string => `  await checkModel(adapter, '${model}', { ${options} });`;
   const lineOf = (step: Step): string =>
@@ -127,6 +130,7 @@ interface Outcome {
   readonly cause: Error | undefined;
 }
 
+/** Opens the library in a temporary directory, runs the case with one seed, and stops it. */
 async function runOnce(adapter: PlugIn, definition: LibraryCase, seed: number): Promise<Outcome> {
   const folder = temporaryDirectory('ktck-model-');
   try {
@@ -137,6 +141,7 @@ async function runOnce(adapter: PlugIn, definition: LibraryCase, seed: number): 
   }
 }
 
+/** Opens the adapter, and throws a TypeError unless it is that of a library. */
 async function open(adapter: PlugIn, seed: number, workDirectory: string): Promise<LibrarySubject> {
   const expected = 'checkModel takes the result of defineLibrary';
   if (typeof adapter?.open !== 'function') throw new TypeError(`${expected}.`);
@@ -147,6 +152,7 @@ async function open(adapter: PlugIn, seed: number, workDirectory: string): Promi
   throw new TypeError(`${expected}. For a broker, use testSubject with --select 'properties/*'.`);
 }
 
+/** Throws a TypeError that names the operations which the case needs and the library lacks. */
 function requireOperations(
   { id, operations, anyOperations, kills }: LibraryCase,
   subject: LibrarySubject,
@@ -158,6 +164,7 @@ function requireOperations(
   if (lacking.length > 0) throw new TypeError(`For ${id}, ${subject.name} needs ${lacking.join(', ')}.`);
 }
 
+/** Runs the case on the library, and returns its violations and failing scenarios. */
 async function perform(
   definition: LibraryCase,
   subject: LibrarySubject,

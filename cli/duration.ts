@@ -3,7 +3,7 @@ import { InvalidArgumentError } from 'commander';
 
 const unitsMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000 };
 
-/** The time in milliseconds. */
+/** Parses a time such as `90s`, `10m` or `1h` into milliseconds. */
 export function duration(text: string): number {
   const [, count, unit = ''] = /^([1-9]\d{0,5})([smh])$/.exec(text) ?? [];
   if (count === undefined) throw new InvalidArgumentError('Write a number and s, m or h, for example 10m.');

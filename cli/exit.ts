@@ -69,6 +69,7 @@ const remedies: Readonly<Record<string, string>> = {
   ENOMEM: 'Free up memory, or use fewer --jobs.',
 };
 
+/** Says how the user can remove the cause of an error of the operating system. */
 function remedyFor(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   const { code = '', syscall } = error as NodeJS.ErrnoException;
@@ -88,7 +89,10 @@ export function sentenceOf(error: unknown): string {
   return `A bug in ktck, not in the subject: ${error.message}${where ? ` (${where})` : ''}`;
 }
 
-/** Node.js would exit with 1, which means a violation. Only the stack shows whose code has thrown. */
+/**
+ * Prints an uncaught error, and exits with its code. Node.js would exit with 1, which means a violation. Only
+ * the stack shows whose code has thrown.
+ */
 export function exitAfterUncaught(error: unknown): never {
   const exitCode = exitCodeOfError(error);
   const message =
@@ -99,7 +103,7 @@ export function exitAfterUncaught(error: unknown): never {
   process.exit(exitCode);
 }
 
-/** npm only warns about the `engines` of a package. */
+/** Refuses a Node.js that is too old. npm only warns about the `engines` of a package. */
 export function requireSupportedNode(version: string): void {
   if (Number.parseInt(version, 10) < 20)
     throw new CommandError(
@@ -108,7 +112,10 @@ export function requireSupportedNode(version: string): void {
     );
 }
 
-/** The command goes on to its verdict, but cannot exit with 0 any more. */
+/**
+ * Notes that output could not be written. The command goes on to its verdict, but cannot exit with 0 any
+ * more.
+ */
 export function noteFailedOutput(): void {
   process.once('exit', () => {
     process.exitCode ||= exitCodes.usage;

@@ -19,8 +19,8 @@ export function refuseInside(file: string, directory: string, flag: string): voi
 }
 
 /**
- * The findings. `stop` says how the broker stopped, for a partition directory alone; `remote` is the
- * directory of the remote tier.
+ * Checks a data directory, and reports one that cannot be read as bad data. `stop` says how the broker
+ * stopped, for a partition directory alone; `remote` is the directory of the remote tier.
  */
 export function inspected(directory: string, stop?: Stop, remote?: string): Inspection {
   try {

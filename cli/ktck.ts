@@ -63,7 +63,7 @@ const commandGroups: Readonly<Record<string, Readonly<Record<string, Loader>>>> 
   },
 };
 
-/** The version and the short help are fixed texts. */
+/** Whether the arguments only ask for the version or the short help, which are fixed texts. */
 const needsNoCommand = ([, , flag = '', ...rest]: readonly string[]): boolean =>
   rest.length === 0 && ['--version', '-V', '--help', '-h'].includes(flag);
 
@@ -113,12 +113,15 @@ export async function main(argv: readonly string[]): Promise<void> {
   }
 }
 
-/** These commands have no result but their output, as in `ktck list | head`. */
+/** Whether the command has no result but its output, as in `ktck list | head`. */
 const onlyPrints = ([, , command = 'help', ...rest]: readonly string[]): boolean =>
   ['list', 'explain', 'decode', 'encode', 'dump', 'shell', 'help'].includes(command) ||
   [command, ...rest].includes('--help');
 
-/** A user's adapter or case may leave a timer or a socket open. The output is written first. */
+/**
+ * Exits after a second, once the output is written. A user's adapter or case may leave a timer or a socket
+ * open.
+ */
 function exitDespiteOpenHandles(): void {
   const exit = (): void =>
     void process.stdout.write('', () => process.stderr.write('', () => process.exit()));

@@ -53,6 +53,7 @@ const headings: Readonly<Record<string, readonly string[]>> = {
 /** A shorter list is easier to read without headings. */
 const fewestGrouped = 8;
 
+/** Gives a command what all commands share: readable defaults in the help, repeated flags, and headings. */
 export function completeOptions(command: Command): void {
   command.configureHelp({ ...command.configureHelp(), optionDescription });
   for (const option of command.options) if (option.required) handleRepetition(command, option);
@@ -60,7 +61,10 @@ export function completeOptions(command: Command): void {
   if (takesSubject && command.options.length >= fewestGrouped) groupOptions(command);
 }
 
-/** Help shows the words of a list, where commander would show JSON, and no default for an empty list. */
+/**
+ * Describes a flag in the help. It shows the words of a list, where commander would show JSON, and no default
+ * for an empty list.
+ */
 function optionDescription(this: Help, option: Option): string {
   const value: unknown = option.defaultValue;
   const words = typeof value === 'object' && value !== null ? Object.values(value).join(',') : undefined;
@@ -68,6 +72,7 @@ function optionDescription(this: Help, option: Option): string {
   return Help.prototype.optionDescription.call(this, Object.assign(Object.create(option), shown));
 }
 
+/** Sorts the flags of a command under the headings of the help. */
 function groupOptions(command: Command): void {
   const order = Object.values(headings).flat();
   for (const option of command.options)
@@ -79,8 +84,8 @@ function groupOptions(command: Command): void {
 }
 
 /**
- * The parser of a `<list>` gets all values with commas between them. Other parsers of lists add up
- * themselves.
+ * Makes a repeated flag add up if it takes a list, and otherwise warn. The parser of a `<list>` gets all
+ * values with commas between them. Other parsers of lists add up themselves.
  */
 function handleRepetition(command: Command, option: Option): void {
   const parse = option.parseArg ?? ((text: string) => text);
@@ -98,7 +103,7 @@ function handleRepetition(command: Command, option: Option): void {
   });
 }
 
-/** A shell expands `--cases scenarios/*.json` to several words. Each of them gets the flag. */
+/** Puts `--cases` before each further file that a shell has made of `--cases scenarios/*.json`. */
 export function withCasesFlags(argv: readonly string[]): string[] {
   const words: string[] = [];
   for (const word of argv) {
@@ -108,6 +113,7 @@ export function withCasesFlags(argv: readonly string[]): string[] {
   return words;
 }
 
+/** Whether a word names another file of the same folder and extension. */
 const isSiblingFile = (word: string, file: string): boolean =>
   extname(word) !== '' &&
   extname(word) === extname(file) &&

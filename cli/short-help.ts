@@ -7,6 +7,7 @@ import { asTyped } from '../conformance/runner/command-line.ts';
 import { helpText } from './help.ts';
 import { guidesFolder } from './tool.ts';
 
+/** The short help of `ktck`. */
 const ofKtck = (): string => `Usage: ktck <command> [options]
 
 Test a Kafka broker, proxy, client or library against the specification.
@@ -27,6 +28,7 @@ The guides are in ${guidesFolder()}
 Fuzzing, CI and file tools: ${asTyped('ktck --help --all')}
 `;
 
+/** The short help of `ktck run`. */
 const ofRun = (): string => `Usage: ktck run [options] [subject]
 
 Test a broker, proxy, client or library against the specification, and write a report.
@@ -59,11 +61,13 @@ The exit code is 1 if a MUST is violated, and 2 if the run is inconclusive.
 All subjects, options and exit codes: ${asTyped('ktck run --help --all')}
 `;
 
+/** Gives `ktck` and `ktck run` their short help. */
 export function shortenHelp(root: Command): void {
   replaceHelp(root, ofKtck);
   for (const command of root.commands) if (command.name() === 'run') replaceHelp(command, ofRun);
 }
 
+/** Replaces the whole help of a command by this text. */
 function replaceHelp(command: Command, text: () => string): void {
   command.helpInformation = () => helpText(text());
   // Commander prints the text of `addHelpText` on this event.

@@ -7,7 +7,7 @@ const shownProblems = 20;
 /** About as many as the rounds need to use every kind of fault once. */
 const fewestFaults = 30;
 
-const number = (value: number): string => value.toLocaleString('en-US');
+const withSeparators = (value: number): string => value.toLocaleString('en-US');
 
 const durabilities = {
   kept: 'Durability: no acknowledged record is lost.',
@@ -15,25 +15,29 @@ const durabilities = {
   unknown: 'Durability: unknown, because not all records could be read again.',
 } as const;
 
+/** Formats the number of problems, and the first of them below it. */
 const listed = (what: string, lines: readonly string[]): string[] =>
   lines.length === 0
     ? []
     : [`${lines.length} ${what}:`, ...lines.slice(0, shownProblems).map((line) => `  ${line}`)];
 
+/** Says how many records, commits, transactions and topics the load has had. */
 function loadOf(result: SoakResult): string {
   const { acknowledged, read, repeatedBatches, commits, transactions, createdTopics } = result;
   const { beforeLastFault } = result;
-  const exposed = beforeLastFault === undefined ? '' : ` (${number(beforeLastFault)} before the last fault)`;
+  const exposed =
+    beforeLastFault === undefined ? '' : ` (${withSeparators(beforeLastFault)} before the last fault)`;
   return [
-    `${number(acknowledged)} records acknowledged${exposed}`,
-    `${number(read)} read`,
-    `${number(repeatedBatches)} batches sent again`,
-    `${number(commits)} offsets committed`,
-    `${number(transactions)} transactions ended`,
-    `${number(createdTopics)} topics created`,
+    `${withSeparators(acknowledged)} records acknowledged${exposed}`,
+    `${withSeparators(read)} read`,
+    `${withSeparators(repeatedBatches)} batches sent again`,
+    `${withSeparators(commits)} offsets committed`,
+    `${withSeparators(transactions)} transactions ended`,
+    `${withSeparators(createdTopics)} topics created`,
   ].join(', ');
 }
 
+/** Formats the summary at the end of a soak. */
 export function soakSummary(result: SoakResult): string {
   return [
     '',
@@ -46,7 +50,10 @@ export function soakSummary(result: SoakResult): string {
   ].join('\n');
 }
 
-/** Without a final read nothing is known about the records, unless a loss was seen. */
+/**
+ * Formats the summary of an interrupted soak. Without a final read nothing is known about the records, unless
+ * a loss was seen.
+ */
 export const interruptedSummary = (result: SoakResult): string =>
   [
     '',
@@ -58,24 +65,27 @@ export const interruptedSummary = (result: SoakResult): string =>
     durabilities[result.durability === 'lost' ? 'lost' : 'unknown'],
   ].join('\n');
 
+/** Says how many acknowledged records were read back, and how many were not. */
 function finalReadOf({ finalRead: { read, unread }, durability }: SoakResult): string {
   const rest = durability === 'lost' ? 'are lost or could not be read' : 'could not be read';
-  return `${number(read)} acknowledged records of all topics were read back; ${number(unread)} ${rest}.`;
+  return `${withSeparators(read)} acknowledged records of all topics were read back; ${withSeparators(unread)} ${rest}.`;
 }
 
+/** Says how many faults of each kind the soak has injected, and whether they are too few. */
 function faultsOf({ faults, rounds, counts: { lostBytes } }: SoakResult): string {
   const total = Object.values(faults).reduce((sum, count) => sum + count, 0);
   if (total === 0)
     return 'ktck caused no fault. The guide "Test your cluster" shows how a subject offers them.';
   return [
-    `Faults${rounds > 0 ? `, with ${number(rounds)} quick ${rounds === 1 ? 'round' : 'rounds'}` : ''}: ${faultsText(faults)}`,
-    ...(lostBytes > 0 ? [`${number(lostBytes)} unflushed bytes were removed.`] : []),
+    `Faults${rounds > 0 ? `, with ${withSeparators(rounds)} quick ${rounds === 1 ? 'round' : 'rounds'}` : ''}: ${faultsText(faults)}`,
+    ...(lostBytes > 0 ? [`${withSeparators(lostBytes)} unflushed bytes were removed.`] : []),
     ...(total < fewestFaults
       ? ['These are too few faults to find most bugs: give the soak a longer --budget.']
       : []),
   ].join('\n');
 }
 
+/** Says that the soak is undecided, lists its problems, or lists what has held. */
 function verdictOf(result: SoakResult): string[] {
   const { problems, undecided, comparedFiles, commits, transactions, audits, isIdempotent } = result;
   if (undecided !== undefined) return [`Undecided: ${undecided}`];
@@ -91,6 +101,6 @@ function verdictOf(result: SoakResult): string[] {
     transactions > 0
       ? 'Every committed transaction was read completely, and no aborted one.'
       : 'Not checked: the cluster did not acknowledge the end of any transaction.',
-    ...(audits > 0 ? [`The responses during and after ${number(audits)} faults were right.`] : []),
+    ...(audits > 0 ? [`The responses during and after ${withSeparators(audits)} faults were right.`] : []),
   ];
 }

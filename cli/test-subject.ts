@@ -53,6 +53,7 @@ export async function testSubject({ test }: TestFunctions, args: readonly string
 
 const failureText = ({ name, message = '', trace = '' }: CaseRun): string => `${name}: ${message}\n${trace}`;
 
+/** Runs `ktck run` in a child process, and returns its tests from a CTRF report. */
 async function runsOf(args: readonly string[]): Promise<readonly CaseRun[]> {
   const folder = temporaryDirectory('ktck-tests-');
   const file = join(folder.path, 'ctrf.json');

@@ -41,7 +41,7 @@ A row without cases stands for a whole requirement or API. Write such rows yours
 const reportHint =
   '(the report is the folder in the last line of a run, such as .ktck/file-ktck.subject.yaml)';
 
-/** The command. */
+/** Defines `ktck baseline` and its subcommands. */
 export function baselineCommand(): Command {
   const command = new Command('baseline').description('keep a list of known failures');
   const file = ['--baseline <file>', 'file with the known failures', defaultBaseline] as const;
@@ -70,6 +70,7 @@ export function baselineCommand(): Command {
   return command.addHelpText('after', helpText(examples));
 }
 
+/** Rewrites the baseline by the results of a report. Only with a `reason` does it add new failures. */
 async function change(path: string, flags: BaselineFlags, reason?: string): Promise<void> {
   const isNew = reason !== undefined && !existsSync(flags.baseline);
   const before = isNew ? emptyBaseline : readBaseline(flags.baseline);
@@ -117,10 +118,12 @@ async function change(path: string, flags: BaselineFlags, reason?: string): Prom
     );
 }
 
+/** Whether the run has left out cases or has stopped early. */
 function isPartial({ summary: { leftOut }, footer }: Report): boolean {
   return leftOut ? leftOut.cases.length + leftOut.partly.length > 0 : footer.stoppedEarly !== undefined;
 }
 
+/** Prints the rows of a baseline. */
 function show({ failures, wholeRows = [] }: Baseline): void {
   for (const { requirement, api, reason, issue, onPurpose } of wholeRows) {
     const head = `${requirement ?? api}: all failures${onPurpose ? ' (on purpose)' : ''}`;

@@ -46,7 +46,7 @@ Examples:
   ktck check copy-of-data --format sarif --out findings.sarif
   ktck check copy-of-data --strict        exit code 1 for notes too`;
 
-/** The command. */
+/** Defines `ktck check`. */
 export function checkCommand(): Command {
   return new Command('check')
     .description('check a data directory of any Kafka broker, without writing to it')
@@ -86,6 +86,7 @@ export function checkCommand(): Command {
     });
 }
 
+/** Refuses a `--remote` that is a URL, or that contains the file of `--out`. */
 function checkRemoteFlag(remote: string, out: string | undefined): void {
   if (/^\w+:\/\//.test(remote))
     throw new CommandError(
@@ -96,8 +97,8 @@ function checkRemoteFlag(remote: string, out: string | undefined): void {
 }
 
 /**
- * The log directories in one folder are taken for the disks of one broker, so those of several nodes would
- * contradict each other.
+ * Refuses a folder that holds several nodes of a cluster. The log directories in one folder are taken for the
+ * disks of one broker, so those of several nodes would contradict each other.
  */
 function refuseCluster(directory: string): void {
   const isNode = (name: string): boolean =>
@@ -111,6 +112,7 @@ function refuseCluster(directory: string): void {
   );
 }
 
+/** Lists a directory, sorted; nothing if it cannot be read. */
 function namesIn(directory: string): string[] {
   try {
     return readdirSync(directory).sort();
@@ -119,6 +121,7 @@ function namesIn(directory: string): string[] {
   }
 }
 
+/** Formats an inspection as text, JSON or SARIF. */
 function rendered(inspection: Inspection, directory: string, { format, out }: CheckFlags): string {
   if (format === 'text') {
     const colour = out === undefined && process.stdout.isTTY === true && process.env.NO_COLOR === undefined;
@@ -129,6 +132,7 @@ function rendered(inspection: Inspection, directory: string, { format, out }: Ch
   return `${JSON.stringify(inspectionSarif(inspection, { toolVersion: toolVersion(), rootUri }), null, 2)}\n`;
 }
 
+/** Writes the text to the file `out`, or else to standard output. */
 function write(text: string, out: string | undefined): void {
   if (out === undefined) process.stdout.write(text);
   else writeOutputFile(out, text);

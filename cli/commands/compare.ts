@@ -85,7 +85,7 @@ Exit codes:
   69   a subject cannot be reached or started
   130  interrupted`;
 
-/** The command. */
+/** Defines `ktck compare`. */
 export const compareCommand = (): Command =>
   addSelection(new Command('compare'))
     .description('send the same random requests to two brokers, and show where the responses differ')
@@ -132,8 +132,10 @@ export const compareCommand = (): Command =>
     .addHelpText('after', helpText(examples))
     .action(compareAction);
 
+/** Prints a line to standard error. */
 const progress = (line: string): void => void process.stderr.write(`${line}\n`);
 
+/** Performs `ktck compare`. */
 async function compareAction(first: string, second: string | undefined, flags: CompareFlags): Promise<void> {
   const { accepted, scenario, seed = 1 + (Date.now() % 1_000_000) } = flags;
   const acceptedRows = new Set(
@@ -149,6 +151,7 @@ async function compareAction(first: string, second: string | undefined, flags: C
   });
 }
 
+/** Compares the responses of the two subjects, prints the result, and sets the exit code. */
 async function comparePair(pair: Pair, plan: Plan, interruption: AbortSignal): Promise<void> {
   const [one, other] = pair.sessions;
   const isAccepted = (difference: Difference): boolean =>
@@ -211,6 +214,7 @@ async function showingProgress(
   }).finally(() => clearInterval(timer));
 }
 
+/** Draws sequences of requests and compares them, until their number or the time is reached. */
 async function addSequences(
   { comparison, recorders, setStage, interruption }: Work,
   { sessions }: Pair,
@@ -231,12 +235,14 @@ async function addSequences(
   }
 }
 
+/** Whether the second subject is the reference. */
 const isWithReference = ({ names }: Pair): boolean => names[1].startsWith('builtin:reference');
 
+/** Names the two subjects for the heading of the output. */
 const pairText = (pair: Pair): string =>
   `${pair.names.join(' with ')}${isWithReference(pair) ? `, which follows Apache Kafka ${pair.sessions[1].release}` : ''}`;
 
-/** Also writes the files that it names. */
+/** Formats the result of a comparison, and writes the files that it names. */
 function resultText(comparison: Comparison, pair: Pair, { selected, out, seed }: Plan): string {
   const { findings, unrepeated } = comparison;
   const texts = findings.map((finding) => findingText(finding, pair.names, save(finding, out)));
@@ -261,6 +267,7 @@ function resultText(comparison: Comparison, pair: Pair, { selected, out, seed }:
   ].join('\n');
 }
 
+/** Returns the lanes of requests that the selection flags choose. */
 function selectedLanes({ model: names = [], ...flags }: CompareFlags): Lane[] {
   const select = [...flags.select, ...names.map((name) => `properties/${name}`)];
   const selectable = lanes.map((lane) => {
@@ -271,6 +278,7 @@ function selectedLanes({ model: names = [], ...flags }: CompareFlags): Lane[] {
   return selectCases(selectable, selectionOf({ ...flags, select })).map(({ lane }) => lane);
 }
 
+/** Reads the steps of a saved scenario, and refuses those of another model than `requests`. */
 function stepsIn(file: string): readonly RequestStep[] {
   const { model, steps } = readScenario(file);
   if (model === requests.name) return steps as readonly RequestStep[];
@@ -280,6 +288,7 @@ function stepsIn(file: string): readonly RequestStep[] {
   );
 }
 
+/** Creates the output folder, or refuses `--out`. */
 function prepare(out: string): void {
   try {
     makeDirectories(resolve(out));

@@ -48,7 +48,7 @@ Examples:
 
 The JSON is what decode --json prints.`;
 
-/** Bytes to fields. */
+/** Defines `ktck decode`, which shows bytes as fields. */
 export function decodeCommand(): Command {
   return codecCommand('decode', 'show bytes as fields', 'hexadecimal or base64')
     .option('--json', 'print JSON instead of a field tree')
@@ -77,6 +77,7 @@ export function encodeCommand(): Command {
     });
 }
 
+/** Defines the arguments and flags that `ktck decode` and `ktck encode` share. */
 function codecCommand(name: string, description: string, input: string): Command {
   return new Command(name)
     .description(description)
@@ -89,7 +90,10 @@ function codecCommand(name: string, description: string, input: string): Command
     .option('--framed', 'a whole frame, which begins with its length in four bytes');
 }
 
-/** The version may be left out: then the input is the second argument. */
+/**
+ * Parses the type, the version and the input. The version may be left out: then the input is the second
+ * argument.
+ */
 function argumentsOf(
   command: 'decode' | 'encode',
   [what, second, third]: readonly (string | undefined)[],
@@ -114,13 +118,17 @@ function argumentsOf(
 
 const standardInput = 'Standard input';
 
+/** Reads the text of `--file`, or else of standard input. */
 function inputText({ file }: CodecFlags): string {
   return file === undefined
     ? textOf(readBytes(0, standardInput), standardInput)
     : textOf(readBytes(file, 'The file'), `The file ${file}`);
 }
 
-/** A file holds bytes as they are unless `--form` says otherwise; an argument and standard input are text. */
+/**
+ * Reads the bytes to decode. A file holds bytes as they are unless `--form` says otherwise; an argument and
+ * standard input are text.
+ */
 function inputBytes(text: string | undefined, flags: CodecFlags): Uint8Array {
   if (text === undefined && flags.file !== undefined && flags.form === undefined) {
     const bytes = readBytes(flags.file, 'The file');
@@ -135,10 +143,12 @@ function inputBytes(text: string | undefined, flags: CodecFlags): Uint8Array {
   return orBadData(() => bytesFromText(text ?? inputText(flags), flags.form));
 }
 
+/** Prints the text that `make` returns, or reports its input as bad data. */
 function answer(make: () => string): void {
   process.stdout.write(`${orBadData(make)}\n`);
 }
 
+/** Runs `make`, and turns an error of the codec or of JSON into the exit code for bad data. */
 function orBadData<Result>(make: () => Result): Result {
   try {
     return make();
@@ -150,6 +160,7 @@ function orBadData<Result>(make: () => Result): Result {
   }
 }
 
+/** Decodes the input line by line, and prints one line for each. */
 async function decodeStream({ file }: CodecFlags): Promise<void> {
   const lines =
     file === undefined ? textLines(process.stdin, standardInput) : inputText({ file }).split(/\r\n|\n|\r/);

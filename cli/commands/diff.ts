@@ -20,7 +20,7 @@ Exit codes:
   64   wrong usage
   65   unreadable input`;
 
-/** The command. */
+/** Defines `ktck diff`. */
 export const diffCommand = (): Command =>
   new Command('diff')
     .description('compare two reports')

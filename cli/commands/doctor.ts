@@ -58,12 +58,13 @@ Exit codes:
   2    a response of the adapter is malformed
   69   the subject cannot be reached or started`;
 
-/** The command. */
+/** Defines `ktck doctor`. */
 export const doctorCommand = (): Command =>
   addSubject(new Command('doctor').description('check how a subject is connected, and say what to do next'))
     .addHelpText('after', helpText(examples))
     .action(examine);
 
+/** Performs `ktck doctor`: opens the subject, describes it, and says what to do next. */
 async function examine(named: string | undefined, flags: SubjectFlags): Promise<void> {
   if (named?.startsWith('dir:'))
     throw new CommandError(exitCodes.usage, 'A directory needs no connection: use ktck run.');
@@ -107,7 +108,9 @@ async function examine(named: string | undefined, flags: SubjectFlags): Promise<
   }
 }
 
+/** Prints a line to standard output. */
 const tell = (line: string): void => void process.stdout.write(`${line}\n`);
+/** Prints a labelled line. */
 const row = (name: string, text: string): void => tell(`  ${name.padEnd(12)}${text}`);
 
 /** Sends one request for each operation that needs no other before it, and checks the form of the answers. */
@@ -165,6 +168,7 @@ async function examineClient(address: string): Promise<void> {
   sayNext(isSound);
 }
 
+/** Prints the next command. If the subject is not sound, it sets the exit code 2. */
 function sayNext(isSound: boolean, flags: readonly string[] = []): void {
   if (!isSound) process.exitCode = 2;
   const words = [...process.argv.slice(3), ...flags].map(quoted).join(' ');
@@ -180,6 +184,7 @@ interface Stated {
   readonly isSingle: boolean;
 }
 
+/** Prints the nodes of a cluster and the number of its APIs. */
 function describeCluster(session: Session): void {
   const nodes = session.nodes
     .toSorted((one, other) => one.id - other.id)
@@ -188,6 +193,7 @@ function describeCluster(session: Session): void {
   row('advertises', `${session.advertised.size} APIs`);
 }
 
+/** Starts a broker, and prints what it offers and which cases can run on it. */
 async function examineBroker(subject: Subject, stated: Stated): Promise<boolean> {
   const { release } = stated.claims;
   const probe = new VersionProbe({ began: describeCluster, found: (line) => row('wrong', line) });
@@ -201,7 +207,10 @@ async function examineBroker(subject: Subject, stated: Stated): Promise<boolean>
   return true;
 }
 
-/** Only a run shows which stages pass, so the last report of the subject counts. */
+/**
+ * Prints the next stage of the broker. Only a run shows which stages pass, so the last report of the subject
+ * counts.
+ */
 async function describeStage(subject: Subject, session: Session, claims: Claims): Promise<void> {
   const folder = defaultFolder(subject.address);
   const cases = resultsIn(folder);
@@ -218,7 +227,7 @@ async function describeStage(subject: Subject, session: Session, claims: Claims)
   if (nextStage !== undefined) tell(`\n${wrap(`${nextStage.text} ${basis}`)}`);
 }
 
-/** None if the report is missing or damaged. */
+/** Reads the results of a report; none if it is missing or damaged. */
 function resultsIn(folder: string): readonly CaseResult[] {
   try {
     return readReport(folder).cases;
@@ -229,7 +238,8 @@ function resultsIn(folder: string): readonly CaseResult[] {
 }
 
 /**
- * How many cases can run, and what to add for more. The subject of the session does not know its topology.
+ * Prints how many cases can run, and what to add for more. The subject of the session does not know its
+ * topology.
  */
 async function describeCases(opened: Subject, session: Session, { claims, isSingle }: Stated): Promise<void> {
   const capabilities = new Set(opened.capabilities);

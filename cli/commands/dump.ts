@@ -33,7 +33,7 @@ Examples:
   ktck dump remote/kafka-tiered-storage --no-records
   ktck dump segment.log --topic __transaction_state`;
 
-/** The command. */
+/** Defines `ktck dump`. */
 export function dumpCommand(): Command {
   return new Command('dump')
     .description('show what is in a file of a data directory, or in all of its files')
@@ -49,6 +49,7 @@ export function dumpCommand(): Command {
     .action(async (path: string, flags: DumpFlags) => await dump(path, flags));
 }
 
+/** Parses a range of offsets such as `5..9`, `5..`, `..9` or `5`. */
 function offsetRange(text: string): { from: bigint; to: bigint } {
   const parts = /^(\d*)\.\.(\d*)$/.exec(text) ?? /^(\d+)$/.exec(text);
   if (!parts || text === '..') throw new InvalidArgumentError('An offset range is A..B, A.., ..B or A.');
@@ -58,6 +59,7 @@ function offsetRange(text: string): { from: bigint; to: bigint } {
   return range;
 }
 
+/** Prints the items of a file, or of all files below a directory. */
 async function dump(path: string, flags: DumpFlags): Promise<void> {
   const whole = resolve(path);
   const isDirectory = guarded(path, () => statSync(whole).isDirectory());
@@ -82,6 +84,7 @@ async function dump(path: string, flags: DumpFlags): Promise<void> {
   if (count === 0) throw new CommandError(exitCodes.badData, `${path} has no files.`);
 }
 
+/** Formats one item as text or as a line of JSON. */
 function textOf(item: DumpItem, file: string, flags: DumpFlags): string {
   if (!flags.json)
     return itemText(item, {
@@ -93,11 +96,12 @@ function textOf(item: DumpItem, file: string, flags: DumpFlags): string {
   return `${JSON.stringify({ kind, file, start, end, ...fields, ...hex })}\n`;
 }
 
-/** Output in large pieces; a reader that is slow is waited for. */
+/** Writes to standard output, and waits for a reader that is slow. */
 async function write(text: string): Promise<void> {
   if (!process.stdout.write(text)) await new Promise((ready) => process.stdout.once('drain', ready));
 }
 
+/** Runs `act`, and reports a file that cannot be read as bad data. */
 function guarded<Result>(path: string, act: () => Result): Result {
   try {
     return act();
@@ -108,6 +112,7 @@ function guarded<Result>(path: string, act: () => Result): Result {
   }
 }
 
+/** Yields the items, and reports a file that cannot be read as bad data. */
 function* guardedItems<Item>(path: string, items: Iterable<Item>): Generator<Item, void> {
   const iterator = items[Symbol.iterator]();
   for (

@@ -37,7 +37,7 @@ Examples:
 
 Exit codes: 0 no difference, 1 a difference, 64 wrong usage, 69 Java, Maven or a release is missing, 70 a bug in ktck.`;
 
-/** The command. */
+/** Defines `ktck exchange`. */
 export function exchangeCommand(): Command {
   return new Command('exchange')
     .description('let each product open directories that another has written')
@@ -51,6 +51,7 @@ export function exchangeCommand(): Command {
     .action(exchangeAction);
 }
 
+/** Performs `ktck exchange`. */
 async function exchangeAction(flags: ExchangeFlags): Promise<void> {
   requireTemporarySpace();
   const progress = (line: string): void => void process.stderr.write(`${line}\n`);
@@ -87,22 +88,26 @@ function commit({ partitions, wholes }: Exchanged): void {
   writeOutputFile(join(generated, 'exchange.md'), withCommit(exchangePage(after)));
 }
 
+/** Parses a list of products with commas between them. */
 function list(text: string): string[] {
   const words = text.split(',').filter((word) => word !== '');
   if (words.length === 0) throw new InvalidArgumentError('Name at least one product.');
   return words;
 }
 
+/** Parses the value of `--stop`. */
 function stopOf(text: string): Stop {
   if (text === 'clean' || text === 'kill') return text;
   throw new CommandError(exitCodes.usage, `--stop is clean or kill, not "${text}".`);
 }
 
+/** Parses the value of `--only`. */
 function onlyOf(text: string): 'partitions' | 'whole' {
   if (text === 'partitions' || text === 'whole') return text;
   throw new CommandError(exitCodes.usage, `--only is partitions or whole, not "${text}".`);
 }
 
+/** Converts the name of a product into its address, or refuses it. */
 function addressOf(word: string): string {
   if (word === 'reference') return 'reference-process';
   if (word === 'builtin:reference' || /^apache-kafka@\d+\.\d+\.\d+$/.test(word)) return word;

@@ -59,7 +59,7 @@ Examples:
   ktck explain FAULT-9
   ktck explain ktck.subject.yaml`;
 
-/** The command. */
+/** Defines `ktck explain`. */
 export function explainCommand(): Command {
   return withOwnCases(new Command('explain'))
     .description('explain a requirement, a case, a feature, an API, a setting, a term or a subject file')
@@ -71,6 +71,10 @@ export function explainCommand(): Command {
     .action(async (id: string) => void process.stdout.write(await explanationOf(id)));
 }
 
+/**
+ * Returns the explanation of whatever the word names, such as a requirement, a case, an API, a setting or a
+ * file.
+ */
 export async function explanationOf(id: string): Promise<string> {
   const bug = bugNamed(id);
   if (bug) return explainBug(bug);
@@ -105,7 +109,7 @@ export async function explanationOf(id: string): Promise<string> {
   );
 }
 
-/** A requirement with its cases. */
+/** Explains a requirement with its cases, code and mutants. */
 function explainRequirement(id: RequirementId, suite: readonly Explained[]): string {
   const requirement: Requirement = requirements[id];
   const { level, profile, harm, trigger, title, text, why, applies, source, observed, ambiguity, status } =
@@ -147,7 +151,10 @@ function explainRequirement(id: RequirementId, suite: readonly Explained[]): str
 
 const shownCases = 10;
 
-/** What serving an API takes: its versions, fields and requirements, and the cases with which to begin. */
+/**
+ * Explains what serving an API takes: its versions, fields and requirements, and the cases with which to
+ * begin.
+ */
 function explainApi({ name, key, releases }: ApiRow, suite: readonly CaseOutline[]): string {
   const all = requirementsNamed(name);
   const ofProtocol = all.filter((id) => requirements[id].profile === 'protocol');
@@ -189,6 +196,7 @@ function explainApi({ name, key, releases }: ApiRow, suite: readonly CaseOutline
   ].join('\n');
 }
 
+/** Lists the fields of a request or response. */
 function messageLines(name: string): string[] {
   const { fields = [], flexibleVersions } = messageSchema(name) ?? {};
   return section(
@@ -197,6 +205,7 @@ function messageLines(name: string): string[] {
   );
 }
 
+/** Describes a field, and below it its nested fields. */
 function fieldLines(field: FieldSchema, indent: string): string[] {
   const { name, type, versions, nullableVersions, tag, fields = [] } = field;
   const notes = `${nullableVersions ? `, nullable in ${nullableVersions}` : ''}${tag === undefined ? '' : `, tag ${tag}`}`;
@@ -206,7 +215,7 @@ function fieldLines(field: FieldSchema, indent: string): string[] {
   ];
 }
 
-/** A case with its requirements. */
+/** Explains a case with its requirements. */
 function explainCase(definition: Explained): string {
   const axes = Object.entries(definition.axes ?? {}).map(([name, axis]) => `${name}: ${axisText(axis)}`);
   const needs = Object.entries(definition.minEvidence ?? {}).map(([counter, need]) => `${counter} ≥ ${need}`);
@@ -239,15 +248,18 @@ function explainCase(definition: Explained): string {
   ].join('\n');
 }
 
+/** Returns the `ktck repro` command for a case. */
 function commandOf({ id, operations, mayCrash }: Explained): string {
   if (operations === undefined) return `ktck repro ${id}${mayCrash ? ' --allow-crash' : ''}`;
   if (!caseIndex.libraries.some((each) => each.id === id)) return `ktck repro ${id} 'client:COMMAND'`;
   return `ktck repro ${id} builtin:library`;
 }
 
+/** Formats settings as `key=value`. */
 const settingsOf = (config: CaseOutline['config'] = {}): string[] =>
   Object.entries(config).map(([key, value]) => `${key}=${value}`);
 
+/** Describes the values of a case's parameter. */
 const axisText = (axis: NonNullable<CaseOutline['axes']>[string]): string =>
   'api' in axis
     ? `versions ${axis.from ?? 'lowest'} to ${axis.to ?? 'highest'} of ${axis.api}`

@@ -56,7 +56,7 @@ Examples:
 
 Exit codes are those of ktck run; 2 also if no selected case can run.`;
 
-/** The command. */
+/** Defines `ktck fuzz`. */
 export const fuzzCommand = (): Command =>
   addDebugFlags(addClaims(addSelection(addBrokerFlags(addSubject(new Command('fuzz'))))))
     .description('send random requests, with new seeds until the time is up, and check the responses')
@@ -76,18 +76,21 @@ export const fuzzCommand = (): Command =>
 
 type Fuzzed = Pick<RunRequest, 'address' | 'adapter' | 'profiles' | 'release' | 'cluster' | 'shrinks'>;
 
+/** Describes a client as the subject of `ktck fuzz`. */
 const clientToFuzz = (address: string, { cluster }: FuzzFlags): Fuzzed => ({
   address,
   shrinks: true,
   ...(cluster === undefined ? {} : { cluster }),
 });
 
+/** Describes a broker or library as the subject of `ktck fuzz`, with the claims of its subject file. */
 async function subjectToFuzz(named: string | undefined, flags: FuzzFlags): Promise<Fuzzed> {
   const choice = choiceOf(named, flags);
   const { address, adapter } = await chosenAdapter(choice);
   return { ...choice.described?.file.claims, address, adapter };
 }
 
+/** Performs `ktck fuzz`. */
 async function fuzzAction(named: string | undefined, flags: FuzzFlags): Promise<void> {
   const { budget = 60_000, seed = 1 + (Date.now() % 1_000_000_000), out, allowRemote, baseline } = flags;
   const isClient = isClientAddress(named);

@@ -39,7 +39,7 @@ Exit codes:
   65   unreadable input
   70   a bug in ktck`;
 
-/** The command. */
+/** Defines `ktck history` and its subcommand `check`. */
 export function historyCommand(): Command {
   const check = new Command('check')
     .description('look for lost, duplicated, changed and reordered records')
@@ -53,6 +53,7 @@ export function historyCommand(): Command {
     .addCommand(check);
 }
 
+/** Performs `ktck history check`, and sets the exit code. */
 async function checkAction(path: string, { json }: { json?: boolean }): Promise<void> {
   const verdict = await checkFile(path);
   const isWrong = verdict.anomalies.length > 0;
@@ -62,24 +63,25 @@ async function checkAction(path: string, { json }: { json?: boolean }): Promise<
 
 const beginsArray = /^\s*\[\s*($|[{\]])/;
 
+/** Reads a history line by line, and returns its verdict. */
 async function checkFile(path: string): Promise<HistoryVerdict> {
   const name = path === '-' ? 'The input' : `The history ${path}`;
   const refuse = (why: string): CommandError => new CommandError(exitCodes.badData, `${name} ${why}.`);
   const validators = validatorsOfOperations();
   const checker = new HistoryChecker();
-  let number = 0;
+  let withSeparators = 0;
   try {
     for await (const line of textLines(path === '-' ? process.stdin : createReadStream(path), name)) {
-      number++;
+      withSeparators++;
       if (line.trim() === '') continue;
       if (beginsArray.test(line))
         throw refuse(
-          `has a JSON array on line ${number}: write one object on each line, as jq -c '.[]' does`,
+          `has a JSON array on line ${withSeparators}: write one object on each line, as jq -c '.[]' does`,
         );
       const operation = operationIn(line, validators, (why) =>
-        refuse(`has no valid operation on line ${number}: ${why}`),
+        refuse(`has no valid operation on line ${withSeparators}: ${why}`),
       );
-      checker.take(operation, number);
+      checker.take(operation, withSeparators);
     }
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
@@ -90,12 +92,13 @@ async function checkFile(path: string): Promise<HistoryVerdict> {
   return checker.end();
 }
 
-/** One for each kind of operation, so that an error names the wrong field. */
+/** Compiles one validator for each kind of operation, so that an error names the wrong field. */
 function validatorsOfOperations(): ReadonlyMap<unknown, ValidateFunction> {
   const ajv = new Ajv2020({ strict: true }).addSchema(schema);
   return new Map(Object.keys(schema.$defs).map((op) => [op, ajv.getSchema(`${schema.$id}#/$defs/${op}`)!]));
 }
 
+/** Parses and validates one line of a history. */
 function operationIn(
   line: string,
   validators: ReadonlyMap<unknown, ValidateFunction>,
@@ -124,23 +127,25 @@ function operationIn(
 /** Leaves room for the offsets that follow the first one of a batch. */
 const largestNumber = 2 ** 53 - 2 ** 32;
 
+/** Whether a value contains a number that is too large for JSON to keep exactly. */
 const hasRoundedNumber = (value: unknown): boolean =>
   typeof value === 'object' && value !== null
     ? Object.values(value).some(hasRoundedNumber)
     : typeof value === 'number' && value > largestNumber;
 
-const number = (value: number): string => value.toLocaleString('en-US');
+const withSeparators = (value: number): string => value.toLocaleString('en-US');
 
+/** Formats the verdict on a history with its anomalies. */
 function textOf({ operations, records, anomalies: found, counts, hasFinalRead }: HistoryVerdict): string {
   const { sent, acknowledged, read } = records;
   const lines = found.map(({ kind, line, message }) => `line ${line}  ${kind}: ${harmless(message)}`);
   for (const [kind, count] of Object.entries(counts) as [AnomalyKind, number][]) {
     const shown = found.filter((anomaly) => anomaly.kind === kind).length;
-    if (count > shown) lines.push(`${number(count - shown)} more of ${kind}`);
+    if (count > shown) lines.push(`${withSeparators(count - shown)} more of ${kind}`);
   }
   if (lines.length > 0) lines.push('');
   lines.push(
-    `${number(operations)} operations: ${number(sent)} records sent, ${number(acknowledged)} acknowledged, ${number(read)} read`,
+    `${withSeparators(operations)} operations: ${withSeparators(sent)} records sent, ${withSeparators(acknowledged)} acknowledged, ${withSeparators(read)} read`,
   );
   if (!hasFinalRead)
     lines.push('No poll is "final": the ends of the partitions were not checked for lost records.');

@@ -74,6 +74,7 @@ function nearest(name: string, folder = process.cwd()): string | undefined {
   return dirname(folder) === folder ? undefined : nearest(name, dirname(folder));
 }
 
+/** Defines the template of a client's adapter that is one script. */
 const script = (program: string, file: string, ...prepare: string[]): Template => ({
   example: `clients/${file}`,
   file,
@@ -81,13 +82,16 @@ const script = (program: string, file: string, ...prepare: string[]): Template =
   prepare,
 });
 
-/** The Python of most systems lets pip install only into a virtual environment. */
+/**
+ * Defines the template of an adapter in Python, with a virtual environment. The Python of most systems lets
+ * pip install only into a virtual environment.
+ */
 const inPython = (file: string, requirement: string): Template =>
   process.env.VIRTUAL_ENV
     ? script('python3', file, `pip install ${requirement}`)
     : script('.venv/bin/python', file, 'python3 -m venv .venv', `.venv/bin/pip install ${requirement}`);
 
-/** Each case starts the adapter, so it is compiled once before. */
+/** Defines the template of an adapter in Go. Each case starts the adapter, so it is compiled once before. */
 const inGo = (library: string): Template => ({
   example: `clients/${library}/main.go`,
   file: 'ktck-adapter/main.go',
@@ -141,7 +145,7 @@ Examples:
   ktck doctor 'stdio:go run adapter.go'
   ktck init --client kafkajs`;
 
-/** The command. */
+/** Defines `ktck init`. */
 export const initCommand = (): Command =>
   new Command('init')
     .description('write a subject file and a start script, or an adapter for a library or a client')
@@ -189,6 +193,7 @@ export const initCommand = (): Command =>
       );
     });
 
+/** Writes a subject file and its start script, and prints the next commands. It replaces no file. */
 function writeStarter({ subjectFile, scriptName, script, otherFiles = {}, advice }: Starter): void {
   const files = { [usualName]: subjectFile, ...otherFiles };
   const existing = [...Object.keys(files), scriptName].find(existsSync);
@@ -201,22 +206,28 @@ function writeStarter({ subjectFile, scriptName, script, otherFiles = {}, advice
   );
 }
 
+/** Writes the starter for a proxy, and the example proxy unless it exists. */
 function writeProxyStarter(): void {
   writeStarter(proxyStarter);
   if (!existsSync(exampleProxy)) copy(`proxy/${exampleProxy}`, exampleProxy);
 }
 
+/** Chooses the template of a library's adapter by the language and by the project in the current folder. */
 function templateOf(lang: keyof typeof languages): Template {
   if (lang === 'rust' && existsSync('Cargo.toml')) return cargoExample;
   return lang === 'typescript' && isCommonJs() ? inCommonJs : languages[lang];
 }
 
-/** Without `"type": "module"` Node.js refuses `import` in a `.ts` file, or warns about it. */
+/**
+ * Whether the nearest `package.json` lacks `"type": "module"`. Node.js then refuses `import` in a `.ts` file,
+ * or warns about it.
+ */
 function isCommonJs(): boolean {
   const project = nearest('package.json');
   return project !== undefined && !/"type"\s*:\s*"module"/.test(readFileSync(project, 'utf8'));
 }
 
+/** Copies an example of the package to a new file. It refuses to replace one. */
 function copy(example: string, file: string): void {
   const folder = import.meta.url.endsWith('.ts') ? '../../examples/' : 'examples/';
   try {
@@ -233,6 +244,7 @@ function copy(example: string, file: string): void {
   }
 }
 
+/** Writes the files of an adapter's template, and prints the next commands. */
 function write({ example, file, subject, prepare, buildFile }: Template): void {
   copy(example, file);
   if (buildFile !== undefined && !existsSync(buildFile.file)) copy(buildFile.example, buildFile.file);

@@ -27,7 +27,7 @@ Examples:
 Each line of a case: level, id, requirements, and in brackets what it needs. ×NAME is a parameter: the case runs once for each of its values.
 Each line of a mutant: its id, a case that finds it, and the title of the requirement that it violates. Run one with ktck run builtin:mutant/ID --select CASE.`;
 
-/** The command. */
+/** Defines `ktck list`. */
 export function listCommand(): Command {
   const what = new Argument(
     '[what]',
@@ -52,6 +52,7 @@ export function listCommand(): Command {
     });
 }
 
+/** Prints the selected cases for brokers. */
 async function listCases(flags: ListFlags): Promise<void> {
   const cases = selectCases(await outlineSuite(), selectionOf(flags));
   const rows = cases.map((definition) => ({
@@ -76,6 +77,7 @@ async function listCases(flags: ListFlags): Promise<void> {
   }
 }
 
+/** Prints the selected cases for libraries or clients, with the operations that they need. */
 function listWithOperations(cases: readonly OperationsOutline[], flags: ListFlags): void {
   const rows = selectCases(cases, selectionOf(flags)).map((definition) => ({
     id: definition.id,
@@ -104,6 +106,7 @@ async function selectedRequirements({ select, skip, req, level }: SelectionFlags
   return ids.filter((id) => checked.has(id));
 }
 
+/** Prints the selected requirements. */
 async function listRequirements({ json, ...flags }: ListFlags): Promise<void> {
   const rows = (await selectedRequirements(flags)).map((id) => {
     const { level, profile, title, applies } = requirements[id];
@@ -117,7 +120,7 @@ async function listRequirements({ json, ...flags }: ListFlags): Promise<void> {
   }
 }
 
-/** The features of the selected requirements, in the order in which a broker is built. */
+/** Prints the features of the selected requirements, in the order in which a broker is built. */
 async function listFeatures({ json, ...flags }: ListFlags): Promise<void> {
   const selected = await selectedRequirements(flags);
   const rows = features
@@ -130,7 +133,7 @@ async function listFeatures({ json, ...flags }: ListFlags): Promise<void> {
   for (const { id, summary } of rows) process.stdout.write(`${id.padEnd(18)} ${summary}\n`);
 }
 
-/** The mutants of the selected requirements. */
+/** Prints the mutants of the selected requirements. */
 async function listMutants({ json, ...flags }: ListFlags): Promise<void> {
   const selected = new Set<string>(await selectedRequirements(flags));
   const { loadMutants } = await import('../../adapters/reference/mutant-adapter.ts');

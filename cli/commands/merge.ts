@@ -41,7 +41,7 @@ interface MergeFlags {
   readonly format: FormatTarget[];
 }
 
-/** The command. */
+/** Defines `ktck merge`. */
 export const mergeCommand = (): Command =>
   new Command('merge')
     .description('merge the reports of all shards of a run, or convert the report of a whole run')
@@ -52,6 +52,7 @@ export const mergeCommand = (): Command =>
     .addHelpText('after', helpText(examples))
     .action(merge);
 
+/** Performs `ktck merge`: joins the reports, writes the result, and sets the exit code. */
 function merge(paths: string[], { out, format, baseline }: MergeFlags): void {
   const parts = paths.map((path) => ({ path, report: readReport(path) }));
   const { invocation } = parts[0]!.report.header;

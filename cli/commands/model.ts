@@ -29,6 +29,7 @@ const historical: Readonly<Record<string, Variant>> = variants;
 const names = [...Object.keys(historical), ...Object.keys(durabilityVariants)];
 const widest = Math.max(...names.map(({ length }) => length));
 
+/** Lists variants with their titles for the help. */
 const listOf = (some: Readonly<Record<string, { readonly title: string }>>): string =>
   Object.entries(some)
     .map(([name, { title }]) => `  ${name.padEnd(widest)}  ${title}`)
@@ -68,7 +69,7 @@ Exit codes:
   64   wrong usage
   70   a bug in ktck`;
 
-/** The command. */
+/** Defines `ktck model`. */
 export function modelCommand(): Command {
   return new Command('model')
     .description('search all states of the replication rules for lost records')
@@ -83,6 +84,7 @@ export function modelCommand(): Command {
     .action(modelAction);
 }
 
+/** Returns a parser of a whole number from 1 to `most`. */
 const upTo =
   (most: number) =>
   (text: string): number => {
@@ -93,6 +95,7 @@ const upTo =
 
 const print = (...lines: readonly string[]): void => void process.stdout.write(`${lines.join('\n')}\n`);
 
+/** Performs `ktck model`. */
 function modelAction(wanted: string | undefined, flags: ModelFlags): void {
   const hasKraftFlags = flags.changes !== undefined || flags.crashes !== undefined;
   const name = wanted ?? (hasKraftFlags || Object.keys(flags).length === 0 ? 'reference' : 'kip-320');
@@ -127,6 +130,9 @@ function searchKraft({ changedRules }: DurabilityVariant, flags: ModelFlags): nu
   return 0;
 }
 
+/**
+ * Searches the rules of an earlier release, prints the shortest counterexample, and returns the exit code.
+ */
 function searchHistorical(
   variant: Variant,
   { epochs = smallBounds.maxEpoch + 1, ...sizes }: ModelFlags,
@@ -138,6 +144,7 @@ function searchHistorical(
   return conclude(result, 'WeakIsr and StrongIsr');
 }
 
+/** Prints the numbered steps of a counterexample, and its last state. */
 function printSteps<State>(
   steps: readonly Step<State>[],
   textOf: (step: Step<State>) => string,

@@ -43,7 +43,7 @@ interface RecheckFlags {
   readonly format: FormatTarget[];
 }
 
-/** The command. */
+/** Defines `ktck recheck`. */
 export const recheckCommand = (): Command =>
   withOwnCases(new Command('recheck'))
     .description('re-evaluate the cases of a report from its evidence, without the subject')
@@ -53,6 +53,7 @@ export const recheckCommand = (): Command =>
     .addHelpText('after', helpText(examples))
     .action(recheckAction);
 
+/** Performs `ktck recheck`. */
 async function recheckAction(path: string, { out, format }: RecheckFlags): Promise<void> {
   const { header, cases, summary } = readReport(path);
   if (resolve(path) === resolve(out))

@@ -10,6 +10,7 @@ import { helpText } from '../help.ts';
 import { writeOutputFile } from '../io/output-file.ts';
 import { withSubject } from '../subjects/own-subject.ts';
 
+/** Lists scenarios with their titles for the help. */
 const listed = (some: Readonly<Record<string, Scenario>>): string =>
   Object.entries(some)
     .map(([name, { title }]) => `  ${name.padEnd(24)}${title}`)
@@ -33,7 +34,7 @@ Examples:
   ktck record reference-process lost-records --diagram
   ktck record 'apache-kafka@3.9.2?mode=zk' killed-controller --diagram`;
 
-/** The command. */
+/** Defines `ktck record`. */
 export function recordCommand(): Command {
   return new Command('record')
     .description('record the requests between the nodes of a cluster in a scenario')
@@ -50,6 +51,7 @@ interface RecordFlags {
   readonly diagram: boolean;
 }
 
+/** Performs `ktck record`. */
 async function recordAction(address: string, name: string, { out, diagram }: RecordFlags): Promise<void> {
   const progress = (line: string): void => void process.stderr.write(`${line}\n`);
   await withSubject({ address, progress }, async (subject, release) => {

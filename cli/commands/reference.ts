@@ -87,7 +87,7 @@ const EXIT_CODES: Readonly<Record<RefusalKind, number>> = {
 
 const TEMPORARY = 'Note: the data is deleted at the end. --data <dir> keeps it.\n';
 
-/** The command. */
+/** Defines `ktck reference`. */
 export function referenceCommand(): Command {
   return new Command('reference')
     .description('run the reference broker')
@@ -152,7 +152,7 @@ export function referenceCommand(): Command {
     );
 }
 
-/** The options of the file, and over them those of the command line. */
+/** Combines the options of a `server.properties` with those of the command line, which take precedence. */
 async function withFile(path: string, asked: AskedFlags, command: Command): Promise<AskedFlags> {
   const { optionsOfFile } = await import('../io/server-properties.ts');
 
@@ -172,6 +172,7 @@ async function withFile(path: string, asked: AskedFlags, command: Command): Prom
   return takesFreePort ? { ...flags, port: await freePort('127.0.0.1') } : flags;
 }
 
+/** Reads a file of settings, and reports a wrong one as a usage error. */
 async function settingsIn(path: string): Promise<Readonly<Record<string, string>>> {
   const { readSettingsFile } = await import('../../reference/hosts/node/launch/settings-file.ts');
   try {
@@ -181,6 +182,7 @@ async function settingsIn(path: string): Promise<Readonly<Record<string, string>
   }
 }
 
+/** Performs `ktck reference`. Without `--data` the nodes get a temporary directory. */
 async function referenceAction(file: string | undefined, asked: AskedFlags, command: Command): Promise<void> {
   const { data, settings, ...given } =
     file === undefined
@@ -201,6 +203,7 @@ async function referenceAction(file: string | undefined, asked: AskedFlags, comm
   }
 }
 
+/** Checks the flags, and runs the nodes until they end. */
 async function runAsAsked(flags: ReferenceFlags): Promise<void> {
   const fault = usageFault(flags);
   if (fault !== undefined) throw new CommandError(exitCodes.usage, fault);
@@ -212,11 +215,15 @@ async function runAsAsked(flags: ReferenceFlags): Promise<void> {
   }
 }
 
+/** Rethrows an error, and gives a refused start its exit code. */
 function refused(error: unknown): never {
   throw error instanceof StartRefused ? new CommandError(EXIT_CODES[error.kind], error.message) : error;
 }
 
-/** The node ended by itself: a failed disk is reported as unavailable, everything else is a bug. */
+/**
+ * Converts the error with which a node has ended: a failed disk is reported as unavailable, everything else
+ * is a bug.
+ */
 function failure(error: Error): Error {
   if (error.name !== 'DiskFault') return error;
   return new CommandError(

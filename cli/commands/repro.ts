@@ -54,7 +54,7 @@ interface ReproFlags extends BrokerFlags, SubjectFlags, DebugFlags, ClaimFlags {
   frames?: boolean;
 }
 
-/** The command. */
+/** Defines `ktck repro`. */
 export function reproCommand(): Command {
   return addDebugFlags(addClaims(addBrokerFlags(addSubjectFlags(withOwnCases(new Command('repro'))))))
     .description('run one case and show what it sent, received and checked')
@@ -75,7 +75,10 @@ export function reproCommand(): Command {
     .action(reproAction);
 }
 
-/** Earlier releases took the address only in `--subject`, so that form works too. */
+/**
+ * Returns the subject that the argument or the flags name. Earlier releases took the address only in
+ * `--subject`, so that form works too.
+ */
 async function subjectOf(
   address: string | undefined,
   flags: ReproFlags,
@@ -88,6 +91,7 @@ async function subjectOf(
   return await (isPath ? describedRequest(undefined, flags) : describedRequest(subject, others));
 }
 
+/** Performs `ktck repro`. */
 async function reproAction(pattern: string, address: string | undefined, flags: ReproFlags): Promise<void> {
   const bug = bugNamed(pattern);
   if (bug) return await reproBug(bug, address, flags);
@@ -145,14 +149,16 @@ async function reproBug(bug: BugEntry, address: string | undefined, flags: Repro
   process.exitCode = outcome.exitCode;
 }
 
-/** The last result that went wrong, or else the last pass, which has the newest version. */
+/**
+ * Chooses the result to show: the last that went wrong, or else the last pass, which has the newest version.
+ */
 function mostTelling(results: readonly CaseResult[]): readonly CaseResult[] {
   const ran = results.filter(({ verdict }) => verdict !== 'inapplicable' && verdict !== 'untestable');
   const shown = ran.findLast(({ verdict }) => verdict !== 'pass') ?? ran.at(-1);
   return shown ? [shown] : results;
 }
 
-/** One result of each case stands for its other parameters. */
+/** Formats the short output of `ktck repro`. One result of each case stands for its other parameters. */
 function shortStories(
   results: readonly CaseResult[],
   attempts: CheckedAttempts,
@@ -178,7 +184,7 @@ function firstValuesLast(results: readonly CaseResult[]): CaseResult[] {
   return [...grouped(results, valuesOf).values()].reverse().flat();
 }
 
-/** One run of a case as text: its accounts, requirements, frames, checks and the verdict. */
+/** Formats one run of a case in full: its accounts, requirements, frames, checks and the verdict. */
 function story(result: CaseResult, frames: ReadonlyMap<string, Uint8Array>): string {
   const lines = [`# ${caseName(result.caseId, result.axes)}: ${verdictWords[result.verdict]}`, ''];
   for (const evidence of result.evidence.filter(({ account }) => account))

@@ -115,7 +115,7 @@ Exit codes:
   70   a bug in ktck
   130  interrupted`;
 
-/** The command. */
+/** Defines `ktck run`. */
 export function runCommand(): Command {
   const command = addClaims(addSelection(addSubject(withOwnCases(new Command('run')))))
     .description('test a broker or a client against the specification and write a report')
@@ -181,13 +181,15 @@ export interface ClaimFlags {
   readonly release?: string;
 }
 
-/** The flags that choose the requirements which count. */
+/** Adds the flags that choose the requirements which count. */
 export const addClaims = (command: Command): Command =>
   command
     .option('--profile <list>', `requirement profiles to enforce: ${profiles.join(', ')}`, profileList)
     .option('--release <version>', 'Kafka release whose requirements apply, for example 3.9', release);
 
-/** They take precedence over the claims of a subject file. */
+/**
+ * Returns the profiles and the release of the flags. They take precedence over the claims of a subject file.
+ */
 export const claimsIn = ({ profile, release }: ClaimFlags): Pick<RunRequest, 'profiles' | 'release'> => ({
   ...(profile && { profiles: profile }),
   ...(release && { release }),
@@ -199,7 +201,7 @@ function selectionIn(report: string): Pick<Selection, 'select' | 'skip'> {
   return { select, skip };
 }
 
-/** Some flags are only for brokers, and one is only for clients. */
+/** Refuses the flags that are only for brokers if the subject is a client, and the other way round. */
 export function refuseUnused(
   flags: Partial<
     Pick<RunFlags, 'subject' | 'adapter' | 'commandConfig' | 'connectTo' | 'topic' | 'allowCrash' | 'cluster'>
@@ -225,6 +227,7 @@ export function refuseUnused(
     );
 }
 
+/** Performs `ktck run`. */
 async function runAction(named: string | undefined, flags: RunFlags): Promise<void> {
   const screen = resultScreen(flags.format);
   const {
@@ -324,30 +327,35 @@ const fileFacts = ({ path, file }: Described): NonNullable<RunRequest['subjectFi
 
 const profileList = oneOf<Profile>(profiles, (text) => text.toLowerCase());
 
+/** Parses the value of `--release`. */
 function release(value: string): string {
   const fault = unknownRelease(value);
   if (fault !== undefined) throw new InvalidArgumentError(fault);
   return value;
 }
 
+/** Parses a shard such as `2/3`. */
 export function shard(value: string): Shard {
   const parsed = parseShard(value);
   if (!parsed) throw new InvalidArgumentError('Write it like 2/3, for the second of three shards.');
   return parsed;
 }
 
+/** Parses a flag's value as a whole number. */
 export function integer(value: string): number {
   const number = Number(value);
   if (!Number.isSafeInteger(number)) throw new InvalidArgumentError('It must be a whole number.');
   return number;
 }
 
+/** Parses a flag's value as a whole number of at least 1. */
 export function positiveInteger(value: string): number {
   const number = integer(value);
   if (number < 1) throw new InvalidArgumentError('At least 1 is needed.');
   return number;
 }
 
+/** Parses a flag's value as a number above 0. */
 export function positiveNumber(value: string): number {
   const number = Number(value);
   if (!(number > 0) || !Number.isFinite(number))

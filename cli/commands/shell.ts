@@ -39,7 +39,7 @@ Examples:
   ktck shell /var/lib/kafka/data cat '/topics/orders/*' --json | jq 'select(.leader? == 1)'
   ktck shell 00000000000000001287-0000000013.checkpoint cat /features/metadata.version`;
 
-/** The command. */
+/** Defines `ktck shell`. */
 export function shellCommand(): Command {
   return new Command('shell')
     .description('show the metadata of a cluster, from the log and the snapshots of a KRaft node')
@@ -59,6 +59,7 @@ export function shellCommand(): Command {
     });
 }
 
+/** Checks the command of `ktck shell`, and that `cat` has a path. */
 function verbOf(command: string, paths: readonly string[]): Verb {
   if (!['tree', 'ls', 'cat', 'find'].includes(command))
     throw new CommandError(exitCodes.usage, `${command} is not a command: choose tree, ls, cat or find.`);
@@ -67,6 +68,7 @@ function verbOf(command: string, paths: readonly string[]): Verb {
   return command as Verb;
 }
 
+/** Reads the metadata of a cluster from a directory or a file, or reports it as bad data. */
 function metadataIn(path: string): ReadMetadata {
   const whole = resolve(path);
   if (!existsSync(whole)) throw new CommandError(exitCodes.badData, `${path} does not exist.`);
@@ -92,12 +94,14 @@ function metadataIn(path: string): ReadMetadata {
   }
 }
 
+/** Finds the entries at a path of the metadata, and refuses a path without any. */
 function foundAt(root: Directory, path: string): readonly FoundEntry[] {
   const found = findEntries(root, path);
   if (found.length > 0) return found;
   throw new CommandError(exitCodes.badData, `There is no ${path} in the metadata; \`find\` lists all paths.`);
 }
 
+/** Formats an entry of the metadata for `tree`, `ls`, `cat` or `find`. */
 function textOf(verb: Verb, found: FoundEntry, isOneOfMany: boolean, { json }: ShellFlags): string {
   const { path, entry } = found;
   if (verb === 'find')
@@ -113,8 +117,10 @@ function textOf(verb: Verb, found: FoundEntry, isOneOfMany: boolean, { json }: S
   return `${heading}${treeText(entry, '')}`;
 }
 
+/** Makes a text a line that is safe to print. */
 const line = (text: string): string => `${harmless(text)}\n`;
 
+/** Lists the path of an entry and all paths below it. */
 function pathsBelow({ path, entry }: FoundEntry): string[] {
   if (!(entry instanceof Directory)) return [path];
   const prefix = path === '/' ? '' : path;
@@ -126,6 +132,7 @@ function pathsBelow({ path, entry }: FoundEntry): string[] {
   ];
 }
 
+/** Formats an entry and everything below it as an indented tree. */
 function treeText(entry: Entry, indent: string): string {
   if (!(entry instanceof Directory)) return line(valueText(entry));
   return entry.names

@@ -117,7 +117,7 @@ Exit codes:
   64   wrong usage
   70   a bug in ktck`;
 
-/** The command. */
+/** Defines `ktck sim`. */
 export function simCommand(): Command {
   return new Command('sim')
     .description('run the reference brokers in virtual time under faults, and check that no record is lost')
@@ -174,12 +174,14 @@ export function simCommand(): Command {
     .action(simAction);
 }
 
+/** Parses the value of `--brokers`. */
 function brokerCount(text: string): number {
   const count = positiveInteger(text);
   if (count < 3 || count > 9) throw new InvalidArgumentError('There can be 3 to 9 brokers.');
   return count;
 }
 
+/** Parses the value of `--controllers`. */
 function controllerCount(text: string): number {
   const count = positiveInteger(text);
   if (count < 3 || count > 9)
@@ -187,6 +189,7 @@ function controllerCount(text: string): number {
   return count;
 }
 
+/** Parses the value of `--faults`. */
 function faultNames(text: string): readonly string[] {
   const asked = text.split(',');
   const known: readonly string[] = ['all', 'none', ...tieredFaultKinds];
@@ -195,11 +198,14 @@ function faultNames(text: string): readonly string[] {
   return asked;
 }
 
+/** Returns the kinds of faults that `--faults` names, with `all` expanded. */
 const kindsOf = (asked: readonly string[], tiered: boolean): readonly FaultKind[] =>
   (tiered ? tieredFaultKinds : faultKinds).filter((kind) => asked.includes(kind) || asked.includes('all'));
 
+/** Prints a line to standard output. */
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
+/** Performs `ktck sim`. */
 async function simAction(flags: SimFlags): Promise<void> {
   if (flags.replay !== undefined) {
     await replay(flags.replay, flags);
@@ -241,6 +247,7 @@ async function simAction(flags: SimFlags): Promise<void> {
 
 type Options = Omit<RunOptions, 'seed'> & Size;
 
+/** Converts the flags into the options of a simulation, and refuses those that contradict each other. */
 function optionsOf(flags: SimFlags): Options {
   const {
     mode: named,
@@ -279,6 +286,7 @@ function optionsOf(flags: SimFlags): Options {
   return { ...run, brokers: brokers ?? 3, ...(controllers === undefined ? {} : { controllers }) };
 }
 
+/** Returns the command that repeats a simulation. */
 function commandOf(
   { mode, brokers, controllers, durationMs, kinds, isTiered, isSecured }: Options,
   seed: number,
@@ -309,6 +317,7 @@ function explain(plan: RunPlan, found: SimulationResult, { out, trials }: SimFla
   if (!shrunk.isComplete) say(`The run may shrink further: ${command} --trials ${defaultTrials}`);
 }
 
+/** Runs a saved simulation again, and with `--over` also on processes. */
 async function replay(path: string, flags: SimFlags): Promise<void> {
   const { plan, violation, trace } = readSimulation(path);
   if (flags.over !== undefined && plan.mode !== 'kraft' && plan.mode !== 'zk')
@@ -329,6 +338,7 @@ async function replay(path: string, flags: SimFlags): Promise<void> {
   if (flags.over !== undefined) await replayInProcesses(plan, result.violation?.faults ?? plan.faults);
 }
 
+/** Repeats the faults of a simulation on processes, prints the result, and sets the exit code. */
 async function replayInProcesses(plan: RunPlan, faults: readonly PlannedFault[]): Promise<void> {
   const missing = notOverTcp(plan, faults);
   say(`\nOver TCP: ${faults.length} faults${missing.length === 0 ? '' : `, without ${missing.join(', ')}`}`);

@@ -54,13 +54,14 @@ advertises.
 The exit codes are those of ktck run: a cell that breaks is a failed case.
 With --real-clients the code is 2 if no real library ran.`;
 
-/** The command. */
+/** Defines `ktck smoke`. */
 export const smokeCommand = (): Command =>
   addSubject(new Command('smoke').description('show which clients work, and run five quick cases'))
     .option('--real-clients', 'run applications with the real client libraries')
     .addHelpText('after', helpText(examples))
     .action(smoke);
 
+/** Performs `ktck smoke`. */
 async function smoke(named: string | undefined, flags: SmokeFlags): Promise<void> {
   if (named?.startsWith('dir:'))
     throw new CommandError(exitCodes.usage, 'A directory has no quick cases: use ktck run.');
@@ -94,6 +95,7 @@ async function smoke(named: string | undefined, flags: SmokeFlags): Promise<void
   process.exitCode = outcome.exitCode;
 }
 
+/** Extends a run by the cases with real client libraries, which are installed when the subject is opened. */
 async function withRealClients(
   choice: Choice,
   adapter: Adapter<AnySubject>,

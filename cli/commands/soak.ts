@@ -90,7 +90,7 @@ Exit codes:
   70   a bug in ktck
   130  interrupted`;
 
-/** The command. */
+/** Defines `ktck soak`. */
 export function soakCommand(): Command {
   return addDebugFlags(addClaims(addSubject(new Command('soak'))))
     .description('kill and isolate brokers under load, and check that no acknowledged record is lost')
@@ -124,6 +124,7 @@ export function soakCommand(): Command {
     .action(soakAction);
 }
 
+/** Parses the value of `--brokers`. */
 function brokerCount(value: string): number {
   const count = positiveInteger(value);
   if (count < fewestForFailover) throw new InvalidArgumentError(`At least ${fewestForFailover} are needed.`);
@@ -132,12 +133,17 @@ function brokerCount(value: string): number {
   return count;
 }
 
-/** One kill in each second is more than a cluster recovers from, so the time ends the soak. */
+/**
+ * Returns the default number of kills. With a budget it is one for each second, which is more than a cluster
+ * recovers from, so the time ends the soak.
+ */
 const killsWithin = (budgetMs: number | undefined): number =>
   budgetMs === undefined ? 5 : Math.min(budgetMs / 1000, 1_000_000);
 
+/** Prints a line to standard output. */
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
+/** Performs `ktck soak`. */
 async function soakAction(named: string | undefined, flags: SoakFlags): Promise<void> {
   const { brokers, records, allowRemote, timeoutScale = 1, seed = Date.now() % 1_000_000 } = flags;
   const { budget, kills = killsWithin(budget) } = flags;
@@ -199,7 +205,7 @@ async function soakAction(named: string | undefined, flags: SoakFlags): Promise<
   });
 }
 
-/** Nobody else can disturb the nodes that ktck starts. */
+/** Refuses a subject that ktck starts but may not disturb, because nobody else can disturb its nodes. */
 function requireFaults(subject: Subject): void {
   const { name, capabilities } = subject;
   const hasFault = (['crash', 'pause', 'links', 'isolate'] as const).some((each) => capabilities.has(each));
@@ -226,7 +232,10 @@ function showTimeline(timeline: Timeline, title: string, summary: string, folder
   }
 }
 
-/** A former history stays until the first operation. A failed write ends the history, but not the soak. */
+/**
+ * Returns a function that appends each operation to the history file. A former history stays until the first
+ * operation. A failed write ends the history, but not the soak.
+ */
 function historyWriter(path: string): (operation: Operation) => void {
   const sentence = (error: unknown): string =>
     `The history cannot be written to ${path}: ${(error as Error).message}.`;

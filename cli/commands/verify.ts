@@ -64,7 +64,7 @@ Exit codes:
   2    undecided: a check was not reached under the same faults, or a failure was skipped
   others as for ktck run`;
 
-/** The command. */
+/** Defines `ktck verify`. */
 export const verifyCommand = (): Command =>
   addDebugFlags(addBrokerFlags(addSubjectFlags(withOwnCases(new Command('verify')))))
     .description('check quickly whether failures of a report are fixed')
@@ -91,6 +91,7 @@ export const verifyCommand = (): Command =>
     .addHelpText('after', helpText(examples))
     .action(verifyAction);
 
+/** Performs `ktck verify`. */
 async function verifyAction(words: readonly string[], flags: VerifyFlags): Promise<void> {
   const screen = standardScreen('stdout');
   const names = words.filter(isEntryName);
@@ -153,9 +154,10 @@ async function verifyAction(words: readonly string[], flags: VerifyFlags): Promi
   if (report?.footer.complete === false) process.exit();
 }
 
-/** A report may be named by its `report.json`. */
+/** The folder of a report, which may be named by its `report.json`. */
 const folderOf = (report: string): string => (isFile(report) ? dirname(report) : report);
 
+/** Whether this folder can be written or created. */
 function canWrite(folder: string): boolean {
   if (!existsSync(folder)) return canWrite(dirname(folder));
   try {
@@ -166,7 +168,10 @@ function canWrite(folder: string): boolean {
   }
 }
 
-/** Those that one run can repeat in the time. A random history needs the seed of its report. */
+/**
+ * Chooses the entries that one run can repeat in the time, and prints why others are skipped. A random
+ * history needs the seed of its report.
+ */
 function entriesToRun(named: readonly Entry[], budgetMs: number, screen: Screen): Entry[] {
   const wanted = named.filter(isRepeatable);
   for (const { title, hint } of named.filter((entry) => !isRepeatable(entry)))
@@ -195,6 +200,7 @@ function entriesToRun(named: readonly Entry[], budgetMs: number, screen: Screen)
   return entries;
 }
 
+/** Builds the run that repeats these entries, with the seed and claims of their report. */
 function requestFor(
   entries: readonly Entry[],
   { header }: Entry,
@@ -214,6 +220,7 @@ function requestFor(
 
 const colours = { fixed: 'green', 'not fixed': 'red', undecided: 'yellow', new: 'red' } as const;
 
+/** Formats an entry with its state, such as `fixed`, and the reason. */
 function entryText(
   { name, title }: Pick<Entry, 'name' | 'title'>,
   { state, detail }: { readonly state: keyof typeof colours; readonly detail: string },

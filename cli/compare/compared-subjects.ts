@@ -37,7 +37,8 @@ const withoutDelays = {
 };
 
 /**
- * Without a second subject it is the reference, with the release, mode and number of brokers of the first.
+ * Starts both subjects, runs `work` on them, and stops them. Without a second subject it is the reference,
+ * with the release, mode and number of brokers of the first.
  */
 export async function withPair(
   first: string,
@@ -62,6 +63,7 @@ export async function withPair(
   });
 }
 
+/** Starts one subject, runs `work` on its session, and stops it. */
 async function withSession(
   named: string,
   commandConfig: string | undefined,

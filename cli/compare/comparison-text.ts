@@ -10,12 +10,13 @@ const shownRequests = 5;
 const mostRequirements = 2;
 const generalErrors = ['INVALID_REQUEST', 'INVALID_CONFIG', 'UNKNOWN_SERVER_ERROR'];
 
+/** Shortens a text to this length, and makes it safe to print. */
 const cut = (text: string, length: number): string =>
   harmless(text.length > length ? `${text.slice(0, length)}…` : text);
 
 /**
- * A generated request meets no ACL, quota, remote tier or lost node, so these requirements are about other
- * situations.
+ * Whether a requirement is about a situation that a generated request never meets: an ACL, a quota, a remote
+ * tier or a lost node.
  */
 const isAboutOtherSituation = (id: RequirementId, api: string): boolean =>
   requirements[id].profile !== 'protocol' ||
@@ -42,6 +43,7 @@ export function requirementsAbout({ field, values }: Pick<Finding, 'field' | 'va
   return found.filter((id) => !isAboutOtherSituation(id, api)).map((id) => `${id} ${requirements[id].title}`);
 }
 
+/** Formats a difference in full: its requests, both values, and related requirements. */
 export function findingText(finding: Finding, subjects: readonly string[], path: string): string {
   const { field, harm, entries, values, messages, sequences, given, requests } = finding;
   const earlier = requests.length - shownRequests;
@@ -62,9 +64,11 @@ export function findingText(finding: Finding, subjects: readonly string[], path:
   ].join('\n');
 }
 
+/** Formats a difference as one numbered line. */
 export const findingLine = ({ field, values }: Finding, index: number): string =>
   `${String(index + 1).padStart(3)}. ${field}: ${values.map((value) => cut(value, 32)).join(' / ')}`;
 
+/** Formats the last lines of a comparison: what was not compared, the counts and the seed. */
 export function summaryLines(comparison: Comparison, absentApis: readonly string[], seed: number): string[] {
   const { counts, findings, accepted, unrepeated, gaps, hardlyCompared } = comparison;
   const counted = Object.entries({

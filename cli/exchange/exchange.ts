@@ -56,6 +56,10 @@ export class Exchange {
     this.#options = options;
   }
 
+  /**
+   * Lets every reader open the partitions of every writer, after each kind of stop, and returns the cells of
+   * the table.
+   */
   async run(): Promise<Cell[]> {
     const { writers, readers, stops } = this.#options;
     const { path: workDirectory, remove: removeFiles } = temporaryDirectory('ktck-exchange-');
@@ -183,6 +187,7 @@ export class Exchange {
     return topics;
   }
 
+  /** Returns the cell of the table for a writer, a reader and a stop, and creates it on first use. */
   #cell(writer: string, reader: string, stop: Stop): Cell {
     const known = this.#cells.find(
       (cell) => cell.writer === writer && cell.reader === reader && cell.stop === stop,
@@ -193,6 +198,7 @@ export class Exchange {
     return cell;
   }
 
+  /** Makes up the name of the next topic. */
   #topic(kind: Kind): string {
     this.#topics += 1;
     return `exchange-${this.#topics}-${kind}`;

@@ -25,6 +25,7 @@ const times = { sessionTimeoutMs: 1_800_000, rebalanceTimeoutMs: 1_800_000 };
 const offsets = [3n, 900n, 17n] as const;
 const metadata = 'written by another broker';
 
+/** Finds the coordinator of the group with this name on a product. */
 const groupOf = async ({ client }: Partner, name: string): Promise<Group> =>
   await findGroup(
     {
@@ -37,7 +38,7 @@ const groupOf = async ({ client }: Partner, name: string): Promise<Group> =>
     name,
   );
 
-/** A member with the consumer protocol. */
+/** Makes a member of a group with the consumer protocol. */
 async function consumerOf(partner: Partner, topic: string): Promise<Consumer> {
   const { client } = partner;
   const { id } = await groupOf(partner, 'consumers');
@@ -46,6 +47,7 @@ async function consumerOf(partner: Partner, topic: string): Promise<Consumer> {
   return new Consumer(client, connection, id, names, 'exchanged-member-00000', { topics: [topic] });
 }
 
+/** Commits offsets and leaves members in groups of both protocols, for the reader to find. */
 export async function writeGroups(partner: Partner, topic: string): Promise<LeftMembers> {
   const simple = await groupOf(partner, 'simple');
   for (const offset of offsets) await commit(partner.client, simple.id, [{ topic, offset, metadata }]);
@@ -61,6 +63,10 @@ export async function writeGroups(partner: Partner, topic: string): Promise<Left
   return { classic, consumer: { epoch: consumer.epoch, owned: consumer.owned } };
 }
 
+/**
+ * Compares the offsets and members that the reader has with those that the writer has left, and adds the
+ * findings to the cell.
+ */
 export async function inspectGroups(
   partner: Partner,
   topic: string,

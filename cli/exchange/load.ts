@@ -74,6 +74,7 @@ export class Load {
     this.#producerEpoch = id.producerEpoch;
   }
 
+  /** Starts the load of one topic, with a producer id if the broker can store one. */
   static async begin(client: KafkaClient, kind: Kind): Promise<Load> {
     const bornMs = BigInt(Math.floor((await client.now()).wallMs)) - 600_000n;
     // A broker that writes the format before 0.11 returns producer ids, but rejects batches that have one.
@@ -132,13 +133,14 @@ export class Load {
     return bytes;
   }
 
-  /** A batch after a gap in the sequence. */
+  /** Builds a batch after a gap in the sequence. */
   gap(): Uint8Array {
     const later = this.fork();
     later.#sequence += 9;
     return later.next();
   }
 
+  /** Builds one record of a batch, whose size, key and time follow from its position. */
   #record(number: number, at: number): RecordSpec {
     const size = 20 + ((number * 37 + at) % 160);
     const step = BigInt(number * 1_000 - (number % 5 === 3 ? 2_500 : 0) + at);

@@ -73,6 +73,7 @@ export async function readContents(
   return { batches, earliest, end, byTime, epochEnds, stable, aborted, producers };
 }
 
+/** Lists the aborted transactions that a Fetch from the start of the log names, as text. */
 async function abortedOf(client: KafkaClient, topic: string, earliest: bigint): Promise<string> {
   const { partition } = await client.fetch(topic, 0, earliest, { maxWaitMs: 0, isolationLevel: 1 });
   const rows = (partition.abortedTransactions ?? []) as readonly Tree[];
@@ -82,6 +83,7 @@ async function abortedOf(client: KafkaClient, topic: string, earliest: bigint): 
     .join(', ');
 }
 
+/** Reads the producers of partition 0; `undefined` without DescribeProducers. */
 async function producersOf(client: KafkaClient, topic: string): Promise<ProducerRow[] | undefined> {
   const range = client.versions('DescribeProducers');
   if (range === undefined) return undefined;
@@ -170,6 +172,7 @@ export function compactedDifferences(writer: PartitionContents, reader: Partitio
   return found;
 }
 
+/** Returns the offset, time and value of the last record of each key. */
 function lastByKey({ batches }: PartitionContents): Map<string, string> {
   const text = (bytes: Uint8Array | null): string =>
     bytes === null ? 'null' : Buffer.from(bytes).toString('latin1');
@@ -183,6 +186,7 @@ function lastByKey({ batches }: PartitionContents): Map<string, string> {
   );
 }
 
+/** Says how two batches differ; nothing if they have the same bytes. */
 function batchDifferences(before: ParsedBatch, after: ParsedBatch): string[] {
   if (Buffer.compare(before.bytes, after.bytes) === 0) return [];
   const names = ['baseOffset', 'lastOffsetDelta', 'partitionLeaderEpoch', 'codec', 'recordsCount'] as const;

@@ -60,6 +60,7 @@ export class Partner {
     this.#client = new KafkaClient(session, new Transcript());
   }
 
+  /** Starts one node of a product, and connects to it. */
   static async open(
     address: string,
     { workDirectory, progress, release, ...terms }: PartnerOptions,
@@ -117,15 +118,18 @@ export class Partner {
     await this.#subject.stop();
   }
 
+  /** The id of the only node. */
   get #node(): number {
     return this.#nodes[0]!.id;
   }
 
+  /** Returns the operations on the product's node and files. */
   #cluster() {
     return makeCluster(this.#session, () => this.#client.forgetConnections());
   }
 }
 
+/** Opens a session with the nodes of a product, for the release that its address names. */
 async function session(
   subject: Subject,
   nodes: readonly NodeAddress[],

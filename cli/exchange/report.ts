@@ -1,6 +1,7 @@
 /** Formats the results of the exchange as Markdown tables. */
 import type { Cell } from './exchanged-topic.ts';
 
+/** Formats a cell: ✓ with the number of compared values, or ✗ with that of the findings. */
 const sign = ({ findings, looks }: Cell): string =>
   findings.length === 0 ? `✓ ${looks}` : `✗ ${findings.length} of ${looks}`;
 
@@ -38,7 +39,7 @@ export interface Exchanged {
   readonly wholes: readonly Cell[];
 }
 
-/** `docs/generated/exchange.md`. */
+/** Renders `docs/generated/exchange.md`. */
 export function exchangePage({ partitions, wholes }: Exchanged): string {
   const findings = [...findingsOf(partitions), ...findingsOf(wholes)];
   return [

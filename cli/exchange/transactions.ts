@@ -12,6 +12,7 @@ import { Txn, writeMarkers } from '../../conformance/testkit/producers/markers.t
 import { errorText } from './error-text.ts';
 import type { Load, OpenTransaction } from './load.ts';
 
+/** Makes the least context that the test kit's helpers need outside a case. */
 const contextOf = (client: KafkaClient): CaseContext =>
   ({
     client,

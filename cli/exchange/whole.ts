@@ -56,6 +56,7 @@ export async function exchangeWhole({ writers, readers, stops, progress }: Excha
 
 type Surroundings = { readonly workDirectory: string; readonly progress: (line: string) => void };
 
+/** The numbers of the release that an address names, by default the newest. */
 const releaseOf = (address: string): number[] =>
   (/@(.+)$/.exec(address)?.[1] ?? newestRelease).split('.').map(Number);
 
@@ -66,6 +67,7 @@ function isOlder(reader: string, writer: string): boolean {
   return at >= 0 && a[at]! < b[at]!;
 }
 
+/** Lets a product write topics and groups and stop, and returns a copy of its whole directory. */
 async function write(address: string, stop: Stop, surroundings: Surroundings): Promise<Left> {
   const place = inside(surroundings, `${nameOf(address)} ${stop}`);
   const partner = await Partner.open(address, { ...place, config: manySnapshots });
@@ -79,11 +81,13 @@ async function write(address: string, stop: Stop, surroundings: Surroundings): P
   }
 }
 
+/** Returns the surroundings with a working directory of this name inside the present one. */
 const inside = ({ workDirectory, progress }: Surroundings, name: string): Surroundings => ({
   workDirectory: join(workDirectory, name.replaceAll(' ', '-')),
   progress,
 });
 
+/** Lets one product start on the whole directory of each writer, and returns a cell for each. */
 async function readAll(address: string, left: readonly Left[], surroundings: Surroundings): Promise<Cell[]> {
   const partner = await Partner.open(address, inside(surroundings, `reader ${nameOf(address)}`));
   const cells: Cell[] = [];
@@ -108,6 +112,7 @@ async function readAll(address: string, left: readonly Left[], surroundings: Sur
   return cells;
 }
 
+/** Starts a product on a writer's directory, and compares its topics and groups. */
 async function readOne(partner: Partner, { files, topics, members }: Left, cell: Cell): Promise<void> {
   if (![...files.entries()].some(([path]) => SNAPSHOT.test(path)))
     cell.findings.push('the directory has no metadata snapshot');

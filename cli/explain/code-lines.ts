@@ -14,13 +14,14 @@ export function shownPath(path: string): string {
 
 let marks: readonly Mark[] | undefined;
 
-/** Deciding lines come before declarations. */
+/** Finds the places in the reference that name a requirement. Deciding lines come before declarations. */
 export function marksOfRequirement(id: string): Mark[] {
   marks ??= readMarks(packageFolder);
   const own = marks.filter((mark) => mark.id === id);
   return [...own.filter(({ kind }) => kind === 'line'), ...own.filter(({ kind }) => kind !== 'line')];
 }
 
+/** Formats a mark as `path:line`. */
 export const placeOf = ({ path, line }: Mark): string => `${shownPath(path)}:${line}`;
 
 /**

@@ -9,7 +9,7 @@ import { packageFolder } from '../tool.ts';
 import { shownPath } from './code-lines.ts';
 import { section, wrap } from './layout.ts';
 
-/** No lines for a word that is neither the id nor the title of a feature. */
+/** Explains the feature with this id or title; no lines for any other word. */
 export function featureLines(word: string): string[] {
   const feature = features.find(({ id, title }) => [id, title.toLowerCase()].includes(word.toLowerCase()));
   if (feature === undefined) return [];
@@ -41,10 +41,11 @@ export function featureLines(word: string): string[] {
   ];
 }
 
+/** Formats each API with its version. */
 const apiLines = (apis: ApiVersions = {}): string[] =>
   Object.entries(apis).map(([api, version]) => `${api} v${version}`);
 
-/** For example `transactions: v3`, for each feature that has the API. */
+/** Lists the features that have an API, such as `transactions: v3`. */
 export const featuresOfApi = (api: string): string[] =>
   features.flatMap(({ id, apis, furtherApis }: Feature) => {
     const version = apis?.[api] ?? furtherApis?.[api];

@@ -1,8 +1,10 @@
 /** The parts of an explanation as text. */
 
+/** Formats a title with its indented lines; nothing if there are none. */
 export const section = (title: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : [`${title}:`, ...lines.map((line) => `  ${line}`), ''];
 
+/** Wraps a text at this number of columns. */
 export function wrap(text: string, columns = 100): string {
   const lines: string[] = [''];
   for (const word of text.split(/\s+/)) {

@@ -4,6 +4,7 @@ import { asTyped } from '../../conformance/runner/command-line.ts';
 
 type Row = readonly [name: string, text: string];
 
+/** Makes one row for each text, of which only the first has the name. */
 const rowsOf = (name: string, texts: readonly string[], ifNone: string): Row[] =>
   (texts.length > 0 ? texts : [ifNone]).map((text, at) => [at === 0 ? name : '', text]);
 

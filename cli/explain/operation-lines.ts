@@ -20,11 +20,13 @@ import { section, wrap } from './layout.ts';
 /** Wraps a text, and indents all its lines but the first. */
 const hanging = (text: string): string[] => wrap(text, 94).replaceAll('\n', '\n    ').split('\n');
 
+/** Describes each field of an operation's arguments or result. */
 const fieldLines = (name: string, side: 'args' | 'ok', schema: FieldSchema): string[] =>
   fieldsOf(schema).flatMap(([path, type]) =>
     hanging(`${path} (${plainText(type)}): ${plainText(meaningOfField(name, side, path, libraryMeanings))}`),
   );
 
+/** Explains an operation of a library's adapter, with its fields and cases. */
 export function operationLines(name: LibraryOperationName): string[] {
   const { does, args, ok } = libraryOperations[name];
   const chapters = readChapters(packageFolder).filter(({ slug }) => operationsOfChapter(slug).includes(name));

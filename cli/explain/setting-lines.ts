@@ -9,12 +9,13 @@ import { section } from './layout.ts';
 
 const releases = [newestRelease, '3.9.2'] as const;
 
+/** The names of all settings of all specified releases. */
 export const knownSettings = (): string[] =>
   releases.flatMap((release) =>
     Object.values(configDefinitions(release).scopes).flatMap((own) => [...own.keys()]),
   );
 
-/** No lines for an unknown name. */
+/** Explains a setting, with the requirements that name it; no lines for an unknown name. */
 export function settingLines(name: string): string[] {
   const release = releases.find((each) => definitionsOf(name, each).length > 0);
   if (release === undefined) return [];
@@ -36,11 +37,13 @@ export function settingLines(name: string): string[] {
   ];
 }
 
+/** Finds the definition of a setting in each scope of a release. */
 const definitionsOf = (name: string, release: (typeof releases)[number]): [string, ConfigDefinition][] =>
   Object.entries(configDefinitions(release).scopes).flatMap(([scope, own]) =>
     own.has(name) ? [[scope, own.get(name)!]] : [],
   );
 
+/** Describes a setting's type, default, valid values and how it can change. */
 const factsOf = ({ type, default: value, valid, dynamic, server }: ConfigDefinition): string =>
   [
     type,

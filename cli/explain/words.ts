@@ -20,29 +20,36 @@ import { section, wrap } from './layout.ts';
 
 const shownFiles = 6;
 
+/** Reads a file of the package. */
 const read = (path: string): string => readFileSync(join(packageFolder, path), 'utf8');
 
-/** Case, punctuation and a plural do not count. */
+/** Normalises a name for comparison: case, punctuation and a plural do not count. */
 const plain = (name: string): string =>
   name
     .toLowerCase()
     .replace(/[^a-z0-9]/g, '')
     .replace(/s$/, '');
 
+/** The chapters in reading order, each with the names by which it can be asked for. */
 const namedChapters = (): (Chapter & { readonly names: readonly string[] })[] =>
   inReadingOrder(readChapters(packageFolder)).map((chapter) => ({
     ...chapter,
     names: [chapter.slug, chapter.title, ...chapter.otherNames],
   }));
 
+/** Reads the rows of the glossary. */
 const glossary = (): GlossaryRow[] => glossaryRows(read('docs/glossary.md'));
 
+/** All names of chapters and terms of the glossary. */
 export const knownWords = (): string[] => [
   ...namedChapters().flatMap(({ names }) => names),
   ...glossary().flatMap(({ terms }) => terms),
 ];
 
-/** No lines for an unknown word. A synonym in the glossary also finds the chapter, as `HW` does. */
+/**
+ * Explains a term of the glossary or a chapter; no lines for an unknown word. A synonym in the glossary also
+ * finds the chapter, as `HW` does.
+ */
 export function wordLines(word: string, suite: readonly CaseOutline[]): string[] {
   const has = (names: readonly string[], wanted: string): boolean => names.map(plain).includes(plain(wanted));
   const rows = glossary().filter(({ terms }) => has(terms, word));
@@ -56,6 +63,7 @@ export function wordLines(word: string, suite: readonly CaseOutline[]): string[]
   ];
 }
 
+/** Explains a chapter: its purpose, its code, and the next commands. */
 function chapterLines({ path, slug, title, splices }: Chapter, suite: readonly CaseOutline[]): string[] {
   const ids = splices.map(({ id }) => id);
   const purpose = read(path)
@@ -79,6 +87,7 @@ function chapterLines({ path, slug, title, splices }: Chapter, suite: readonly C
   ];
 }
 
+/** Lists the files of a tour in reading order, each with its explanation. */
 const tourLines = ({ anchor, steps }: Tour): string[] =>
   section(
     `Read in this order (${shownPath(toursPath)}#${anchor})`,
@@ -90,6 +99,7 @@ const tourLines = ({ anchor, steps }: Tour): string[] =>
     ]),
   );
 
+/** Lists the files that implement most of these requirements. */
 const fileLines = (ids: readonly string[]): string[] =>
   [...grouped(ids.flatMap(marksOfRequirement), ({ path }) => path)]
     .map(([path, marks]) => ({ path, marked: [...new Set(marks.map(({ id }) => id))] }))

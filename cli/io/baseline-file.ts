@@ -73,6 +73,7 @@ export function readBaseline(path: string): Baseline {
   });
 }
 
+/** Says what is wrong with a baseline's row for a whole API, if anything. */
 function faultOfApiRow(api: string, requirement: string | undefined): string | undefined {
   const names: string[] = apis.map(({ name }) => name);
   if (!names.includes(api)) return `Kafka has no API ${JSON.stringify(api)}${didYouMean(api, names)}`;

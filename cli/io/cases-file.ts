@@ -37,12 +37,15 @@ import { withFailingProperties } from './own-property.ts';
 import { checked, contentOf } from './schema-check.ts';
 import { readText } from './text-input.ts';
 
+/** Loads the case files and scenarios at these paths, and registers their cases. */
 export async function addCasesAt(paths: readonly string[]): Promise<void> {
   for (const file of new Set(paths.flatMap(filesAt))) await addCasesOf(file);
 }
 
+/** Whether a file is a saved scenario, judging by its extension. */
 const isScenario = (file: string): boolean => extname(file).toLowerCase() === '.json';
 
+/** Returns the scenarios in a folder, or else the path itself. */
 function filesAt(path: string): string[] {
   if (!existsSync(path) || !statSync(path).isDirectory()) return [path];
   const names = readdirSync(path).filter(isScenario);
@@ -56,6 +59,7 @@ function filesAt(path: string): string[] {
 
 const isForClient = (definition: CaseFacts): definition is ClientCase => 'operations' in definition;
 
+/** Loads and validates one case file or scenario, and registers its requirements and cases. */
 async function addCasesOf(file: string): Promise<void> {
   const badData = (sentence: string): CommandError => new CommandError(exitCodes.badData, sentence);
   const refuse = (why: string): CommandError => badData(`${file} is not a case file: ${why}.`);
@@ -87,11 +91,13 @@ async function addCasesOf(file: string): Promise<void> {
   addOwnCases(cases.filter((each): each is CaseDefinition => !isForClient(each)).map(defineCase));
 }
 
+/** Validates the default export of a case file. */
 function casesIn(content: unknown, refuse: (why: string) => CommandError): OwnCases {
   if (content === undefined) throw refuse('expected `export default defineCases({ requirements, cases })`');
   return checked<OwnCases>(ownCasesSchema, content, refuse, [resultSchema, challengeSchema]);
 }
 
+/** Reads a saved scenario, and validates its steps. */
 export function readScenario(file: string): Scenario {
   const refuse = (why: string): CommandError =>
     new CommandError(exitCodes.badData, `${file} is not a scenario: ${why}.`);
@@ -118,6 +124,7 @@ function scenarioIn(file: string): OwnCases | LibraryCase {
   return { cases: [savedCase(`own/${name}`, models.find((each) => each.name === model)!, steps)] };
 }
 
+/** Says what is wrong with a user's case, if anything. */
 function faultOf({ run, checks, needs = [] }: CaseFacts & Pick<CaseDefinition, 'needs'>): string | undefined {
   if (typeof run !== 'function') return 'has no function `run`';
   const unknown = checks.find((id) => !Object.hasOwn(requirements, id));

@@ -1,6 +1,7 @@
 /** The flag `--cases`. The code that reads such files is loaded only if the flag is given. */
 import type { Command } from 'commander';
 
+/** Adds the flag `--cases` to a command, and loads its files before the command runs. */
 export const withOwnCases = (command: Command): Command =>
   command
     .option(

@@ -13,7 +13,10 @@ import {
 import type { CaseResult, CheckResult, Report } from '../../conformance/result.ts';
 import { assess } from '../../conformance/verdict/assessment.ts';
 
-/** The states of the requirements follow today's rule. The verdicts of the cases and the exit code stay. */
+/**
+ * Converts a report of an earlier release. The states of the requirements follow today's rule. The verdicts
+ * of the cases and the exit code stay.
+ */
 export function upgraded(report: Report): Report {
   const stored = new Set(report.summary.requirements.map(({ id }) => id));
   const cases = report.cases
@@ -28,8 +31,8 @@ export function upgraded(report: Report): Report {
 }
 
 /**
- * A result did not say how many parameters its case has, so only a run that cannot have left out any is
- * trusted.
+ * Whether a result of an earlier release may stand for only some parameter values of its case. A result did
+ * not say how many parameters its case has, so only a run that cannot have left out any is trusted.
  */
 function mayLackParameters(result: CaseResult, { header, summary, footer }: Report): boolean {
   const { caseId, axes, parameterSets, verdict } = result;
@@ -41,8 +44,8 @@ function mayLackParameters(result: CaseResult, { header, summary, footer }: Repo
 }
 
 /**
- * A missing response was charged to the next requirement of its case. The verdict of the case stays, and with
- * it the exit code.
+ * Returns the test for a check that is really about a missing response. Earlier releases charged that to the
+ * next requirement of its case. The verdict of the case stays, and with it the exit code.
  */
 const lacksResponse =
   ({ surface }: CaseResult) =>
@@ -53,6 +56,7 @@ const lacksResponse =
     check.trigger !== 'invalid' &&
     withoutResponse.includes(check.diag);
 
+/** Moves the checks about missing responses to the requirement that demands a response. */
 function withOwnRequirement(result: CaseResult): CaseResult {
   const isLacking = lacksResponse(result);
   if (!result.checks.some(isLacking)) return result;
@@ -62,7 +66,10 @@ function withOwnRequirement(result: CaseResult): CaseResult {
   return { ...result, checks, reqs: [...result.reqs, readableResponse] };
 }
 
-/** Unread data had only its ending, and a case with too little evidence only its counters. */
+/**
+ * Adds the fields for unread data and for too little evidence. In earlier releases the first had only its
+ * ending, and the second only its counters.
+ */
 function withEnding(result: CaseResult): CaseResult {
   const { verdict, ending, reason = '', claimedNotExercised, durationMs, vacuity } = result;
   if (ending?.cause === 'not-read') return { ...result, whyUnread: reason };

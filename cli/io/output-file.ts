@@ -6,6 +6,7 @@
 import { replaceFile } from '../../conformance/reports/replace-file.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 
+/** Replaces a file, and reports a failure as a usage error. */
 export function writeOutputFile(path: string, text: string): void {
   try {
     replaceFile(path, text);

@@ -15,6 +15,7 @@ import { AdapterFault } from '../../conformance/driver/library/subject.ts';
 const report =
   /^Property failed after \d+ tests\n\{ (seed: -?\d+).*\n(Counterexample: .*?)\nShrunk \d+ time/s;
 
+/** Wraps a user's case, so that a failing fast-check property violates its requirement. */
 export const withFailingProperties = <Case extends CaseFacts>(definition: Case): Case => ({
   ...definition,
   async run(context: never): Promise<void> {
@@ -26,6 +27,7 @@ export const withFailingProperties = <Case extends CaseFacts>(definition: Case):
   },
 });
 
+/** Converts the error of a failing fast-check property into the ending of a case. Any other error stays. */
 function endingOf(error: unknown, { checks }: CaseFacts): unknown {
   const [, seed, counterexample] = (error instanceof Error && report.exec(error.message)) || [];
   if (counterexample === undefined) return error;

@@ -21,19 +21,20 @@ import { upgraded } from './earlier-reports.ts';
 import { checked, contentOf } from './schema-check.ts';
 import { readText } from './text-input.ts';
 
+/** Returns a function that makes the error for a file that is no valid report. */
 const refusalOf =
   (file: string) =>
   (why: string): CommandError =>
     new CommandError(exitCodes.badData, `${file} is not a report of this version of ktck: ${why}.`);
 
-/** From here on the requirements of the report's `--cases` are known. */
+/** Validates a report, registers the requirements of its `--cases`, and converts it to the current form. */
 function schemaChecked(file: string, content: unknown): Report {
   const report = checked<Report>(resultSchema, content, refusalOf(file), [challengeSchema]);
   addOwnRequirements(report.header.suite.ownRequirements ?? {});
   return upgraded(report);
 }
 
-/** The same, or what a run had written when it was killed. */
+/** Reads a report, or what a run had written when it was killed. */
 export function readReportSoFar(path: string): Report {
   const events = eventsOfUnended(path);
   if (events === undefined) return readReport(path);
@@ -72,6 +73,7 @@ export function readReport(path: string): Report {
 export const readReports = (file: string): Report[] =>
   [jsonIn(file)].flat().map((each) => schemaChecked(file, each));
 
+/** Parses the JSON of a report, and says if the file is empty or truncated. */
 function jsonIn(file: string): unknown {
   const refuse = refusalOf(file);
   const text = readText(file, 'The report');
@@ -113,12 +115,13 @@ export function readEvidence(
   return frames;
 }
 
-/** The events in the folder of a run that has not ended. */
+/** Returns the path of the events in the folder of a run that has not ended. */
 function eventsOfUnended(path: string): string | undefined {
   const events = join(path, 'events.ndjson');
   return existsSync(events) && !existsSync(join(path, 'report.json')) ? events : undefined;
 }
 
+/** Finds the `report.json` that a path names, or says why there is none. */
 function reportFile(path: string): string {
   const refuse = (why: string): CommandError =>
     new CommandError(

@@ -51,6 +51,7 @@ export function checked<Content>(
   throw refuse(expectedBy(error, content), isOtherVersion ? undefined : { place, value: error.data });
 }
 
+/** Converts an error of the schema into a sentence that says what was expected. */
 function expectedBy({ instancePath, message, params, parentSchema }: ErrorObject, content: unknown): string {
   const version = versionOf(content);
   if (version !== undefined && version !== 1)
@@ -62,7 +63,7 @@ function expectedBy({ instancePath, message, params, parentSchema }: ErrorObject
     : `${where} has the unknown key ${JSON.stringify(extra)}${didYouMean(extra, Object.keys(parentSchema?.properties ?? {}))}`;
 }
 
-/** A baseline has its version at the top, a report in its header. */
+/** Finds the schema version of a file. A baseline has its version at the top, a report in its header. */
 function versionOf(content: unknown): unknown {
   const { schemaVersion, header } = (content ?? {}) as {
     schemaVersion?: unknown;
@@ -71,5 +72,5 @@ function versionOf(content: unknown): unknown {
   return schemaVersion ?? header?.schemaVersion;
 }
 
-/** Text of a parser as the end of a sentence. */
+/** Makes the text of a parser fit the end of a sentence. */
 export const oneLine = (text: string): string => text.replace(/\s+/g, ' ').replace(/\.$/, '');

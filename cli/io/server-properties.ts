@@ -34,8 +34,10 @@ const KAFKA_LISTENERS = 'PLAINTEXT://:9092';
 const HOST = '127.0.0.1';
 const LOCAL_HOSTS = ['', HOST, 'localhost'];
 
+/** Replaces any name of the local machine by the loopback address. */
 const hostOf = (host: string): string => (LOCAL_HOSTS.includes(host) ? HOST : host);
 
+/** Throws a usage error. */
 function refuse(words: string): never {
   throw new CommandError(exitCodes.usage, words);
 }
@@ -48,28 +50,35 @@ class Settings {
     this.rest = new Map(settings);
   }
 
+  /** Returns a setting without removing it. */
   peek(name: string): string | undefined {
     return this.rest.get(name)?.trim() || undefined;
   }
 
+  /** Returns a setting, and removes it from those that are passed on. */
   take(name: string): string | undefined {
     const value = this.peek(name);
     this.rest.delete(name);
     return value;
   }
 
+  /** Takes a setting, and splits it at its commas. */
   takeList(name: string): string[] {
     return itemsOf(this.take(name));
   }
 }
 
+/** Splits a list at its commas, without empty items. */
 const itemsOf = (list = ''): string[] =>
   list
     .split(',')
     .map((item) => item.trim())
     .filter((item) => item !== '');
 
-/** `overrides` are those of `--config`, which count before the file as Kafka's `--override` does. */
+/**
+ * Converts a `server.properties` into the options of `ktck reference`. `overrides` are those of `--config`,
+ * which count before the file as Kafka's `--override` does.
+ */
 export function optionsOfFile(path: string, overrides: Readonly<Record<string, string>>): FileOptions {
   const settings = new Settings(Object.entries(withProvidedValues({ ...readFile(path), ...overrides })));
   const roles = settings.takeList('process.roles');
@@ -94,6 +103,7 @@ export function optionsOfFile(path: string, overrides: Readonly<Record<string, s
   };
 }
 
+/** Reads a properties file, and refuses one without any setting of a broker. */
 function readFile(path: string): Record<string, string> {
   try {
     const settings = readPropertiesFile(path, 'latin1');
@@ -109,6 +119,7 @@ function readFile(path: string): Record<string, string> {
   }
 }
 
+/** Returns the node id from `node.id` or `broker.id`, which must agree. */
 function nodeIdOf(settings: Settings, isZk: boolean): number | undefined {
   const [node, broker] = [settings.take('node.id'), settings.take('broker.id')];
   if (node !== undefined && broker !== undefined && Number(node) !== Number(broker))
@@ -139,6 +150,7 @@ interface Member {
   readonly listener: Listener | undefined;
 }
 
+/** Derives the controllers and the node's role in the quorum from the settings. */
 function quorumOf(
   settings: Settings,
   { roles, nodeId, listener }: Member,
@@ -173,6 +185,7 @@ function quorumOf(
   };
 }
 
+/** Parses the list of voters into their addresses. */
 function votersIn(text: string): ControllerAddress[] {
   const set = VoterSet.parse(itemsOf(text).join());
   if ('refused' in set) refuse(`${set.refused}.`);

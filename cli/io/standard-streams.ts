@@ -16,13 +16,17 @@ type Written = (error?: Error | null) => void;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are the sequences that ktck writes itself.
 const ownSequences = /(^\r\u001b\[2K$|\u001b\[(?:0|1|3[1-6]|90)m)/;
 
+/** Makes a text safe for a terminal, and keeps only ktck's own escape sequences. */
 export const forTerminal = (text: string): string =>
   text
     .split(ownSequences)
     .map((part, at) => (at % 2 === 0 ? asText(part) : part))
     .join('');
 
-/** A command that `onlyPrints` ends with its reader. Any other goes on to its report and its exit code. */
+/**
+ * Handles a standard stream that is closed or cannot be written. A command that `onlyPrints` ends with its
+ * reader. Any other goes on to its report and its exit code.
+ */
 export function guardStandardStreams(onlyPrints: boolean): void {
   guard(process.stderr, (error) => {
     if (!isClosedPipe(error)) noteFailedOutput();
@@ -39,6 +43,7 @@ export function guardStandardStreams(onlyPrints: boolean): void {
 
 const isClosedPipe = ({ code }: NodeJS.ErrnoException): boolean => code === 'EPIPE' || code === 'ECONNRESET';
 
+/** Makes a stream escape control characters, and report its first error to `failed`. */
 function guard(stream: StandardStream, failed: (error: Error) => void): void {
   const write = stream.write.bind(stream);
   const shown = stream.isTTY ? forTerminal : asText;
@@ -64,7 +69,10 @@ function guard(stream: StandardStream, failed: (error: Error) => void): void {
   };
 }
 
-/** Node.js takes a write to a file for a success even if the disk had room for only a part of it. */
+/**
+ * Makes a stream to a file report a partial write. Node.js takes a write to a file for a success even if the
+ * disk had room for only a part of it.
+ */
 function reportShortWrites(stream: StandardStream): void {
   stream._write = (chunk: Buffer, _encoding, written): void => {
     try {

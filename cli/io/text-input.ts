@@ -51,6 +51,7 @@ export async function* textLines(input: AsyncIterable<Uint8Array>, name: string)
   yield* createInterface({ input: Readable.from(decoded(input, name)), crlfDelay: Number.POSITIVE_INFINITY });
 }
 
+/** Decodes a stream of bytes in the encoding that its first bytes show. */
 async function* decoded(input: AsyncIterable<Uint8Array>, name: string): AsyncGenerator<string> {
   let decoder: TextDecoder | undefined;
   let head: Uint8Array = new Uint8Array(0);
@@ -66,8 +67,8 @@ async function* decoded(input: AsyncIterable<Uint8Array>, name: string): AsyncGe
 }
 
 /**
- * What the first bytes say. Text has no zero bytes: where one is near the start, each character takes two
- * bytes or four.
+ * Detects the encoding by the first bytes, and refuses UTF-32 and binary data. Text has no zero bytes: where
+ * one is near the start, each character takes two bytes or four.
  */
 function encodingOf(bytes: Uint8Array, name: string): 'utf-8' | 'utf-16le' | 'utf-16be' {
   const [a, b, c, d] = bytes;

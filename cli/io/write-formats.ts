@@ -40,7 +40,7 @@ const standardOutput = '-';
 
 const namesOfStandardOutput = [standardOutput, '/dev/stdout', '/dev/fd/1', '/proc/self/fd/1'];
 
-/** Results for people go to standard output, unless a format uses it. */
+/** Returns the screen for results: standard output, or standard error if a format uses that. */
 export const resultScreen = (targets: readonly FormatTarget[]): Screen =>
   standardScreen(targets.some(({ file }) => namesOfStandardOutput.includes(file)) ? 'stderr' : 'stdout');
 
@@ -88,12 +88,15 @@ export function writeTargets(targets: readonly FormatTarget[], report: Report): 
   }
 }
 
-/** Other commands of the same step of a GitHub workflow write to this file too. */
+/**
+ * Whether a file is the summary of a step in a GitHub workflow. Other commands of the step write to it too.
+ */
 const isStepSummary = (file: string): boolean => {
   const summary = process.env.GITHUB_STEP_SUMMARY;
   return summary !== undefined && summary !== '' && resolve(summary) === resolve(file);
 };
 
+/** Runs a write, and reports its failure as a usage error of `--format`. */
 function writing(file: string, write: () => void): void {
   try {
     write();

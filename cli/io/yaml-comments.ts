@@ -4,7 +4,10 @@
  */
 import { type Document, isMap, isNode, isSeq, type Node } from 'yaml';
 
-/** `identityKeys` are the keys by which a map in a list is recognised. */
+/**
+ * Copies the comments of one YAML document to the same places in another. `identityKeys` are the keys by
+ * which a map in a list is recognised.
+ */
 export function copyComments(from: Document, to: Document, identityKeys: readonly string[]): void {
   const identityOf = (item: unknown): string =>
     JSON.stringify(isMap(item) ? identityKeys.map((key) => item.get(key)) : item);
@@ -29,6 +32,7 @@ export function copyComments(from: Document, to: Document, identityKeys: readonl
   copy(from.contents, to.contents);
 }
 
+/** Adds the comments of one YAML node, and the blank line before it, to another. */
 function addComments(former: Node, node: Node): void {
   // The parser gives the comment above the first item to the list.
   const [first] = isSeq(former) ? former.items : [];
@@ -38,5 +42,6 @@ function addComments(former: Node, node: Node): void {
   if (former.spaceBefore) node.spaceBefore = true;
 }
 
+/** Joins two comments with a line break. */
 const joined = (first: string | null | undefined, second: string): string =>
   first ? `${first}\n${second}` : second;

@@ -13,6 +13,7 @@ export interface YamlFile {
   readonly lines: LineCounter;
 }
 
+/** Parses YAML, and reports an error with its line. */
 export function parseYaml(path: string, text: string): YamlFile {
   const lines = new LineCounter();
   const unix = text.replace(/\r\n?/g, '\n');
@@ -28,12 +29,13 @@ export function parseYaml(path: string, text: string): YamlFile {
   throw refusalAt(path, line, pasted(rows[line - 1] ?? '') ?? oneLine(broken.message));
 }
 
-/** What text copied from a page may bring along, which YAML does not name. */
+/** Explains a YAML error that comes from pasted text: a Markdown fence or a no-break space. */
 function pasted(line: string): string | undefined {
   if (line.startsWith('```')) return 'this line is a Markdown fence: delete it';
   return line.includes('\u00a0') ? 'the line has a no-break space: replace it with a space' : undefined;
 }
 
+/** Makes the error for bad data at a line of a file. */
 export const refusalAt = (path: string, line: number, reason: string): CommandError =>
   new CommandError(exitCodes.badData, `${path}:${line}: ${reason}.`);
 

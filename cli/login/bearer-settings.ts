@@ -35,6 +35,7 @@ const withPrefix = (options: JaasOptions, prefix: string): Record<string, string
       .map(([name, value]) => [name.slice(prefix.length), value]),
   );
 
+/** Parses a list of `name=value` pairs. */
 const pairsIn = (text: string | undefined, separator: RegExp): Map<string, string> =>
   new Map(
     (text ?? '')
@@ -43,6 +44,7 @@ const pairsIn = (text: string | undefined, separator: RegExp): Map<string, strin
       .map((pair) => [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)]),
   );
 
+/** Derives the source of OAUTHBEARER tokens and the extensions from a client's settings. */
 export async function bearerOf(
   settings: ClientSettings,
   jaas: JaasOptions,
@@ -92,6 +94,7 @@ const inFile = (url: URL) => async (): Promise<string> => {
   }
 };
 
+/** Returns the source of tokens from an OAuth endpoint, whose host must be permitted. */
 function ofEndpoint(
   settings: ClientSettings,
   jaas: JaasOptions,
@@ -117,6 +120,7 @@ function ofEndpoint(
   return tokensFrom({ url, tls, clientId: encoded(clientId), clientSecret: encoded(clientSecret), scope });
 }
 
+/** Derives an unsecured token and its extensions from the settings of Java or librdkafka. */
 function unsecured(settings: ClientSettings, jaas: JaasOptions): Bearer {
   settings.get('enable.sasl.oauthbearer.unsecure.jwt');
   const own = pairsIn(settings.get('sasl.oauthbearer.config'), /\s+/);

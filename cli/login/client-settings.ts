@@ -51,13 +51,14 @@ export class ClientSettings {
     return providedValue(name, this.#values).trim();
   }
 
+  /** Returns a setting like `get`, and keeps its value out of all output. */
   secret(...names: readonly string[]): string | undefined {
     const value = this.get(...names);
     if (value !== undefined) keepSecret(value);
     return value;
   }
 
-  /** One of these words, in any letter case. */
+  /** Returns a setting that must be one of these words, in any letter case. */
   oneOf<Word extends string>(words: readonly Word[], ...names: readonly string[]): Word | undefined {
     const value = this.get(...names);
     if (!value) return undefined;
@@ -80,12 +81,13 @@ export class ClientSettings {
     return found ?? this.refuse(`${name} names ${named}, and there is no such file`);
   }
 
+  /** Reads the file that a setting names. */
   file(name: string): Buffer | undefined {
     const path = this.location(name);
     return path === undefined ? undefined : readSettingsBytes(path);
   }
 
-  /** What nothing has asked for. */
+  /** The names of the settings that no code has asked for. */
   get unused(): string[] {
     const names = [...this.#values.keys()].filter(
       (name) => !this.#used.has(name) && !isProviderSetting(name),
@@ -105,11 +107,13 @@ export class ClientSettings {
     return [...misspelt, ...[...this.#used].filter(isMisread).map((name) => `${latin1Note(name)}.`)];
   }
 
+  /** Throws the error for a wrong client configuration. */
   refuse(reason: string): never {
     throw new CommandError(exitCodes.badData, [`${this.path}: ${reason}.`, ...this.hints].join(' '));
   }
 }
 
+/** Reads a client configuration, with the syntax of Java or, if it has its settings, of librdkafka. */
 function settingsAt(path: string): ReadonlyMap<string, string> {
   const bytes = readSettingsBytes(path);
   const ofJava = settingsText(path, bytes, 'latin1');
@@ -119,7 +123,7 @@ function settingsAt(path: string): ReadonlyMap<string, string> {
   return new Map([...parseProperties(text), ...unescapedSettings(text)]);
 }
 
-/** As kcat reads them: all after the first `=` is the value. */
+/** Parses the TLS and SASL settings as kcat does: all after the first `=` is the value. */
 const unescapedSettings = (text: string): [string, string][] =>
   text.split(/\r\n|\r|\n/).flatMap((line): [string, string][] => {
     const [, name, value] = /^\s*((?:ssl|sasl)\.[a-z.]+)\s*=(.*)$/.exec(line) ?? [];

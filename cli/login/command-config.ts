@@ -21,6 +21,7 @@ interface Surroundings {
 
 const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
 
+/** Reads the login of the file that `--command-config` names. */
 export async function readCommandConfig(path: string, surroundings: Surroundings): Promise<CommandConfig> {
   try {
     return await configOf(new ClientSettings(path), surroundings);
@@ -31,6 +32,7 @@ export async function readCommandConfig(path: string, surroundings: Surroundings
   }
 }
 
+/** Derives the TLS and SASL login from a client's settings, and warns about those that are not used. */
 async function configOf(
   settings: ClientSettings,
   { allowRemote, progress }: Surroundings,

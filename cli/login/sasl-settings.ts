@@ -24,6 +24,7 @@ const names = ['sasl.mechanism', 'sasl.mechanisms'];
 const example =
   'org.apache.kafka.common.security.plain.PlainLoginModule required username="NAME" password="PASSWORD";';
 
+/** Derives the SASL mechanism and its credentials from a client's settings. */
 export async function saslOf(settings: ClientSettings, allowRemote: readonly string[]): Promise<SaslLogin> {
   if (/^(GSSAPI|)$/i.test(settings.get(...names) ?? ''))
     settings.refuse(
@@ -57,6 +58,7 @@ export async function saslOf(settings: ClientSettings, allowRemote: readonly str
   };
 }
 
+/** Parses the options of `sasl.jaas.config`, and refuses a login module that ktck does not know. */
 function loginOptions(settings: ClientSettings): ReadonlyMap<string, string> {
   const text = settings.get('sasl.jaas.config');
   if (!text) return new Map();

@@ -26,6 +26,7 @@ export interface AccessChoice {
   readonly described?: { readonly path: string; readonly file: SubjectFile } | undefined;
 }
 
+/** Reads the login and the accounts that the flags or the subject file state. */
 export async function accessOf(
   { commandConfig, described }: AccessChoice,
   options: AdapterOptions,
@@ -40,12 +41,15 @@ export async function accessOf(
   };
 }
 
+/** Resolves a path relative to the subject file. */
 const beside = (subjectFile: string, path: string): string => resolve(dirname(subjectFile), path);
 
+/** Throws the error for a wrong subject file. */
 function refuse(path: string, reason: string): never {
   throw new CommandError(exitCodes.badData, `${path}: ${reason}.`);
 }
 
+/** Converts the key `security` of a subject file into accounts, listeners and the certificate authority. */
 async function securityOf(
   path: string,
   keys: SecurityKeys,
@@ -89,7 +93,10 @@ async function securityOf(
   };
 }
 
-/** `undefined` if the principal is not known. */
+/**
+ * Combines a login with what the subject file states about its user; `undefined` if the principal is not
+ * known.
+ */
 function accountOf(
   { login, user, password, mechanism }: CommandConfig,
   stated: Omit<UserKeys, 'commandConfig'>,
@@ -107,10 +114,11 @@ function accountOf(
   };
 }
 
-/** As Kafka names it without mapping rules. */
+/** Returns the user name of a certificate, as Kafka derives it without mapping rules. */
 const nameInCertificate = (cert: string | undefined): string =>
   cert === undefined ? 'ANONYMOUS' : new X509Certificate(cert).subject.split('\n').toReversed().join(',');
 
+/** Reads the certificate and key of a certificate authority from a PEM file. */
 async function authorityAt(path: string): Promise<NonNullable<StatedSecurity['authority']>> {
   const found = await readKeyStore(Buffer.from(readBytes(path, 'The certificate authority')), {});
   if (typeof found !== 'string') return found;

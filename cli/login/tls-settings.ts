@@ -28,6 +28,7 @@ const contentsOf = (
       Boolean(entry[1]?.length) || (files.includes(entry[0] as string) && entry[1] !== undefined),
   );
 
+/** Derives the TLS options from a client's settings. */
 export async function tlsOf(settings: ClientSettings): Promise<ConnectionOptions> {
   const ca = await trustedOf(settings);
   const checksName =
@@ -42,7 +43,7 @@ export async function tlsOf(settings: ClientSettings): Promise<ConnectionOptions
   };
 }
 
-/** None means the authorities of Node.js. */
+/** Reads the trusted certificates. None means the authorities of Node.js. */
 async function trustedOf(settings: ClientSettings): Promise<string[]> {
   settings.oneOf(storeTypes, 'ssl.truststore.type');
   const password = settings.secret('ssl.truststore.password');
@@ -64,6 +65,7 @@ async function trustedOf(settings: ClientSettings): Promise<string[]> {
   return trusted;
 }
 
+/** Joins the certificate files of a folder. */
 const certificatesIn = (folder: string): Buffer =>
   Buffer.concat(
     readdirSync(folder)
@@ -72,6 +74,7 @@ const certificatesIn = (folder: string): Buffer =>
       .map((path) => readFileSync(path)),
   );
 
+/** Reads the client's own certificate and key, if the settings have them. */
 async function identityOf(settings: ClientSettings): Promise<OwnKey | undefined> {
   settings.oneOf(storeTypes, 'ssl.keystore.type');
   const passwords = {
@@ -96,6 +99,7 @@ async function identityOf(settings: ClientSettings): Promise<OwnKey | undefined>
   return identity;
 }
 
+/** Derives the lowest and the highest TLS version from the settings. */
 function versionsOf(settings: ClientSettings): ConnectionOptions {
   const listed = settings.get('ssl.enabled.protocols')?.split(/\s*,\s*/) ?? versions;
   // In Java the names SSL and TLS both stand for all versions.

@@ -7,6 +7,7 @@ import type { Adapter } from '../../conformance/driver/subject/operations.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import type { AccessChoice } from './stated-access.ts';
 
+/** Defines the flag `--command-config`. */
 export const commandConfigOption = (): Option =>
   new Option(
     '--command-config <file>',
@@ -16,11 +17,13 @@ export const commandConfigOption = (): Option =>
 /** Subjects that ktck sets up itself, and those that are no broker. */
 const withoutLogin = /^(builtin:|apache-kafka@|reference-process|librdkafka-mock$|stdio:|client:|dir:)/;
 
+/** Refuses `--command-config` for a subject that needs no login. */
 export function refuseLoginFor(address: string | undefined, commandConfig: string | undefined): void {
   if (commandConfig !== undefined && withoutLogin.test(address ?? ''))
     throw new CommandError(exitCodes.usage, `${address} needs no login: leave out --command-config.`);
 }
 
+/** Wraps an adapter, so that it is opened with the stated login and accounts. */
 export function withAccess<Opened>(adapter: Adapter<Opened>, choice: AccessChoice): Adapter<Opened> {
   const { commandConfig, security } = choice.described?.file ?? {};
   if ((choice.commandConfig ?? commandConfig ?? security) === undefined) return adapter;

@@ -57,12 +57,16 @@ export async function runApplication(client: Client, application: Application): 
   }
 }
 
+/** Makes numbered values of these sizes. */
 const valuesOf = (name: string, sizes: readonly number[]): string[] =>
   sizes.map((size, number) => `${name}-${number}`.padEnd(size, '.'));
+/** Repeats a size `count` times. */
 const times = (count: number, size: number): number[] => Array(count).fill(size);
+/** The 62 values that the producing applications write. */
 const usualValues = (name: string): string[] =>
   valuesOf(name, [...times(31, 20), ...times(30, 100), 200_000]);
 
+/** Whether the broker responds to a Produce with acks=0. */
 async function answersWithoutAcks(client: Client, topic: string): Promise<boolean> {
   const connection = await client.connect(await client.leaderOf(topic, 0));
   await client.produce(topic, 0, await aBatch(client), { acks: 0, connection });
@@ -79,6 +83,7 @@ class ApplicationRun {
     this.#application = application;
   }
 
+  /** Runs the application, and throws `Broken` if its output or the log is wrong. */
   async check(): Promise<void> {
     const { feature, facts } = this.#application;
     if (feature === 'groups') return await this.#rebalance();
@@ -101,6 +106,7 @@ class ApplicationRun {
     for (const program of this.#programs) program.kill();
   }
 
+  /** Starts another process of the application. */
   #start(): RunningProgram {
     const { command, feature, server, topic } = this.#application;
     this.#programs.push(new RunningProgram([...command, feature, server, topic]));
@@ -124,8 +130,8 @@ class ApplicationRun {
   }
 
   /**
-   * The values in the topic, once it has all of these or the time is up. Without a working Fetch none count
-   * as lost.
+   * Waits until the topic has all these values or the time is up. Returns its values and how many are lost;
+   * without a working Fetch none count as lost.
    */
   async #compareLog(written: readonly string[]): Promise<{ stored: readonly string[]; lost: number }> {
     const compare = async () => {
@@ -135,6 +141,7 @@ class ApplicationRun {
     return await this.#client.within(arrivalMs, compare, ({ lost }) => lost === 0, { intervalMs });
   }
 
+  /** Throws `Broken` if the log lacks a record that was written with acks=0. */
   async #requireStoredWithoutAcks(written: readonly string[]): Promise<void> {
     const { lost } = await this.#compareLog(written);
     if (lost === 0) return;
@@ -144,6 +151,7 @@ class ApplicationRun {
     throw new Broken(loss, 'PRD-001.3', { consequence: 'lost' });
   }
 
+  /** Throws `Broken` if the log lacks a written record, or has duplicates despite idempotence. */
   async #requireStored(written: readonly string[]): Promise<void> {
     const { stored, lost } = await this.#compareLog(written);
     if (lost > 0)
@@ -159,6 +167,7 @@ class ApplicationRun {
       });
   }
 
+  /** Throws `Broken` unless the group comes to have this committed offset. */
   async #requireCommitted(partition: number, offset: bigint): Promise<void> {
     const read = async (): Promise<bigint> =>
       await committedOffset(this.#client, this.#application.topic, partition);
@@ -189,7 +198,10 @@ class ApplicationRun {
     await this.#requireCommitted(partition, end);
   }
 
-  /** A second member takes a part of the partitions, and the others when the first member has left. */
+  /**
+   * Checks that a second member takes a part of the partitions, and the others when the first member has
+   * left.
+   */
   async #rebalance(): Promise<void> {
     const first = this.#start();
     await this.#until('the first member reads nothing', () => first.lines.length >= 3);

@@ -22,8 +22,10 @@ type Installer = (note: Note) => Command;
 const programs = fileURLToPath(
   new URL(import.meta.url.endsWith('.ts') ? 'programs/' : 'cli/real-clients/programs/', import.meta.url),
 );
+/** The path of a file in `programs`. */
 const program = (name: string): string => join(programs, name);
 
+/** Throws `SubjectUnavailable` unless this tool runs. */
 function need(what: string, tool: string, ...args: readonly string[]): void {
   if (spawnSync(tool, args).status !== 0) throw new SubjectUnavailable(`it needs ${what}`);
 }
@@ -47,6 +49,7 @@ function installed(
 
 const javaRelease = '4.3.1';
 
+/** Compiles the applications for the Java client once, and returns their command. */
 function java(note: Note): Command {
   const javac = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, 'bin', 'javac') : 'javac';
   need('a JDK 17 or newer, and Maven (Debian: apt install default-jdk maven)', javac, '-version');
@@ -69,6 +72,7 @@ function java(note: Note): Command {
   });
 }
 
+/** Builds the applications in Go once, and returns their command. */
 function go(note: Note): Command {
   need('Go 1.26 or newer (https://go.dev/dl)', 'go', 'version');
   const sources = readdirSync(programs).filter((name) => /\.go$|^go\./.test(name));
@@ -81,6 +85,7 @@ function go(note: Note): Command {
   });
 }
 
+/** Installs the applications in Python once, and returns their command. */
 function python(note: Note): Command {
   need('Python 3 with venv (Debian: apt install python3-venv)', 'python3', '-c', 'import ensurepip, venv');
   const commandIn = (folder: string): Command => [join(folder, 'bin/python'), program('applications.py')];
@@ -99,6 +104,7 @@ const npmFiles = {
   'npm-lock.json': 'package-lock.json',
 };
 
+/** Installs the applications for kafkajs once, and returns their command. */
 function kafkajs(note: Note): Command {
   need('npm', 'npm', '--version');
   const commandIn = (folder: string): Command => [process.execPath, join(folder, 'applications.cjs')];
@@ -109,6 +115,7 @@ function kafkajs(note: Note): Command {
   });
 }
 
+/** Returns the command of the applications for kcat, which must be installed. */
 function kcat(): Command {
   need('kcat (Debian: apt install kcat)', 'kcat', '-V');
   return ['sh', program('applications.sh')];

@@ -39,6 +39,7 @@ export function installLibraries(note: (line: string) => void): Map<ClientKey, C
   return commands;
 }
 
+/** Runs one application with a real library, and throws `Broken` if it fails. */
 async function runReal(
   context: CaseContext,
   facts: PlayedClient,
@@ -72,6 +73,7 @@ async function runReal(
   });
 }
 
+/** Defines a case for each feature that runs the real libraries for which there is a command. */
 export const realCases = (commands: ReadonlyMap<ClientKey, Command>): CaseDefinition[] =>
   clientFeatures.map((feature) => {
     const emulated = columnCase(feature);

@@ -30,10 +30,12 @@ export class RunningProgram {
     });
   }
 
+  /** Sends the program SIGTERM. */
   askToEnd(): void {
     this.#child.kill('SIGTERM');
   }
 
+  /** Ends the program by closing its standard input. */
   kill(): void {
     this.#child.stdin.destroy();
   }

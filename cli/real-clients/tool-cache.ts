@@ -41,6 +41,7 @@ export function runTool(
 
 type Step = (folder: string) => void;
 
+/** Returns the folder behind a link if its installation is complete. */
 const completeAt = (link: string): string | undefined =>
   existsSync(join(link, 'complete')) ? realpathSync(link) : undefined;
 
@@ -54,6 +55,7 @@ function orRemove(folder: string, step: Step): void {
   }
 }
 
+/** Fills and verifies a new folder, and points the link to it, unless another process has finished first. */
 function install(link: string, fill: Step, verify: Step): string {
   const folder = realpathSync(mkdtempSync(`${link}-`));
   orRemove(folder, fill);

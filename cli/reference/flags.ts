@@ -29,33 +29,42 @@ export interface ReferenceFlags {
 
 export const BOOTSTRAP_SERVERS = 'controller.quorum.bootstrap.servers';
 
-/** The quorum keeps its voters in the log, and this node finds it by the addresses of other controllers. */
+/**
+ * Whether the quorum keeps its voters in the log, and this node finds it by the addresses of other
+ * controllers.
+ */
 export const joins = ({ config }: ReferenceFlags): boolean => Boolean(config[BOOTSTRAP_SERVERS]?.trim());
 
 /** Kafka's setting for the controllers, and for the brokers in ZooKeeper mode, of a migration to KRaft. */
 export const MIGRATION = 'zookeeper.metadata.migration.enable';
+/** Whether the settings turn on the migration from ZooKeeper. */
 export const migrates = ({ config }: ReferenceFlags): boolean =>
   /^\s*true\s*$/i.test(config[MIGRATION] ?? '');
 
+/** Collects the values of a repeated flag that names paths. */
 export const paths = (path: string, before: string[] = []): string[] => [...before, path];
 
+/** Parses the value of `--release`. */
 export function releaseName(text: string): ReleaseName {
   const release = releasesByName.get(text);
   if (release === undefined) throw new InvalidArgumentError('Use 4.3 or 3.9.');
   return release;
 }
 
+/** Parses a flag's value as a whole number that is not negative. */
 export function wholeNumber(text: string): number {
   if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError('It must be a whole number.');
   return Number(text);
 }
 
+/** Parses a flag's value as a port. */
 export function portNumber(text: string): number {
   const port = wholeNumber(text);
   if (port > 65_535) throw new InvalidArgumentError('A port is at most 65535.');
   return port;
 }
 
+/** Parses `id@host:port`, and adds it to the earlier addresses. */
 export function addresses(text: string, before: readonly ControllerAddress[] = []): ControllerAddress[] {
   const [, id, host, port] = /^(\d{1,9})@(.+):(\d{1,5})$/.exec(text) ?? [];
   if (id === undefined || host === undefined || port === undefined)
@@ -63,6 +72,7 @@ export function addresses(text: string, before: readonly ControllerAddress[] = [
   return [...before, { id: Number(id), host, port: portNumber(port) }];
 }
 
+/** Parses a flag's value as a cluster id. */
 export function clusterId(text: string): string {
   if (!/^[A-Za-z0-9_][A-Za-z0-9_-]{21}$/.test(text)) {
     throw new InvalidArgumentError('It must be 22 characters of base64url that do not begin with a hyphen.');
@@ -70,6 +80,7 @@ export function clusterId(text: string): string {
   return text;
 }
 
+/** Parses `name=value`, and adds it to the earlier settings. */
 export function setting(text: string, settings: Record<string, string>): Record<string, string> {
   const equals = text.indexOf('=');
   if (equals < 1) throw new InvalidArgumentError('Write it as name=value.');

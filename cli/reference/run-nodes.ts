@@ -26,6 +26,7 @@ const INTERNAL_REPLICAS = 'offsets.topic.replication.factor';
 const ONE_REPLICA =
   'Note: with one broker internal topics such as __consumer_offsets have one replica, not the three of a cluster.\n';
 
+/** Runs what the flags ask for until it ends: ZooKeeper, one node, or a cluster of child processes. */
 export async function runNodes(asked: ReferenceFlags): Promise<End> {
   const { mode, brokers, controllers, controller, combined, zookeeper, data, port, config } = asked;
   if (mode === 'zk' && brokers === 0) {
@@ -43,6 +44,7 @@ export async function runNodes(asked: ReferenceFlags): Promise<End> {
   });
 }
 
+/** Runs one node in this process. */
 async function runThisNode(flags: ReferenceFlags, ready: (line: string) => void): Promise<End> {
   const { runNode } = await import('../../reference/hosts/node/launch/run-node.ts');
   const { nodeId, clusterId, port, peerPort, zookeeper, config, release = newestRelease } = flags;
@@ -65,7 +67,9 @@ async function runThisNode(flags: ReferenceFlags, ready: (line: string) => void)
   return await runNode(options, ready);
 }
 
-/** Wrong settings are refused before any node has started. */
+/**
+ * Runs a cluster with a child process for each node. Wrong settings are refused before any node has started.
+ */
 async function runChildren(flags: ReferenceFlags): Promise<End> {
   const { runCluster } = await import('../../reference/hosts/node/launch/run-cluster.ts');
   const {
@@ -100,7 +104,10 @@ async function runChildren(flags: ReferenceFlags): Promise<End> {
   );
 }
 
-/** Settings among which a secret can be are in a private file while the cluster runs. */
+/**
+ * Calls `run` with the arguments that pass the settings to the nodes. Settings among which a secret can be
+ * are in a private file while the cluster runs.
+ */
 async function withSettingArgs(
   { config, hasPrivateSettings }: ReferenceFlags,
   run: (args: string[]) => Promise<End>,
@@ -115,5 +122,7 @@ async function withSettingArgs(
   }
 }
 
+/** Writes to standard output. */
 const write = (line: string): void => void process.stdout.write(line);
+/** The command line that starts `ktck reference` as this process was started. */
 const thisCommand = (): string[] => [process.execPath, ...process.execArgv, process.argv[1]!, 'reference'];

@@ -5,9 +5,11 @@ import { BOOTSTRAP_SERVERS, joins, MIGRATION, migrates, type ReferenceFlags } fr
 
 const MOST_BROKERS = 9;
 
+/** Says why the flags of `ktck reference` do not fit together, if they do not. */
 export const usageFault = (flags: ReferenceFlags): string | undefined =>
   flags.mode === 'zk' ? zkUsageFault(flags) : kraftUsageFault(flags);
 
+/** Says which flags do not fit together in KRaft mode. */
 function kraftUsageFault(flags: ReferenceFlags): string | undefined {
   const { mode, brokers, controllers, controller, data, nodeId, zookeeper } = flags;
   if (mode !== 'kraft') return `There is no mode ${mode}: use --mode kraft or --mode zk.`;
@@ -27,6 +29,7 @@ function kraftUsageFault(flags: ReferenceFlags): string | undefined {
   return voterFault(flags, isCluster);
 }
 
+/** Says what is wrong with the flags for a quorum whose voters can change. */
 function voterFault(flags: ReferenceFlags, isCluster: boolean): string | undefined {
   const { controller = [], nodeId, standalone = false } = flags;
   if (!standalone && !joins(flags)) return undefined;
@@ -39,7 +42,10 @@ function voterFault(flags: ReferenceFlags, isCluster: boolean): string | undefin
     : undefined;
 }
 
-/** Of a controller. A broker in KRaft mode does not have the setting any more. */
+/**
+ * Says what is wrong with the flags of a controller that migrates. A broker in KRaft mode does not have the
+ * setting any more.
+ */
 function migrationFault({
   combined,
   controller,
@@ -53,6 +59,7 @@ function migrationFault({
   return zookeeper === undefined ? `${MIGRATION} needs --zookeeper.` : undefined;
 }
 
+/** Says which flags do not fit together in ZooKeeper mode. */
 function zkUsageFault(flags: ReferenceFlags): string | undefined {
   const { brokers, controllers, controller, combined, data, nodeId, release, zookeeper } = flags;
   const isOne = brokers === 1 && zookeeper !== undefined;

@@ -55,11 +55,13 @@ export class CheckedAttempts {
     return [{ kind: 'log', label: 'the deciding checks', ...stored, bytes: bytes.length }];
   };
 
+  /** Finds the checks that were noted for the attempt with this evidence. */
   of({ evidence }: CaseResult): CheckedAttempt | undefined {
     return evidence.map(({ path }) => this.#byPath.get(path)).find(Boolean);
   }
 }
 
+/** Chooses the checks of an attempt that its short output shows, each with its exchange. */
 function checkedAttempt({ executed, judgement }: JudgedRun): CheckedAttempt {
   const { trace, frames, positions = [] } = executed;
   const exchangeAt = exchangesOf(frames);
@@ -82,6 +84,7 @@ function checkedAttempt({ executed, judgement }: JudgedRun): CheckedAttempt {
   return { checks: mostTelling(candidates, room, (check) => check), count: all.length, needsTimeline };
 }
 
+/** Whether the actual value of a check is the error of its response. */
 const showsError = (actual: string, exchange: Exchange | undefined): boolean =>
   exchange?.error !== undefined && actual.includes(exchange.error);
 
@@ -112,8 +115,9 @@ function exchangesOf(
 }
 
 /**
- * At most `count` entries, in their order. First come failures, then one check of each requirement, then the
- * refusals that the case has asked for, then the others. A check that repeats an earlier one is left out.
+ * Chooses at most `count` entries, in their order. First come failures, then one check of each requirement,
+ * then the refusals that the case has asked for, then the others. A check that repeats an earlier one is left
+ * out.
  */
 function mostTelling<Entry>(
   entries: readonly Entry[],

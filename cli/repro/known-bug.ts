@@ -83,6 +83,7 @@ function withBugsCounted(run: SubjectRun): SubjectRun {
   return { ...run, exitCode: 1, summary: { ...run.summary, exitCode: 1 } };
 }
 
+/** Says whether the run has reproduced the known bug. */
 function resultText(bug: BugEntry, { report }: SubjectRun): string {
   const failed = report?.cases.filter(({ verdict }) => verdict === 'fail') ?? [];
   const showing = failed.find((result) => faultsShownBy(result).some(({ id }) => id === bug.id));

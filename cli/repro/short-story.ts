@@ -27,6 +27,7 @@ export interface Story {
   readonly frames: ReadonlyMap<string, Uint8Array>;
 }
 
+/** Formats one run of a case briefly: its verdict, the deciding requests and checks, and its requirements. */
 export function shortStory({ result, attempt, frames }: Story, screen: Screen): string {
   const purpose = result.reqs[0] as RequirementId;
   const blocks = [
@@ -42,7 +43,7 @@ export function shortStory({ result, attempt, frames }: Story, screen: Screen): 
   return blocks.flatMap((lines) => (lines.length > 0 ? [`${lines.join('\n')}\n\n`] : [])).join('');
 }
 
-/** At most `count` lines as wide as the screen. Those after the first are indented. */
+/** Wraps a text into at most `count` lines as wide as the screen. Those after the first are indented. */
 function fitted(text: string, { columns }: Pick<Screen, 'columns'>, count = 1, indent = 0): string[] {
   const characters = [...harmless(text)];
   if (characters.length <= columns) return [characters.join('')];
@@ -52,6 +53,7 @@ function fitted(text: string, { columns }: Pick<Screen, 'columns'>, count = 1, i
   return [characters.slice(0, end).join(''), ...fitted(rest, { columns }, count - 1, indent)];
 }
 
+/** Formats the shown checks, each below the request and response that it is about. */
 function checkLines({ checks, count }: CheckedAttempt, screen: Screen): string[] {
   const byExchange = [...grouped(checks, ({ exchange }) => String(exchange?.ordinal)).values()];
   const linesOfEach = Math.min(3, Math.floor(requestLines / byExchange.length));
@@ -64,6 +66,7 @@ function checkLines({ checks, count }: CheckedAttempt, screen: Screen): string[]
 
 const withoutResponse = { closed: 'the connection was closed', timeout: 'no response in time' };
 
+/** Formats a request and its response as two lines. */
 function exchangeLines(exchange: ShownExchange | undefined): string[] {
   if (exchange === undefined) return [];
   const { api, version, request = '', response = '', error, node, atMs, what } = exchange;
@@ -75,13 +78,14 @@ function exchangeLines(exchange: ShownExchange | undefined): string[] {
   ];
 }
 
+/** Formats a check as ✓ or ✗ with its value. */
 function checkLine({ requirement, passed, at, actual, expected }: ShownCheck, screen: Screen): string[] {
   const found = `${requirement} ${at ? `${at}: ` : ''}${actual}`;
   const lines = passed ? fitted(`  ✓ ${found}`, screen) : [harmless(`  ✗ ${found}, expected ${expected}`)];
   return lines.map((line) => paint(screen, passed ? 'green' : 'red', line));
 }
 
-/** The requests and events of a client. */
+/** Formats the last requests and events of a client. */
 const logLines = ({ evidence }: CaseResult, frames: Story['frames'], screen: Screen): string[] =>
   evidence
     .filter(({ kind }) => kind === 'log')

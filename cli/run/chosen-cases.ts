@@ -25,7 +25,9 @@ export interface ChosenCases<Case> {
   readonly facts: Pick<Invocation, 'shard' | 'shardPlan'>;
 }
 
-/** The cases that no earlier run has begun, and then those of each step. */
+/**
+ * Divides the cases into steps: first those that no earlier run has begun, and then each set of `postponed`.
+ */
 export function inSteps<Case extends CaseFacts>(
   cases: readonly Case[],
   postponed: readonly ReadonlySet<string>[] = [],
@@ -35,6 +37,7 @@ export function inSteps<Case extends CaseFacts>(
   return [ofStep(-1), ...postponed.map((_, step) => ofStep(step))];
 }
 
+/** Selects the cases of a run by its selection and its shard. */
 export function chosenCases<Case extends CaseOutline>(
   all: readonly Case[],
   { selection, shard, durations = recordedDurations }: CaseRequest,

@@ -106,13 +106,13 @@ export async function continuedRun(
   const cases = [...renewed, ...unrepeated(rest.report, renewed, begun, selected)];
   for (const result of cases.filter(({ replaces }) => replaces))
     request.progress.note(
-      `${nameOf(result)} now has the result "${attemptText(result)}". Before: ${attemptText(result.replaces!)}.`,
+      `${testNameOf(result)} now has the result "${attemptText(result)}". Before: ${attemptText(result.replaces!)}.`,
     );
   for (const result of earlier.cases.filter(
     (each) => hasFailed(each) && !selected.some(({ id }) => id === each.caseId),
   ))
     request.progress.note(
-      `${nameOf(result)} is not selected. The new report lacks its result: ${attemptText(result)}.`,
+      `${testNameOf(result)} is not selected. The new report lacks its result: ${attemptText(result)}.`,
     );
   const summary = withLeftOut(rest.report.summary, earlier, cases, selected);
   const both = merged([{ report: { ...rest.report, cases, summary } }, { report: known }]);
@@ -124,10 +124,10 @@ export async function continuedRun(
   return written;
 }
 
-const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
+const testNameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 
 /**
- * After the cases that have not run come those that ran in part, and last those that were tried. `undefined`
+ * Returns the sets of cases to postpone: those that ran in part, and last those that were tried. `undefined`
  * if all are alike.
  */
 function stepsOf(
@@ -151,12 +151,15 @@ function unrepeated(
   selected: readonly AnyCase[],
 ): CaseResult[] {
   if (summary.leftOut === undefined && footer.complete) return [];
-  const names = new Set(renewed.map(nameOf));
+  const names = new Set(renewed.map(testNameOf));
   const digests = new Set(selected.map(caseDigest));
-  return begun.filter((result) => !names.has(nameOf(result)) && digests.has(result.caseDigest));
+  return begun.filter((result) => !names.has(testNameOf(result)) && digests.has(result.caseDigest));
 }
 
-/** A case that has results of the earlier run is not left out, and is incomplete only if it was so then. */
+/**
+ * Corrects what the summary says was left out. A case that has results of the earlier run is not left out,
+ * and is incomplete only if it was so then.
+ */
 function withLeftOut(
   summary: Summary,
   earlier: Report,
@@ -175,7 +178,7 @@ function withLeftOut(
   const ids = { cases: cases!, partly: partly!, unfinished: unfinished.filter((id) => lacking.includes(id)) };
   const open = new Set<string>(selected.flatMap(({ id, checks }) => (lacking.includes(id) ? checks : [])));
   const requirements = leftOut.requirements.filter((id) => open.has(id));
-  const decided = new Set(results.map(nameOf));
+  const decided = new Set(results.map(testNameOf));
   const stillOpen = (earlier.summary.leftOut?.openWaits ?? []).filter(({ test }) => !decided.has(test));
   const openWaits = [...(leftOut.openWaits ?? []), ...stillOpen];
   const joined = { ...leftOut, ...ids, requirements, ...(openWaits.length > 0 && { openWaits }) };
@@ -183,22 +186,23 @@ function withLeftOut(
 }
 
 /**
- * The judge gets the earlier attempts of a case, as within a run. Only a case that has changed since begins
- * anew.
+ * Joins the new results with the unsettled ones of the earlier run. The judge gets the earlier attempts of a
+ * case, as within a run. Only a case that has changed since begins anew.
  */
 function withEarlier(now: readonly CaseResult[], unsettled: readonly CaseResult[]): CaseResult[] {
-  const results = new Map(now.map((result) => [nameOf(result), result]));
+  const results = new Map(now.map((result) => [testNameOf(result), result]));
   for (const earlier of unsettled) {
-    const later = results.get(nameOf(earlier));
+    const later = results.get(testNameOf(earlier));
     if (later === undefined) {
-      if (hasFailed(earlier)) results.set(nameOf(earlier), earlier);
+      if (hasFailed(earlier)) results.set(testNameOf(earlier), earlier);
     } else if (later.caseDigest === earlier.caseDigest && later.verdict !== 'inapplicable')
-      results.set(nameOf(earlier), resultAcrossRuns(earlier, later));
-    else results.set(nameOf(earlier), { ...later, replaces: attemptOf(earlier) });
+      results.set(testNameOf(earlier), resultAcrossRuns(earlier, later));
+    else results.set(testNameOf(earlier), { ...later, replaces: attemptOf(earlier) });
   }
   return [...results.values()];
 }
 
+/** The id of the quickest case that has passed among these, or else of the quickest of all. */
 function quickest({ cases }: Report, among: ReadonlySet<string>): string {
   const ran = cases.filter(({ caseId, verdict }) => verdict === 'pass' && among.has(caseId));
   return (ran.length > 0 ? ran : cases).reduce((a, b) => (a.durationMs <= b.durationMs ? a : b)).caseId;
@@ -239,8 +243,8 @@ function isSettled(
 }
 
 /**
- * An interrupted run may have ended within a case. Which versions a broker has is not known here: a case with
- * an axis of versions runs again.
+ * Whether the results cover every parameter value of a case. An interrupted run may have ended within a case.
+ * Which versions a broker has is not known here: a case with an axis of versions runs again.
  */
 function hasEveryAxis({ axes = {} }: AnyCase, results: readonly CaseResult[]): boolean {
   const sizes = Object.values(axes).map((axis) => ('api' in axis ? Number.NaN : axis.length));

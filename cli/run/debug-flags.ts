@@ -20,6 +20,7 @@ export interface DebugFlags {
   readonly hold?: boolean | undefined;
 }
 
+/** Adds the flags `--keep-data` and `--hold`. */
 export const addDebugFlags = (command: Command): Command =>
   command
     .option('--keep-data <dir>', 'after a failure, copy the data directories of the nodes into this folder')
@@ -45,6 +46,7 @@ export function prepareDebugging({ keepData, hold }: DebugFlags, subject?: Subje
   }
 }
 
+/** Whether a node's data directory exists and is not empty. */
 const hasFiles = ({ dataDir }: NodeDescription): boolean =>
   statSync(dataDir, { throwIfNoEntry: false })?.isDirectory() === true && readdirSync(dataDir).length > 0;
 

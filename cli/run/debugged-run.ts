@@ -32,6 +32,7 @@ export class DebuggedRun {
     this.#stop = stop;
   }
 
+  /** The options of the run, with the hooks for `--hold` and `--keep-data` if one is given. */
   get options(): RunOptions {
     const { hold = false, keepData } = this.#request;
     if (!hold && keepData === undefined) return this.#plain;
@@ -49,13 +50,17 @@ export class DebuggedRun {
     return { ...this.#plain, debugging, subject: this.#holdable(), listener: { ...listener, keepEvidence } };
   }
 
+  /** Keeps the cluster running until the user ends it, if `--hold` has stopped the run at a failure. */
   async holdAfterFailure(folder: string): Promise<void> {
     if (this.#heldAt === undefined || this.#request.signal?.aborted) return;
     const why = `at the failure of ${this.#heldAt}; report: ${folder}/report.html`;
     await holdCluster(this.#plain.subject, why, this.#plain.listener.note);
   }
 
-  /** One cluster at a time, which the runner can neither stop nor replace once it is held. */
+  /**
+   * Wraps the subject, so that it has one cluster at a time, which the runner can neither stop nor replace
+   * once it is held.
+   */
   #holdable(): Subject {
     const { openAnother: _, ...subject } = this.#plain.subject;
     const call: Subject['call'] = async (operation, args) =>
@@ -65,12 +70,16 @@ export class DebuggedRun {
     return { ...subject, call };
   }
 
+  /**
+   * Whether a failure of this requirement is one to debug: it was asked for, or else is not in the baseline.
+   */
   #counts(requirement: string): boolean {
     const { selection, debugged = selection.reqs, known } = this.#request;
     if (debugged.length > 0) return debugged.includes(requirement);
     return !known || !requirementsOf(known.baseline).includes(requirement);
   }
 
+  /** Copies the data after a failed case, and says whether the cluster is to be held. */
   async #afterCase(
     subject: Subject,
     ...[{ definition, axis }, trace]: Parameters<Debugging['isHeldAfter']>

@@ -14,6 +14,7 @@ const casesPerCore = 4;
 /** A broker that serves all cases alone must not be overloaded by them. */
 const mostOnOneCluster = 8;
 
+/** Chooses the default of `--jobs` by the processors and the free memory. */
 export function defaultJobs(
   { clock, openAnother }: Subject,
   note: (line: string) => void,

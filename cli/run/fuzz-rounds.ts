@@ -55,11 +55,13 @@ class TimedProgress extends Progress {
     this.#end = end;
   }
 
+  /** Also notes a test that has begun before the time was up. */
   override started(name: string): void {
     super.started(name);
     if (performance.now() < this.#endMs) this.#begunInTime.add(name);
   }
 
+  /** Also ends the round once the time is up and the tests that began in time have ended. */
   override judged(result: CaseResult): void {
     super.judged(result);
     this.#begunInTime.delete(caseName(result.caseId, result.axes));
@@ -67,6 +69,7 @@ class TimedProgress extends Progress {
   }
 }
 
+/** Runs the selected cases with one new seed after the other, until one fails or the time is up. */
 export async function fuzzRounds(fuzzing: Fuzzing): Promise<Fuzzed> {
   const { request, timeMs, screen } = fuzzing;
   const endMs = performance.now() + timeMs;
@@ -111,12 +114,14 @@ export async function fuzzRounds(fuzzing: Fuzzing): Promise<Fuzzed> {
   }
 }
 
+/** Says how to accept the failures, so that fuzzing can go on past them. */
 function baselineAdvice(folder: string, file: string | undefined): string {
   const update = `ktck baseline update ${quoted(folder)}${file === undefined ? '' : ` --baseline ${quoted(file)}`}`;
   const then = file === undefined ? ', and add --baseline ktck.baseline.yaml' : '';
   return `To keep fuzzing past these failures, accept them with ${asTyped(update)}${then}\n`;
 }
 
+/** Lists the skipped cases with their reasons. */
 function notPlayedText(results: readonly CaseResult[]): string {
   const lines = results
     .filter(isSkipped)

@@ -18,6 +18,7 @@ const sampleMs = 100;
 /** Why a run was stopped. */
 export const diskIsFull = 'a full temporary directory (TMPDIR)';
 
+/** Says that the temporary directory is full, if it is. */
 function whyFull(): string | undefined {
   let space: fs.StatsFs;
   try {
@@ -34,6 +35,7 @@ function whyFull(): string | undefined {
   return `the temporary directory ${tmpdir()} is full (${left} left): free up space, or set TMPDIR to another disk`;
 }
 
+/** Refuses to begin if the temporary directory is full. */
 export function requireTemporarySpace(): void {
   const why = whyFull();
   if (why !== undefined) throw new CommandError(exitCodes.usage, `Nothing was tested, because ${why}.`);
@@ -76,6 +78,7 @@ export class MachineWatch {
     return this.#full !== undefined;
   }
 
+  /** Notes whether the runner was blocked since the last call, and whether the disk is full. */
   sample(): void {
     const [fromMs, toMs] = [this.#sampledMs, performance.now()];
     this.#sampledMs = toMs;
@@ -92,6 +95,7 @@ export class MachineWatch {
     return trouble && explains(trouble, symptom) ? trouble.cause : undefined;
   };
 
+  /** Returns the trouble of the machine in this period: a full disk or a blocked runner. */
   troubleBetween(fromMs: number, toMs: number): Trouble | undefined {
     this.sample();
     if (this.#full && this.#full.fromMs <= toMs) return { kind: 'disk', cause: this.#full.cause };

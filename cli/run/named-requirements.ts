@@ -4,10 +4,14 @@ import { plannedMs, recordedDurations } from '../../conformance/runner/durations
 import { type ApiRow, apis } from '../../spec/protocol/api-keys.ts';
 import { type RequirementId, requirementIds, requirements } from '../../spec/requirements/index.ts';
 
+/** Finds an API by its name, in any letter case. */
 export const apiNamed = (word: string): ApiRow | undefined =>
   apis.find(({ name }) => name.toLowerCase() === word.toLowerCase());
 
-/** For an API, the requirements of brokers whose title or text names it. */
+/**
+ * Returns the requirement with this id, or for an API the requirements of brokers whose title or text names
+ * it.
+ */
 export function requirementsNamed(word: string): RequirementId[] {
   const api = apiNamed(word);
   if (api === undefined) return requirementIds.filter((id) => id === word.toUpperCase());
@@ -18,6 +22,7 @@ export function requirementsNamed(word: string): RequirementId[] {
   });
 }
 
+/** Rates how much a case needs of a broker. */
 const demandsOf = ({ needs = [], apis: used = {}, config, controllers, isDrawn }: CaseOutline): number =>
   needs.length + Object.keys(used).length + 5 * [config, controllers, isDrawn].filter(Boolean).length;
 

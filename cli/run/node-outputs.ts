@@ -13,7 +13,10 @@ import { claimFolder, makeDirectories } from './report-folder.ts';
 
 const mark = '[ktck: the output of ';
 
-/** With `keepsFormer` the files are added to those that the folder has. */
+/**
+ * Returns a function that creates a file in the report's folder for the output of a node. With `keepsFormer`
+ * the files are added to those that the folder has.
+ */
 export function outputFilesIn(
   reportFolder: string,
   keepsFormer = false,
@@ -32,6 +35,7 @@ export function outputFilesIn(
   };
 }
 
+/** Creates the folder of the output files, and removes ktck's former ones unless they are to be kept. */
 function prepared(folder: string, keepsFormer: boolean): string {
   makeDirectories(folder);
   for (const entry of keepsFormer ? [] : readdirSync(folder, { withFileTypes: true })) {
@@ -41,6 +45,7 @@ function prepared(folder: string, keepsFormer: boolean): string {
   return folder;
 }
 
+/** Whether a file begins with the mark of ktck's output files. */
 function isOwn(path: string): boolean {
   const start = Buffer.alloc(mark.length);
   const file = openSync(path, 'r');

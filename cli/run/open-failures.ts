@@ -18,9 +18,13 @@ import { isSameSubject } from './subject-reports.ts';
 
 export const verifyFolder = '.ktck/verify';
 
+/** The path of the file with a folder's open failures. */
 const fileIn = (folder: string): string => join(folder, '.ktck-open.json');
 
-/** Call it before the run replaces the report. */
+/**
+ * Saves the failures that earlier reports in the folder have left open. Call it before the run replaces the
+ * report.
+ */
 export function keepOpenFailures(request: RunRequest): void {
   const folder = reportPath(request);
   const [last] = folder === repeatFolder ? [] : storedIn(join(folder, 'report.json'));
@@ -53,21 +57,23 @@ export function settleOpenFailures({ report, folder }: SubjectRun): string[] {
   ];
 }
 
-/** What `last`, the report in the folder, leaves open of earlier ones. */
+/** Reads the failures of earlier reports that `last`, the report in the folder, leaves open. */
 export const readOpenFailures = (folder: string, last: Report): Report[] =>
   existsSync(fileIn(folder)) ? openAfter(last, readReports(fileIn(folder))) : [];
 
+/** Reduces the earlier reports of the same subject to the failures that `last` leaves open. */
 const openAfter = (last: Report, earlier: readonly Report[]): Report[] =>
   earlier
     .filter(({ header }) => isSameSubject(header.subject, last.header.subject))
     .flatMap((report) => openIn(report, last));
 
+/** Whether `later` tested the same subject after the other report had ended. */
 const follows = (later: Report, { header, footer }: Report): boolean =>
   later.header.startedAt > footer.finishedAt && isSameSubject(later.header.subject, header.subject);
 
 /**
- * Not by `readReport`: a damaged report must not prevent a run, nor add the requirements of its own cases to
- * it.
+ * Reads the reports in a file; none if it is damaged. It does not use `readReport`, because a damaged report
+ * must not prevent a run, nor add the requirements of its own cases to it.
  */
 function storedIn(file: string): Report[] {
   try {
@@ -80,6 +86,7 @@ function storedIn(file: string): Report[] {
   }
 }
 
+/** Writes the open failures of a folder, or removes their file if there are none. */
 function write(folder: string, open: readonly Report[]): void {
   if (open.length > 0) writeOutputFile(fileIn(folder), JSON.stringify(open));
   else rmSync(fileIn(folder), { force: true });

@@ -61,6 +61,7 @@ export async function runInVariants(
   return whole;
 }
 
+/** Runs the cases of one variant of the reference, and marks their results with it. */
 async function runShare(
   { cases, ...testedAs }: Share,
   options: RunOptions,
@@ -92,6 +93,7 @@ function sharesOf(cases: readonly CaseDefinition[]): Share[] {
     .filter((variant, at) => at === 0 || variant.cases.length > 0);
 }
 
+/** Whether a case can run on the reference with this release and mode. */
 function applies(definition: CaseDefinition, { release, mode }: Variant): boolean {
   const { since, until, checks, needs = [], apis = {}, axes = {} } = definition;
   const offered = capabilitiesOf({ isZk: mode === 'zk' });

@@ -14,7 +14,10 @@ import { reportPath, type SubjectRun, writeReport } from './run-report.ts';
 import { type RunRequest, runSubject } from './run-subject.ts';
 import type { Entry } from './verified-entries.ts';
 
-/** No repetition begins after `untilMs`, which counts from the start of the process. */
+/**
+ * Runs the cases of the entries, and repeats those that need more runs to decide. No repetition begins after
+ * `untilMs`, which counts from the start of the process.
+ */
 export async function verifyingRun(
   request: RunRequest,
   entries: readonly Entry[],
@@ -59,9 +62,11 @@ function roundsOf(entries: readonly Entry[]): Record<string, number> {
   return most;
 }
 
+/** Whether the run has a result of this test. */
 const hasCase = ({ report }: SubjectRun, name: string): boolean =>
   report?.cases.some((result) => nameOf(result) === name) ?? false;
 
+/** Merges the results of the further runs into the report of the first. */
 function joined(first: SubjectRun, further: readonly SubjectRun[]): SubjectRun {
   const [last] = further.slice(-1);
   if (first.report === undefined || last === undefined) return first;

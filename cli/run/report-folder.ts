@@ -60,6 +60,7 @@ export function claimFolder(path: string): string {
   }
 }
 
+/** Locks a report's folder for this process. Returns false if another run has it. */
 function lock(folder: string): boolean {
   makeDirectories(folder);
   if (locks.has(folder)) return true;
@@ -82,6 +83,7 @@ export function releaseLocks(): void {
   process.off('exit', releaseLocks);
 }
 
+/** Runs `open`, and reports its failure as a folder that cannot be written. */
 function opening<Result>(path: string, open: () => Result): Result {
   try {
     return open();
@@ -95,8 +97,8 @@ function opening<Result>(path: string, open: () => Result): Result {
 }
 
 /**
- * As `mkdir -p`. Node's own recursive call never returns where a parent is there and refuses with ENOENT, as
- * /proc does.
+ * Creates a directory with its parents, as `mkdir -p` does. Node's own recursive call never returns where a
+ * parent is there and refuses with ENOENT, as /proc does.
  */
 export function makeDirectories(path: string): void {
   if (existsSync(path)) {

@@ -21,6 +21,7 @@ export interface ReproChoice extends Pick<RunRequest, 'seed' | 'profiles' | 'rel
 
 const mostCases = 3;
 
+/** Chooses the cases that `ktck repro` runs for a pattern, a requirement or an API. */
 export async function reproChoice(word: string, address: string): Promise<ReproChoice> {
   const suite = await outlineSuite();
   const ids: readonly string[] = requirementsNamed(word);

@@ -38,6 +38,7 @@ export function runOnDirectory(request: ReportRequest, claims: Claims, seed: num
   return report.finish({ results, leftovers: [] });
 }
 
+/** Lists the files below a path, down to this depth. */
 function filesIn(tree: DirectoryTree, path: string, depth: number): string[] {
   return tree.list(path).flatMap(({ name, kind }) => {
     const below = joinPath(path, name);
@@ -46,7 +47,7 @@ function filesIn(tree: DirectoryTree, path: string, depth: number): string[] {
   });
 }
 
-/** The bytes of the finding and some around them. */
+/** Stores the bytes of a finding, and some around them, as evidence. */
 function bytesOf(tree: DirectoryTree, finding: Finding, report: RunReport): Evidence | undefined {
   const { file, start, end } = finding;
   if (start === undefined || end === undefined) return undefined;

@@ -42,6 +42,7 @@ interface EndingOptions {
   readonly verbose?: boolean | undefined;
 }
 
+/** Formats what a run prints at its end: failures, tables, remarks, next commands and totals. */
 export function endingText(run: SubjectRun, screen: Screen, options: EndingOptions = {}): string {
   const { report, summary } = run;
   const { changes = [], rows, verbose } = options;
@@ -95,14 +96,16 @@ export function totalLines({ report, summary, folder }: SubjectRun, screen: Scre
   ].join('');
 }
 
-/** Empty for the exit code 0. */
+/** Formats the line that explains the exit code; empty for 0. */
 export const exitLine = ({ exitCode, exitReason }: Summary, screen: Screen): string =>
   exitReason ? paragraph(harmless(exitReason), screen, leadOf(`Exit ${exitCode}`)) : '';
 
 type Rows = Readonly<Record<string, string | false | undefined>>;
 
+/** Formats the label at the beginning of a line. */
 const leadOf = (label: string): string => `  ${label.padEnd(10)}`;
 
+/** Formats each row that has a text, behind its label. */
 const rowsOf = (rows: Rows, format: (lead: string, text: string) => string): string[] =>
   Object.entries(rows).flatMap(([label, text]) => (text ? format(leadOf(label), harmless(text)) : []));
 
@@ -116,6 +119,7 @@ function roundsText(cases: Report['cases']): string | undefined {
   return `${counts}.${isTooFew ? ' One round is too few, because most bugs need several faults in a row.' : ''}`;
 }
 
+/** Collects the remarks at the end of a run by their labels, such as `Data`, `Faults` and `Next`. */
 function remarksOn(report: Report): Rows {
   const { cases, summary, header } = report;
   const bugs = faultsIn(cases).map(({ id }) => id);
@@ -154,6 +158,7 @@ function stageAdvice(report: Report): string | undefined {
   return nextStage?.isReached ? nextStage.text : undefined;
 }
 
+/** Collects the commands that are useful after this run, by their labels. */
 function commandsAfter({ header }: Report, { summary, folder }: SubjectRun): Rows {
   const { argv, shard } = header.invocation;
   const baseline = summary.exitCode === knownFailureGone ? header.baseline?.path : undefined;

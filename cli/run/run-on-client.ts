@@ -28,6 +28,7 @@ import { stopSignal } from './stop-signal.ts';
 /** A client mostly waits, once its process has started. */
 const casesPerCore = 6;
 
+/** Runs the cases for clients against a client's adapter, and writes the report. */
 export async function runOnClient(
   request: RunRequest,
   claims: Claims,

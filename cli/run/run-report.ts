@@ -113,6 +113,7 @@ export class RunReport {
     this.folder = openReportFolder(reportPath(request));
   }
 
+  /** Whether the report has its header. */
   get isOpened(): boolean {
     return this.#header !== undefined;
   }
@@ -163,6 +164,7 @@ export class RunReport {
     else progress.note(`Saved ${path}: copy it, and replay it with --cases FILE --select 'own/*'`);
   };
 
+  /** Completes and writes the report with the outcome of the run. */
   finish(outcome: RunOutcome): SubjectRun {
     this.#request.progress.end();
     if (!this.#request.isPart) noteReportFolder(this.folder.path);
@@ -178,11 +180,13 @@ export class RunReport {
     );
   }
 
+  /** Marks a result by the run's baseline and claims. */
   #compared(result: CaseResult): CaseResult {
     return compared(result, this.#request, this.#header?.subject.claims);
   }
 }
 
+/** Describes the baseline for the header of a report. */
 export function baselineFacts(known: ReportRequest['known']): Pick<Header, 'baseline'> {
   if (known === undefined) return {};
   const { path, baseline } = known;

@@ -57,8 +57,9 @@ export type { RunRequest };
 type WatchedRequest = RunRequest & { readonly machine: MachineWatch };
 
 /**
- * The default profiles: `protocol` for brokers, all for the reference, Apache Kafka and directories. Only the
- * opened `subject` shows the mode of a subject file or an adapter.
+ * Determines the profiles, release, features and mode that a subject claims. The default profiles are
+ * `protocol` for brokers, and all for the reference, Apache Kafka and directories. Only the opened `subject`
+ * shows the mode of a subject file or an adapter.
  */
 export function claimsOf(
   request: Pick<RunRequest, 'address' | 'profiles' | 'release' | 'features'>,
@@ -127,6 +128,7 @@ export async function runSubject(request: RunRequest): Promise<SubjectRun> {
   }
 }
 
+/** Runs the selected cases against an opened broker, and writes the report. */
 async function runOnBroker(
   request: WatchedRequest,
   opened: Subject,
@@ -209,6 +211,7 @@ async function runOnBroker(
   return finished;
 }
 
+/** Divides the cases into the passes of a run, by its budget and by what an earlier run has done. */
 function planOf(
   cases: readonly CaseDefinition[],
   { budget, postponed, durations = recordedDurations }: RunRequest,
@@ -224,12 +227,14 @@ function planOf(
   ];
 }
 
+/** Returns the probe of the broker's API versions, unless the subject needs none or `--skip` excludes it. */
 function probeFor({ address, selection }: RunRequest): VersionProbe | undefined {
   return !needsProbe(address) || wantsAxis(parsePatterns(selection.skip), probingCase, {})
     ? undefined
     : new VersionProbe();
 }
 
+/** Returns the listener that passes the runner's events to the progress and the report. */
 function listenerOf(
   request: WatchedRequest & { readonly stop: StopSignal; readonly claims: Claims; readonly subject: Subject },
   report: RunReport,
@@ -273,6 +278,7 @@ function listenerOf(
   };
 }
 
+/** Runs the cases for libraries against an opened library, and writes the report. */
 async function runOnLibrary(
   request: RunRequest,
   subject: LibrarySubject,

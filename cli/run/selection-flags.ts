@@ -12,7 +12,7 @@ export interface SelectionFlags {
   level?: Level[];
 }
 
-/** The flags that choose cases. */
+/** Adds the flags that choose cases. */
 export function addSelection(command: Command): Command {
   return command
     .option(
@@ -39,17 +39,22 @@ export const selectionOf = (flags: SelectionFlags): Selection => ({
   levels: flags.level ?? [],
 });
 
-/** An unknown word stays, because a file of `--cases` may define it. */
+/**
+ * Adds the requirements that a word names to the earlier ones. An unknown word stays, because a file of
+ * `--cases` may define it.
+ */
 function requirementList(value: string, previous: string[]): string[] {
   const named = requirementsNamed(value);
   return [...previous, ...(named.length > 0 ? named : [value])];
 }
 
+/** Adds a pattern, or with `@FILE` those of a file, to the earlier ones. */
 export const patterns = (value: string, previous: string[]): string[] => [
   ...previous,
   ...(value.startsWith('@') ? readPatterns(value.slice(1), 'The pattern file') : [value]),
 ];
 
+/** Returns a parser of a list with commas, each of whose items must be one of these words. */
 export function oneOf<Word extends string>(
   words: readonly Word[],
   fold: (text: string) => string,

@@ -30,7 +30,7 @@ const mostCandidates = 200;
 
 let attempts = 0;
 
-/** What these steps show on a new cluster, the most serious first. */
+/** Plays the steps on a new cluster, and returns the causes of their failures, the most serious first. */
 async function causesOf(request: RunRequest, model: Model, steps: readonly Step[]): Promise<string[]> {
   if (request.signal?.aborted) return [];
   const id = `own/attempt-${++attempts}`;
@@ -51,6 +51,7 @@ async function causesOf(request: RunRequest, model: Model, steps: readonly Step[
   );
 }
 
+/** Shrinks a failing scenario with a new cluster for each attempt, and saves the result. */
 async function shrink(
   request: RunRequest,
   folder: string,
@@ -87,7 +88,7 @@ async function shrink(
   for (const step of smallest) progress.note(`  ${stepsText([step])}`);
 }
 
-/** The values that differ, if both have the same number of steps. */
+/** Names the values in which two scenarios differ, if both have the same number of steps. */
 function changesOf(before: readonly Step[], after: readonly Step[]): string | undefined {
   if (before.length !== after.length) return undefined;
   const changesAt = (step: Step, at: number): string[] =>
@@ -97,7 +98,10 @@ function changesOf(before: readonly Step[], after: readonly Step[]): string | un
   return after.flatMap(changesAt).join(', ');
 }
 
-/** For each such model that has a new failure in the run, the scenario that was saved last. */
+/**
+ * Shrinks the last saved scenario of each model that needs new clusters for that and has a new failure in the
+ * run.
+ */
 export async function shrinkOnNewClusters(
   request: RunRequest,
   { report, folder, scenarios }: SubjectRun,

@@ -14,10 +14,14 @@ export interface StopSignal {
   end(reason: string): void;
 }
 
+/** The time at which cases must end, so that the report is written within the budget. */
 export const endOfBudget = (budgetMs: number): number =>
   budgetMs - Math.max(closingMs, budgetMs * closingShare);
 
-/** `budgetMs` counts from the start of the process. */
+/**
+ * Returns the signal that ends a run on an interruption or at the end of its budget. `budgetMs` counts from
+ * the start of the process.
+ */
 export function stopSignal(interruption: AbortSignal | undefined, budgetMs: number | undefined): StopSignal {
   const limit = new AbortController();
   const signal = AbortSignal.any([...(interruption ? [interruption] : []), limit.signal]);
@@ -64,8 +68,8 @@ let interruptibleWork = 0;
 export const isInterruptible = (): boolean => interruptibleWork > 0;
 
 /**
- * The first signal asks the work to end. The second ends the process at once; what the work has started is
- * then killed.
+ * Runs `work` with a signal that Ctrl-C aborts. The first signal asks the work to end. The second ends the
+ * process at once; what the work has started is then killed.
  */
 export async function whileInterruptible<Result>(
   work: (signal: AbortSignal) => Promise<Result>,

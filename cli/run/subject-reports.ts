@@ -20,6 +20,7 @@ const otherFolders = '.ktck/other-reports';
 const mostOthers = 20;
 const headerBytes = 256 * 1024;
 
+/** Normalises an address, so that different spellings of one subject are equal. */
 function canonicalAddress(address: string): string {
   const [, scheme, rest = ''] = /^(\w+):(.*)$/s.exec(address) ?? [];
   if (scheme === 'file' || scheme === 'dir') return `${scheme}:${resolve(rest)}`;
@@ -31,7 +32,10 @@ function canonicalAddress(address: string): string {
   return `tcp:${nodes.sort().join()}`;
 }
 
-/** An address with a subject file is also the subject of this file alone. */
+/**
+ * Whether two reports are about the same subject. An address with a subject file is also the subject of this
+ * file alone.
+ */
 export function isSameSubject(one: SubjectName, other: SubjectName): boolean {
   const has = ({ address, file }: SubjectName, wanted: string): boolean =>
     [address, ...(file ? [`file:${file.path}`] : [])]
@@ -40,6 +44,7 @@ export function isSameSubject(one: SubjectName, other: SubjectName): boolean {
   return has(one, other.address) || has(other, one.address);
 }
 
+/** Returns the items that `read` finds, or none if it throws. */
 function orNone<Item>(read: () => Item[]): Item[] {
   try {
     return read();
@@ -48,16 +53,20 @@ function orNone<Item>(read: () => Item[]): Item[] {
   }
 }
 
+/** Whether the search for reports enters a folder of this name. */
 const isSearched = (name: string): boolean => name === '.ktck' || !/^(\.|node_modules$)/.test(name);
 
+/** Lists a folder and those below it, down to this depth. */
 function foldersIn(folder: string, levels: number): string[] {
   const entries = levels === 0 ? [] : orNone(() => readdirSync(folder, { withFileTypes: true }));
   const below = entries.filter((each) => each.isDirectory() && isSearched(each.name));
   return [folder, ...below.flatMap(({ name }) => foldersIn(join(folder, name), levels - 1))];
 }
 
+/** Reads the folders of reports that lie outside the searched ones. */
 const notedFolders = (): string[] => orNone(() => readFileSync(otherFolders, 'utf8').trim().split('\n'));
 
+/** Remembers the folder of a report if the search for reports would not find it. */
 export function noteReportFolder(folder: string): void {
   const names = relative('.', folder).split(sep);
   if (names.length <= depth && names.every(isSearched)) return;
@@ -69,6 +78,7 @@ export function noteReportFolder(folder: string): void {
   }
 }
 
+/** Reads the header of the run in a folder, unless it is one of `ktck verify`. */
 function headerIn(folder: string): Header[] {
   const file = openSync(join(folder, 'events.ndjson'), 'r');
   try {

@@ -14,6 +14,7 @@ interface Event {
   readonly case?: CaseResult;
 }
 
+/** Parses a line of `events.ndjson`; nothing if it is incomplete. */
 function eventIn(line: string): Event[] {
   try {
     return [JSON.parse(line) as Event];
@@ -22,6 +23,7 @@ function eventIn(line: string): Event[] {
   }
 }
 
+/** Builds a report from the events of a run that was killed. */
 export function readUnendedRun(file: string): Report | undefined {
   const bytes = readFileSync(file);
   const events = bytes.toString('utf8').split('\n').flatMap(eventIn);

@@ -16,7 +16,7 @@ import type { RunListener, RunOptions } from '../../conformance/runner/execution
 import { Run, type RunOutcome } from '../../conformance/runner/scheduling/run.ts';
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 
-const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
+const testNameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 const ignore = (): void => undefined;
 const silent: RunListener = {
   opened: ignore,
@@ -26,12 +26,20 @@ const silent: RunListener = {
   keepEvidence: () => [],
 };
 
-/** The runner may have found it only when it restarted the cluster after the case. */
+/**
+ * Whether a check is about acknowledged data, which the runner may have found wrong only when it restarted
+ * the cluster after the case.
+ */
 const isOfRestart = ({ req }: CheckResult): boolean => ofAcknowledgedData.some((id) => id === req);
 
+/** Whether a result has a failure or warning that must be tried without the proxy. */
 const needsControl = (result: CaseResult): boolean =>
   (hasFailed(result) || result.verdict === 'warn') && !result.knownFault;
 
+/**
+ * Runs the cases. For a proxy it repeats the failed ones without it, and drops the failures that the cluster
+ * behind it has too.
+ */
 export async function runWithControl(options: RunOptions): Promise<RunOutcome> {
   const { subject, listener } = options;
   if (!subject.openUpstream) return await new Run(options).go();
@@ -45,13 +53,15 @@ export async function runWithControl(options: RunOptions): Promise<RunOutcome> {
   const direct = await control.results();
   const results = outcome.results.map((result) => {
     if (!needsControl(result)) return result;
-    const own = withoutSharedFailures(result, direct.get(nameOf(result)));
+    const own = withoutSharedFailures(result, direct.get(testNameOf(result)));
     listener.judged(own);
     return own;
   });
-  const open = outcome.results.filter((each) => needsControl(each) && !direct.has(nameOf(each)));
+  const open = outcome.results.filter((each) => needsControl(each) && !direct.has(testNameOf(each)));
   if (open.length > 0)
-    listener.note(`Not retried without the proxy, and counted as its failures: ${someOf(open.map(nameOf))}.`);
+    listener.note(
+      `Not retried without the proxy, and counted as its failures: ${someOf(open.map(testNameOf))}.`,
+    );
   return { ...outcome, results };
 }
 
@@ -66,23 +76,26 @@ class Control {
     this.#options = options;
   }
 
+  /** Queues a failed test for its run without the proxy, once. */
   add(failed: CaseResult): void {
-    if (this.#added.has(nameOf(failed))) return;
-    this.#added.add(nameOf(failed));
+    if (this.#added.has(testNameOf(failed))) return;
+    this.#added.add(testNameOf(failed));
     this.#waiting.push(failed);
     this.#working = this.#working.then(async () => await this.#run(this.#waiting.splice(0)));
     this.#working.catch(ignore); // `results` throws it.
   }
 
+  /** Waits for all runs without the proxy, and returns their results by test. */
   async results(): Promise<ReadonlyMap<string, CaseResult>> {
     await this.#working;
     return this.#results;
   }
 
+  /** Runs these tests on the cluster behind the proxy. */
   async #run(failed: readonly CaseResult[]): Promise<void> {
     const { subject, cases, claims, allowCrash, jobs, seed, timeoutScale, signal, listener } = this.#options;
     if (failed.length === 0 || signal?.aborted) return;
-    const select = failed.map(nameOf);
+    const select = failed.map(testNameOf);
     listener.note(`Failed through the proxy, and retried without it: ${someOf(select)}.`);
     const { call, diagnostics, stop } = await subject.openUpstream!();
     // With the same capabilities, each case runs in the same form. The proxy's own cluster may have stopped
@@ -98,7 +111,7 @@ class Control {
         failFast: false,
         listener: silent,
       }).go();
-      for (const result of results) this.#results.set(nameOf(result), result);
+      for (const result of results) this.#results.set(testNameOf(result), result);
     } catch (error) {
       if (!(error instanceof SubjectUnavailable)) throw error;
       listener.note(error.message);
@@ -108,7 +121,10 @@ class Control {
   }
 }
 
-/** Values differ from run to run, so two checks fail alike if rule, effect and error are the same. */
+/**
+ * Returns a key that is equal for two checks that fail alike: by rule, effect and error. Values differ from
+ * run to run.
+ */
 const kindOf = ({ req, clause, diag, consequence, exchange }: CheckResult): string =>
   JSON.stringify([req, clause, diag, consequence, exchange?.api, exchange?.error]);
 

@@ -32,16 +32,19 @@ export interface Sources {
   readonly open: readonly Report[];
 }
 
-/** The address of a subject has a colon before any slash. */
+/** Whether a word names a case. The address of a subject has a colon before any slash. */
 const isCase = (word: string): boolean => /^[\w*-]+\//.test(word);
 
+/** Whether a word names a failure: by its number, its requirement or its case. */
 export const isEntryName = (word: string): boolean => /^([a-z][a-z0-9]*-)*\d+$/i.test(word) || isCase(word);
 
+/** Reads the report of one folder, and the failures that are still open there. */
 export function sourcesIn(folder: string): Sources {
   const last = readReport(folder);
   return { folders: [folder], numbered: last, open: [last, ...readOpenFailures(folder, last)] };
 }
 
+/** Finds all reports of a subject, and the failures that are still open in them. */
 export function sourcesOf(subject: SubjectName): Sources {
   const usual = defaultFolder(subject.address);
   const found = reportFoldersOf(subject);
@@ -66,9 +69,10 @@ export function sourcesOf(subject: SubjectName): Sources {
   return { folders, numbered: first.last, open };
 }
 
+/** The time at which a run has ended. */
 const timeOf = ({ footer }: Report): number => Date.parse(footer.finishedAt);
 
-/** Without names all open entries. */
+/** Finds the entries with these names, or without names all open ones. It refuses an unknown name. */
 export function entriesNamed(names: readonly string[], { folders, numbered, open }: Sources): Entry[] {
   const all = open.flatMap((report) => entriesOf(report, report === numbered));
   if (names.length === 0) return all;
@@ -86,6 +90,7 @@ export function entriesNamed(names: readonly string[], { folders, numbered, open
   });
 }
 
+/** Finds the entries of a requirement or of a case in these reports. */
 function entriesCalled(name: string, reports: readonly Report[]): Entry[] {
   const listed = reports
     .flatMap((report) => entriesOf(report))
@@ -95,7 +100,10 @@ function entriesCalled(name: string, reports: readonly Report[]): Entry[] {
     : reports.flatMap(({ header, cases }) => entriesOf({ header, cases: resultsOf(name, cases) }));
 }
 
-/** An entry without a requirement is called by its number, or else by its case. */
+/**
+ * Converts the findings of a report into named entries. An entry without a requirement is called by its
+ * number, or else by its case.
+ */
 const entriesOf = (report: Pick<Report, 'header' | 'cases'>, hasNumbers = false): Entry[] =>
   findingsOf(report).map((finding) => ({
     ...finding,

@@ -16,6 +16,7 @@ import { withSubject } from '../subjects/own-subject.ts';
 
 const RECORDS = 5_000;
 
+/** Repeats the faults of a simulation as a soak on processes of the reference. */
 export async function replayOverTcp(
   plan: RunPlan,
   faults: readonly PlannedFault[],
@@ -34,11 +35,11 @@ export async function replayOverTcp(
   return result!;
 }
 
-/** In the order of the simulation, whose nodes are numbered from 1. */
+/** Lists the ids of a cluster's nodes in the order of the simulation, whose nodes are numbered from 1. */
 const nodesOf = ({ nodes, controllers, zookeeper }: Cluster): readonly number[] =>
   [...nodes, ...controllers, zookeeper].filter((node) => node !== undefined);
 
-/** Nothing for faults that only a simulation can have. */
+/** Converts a fault of a simulation into faults of a soak; none for one that only a simulation can have. */
 function scripted(fault: PlannedFault, nodes: readonly number[]): ScriptedFault[] {
   const { fromMs, untilMs } = fault;
   if (fault.kind === 'cut' || fault.kind === 'slow')

@@ -9,7 +9,7 @@ import type { RunOptions, RunPlan } from '../../reference/simulation/run-plan.ts
 import type { SimulationResult } from '../../reference/simulation/simulation.ts';
 import type { StateCoverage } from '../../reference/simulation/state-coverage.ts';
 
-/** Without what has not happened. */
+/** Lists the counts of a simulation, without those that are 0. */
 export const countsText = (counts: Counts): string =>
   (Object.entries(counts) as [CountName, number][])
     .filter(([, count]) => count > 0)
@@ -24,11 +24,13 @@ const successes: Readonly<Record<Mode, string>> = {
   migration: 'The cluster has migrated to KRaft mode with all acknowledged records and topics.',
 };
 
+/** Says who loses power, and when. */
 export function powerLossText({ victim, at, afterChanges }: PowerLoss): string {
   const later = afterChanges === 0 ? '' : `, znode changes since then: ${afterChanges}`;
   return `${victim === 'ZooKeeper' ? victim : `a ${victim}`} loses power in ${at}${later}`;
 }
 
+/** Summarises a plan by its duration, faults and clients. */
 export function planText({ faults, clients, durationMs, powerLoss }: RunPlan): string {
   const parts = [
     `${Math.ceil(durationMs / 1_000)} s`,
@@ -39,6 +41,7 @@ export function planText({ faults, clients, durationMs, powerLoss }: RunPlan): s
   return parts.join('; ');
 }
 
+/** Says whether a simulation has passed, has broken a rule, or is undecided. */
 export function verdictText(
   mode: Mode,
   violation: SimulationResult['violation'],
@@ -68,7 +71,10 @@ const effects: Readonly<Record<FaultKind, readonly CountName[]>> = {
   start: [],
 };
 
-/** Each effect is wanted once for every two virtual minutes, and at least once. */
+/**
+ * Lists the effects of faults that have happened too rarely. Each effect is wanted once for every two virtual
+ * minutes, and at least once.
+ */
 export function missingIn(
   counts: Counts,
   { mode, kinds, isTiered, isSecured }: Pick<RunOptions, 'mode' | 'kinds' | 'isTiered' | 'isSecured'>,

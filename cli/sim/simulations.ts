@@ -44,6 +44,7 @@ export async function runAll(plans: Iterable<RunPlan>, options: Simulations): Pr
   return coverage ?? {};
 }
 
+/** Runs the simulations on `jobs` threads, and returns their joined coverage. */
 async function runOnThreads(plans: Iterator<RunPlan>, { jobs, ended }: Simulations): Promise<StateCoverage> {
   let isOver = false;
   const next = (): RunPlan | undefined => (isOver ? undefined : plans.next().value);
@@ -65,6 +66,6 @@ async function runOnThreads(plans: Iterator<RunPlan>, { jobs, ended }: Simulatio
   }
 }
 
-/** In the package it lies beside this code, as JavaScript. */
+/** The URL of the worker's module. In the package it lies beside this code, as JavaScript. */
 const workerUrl = (): URL =>
   new URL(import.meta.url.endsWith('.ts') ? './sim-worker.ts' : './sim-worker.js', import.meta.url);
