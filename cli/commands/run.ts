@@ -319,7 +319,7 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
   if (outcome.report?.footer.complete === false) process.exit();
 }
 
-/** Comments and layout do not count. */
+/** Identifies a subject file by its path and a digest. Comments and layout do not count. */
 const fileFacts = ({ path, file }: Described): NonNullable<RunRequest['subjectFile']> => ({
   path,
   sha256: digest(canonical(file)),

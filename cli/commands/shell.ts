@@ -144,7 +144,7 @@ function treeText(entry: Entry, indent: string): string {
     .join('');
 }
 
-/** Texts and numbers as they are; the fields of a record as words. */
+/** Formats a value: texts and numbers as they are, and the fields of a record as words. */
 function valueText(value: Json): string {
   if (value === null || typeof value !== 'object') return String(value);
   if (Array.isArray(value)) return JSON.stringify(value);

@@ -47,7 +47,10 @@ const namedFields: Readonly<Record<string, string>> = {
   committed: 'commit:',
 };
 
-/** Invariants are checked at the end of a sweep, so the deciding request may precede the last trial. */
+/**
+ * The time from which a timeline begins. Invariants are checked at the end of a sweep, so the deciding
+ * request may precede the last trial.
+ */
 const startOf = ({ shownFromMs }: RunningClient, focus?: Focus): number =>
   (focus?.atMs ?? focus?.exchanges.at(-1)?.arrivedMs ?? shownFromMs) < shownFromMs ? 0 : shownFromMs;
 

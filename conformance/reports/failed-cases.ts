@@ -6,7 +6,7 @@ import { isKnownFailure } from '../verdict/exit-code.ts';
 
 const failed: readonly Verdict[] = ['fail', 'crash', 'timeout', 'inconclusive', 'harness-fault', 'kit-fault'];
 
-/** Names with axis values, which are patterns of `--select`. */
+/** Returns the names of the failed tests, which are patterns of `--select`. */
 export const failedCases = ({ cases }: Pick<Report, 'cases'>): string[] =>
   cases.filter(hasFailed).map(({ caseId, axes }) => caseName(caseId, axes));
 

@@ -48,7 +48,7 @@ function drawTemplate(api: string, random: Random, ofLane: Lane['values']): Temp
   return struct(messageOf(`${api}Request`).fields, [api]);
 }
 
-/** Entries of a list with the same name are about the same thing. */
+/** Names an entry of a template. Entries of a list with the same name are about the same thing. */
 export function nameOf(entry: Part): string {
   if (entry === null || typeof entry !== 'object') return String(entry);
   if (Array.isArray(entry)) return entry.map(nameOf).sort().join();

@@ -85,7 +85,7 @@ export const hasWholeIsr = ({ replicas, isr }: PartitionView): boolean =>
 export const survivesOneLoss = (view: PartitionView): boolean =>
   view.replicas.length >= 3 && hasWholeIsr(view);
 
-/** Replicas that get in sync are promised while all brokers run. */
+/** Describes a wait for all replicas to be in sync, which is promised while all brokers run. */
 export const replicasInSync = ({ lastReturn, isWhole }: Brokers, topic: string): Awaited => {
   const what = `all replicas of ${topic} in sync`;
   if (!isWhole) return preparation(what);

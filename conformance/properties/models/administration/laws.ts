@@ -191,7 +191,10 @@ async function unfinishedMove(walk: Walk): Promise<Difference | undefined> {
   return undefined;
 }
 
-/** Reassignments, and copies in another log directory. A broker that cannot answer lists none. */
+/**
+ * Lists the reassignments and the copies in another log directory that a broker reports. A broker that cannot
+ * answer lists none.
+ */
 async function movesListedAt({ brokers, topics }: Walk, node: number): Promise<string[]> {
   const { client } = brokers;
   const reassigned = client.versions('ListPartitionReassignments')
