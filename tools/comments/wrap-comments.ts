@@ -27,7 +27,7 @@ function parseProse(line: string): Prose | undefined {
 }
 
 /** Distributes the words over as few lines as possible. A word that is wider than a line stays whole. */
-function fill({ lead, nextLead, text }: Prose, width: number): string[] {
+function fill({ lead, nextLead, text }: Omit<Prose, 'marker'>, width: number): string[] {
   const [first, ...rest] = text.match(word) ?? [];
   const lines = [lead + first];
   for (const next of rest) {
