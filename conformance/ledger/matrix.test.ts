@@ -1,5 +1,6 @@
 import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { checkedState } from '../verdict/case-outcomes.ts';
 import { matrixPage } from './matrix.ts';
@@ -60,14 +61,27 @@ test('a violation links to its evidence, and a requirement without a case is not
   expect(text).toMatch(/PRD-007.* \| · \| · \| · \|/);
 });
 
-test('other products come first, and test doubles and Apache Kafka have their own overviews', () => {
-  const products = ['apache-kafka-1', 'kfake', 'reference', 'tansu'].map((name) => product(name, {}));
-  const heads = matrixPage({ ...ledger, products }).text.match(/^\| (feature|requirement) .*/gm);
+test('each column has the first and the last day of its results', () => {
+  const [head] = text.match(/^\| .*/gm);
+  expect(head.match(/(?<=<small>).+?(?=<\/small>)/g)).toEqual([
+    '2026-12-20',
+    '2026-12-20',
+    '2026-12-24<br>to 2026-12-26',
+  ]);
+});
+
+test('the page opens with the features, and each table with the specified release of Apache Kafka', () => {
+  const kafka = `apache-kafka-${newestRelease}`;
+  const products = ['apache-kafka-1', kafka, 'kfake', 'reference', 'tansu'].map((name) => product(name, {}));
+  const page = matrixPage({ ...ledger, products }).text;
+  expect(page.match(/^\| \w+/m)[0]).toBe('| feature');
+
+  const heads = page.match(/^\| (feature|requirement) .*/gm);
   expect(heads.slice(0, 4).map((head) => head.match(/(?<=\[)[^\]]+/g))).toEqual([
-    ['tansu', 'reference'],
-    ['kfake'],
-    ['apache-kafka-1'],
-    ['tansu', 'reference', 'kfake', 'apache-kafka-1'],
+    [kafka, 'tansu', 'reference'],
+    [kafka, 'kfake'],
+    [kafka, 'apache-kafka-1'],
+    [kafka, 'tansu', 'reference', 'kfake', 'apache-kafka-1'],
   ]);
 });
 
@@ -76,10 +90,11 @@ test.each([
   [['works', 'breaks', 'not offered'], '1/3'],
   [['not offered', 'not tested'], 'not offered'],
   [['not tested'], 'not tested'],
-])('the first table shows clients with the states %j as "%s"', (states, shown) => {
+])('the summary shows clients with the states %j as "%s"', (states, shown) => {
   const clients = states.map((state, at) => ({ client: `c${at}`, feature: 'groups', state, cause: 'why' }));
   const page = matrixPage({ ...ledger, products: [product('tansu', {}, { clients })] });
-  expect(page.text.match(/^\| .*/gm).slice(0, 2)).toEqual([
+  const [, summary] = page.text.split('## What clients can do');
+  expect(summary.match(/^\| .*/gm).slice(0, 2)).toEqual([
     '| product | storage | groups |',
     `| [tansu 1](products/tansu.md) | memory engine, debug build | ${shown} |`,
   ]);

@@ -1,5 +1,5 @@
 /**
- * The matrix of committed verdicts: what clients can do on each product, features against products, and a
+ * The matrix of committed verdicts: features against products, what clients can do on each product, and a
  * table of requirements for each feature.
  * `npm run verdicts` writes the page.
  *
@@ -7,6 +7,7 @@
  *         out is never counted as checked.
  */
 import type { Feature } from '../../spec/features/index.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { type Claims, isEnforced } from '../claims.ts';
 import type { ClientCell } from '../result.ts';
 import type { CaseEntry, Chapter, Ledger, Product } from './model.ts';
@@ -59,12 +60,16 @@ export const isReference = ({ file }: Product): boolean => file.startsWith('refe
 
 const isTestDouble = (product: Product): boolean => setupOf(product).kind === 'test double';
 
-/** Other brokers and proxies first, then the reference, the test doubles, and Apache Kafka. */
+/** Whether it is the release of Apache Kafka that the specification follows. Each table begins with it. */
+const isYardstick = ({ file }: Product): boolean => file === `apache-kafka-${newestRelease}`;
+
+/** The yardstick first, then other brokers and proxies, the reference, test doubles and other releases. */
 const inColumnOrder = ({ products }: Ledger): Product[] => [
+  ...products.filter(isYardstick),
   ...products.filter((product) => !isApacheKafka(product) && !isReference(product) && !isTestDouble(product)),
   ...products.filter(isReference).sort((a, b) => a.file.localeCompare(b.file)),
   ...products.filter(isTestDouble),
-  ...products.filter(isApacheKafka),
+  ...products.filter((product) => isApacheKafka(product) && !isYardstick(product)),
 ];
 
 function markOf(ledger: Ledger, product: Product, id: string): string {
@@ -93,11 +98,18 @@ function shortName({ products }: Ledger, { verdicts: { subject, claims } }: Prod
 
 const row = (cells: readonly (string | number)[]): string => `| ${cells.join(' | ')} |`;
 
+/** Returns the day on which a product was measured, or the first and the last day of several runs. */
+function datesOf({ verdicts }: Product): string {
+  const dates = runsOf(verdicts)
+    .map(({ date }) => date)
+    .sort();
+  return [...new Set([dates[0], dates.at(-1)])].join('<br>to ');
+}
+
 function tableHead(ledger: Ledger, first: string, products: readonly Product[]): string[] {
-  return [
-    row([first, ...products.map((product) => `[${shortName(ledger, product)}](${productPath(product)})`)]),
-    `|---|${':-:|'.repeat(products.length)}`,
-  ];
+  const headOf = (product: Product): string =>
+    `[${shortName(ledger, product)}](${productPath(product)})<br><small>${datesOf(product)}</small>`;
+  return [row([first, ...products.map(headOf)]), `|---|${':-:|'.repeat(products.length)}`];
 }
 
 /** The address of the requirements of a feature, for one product or for all. */
@@ -212,28 +224,30 @@ function overviewTable(ledger: Ledger, products: readonly Product[], address: Ad
 
 /** All but the tables of requirements. */
 export function matrixOverview(ledger: Ledger, address: Address): string {
-  const others = inColumnOrder(ledger).filter((product) => !isApacheKafka(product));
-  const brokers = others.filter((product) => !isTestDouble(product));
-  const doubles = others.filter(isTestDouble);
-  const newestKafka = ledger.products.filter(({ file }) => /^apache-kafka-[\d.]+$/.test(file)).slice(-1);
+  const products = inColumnOrder(ledger);
+  const yardstick = products.filter(isYardstick);
+  const brokers = products.filter((product) => !isApacheKafka(product) && !isTestDouble(product));
+  const doubles = products.filter(isTestDouble);
 
   return [
     '# Matrix',
-    '## What clients can do',
-    'A cell says for how many of the tested client libraries a feature works. The runner replays their recorded requests, and counts a library only if all its uses of the feature work. [The tables below](#what-works-for-which-client) name each library and cause.',
-    'A feature works **in part** if its simplest use works, and a further one breaks. The simplest uses are acknowledged writes (`produce`), one member that reads and commits (`groups`), and creating and deleting a topic (`admin`). The further ones are acks=0, a second member in both orders of SyncGroup, and the other requests of admin clients.',
-    clientSummary([...brokers, ...newestKafka]),
-    'The results hold for this version and storage engine only. **Test doubles** are made for the tests of clients, and may omit a behaviour on purpose:',
-    clientSummary(doubles),
     '## Brokers and proxies',
-    'Requirements **met of those checked**, by feature. They include errors and rare sequences, and one bug can violate many of them, so a feature can work for clients and still have a low count. A cell opens its requirements. [Client libraries](clients.md) have their own page.',
+    'A cell shows how many requirements of a feature the product **met, of those that were checked**. Each column has the dates of its results.',
+    overviewTable(ledger, [...yardstick, ...brokers], address),
     legend,
-    overviewTable(ledger, brokers, address),
+    'A cell opens its requirements. They include errors and rare sequences, and one bug can violate many of them, so a feature can [work for clients](#what-clients-can-do) and still have a low count. [Client libraries](clients.md) have their own page.',
     'ZK marks a whole run in ZooKeeper mode. The column "reference" runs each case in KRaft mode, or in ZooKeeper mode if the case needs it.',
     '## Test doubles',
-    overviewTable(ledger, doubles, address),
+    'A test double is a fake broker for the tests of clients. It may omit a behaviour on purpose.',
+    overviewTable(ledger, [...yardstick, ...doubles], address),
     '## Apache Kafka',
-    overviewTable(ledger, ledger.products.filter(isApacheKafka), address),
+    overviewTable(ledger, products.filter(isApacheKafka), address),
+    '## What clients can do',
+    'A cell says for how many of the tested client libraries a feature works. The runner replays their recorded requests, and counts a library only if all its uses of the feature work. [The tables below](#what-works-for-which-client) name each library and cause.',
+    clientSummary([...yardstick, ...brokers]),
+    'A feature works **in part** if its simplest use works, and a further one breaks. The simplest uses are acknowledged writes (`produce`), one member that reads and commits (`groups`), and creating and deleting a topic (`admin`). The further ones are acks=0, a second member in both orders of SyncGroup, and the other requests of admin clients.',
+    'The results hold for this version and storage engine only. These are the test doubles:',
+    clientSummary(doubles),
     ...clientTables(ledger),
     '## Runs',
     '`npm run verdicts -- --all` repeats these runs. Each verdict is a measurement at one commit of this project; cases and runner may have changed since. A run of some cases keeps the verdicts of the others. Compare two products only where both were checked.',

@@ -1,5 +1,5 @@
 /**
- * The rule for retries: which failed checks a successful retry clears. docs/verdicts.md shows it as a table.
+ * The rule for retries: which failed checks a successful retry clears. README.md shows it as a table.
  *
  * Shape   pure functions of the response that was checked, and of what the check says that it compares. The
  *         lists below are closed.

@@ -5,6 +5,9 @@ import { h } from '../../conformance/reports/html/element.ts';
 /** Only these marks are compared; the others say that there is no verdict. */
 const verdicts = ['✓', '✗', 'K', '!'];
 
+/** The head of a column has a link to the product, and below it the dates of its results. */
+const productOf = (head: HTMLElement): string => head.querySelector('a')!.textContent;
+
 export function addMatrixFilter(matrix: HTMLElement): void {
   const table = matrix.querySelector('table')!;
   const heads = [...table.rows[0]!.cells].slice(1);
@@ -28,7 +31,7 @@ export function addMatrixFilter(matrix: HTMLElement): void {
     [
       h('fieldset', {}, [
         h('legend', {}, 'Products'),
-        heads.map((head) => box('product', head.cellIndex, head.textContent, (linked ?? head) === head)),
+        heads.map((head) => box('product', head.cellIndex, productOf(head), (linked ?? head) === head)),
         h('button', { type: 'button', onClick: showAll }, 'Show all'),
       ]),
       box('differences', 1, 'only where the verdicts differ', false),

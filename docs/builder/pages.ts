@@ -7,8 +7,10 @@
  */
 import { globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { isApacheKafka, isReference } from '../../conformance/ledger/matrix.ts';
 import type { Ledger } from '../../conformance/ledger/model.ts';
 import { productPages } from '../../conformance/ledger/product-page.ts';
+import { type Setup, setupOf } from '../../conformance/ledger/product-setups.ts';
 import { ledgerPages, type Page } from '../../conformance/ledger/render.ts';
 import { toursPath } from '../../conformance/ledger/tours.ts';
 import { derivedPages } from '../../tools/derived-pages.ts';
@@ -103,13 +105,28 @@ function decisionList(records: readonly SitePage[]): SitePage {
   };
 }
 
+const kindNames = {
+  broker: ['other broker', 'other brokers'],
+  proxy: ['proxy', 'proxies'],
+  'test double': ['test double', 'test doubles'],
+} as const;
+
+/** Counts the products of a kind, other than Apache Kafka and the reference. Releases of one count once. */
+function countText(products: Ledger['products'], kind: Setup['kind']): string {
+  const others = products.filter((product) => !isApacheKafka(product) && !isReference(product));
+  const { size } = new Set(others.map(setupOf).filter((setup) => setup.kind === kind));
+  const [one, several] = kindNames[kind];
+  return `**${size}** ${size === 1 ? one : several}`;
+}
+
 function withFigures(page: SitePage, { requirements, cases, mutants, products }: Ledger): SitePage {
   const current = [...requirements.values()].filter(({ status }) => !status);
+  const compared = (['broker', 'proxy', 'test double'] as const).map((kind) => countText(products, kind));
   const figures = [
     `[**${current.length.toLocaleString('en')}** requirements](generated/ledger.md)`,
     `**${cases.length.toLocaleString('en')}** test cases`,
-    `[**${mutants.length.toLocaleString('en')}** mutants that test the cases](guides/write-a-case.md#5-the-mutant)`,
-    `[**${products.length}** brokers and releases compared](generated/matrix.md)`,
+    `[**${mutants.length.toLocaleString('en')}** deliberate bugs that the cases must find](guides/write-a-case.md#5-the-mutant)`,
+    `[results of Apache Kafka, the reference, ${compared.slice(0, -1).join(', ')} and ${compared.at(-1)}](generated/matrix.md)`,
     `[**${currentFaults.length}** bugs in current releases of Apache Kafka, and ${olderFaults.length} only in older ones](generated/faults.md)`,
   ];
   return { ...page, text: page.text.replace('<!-- figures -->', figures.join(' · ')) };

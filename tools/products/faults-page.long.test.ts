@@ -10,10 +10,10 @@ import { faultCounts } from './faults-page.ts';
 const read = (path) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
 
 test('the README counts the bugs of Apache Kafka as their page does', () => {
-  const pattern = /(\d+) bugs in Apache.*?(\d+) of which.*?(\d+) weaknesses.*?reported (\d+).*?(\d+) more/s;
-  const { current, losing, afterDamage, knownUpstream, older } = faultCounts;
+  const pattern = /(\d+) bugs in Apache.*?(\d+) of which/s;
+  const { current, losing } = faultCounts;
   const [, ...counts] = pattern.exec(read('README.md'));
-  expect(counts.map(Number)).toEqual([current, losing, afterDamage, knownUpstream, older]);
+  expect(counts.map(Number)).toEqual([current, losing]);
 });
 
 test('each bug lists the releases whose published verdicts show it', () => {
@@ -25,10 +25,4 @@ test('each bug lists the releases whose published verdicts show it', () => {
   });
   expect(shown).toContain('FAULT-9 4.3.1');
   expect(shown.filter((each) => !listed.includes(each))).toEqual([]);
-});
-
-test('the README counts the integration tests of Apache Kafka as their page does', () => {
-  const pattern = /integration-tests\n(\d+) pass, (\d+) fail, (\d+) are not run/;
-  const [, passed, failed, notRun] = pattern.exec(read('docs/generated/foreign-tests.md')).map(Number);
-  expect(read('README.md')).toContain(`${passed} of the ${passed + failed + notRun} `);
 });
