@@ -9,6 +9,7 @@ import type { View } from '../acknowledged/state/partition-roles.ts';
 import { PartitionScope } from '../acknowledged/state/partition-scope.ts';
 import type { Scope } from '../acknowledged/state/scope.ts';
 import type { Scopes } from '../acknowledged/state/scopes.ts';
+import { lostElection } from './lost-election.ts';
 import type { NodeStates } from './node-states.ts';
 import { replicaHistory } from './replica-history.ts';
 
@@ -16,6 +17,7 @@ import { replicaHistory } from './replica-history.ts';
 export const factNames = [
   'exited',
   'lostTopic',
+  'lostElection',
   'acknowledgedAlone',
   'acknowledgedRetry',
   'acknowledgedWhenReplaced',
@@ -103,7 +105,10 @@ const isOfLostRecord = ({ violates, isAbsence, isCopy, replacement }: Contradict
 
 const listText = (nodes: readonly number[]): string => `[${nodes.join(', ')}]`;
 
-/** States the controller, the last fault and an exit. Only an earlier exit can explain a wrong response. */
+/**
+ * States the controller, the last fault, a forgotten election and an exit.
+ * Only an earlier exit can explain a wrong response.
+ */
 function clusterFacts(
   atMs: number,
   wrong: Contradiction | undefined,
@@ -113,7 +118,13 @@ function clusterFacts(
   const fault = nodes.lastFault(atMs);
   const controller = scopes.controllers.findLast((each) => each.atMs <= atMs);
   const former = scopes.controllers.findLast((each) => each.atMs <= (wrong?.earlier.atMs ?? atMs));
+  // Nobody may have asked for the metadata between the fault and the failure.
+  const untilMs = nodes.nextFaultMs(atMs);
   return {
+    lostElection: scopes.all
+      .filter((each) => each instanceof PartitionScope)
+      .map((partition) => lostElection(partition, untilMs))
+      .find(Boolean),
     exited: exit && `The process of ${nameOf(exit.node)} has exited by itself: it ${exit.text}.`,
     controller: controller && `The last known controller is node ${controller.node}.`,
     controllerLost:

@@ -43,6 +43,7 @@ export const rules: readonly Rule[] = [
 
   // How data was lost says more than the requirement under which a case has noticed it.
   { facts: ['lostTopic'], part: 'metadataLog' },
+  { facts: ['lostElection'], part: 'controllerState' },
   { facts: ['acknowledgedRetry'], part: 'retries' },
   { facts: ['acknowledgedAlone'], part: 'isr' },
   { facts: ['acknowledgedWhenReplaced'], part: 'commit' },

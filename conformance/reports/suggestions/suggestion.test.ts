@@ -117,6 +117,16 @@ test.each([
   expect(entryOf(cluster, loss).mechanism).toBe(mechanism);
 });
 
+test.each([
+  ['two nodes describe a new state in an old epoch', 'controllers', [1], [1, 3]],
+  ['only the replaced leader does', undefined, [1], [1]],
+  ['two nodes repeat an old state', undefined, [1, 2, 3], [1, 3]],
+])('a denied topic after which %s suggests %s', async (_, mechanism, isr, askedNodes) => {
+  const cluster = await afterFailover();
+  for (const node of askedNodes) cluster.leads(1, 't', 0, isr, node);
+  expect(entryOf(cluster, { ...stall, requirement: 'GUA-097' }).mechanism).toBe(mechanism);
+});
+
 const histories = {
   'no fault': async () => undefined,
   'a restart': async (cluster) => {
