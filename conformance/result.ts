@@ -277,6 +277,11 @@ export interface CaseResult {
   readonly whyUnread?: string;
   /** Over all attempts. Absent if there was no final read. */
   readonly readBack?: ReadBack;
+  /**
+   * The kinds of faults that the runner has performed during the attempt, such as `kill`, including those
+   * that found nothing to remove. Reports of earlier releases lack them.
+   */
+  readonly faults?: readonly string[];
   readonly startedAt: number;
   readonly durationMs: number;
   readonly checks: readonly CheckResult[];

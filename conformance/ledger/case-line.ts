@@ -7,9 +7,11 @@
  *         `3fa81c07d2e4 2026-12-26 0123abcd pass=7 warn=1; PRD-001 PRD-002=covered-warn`.
  *         The digest `-` says that the case has to run again. A third part has `partial` for a case that did
  *         not run in full, `codes` for one that has failed only on wrong error codes, and `detail` for a
- *         first test that violates its requirement although the feature works.
+ *         first test that violates its requirement although the feature works. A fourth part has the
+ *         requirements that have held without a fault that they speak of, as in `ACK-002=clean-stop,kill`.
  */
 import { features } from '../../spec/features/index.ts';
+import type { Fault } from '../../spec/requirements/faults.ts';
 import { type Assessment, assess } from '../verdict/assessment.ts';
 import { type CaseOutcome, hasOnly } from '../verdict/case-outcomes.ts';
 
@@ -40,11 +42,13 @@ export function caseLine(verdicts: CaseVerdicts, caseId?: string): string {
       .map(([name, value]) => (value === usualState ? name : `${name}=${value}`))
       .sort()
       .join(' ');
-  return `${digest} ${date} ${commit} ${words(counts)}; ${words(own)}${marks && `;${marks}`}`;
+  const unplayed = words(verdicts.unplayed ?? {});
+  const rest = unplayed ? `;${marks}; ${unplayed}` : marks && `;${marks}`;
+  return `${digest} ${date} ${commit} ${words(counts)}; ${words(own)}${rest}`;
 }
 
 export function parseCaseLine(line: string): CaseVerdicts {
-  const [[digest = noDigest, date = '', commit = '', ...counts] = [], own = []] = line
+  const [[digest = noDigest, date = '', commit = '', ...counts] = [], own = [], , unplayed = []] = line
     .split(';')
     .map((part) => part.match(/\S+/g) ?? []);
   const pairs = (words: readonly string[]): string[][] => words.map((word) => word.split('='));
@@ -54,6 +58,11 @@ export function parseCaseLine(line: string): CaseVerdicts {
     commit,
     counts: Object.fromEntries(pairs(counts).map(([name, count]) => [name, Number(count)])),
     states: Object.fromEntries(pairs(own).map(([id, state = usualState]) => [id, state])),
+    ...(unplayed.length > 0 && {
+      unplayed: Object.fromEntries(
+        pairs(unplayed).map(([id, faults]) => [id, faults!.split(',') as Fault[]]),
+      ),
+    }),
   };
 }
 

@@ -3,18 +3,22 @@
  * case.
  */
 
+import type { Fault } from '../../spec/requirements/faults.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { failedChecks, isFollowUp } from '../attempts.ts';
 import { type Claims, isEnforced } from '../claims.ts';
 import { countBy, grouped } from '../driver/grouped.ts';
 import type { CaseResult, RequirementState } from '../result.ts';
 import { failsFirstTest } from './first-tests.ts';
+import { unplayedFaults } from './unplayed-faults.ts';
 
 export interface CaseOutcome {
   /** The number of its results with each verdict. */
   readonly counts: Readonly<Record<string, number>>;
   /** The `checkedState` of each of its requirements, and `disputed` for others that its failures dispute. */
   readonly states: Readonly<Record<string, string>>;
+  /** For a requirement that has held: the faults that it speaks of, and under which it was not checked. */
+  readonly unplayed?: Readonly<Record<string, readonly Fault[]>>;
   /** It has not run with all parameters that apply, or only in a short form. */
   readonly isPartial?: boolean;
   /** It is a first test, and shows that its feature does not work. */
@@ -80,6 +84,15 @@ function outcomeOf(results: readonly CaseResult[], claims?: Claims): CaseOutcome
     return state === 'covered-pass' && isOpen ? 'untestable' : state;
   };
 
+  const unplayed = ids.flatMap((id) => {
+    if (stateOf(id) !== 'covered-pass') return [];
+    const faults = unplayedFaults(
+      id,
+      results.filter((each) => checkedState(id, [each]) === 'covered-pass'),
+    );
+    return faults.length > 0 ? [[id, faults] as const] : [];
+  });
+
   const failed = results.filter(({ verdict }) => verdict === 'fail');
   const disputed = failed.flatMap(failedChecks).flatMap(({ disputes }) => disputes ?? []);
   const totals = results.flatMap(({ parameterSets }) => parameterSets ?? []);
@@ -89,6 +102,7 @@ function outcomeOf(results: readonly CaseResult[], claims?: Claims): CaseOutcome
       ...disputed.map((id) => [id, 'disputed']),
       ...ids.map((id) => [id, stateOf(id)]),
     ]),
+    ...(unplayed.length > 0 && { unplayed: Object.fromEntries(unplayed) }),
     isPartial:
       totals.some((total) => total > totals.length) ||
       results.some(

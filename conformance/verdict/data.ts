@@ -21,6 +21,8 @@ export interface DataFacts {
   readonly held: CaseResult['held'];
   readonly evidence: readonly Evidence[];
   readonly readBack: ReadBack | undefined;
+  /** The kinds of faults that the runner has performed since the attempt began. */
+  readonly faults?: readonly string[];
   /** The parts of the check that were not done, each with its reason. */
   readonly leftOut: readonly string[];
   /** Why the last read has left data undecided. */
@@ -77,7 +79,7 @@ const asWrongOffset = (check: CheckResult): CheckResult =>
  */
 export function withData(own: CaseResult, data: DataFacts | undefined): CaseResult {
   if (data === undefined) return own;
-  const { evidence, readBack, whyUnread, noEffect, refusal, isPending } = data;
+  const { evidence, readBack, faults, whyUnread, noEffect, refusal, isPending } = data;
 
   // A user's own case may lose data on purpose.
   const isOwn = isOwnCase(own.caseId);
@@ -100,6 +102,7 @@ export function withData(own: CaseResult, data: DataFacts | undefined): CaseResu
     ),
     evidence: [...evidence, ...earlier],
     ...(readBack && { readBack }),
+    ...(faults && { faults }),
     ...(whyUnread && !isOwn && { whyUnread }),
     ...(leftOut.length > 0 && { leftOut }),
   };

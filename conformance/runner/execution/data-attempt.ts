@@ -6,7 +6,7 @@
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import { requirements } from '../../../spec/requirements/index.ts';
 import { CaseData } from '../../acknowledged/case-data.ts';
-import { faultWithoutEffect, incompleteFaults, kindOf } from '../../acknowledged/state/faults.ts';
+import { faultKinds, faultWithoutEffect, incompleteFaults, kindOf } from '../../acknowledged/state/faults.ts';
 import { FrameArchive } from '../../acknowledged/state/frame-archive.ts';
 import { Journal } from '../../acknowledged/state/journal.ts';
 import { journalToBytes } from '../../acknowledged/stored-journal.ts';
@@ -285,6 +285,7 @@ export class DataAttempt {
     if (this.isKept) journal.dropFrames();
 
     const off = this.#whyOff === undefined ? [] : [`the check of acknowledged data: ${this.#whyOff}`];
+    const { faults, withoutEffect } = faultKinds(journal.calls);
     const idle = faultWithoutEffect(journal.calls);
     return {
       isLogChecked:
@@ -297,6 +298,7 @@ export class DataAttempt {
       held: heldNames(observations, []),
       evidence,
       readBack,
+      faults: [...faults, ...withoutEffect],
       whyUnread: this.data.unreadable && isWrong ? undefined : whyUnread,
       leftOut: [...off, ...leftOut, ...incompleteFaults(journal.calls)],
       noEffect: idle && `the ${kindOf(idle)} removed nothing: ${idle.noEffect}`,

@@ -1,13 +1,15 @@
 /**
  * The state of each requirement in a run. Any case can violate a requirement, but only its deciding cases can
- * meet it.
+ * meet it. A requirement about faults must also have held under each of them, in any case.
  */
 
 import { featureOf } from '../../../spec/features/index.ts';
+import { faultsOfRequirement } from '../../../spec/requirements/faults.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { grouped } from '../../driver/grouped.ts';
 import { type CaseOutcomes, hasOnly } from '../case-outcomes.ts';
 import { decidingCases } from '../deciding-cases.ts';
+import { unplayedText } from '../unplayed-faults.ts';
 
 /** The worst first. Only published results have `known-fault`. */
 const violations = ['covered-fail', 'known-fault', 'covered-warn'];
@@ -62,6 +64,15 @@ export function requirementStates(
     return `its cases passed, but it is an exception to ${rule}, which this run has not shown to hold`;
   };
 
+  /** Names the faults of the requirement under which no case has seen it hold, if there are any. */
+  const missingFaultsOf = (id: string): string | undefined => {
+    const held = byRequirement.get(id)!.filter(({ state }) => state === 'covered-pass');
+    const unplayed = faultsOfRequirement(id).filter((fault) =>
+      held.every(({ caseId }) => outcomes.get(caseId)!.unplayed?.[id]?.includes(fault)),
+    );
+    return unplayed.length > 0 ? unplayedText(unplayed) : undefined;
+  };
+
   const standingOf = (id: string): Standing => {
     const own = byRequirement.get(id) ?? [];
     const violation = violations.find((each) => own.some(({ state }) => state === each));
@@ -72,7 +83,7 @@ export function requirementStates(
 
     const byMutant = (hasMutants && decidingCases[id]) || [own.map(({ caseId }) => caseId)];
     if (metInQuickRun?.has(id) ?? hasPassed(id, byMutant, outcomes)) {
-      const reason = metInQuickRun ? undefined : cancellationOf(id);
+      const reason = metInQuickRun ? undefined : (cancellationOf(id) ?? missingFaultsOf(id));
       return reason ? { state: 'undecided', reason } : { state: 'covered-pass' };
     }
     if (own.every(({ state }) => state === 'excluded')) return { state: 'excluded' };

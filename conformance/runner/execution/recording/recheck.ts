@@ -58,10 +58,11 @@ export const recheck: typeof recheckAttempt = async (recorded, ...rest) => {
     attempts.push(typeof again === 'string' ? result : withBlameOf(result, again));
   }
 
-  const { readBack } = recorded.result;
+  const { readBack, faults } = recorded.result;
   return {
     ...resultOf(attempts.sort((a, b) => a.attempt - b.attempt).map((own) => ({ own }))),
     ...(readBack && { readBack }),
+    ...(faults && { faults }),
   };
 };
 
