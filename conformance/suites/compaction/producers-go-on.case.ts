@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 import { replacedProducer } from './replaced-producer.ts';
@@ -30,10 +31,12 @@ export default defineCase({
     expect('CMP-007', retry.errorCode, 'error code of the last batch sent again').isError('NONE');
     expect('CMP-007', retry.baseOffset, 'base offset of the last batch sent again').equals(base);
     if (retry.baseOffset === base) evidence('recognised');
-    const gap = await produce(9);
-    expect('CMP-007', gap.errorCode, 'error code after a gap in the sequence').isError(
-      'OUT_OF_ORDER_SEQUENCE_NUMBER',
-    );
+    await independently(context, async () => {
+      const gap = await produce(9);
+      expect('CMP-007', gap.errorCode, 'error code after a gap in the sequence').isError(
+        'OUT_OF_ORDER_SEQUENCE_NUMBER',
+      );
+    });
     const next = await produce(6);
     expect('CMP-007', next.errorCode, 'error code of the next sequence').isError('NONE');
     if (next.errorCode === NONE) evidence('appended');

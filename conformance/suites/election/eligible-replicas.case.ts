@@ -4,6 +4,7 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { BROKER, DELETE, described, errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
@@ -155,12 +156,16 @@ async function switchFeature(context: CaseContext, cluster: FakeBrokers): Promis
     return firstErrorIn(await client.call('UpdateFeatures', 2, body));
   };
   const [upgrade, downgrade] = [1, 2];
-  expect('FEA-001', await update(-1, downgrade), 'error code for a negative level').isError(
-    'INVALID_UPDATE_VERSION',
-  );
-  expect('FEA-001', await update(1, 9), 'error code for an unknown upgrade type').isError(
-    'INVALID_UPDATE_VERSION',
-  );
+  await independently(context, async () => {
+    expect('FEA-001', await update(-1, downgrade), 'error code for a negative level').isError(
+      'INVALID_UPDATE_VERSION',
+    );
+  });
+  await independently(context, async () => {
+    expect('FEA-001', await update(1, 9), 'error code for an unknown upgrade type').isError(
+      'INVALID_UPDATE_VERSION',
+    );
+  });
   expect('ELE-031', await update(0, downgrade), 'error code when the feature is switched off')
     .isError('NONE')
     .orStop();

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { BROKER, DELETE, errorsOf, SET } from '../../testkit/admin/configs.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 
 const name = 'min.insync.replicas';
 
@@ -11,9 +12,12 @@ export default defineCase({
   apis: { IncrementalAlterConfigs: 0 },
   destructive: true,
 
-  async run({ client, cluster, expect }) {
-    const [ofOne] = await errorsOf(client, [[BROKER, String(cluster.nodes[0]), [[name, SET, '1']]]]);
-    expect('ELE-018', ofOne, 'error code of a value for one broker').isError('INVALID_CONFIG');
+  async run(context) {
+    const { client, cluster, expect } = context;
+    await independently(context, async () => {
+      const [ofOne] = await errorsOf(client, [[BROKER, String(cluster.nodes[0]), [[name, SET, '1']]]]);
+      expect('ELE-018', ofOne, 'error code of a value for one broker').isError('INVALID_CONFIG');
+    });
     const [ofAll] = await errorsOf(client, [[BROKER, '', [[name, DELETE, null]]]]);
     expect('ELE-018', ofAll, 'error code of the removal of the default').isError('INVALID_CONFIG');
   },

@@ -6,6 +6,7 @@ import {
 import type { FetchResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { zeroTopicId } from '../../driver/topics/topics.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import { fetchMany } from '../../testkit/records/fetches.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
@@ -23,7 +24,8 @@ export default defineCase({
   axes: { version: fewVersions, unknown: ['topic', 'partition'] },
   minEvidence: { woken: 1 },
 
-  async run({ client, expect, axis, evidence, topicName }) {
+  async run(context) {
+    const { client, expect, axis, evidence, topicName } = context;
     const name = topicName();
     const { topicId } = await client.createTopic(name);
     const version = versionAt(client, 'Fetch', axis.version);
@@ -51,13 +53,17 @@ export default defineCase({
     const isUnknown =
       axis.unknown === 'topic' && version >= 13 ? UNKNOWN_TOPIC_ID : UNKNOWN_TOPIC_OR_PARTITION;
 
-    const waited = await ask(asked(waitMs, true));
-    expect('FET-031', waited.elapsedMs, 'milliseconds until the response', 'duration').atLeast(waitMs - 1);
-    expect('FET-031', waited.errors, 'error codes after the wait', 'error').equals([NONE, isUnknown]);
+    await independently(context, async () => {
+      const waited = await ask(asked(waitMs, true));
+      expect('FET-031', waited.elapsedMs, 'milliseconds until the response', 'duration').atLeast(waitMs - 1);
+      expect('FET-031', waited.errors, 'error codes after the wait', 'error').equals([NONE, isUnknown]);
+    });
 
-    const alone = await ask(asked(longWaitMs, false));
-    expect('FET-031', alone.elapsedMs, 'milliseconds when nothing exists', 'duration').atMost(patienceMs);
-    expect('FET-031', alone.errors, 'error code when nothing exists', 'error').equals([isUnknown]);
+    await independently(context, async () => {
+      const alone = await ask(asked(longWaitMs, false));
+      expect('FET-031', alone.elapsedMs, 'milliseconds when nothing exists', 'duration').atMost(patienceMs);
+      expect('FET-031', alone.errors, 'error code when nothing exists', 'error').equals([isUnknown]);
+    });
 
     await connection.send('Fetch', version, asked(longWaitMs, true));
     await client.store(name, 0, await aBatch(client));

@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { expectAppended, expectRefused, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -30,8 +31,10 @@ export default defineCase({
     await client.createTopic(topic);
     const producer = await IdempotentProducer.openManual(client, topic);
     await expectAppended(context, 'IDM-009', topic, producer.bytes(0), { what: 'sequence 0' });
-    await expectRefused(context, 'IDM-002', topic, producer.bytes(9), {
-      what: 'a gap while the producer is known',
+    await independently(context, async () => {
+      await expectRefused(context, 'IDM-002', topic, producer.bytes(9), {
+        what: 'a gap while the producer is known',
+      });
     });
     await client.sleep(pauseMs);
     const latestMs = await wallClock(client);

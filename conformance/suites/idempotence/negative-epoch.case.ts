@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { expectAppended, expectRefused } from '../../testkit/records/appends.ts';
 
@@ -17,10 +18,12 @@ export default defineCase({
     const producer = await IdempotentProducer.openManual(client, topic);
     const negative = producer.bytes(0, { epoch: Number(axis.epoch) });
     const refuse = async (what: string): Promise<void> => {
-      const { errorCode } = await expectRefused(context, 'IDM-019', topic, negative, { what });
-      expect('IDM-019', errorCode, `error code for ${what}`, { api: 'Produce' }).isError(
-        'INVALID_PRODUCER_EPOCH',
-      );
+      await independently(context, async () => {
+        const { errorCode } = await expectRefused(context, 'IDM-019', topic, negative, { what });
+        expect('IDM-019', errorCode, `error code for ${what}`, { api: 'Produce' }).isError(
+          'INVALID_PRODUCER_EPOCH',
+        );
+      });
     };
     await refuse(`epoch ${axis.epoch} of an unknown producer`);
     await expectAppended(context, 'IDM-019', topic, producer.bytes(0), { what: 'the epoch it was given' });

@@ -43,7 +43,7 @@ export default defineCase({
       expect('IDM-017.1', codes, `error codes of request ${round + 1}`, 'error')
         .equals([0, 0, 0])
         .orStop();
-      for (const [at, index] of partitions.entries()) {
+      await context.eachExample(partitions.entries(), async ([at, index]) => {
         const stored = contents(await client.fetchAll(name, index)).map(({ value }) => value);
         expect('IDM-017.1', stored, `partition ${index} after request ${round + 1}`, {
           compares: 'log',
@@ -51,7 +51,7 @@ export default defineCase({
         })
           .equals(logs[at])
           .orStop();
-      }
+      });
     }
   },
 });

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { endOffset, expectAppended, expectRefused } from '../../testkit/records/appends.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
@@ -81,12 +82,14 @@ export default defineCase({
       if (retry.errorCode === 0) evidence('recognised');
       const after = (gap: number): Uint8Array =>
         bytesOf(producer, { ...last, sequence: (last.sequence + last.count + gap) % sequences, count: 1 });
-      const gap = await expectRefused(context, 'IDM-007', topic, after(2), {
-        what: `a gap of ${name} after the restart`,
+      await independently(context, async () => {
+        const gap = await expectRefused(context, 'IDM-007', topic, after(2), {
+          what: `a gap of ${name} after the restart`,
+        });
+        expect('IDM-007', gap.errorCode, 'error code of the batch after a gap', { api: 'Produce' }).isError(
+          'OUT_OF_ORDER_SEQUENCE_NUMBER',
+        );
       });
-      expect('IDM-007', gap.errorCode, 'error code of the batch after a gap', { api: 'Produce' }).isError(
-        'OUT_OF_ORDER_SEQUENCE_NUMBER',
-      );
       await expectAppended(context, 'IDM-007', topic, after(0), { what: `the next sequence of ${name}` });
     });
   },

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { expectAppended, expectRefused } from '../../testkit/records/appends.ts';
 import { fill } from '../../testkit/records/fetches.ts';
@@ -22,8 +23,10 @@ export default defineCase({
     await expectAppended(context, 'IDM-005', topic, producer.bytes(sequence), {
       what: `the first batch, at ${sequence}`,
     });
-    await expectRefused(context, 'IDM-002', topic, producer.bytes(next + 5), {
-      what: 'a gap behind the first batch',
+    await independently(context, async () => {
+      await expectRefused(context, 'IDM-002', topic, producer.bytes(next + 5), {
+        what: 'a gap behind the first batch',
+      });
     });
     // The sequence after the highest one belongs to IDM-006.
     if (next === 0) return;

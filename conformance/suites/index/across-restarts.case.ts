@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { continuesAt } from '../../testkit/records/fetches.ts';
 import { special, untilServed } from '../../testkit/records/list-offsets.ts';
@@ -53,12 +54,14 @@ async function expectLookups(context: CaseContext, one: Partition, when: string)
   evidence('times', times.size);
 
   const newest = stored.find(({ timestamp }) => stored.every((other) => other.timestamp <= timestamp));
-  const { errorCode, offset, timestamp } = await lookUp(client, one, special.largest);
-  expect('LOF-005.1', [errorCode, offset, timestamp], `error code, offset and largest timestamp ${what}`, [
-    'error',
-    'offset',
-    'time',
-  ]).equals([NONE, newest?.offset ?? -1n, newest?.timestamp ?? -1n]);
+  await independently(context, async () => {
+    const { errorCode, offset, timestamp } = await lookUp(client, one, special.largest);
+    expect('LOF-005.1', [errorCode, offset, timestamp], `error code, offset and largest timestamp ${what}`, [
+      'error',
+      'offset',
+      'time',
+    ]).equals([NONE, newest?.offset ?? -1n, newest?.timestamp ?? -1n]);
+  });
 
   await context.eachExample(
     stored.filter((each) => each.offset > each.baseOffset),

@@ -11,7 +11,7 @@ import { type Roles, rolesOf, whilePaused } from '../../testkit/cluster/held-fol
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { logStartOf } from '../../testkit/records/fetches.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
-import { expectResponse } from '../../testkit/records/replies.ts';
+import { responseIfAny } from '../../testkit/records/replies.ts';
 import { aBatch, longWaitMs, patienceMs, sendProduce } from '../../testkit/records/waiting-fetch.ts';
 
 /** Apache Kafka does not always end a waiting DeleteRecords before its timeout. */
@@ -77,26 +77,29 @@ function expectRefused(
   when: string,
   ofFetch: readonly string[],
 ): void {
-  const produced = expectResponse(expect, 'ISR-024', replies.produce, `reply to Produce ${when}`);
-  expect('ISR-024', readProduce(produced).errorCode, `error code of Produce ${when}`, {
-    api: 'Produce',
-    after,
-  }).isOneOfErrors(gone);
-  const fetched = expectResponse(expect, 'PURG-009', replies.fetch, `reply to Fetch ${when}`);
-  expect('PURG-009.1', readFetch(fetched).errorCode, `error code of Fetch ${when}`, {
-    api: 'Fetch',
-    after,
-  }).isOneOfErrors(ofFetch);
-  const { topics } = expectResponse<'DeleteRecords'>(
+  const produced = responseIfAny(expect, 'ISR-024', replies.produce, `reply to Produce ${when}`);
+  if (produced)
+    expect('ISR-024', readProduce(produced).errorCode, `error code of Produce ${when}`, {
+      api: 'Produce',
+      after,
+    }).isOneOfErrors(gone);
+  const fetched = responseIfAny(expect, 'PURG-009', replies.fetch, `reply to Fetch ${when}`);
+  if (fetched)
+    expect('PURG-009.1', readFetch(fetched).errorCode, `error code of Fetch ${when}`, {
+      api: 'Fetch',
+      after,
+    }).isOneOfErrors(ofFetch);
+  const deleted = responseIfAny<'DeleteRecords'>(
     expect,
     'DRC-010',
     replies.deletion,
     `reply to DeleteRecords ${when}`,
   );
-  expect('DRC-010', onlyRow(topics)?.errorCode, `error code of DeleteRecords ${when}`, {
-    api: 'DeleteRecords',
-    after,
-  }).isOneOfErrors([...gone, 'REQUEST_TIMED_OUT']);
+  if (deleted)
+    expect('DRC-010', onlyRow(deleted.topics)?.errorCode, `error code of DeleteRecords ${when}`, {
+      api: 'DeleteRecords',
+      after,
+    }).isOneOfErrors([...gone, 'REQUEST_TIMED_OUT']);
 }
 
 /** The error codes of the new leader for the latest offset, with versions 5 and 4. */

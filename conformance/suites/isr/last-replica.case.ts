@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { readProduce } from '../../driver/client/data-requests.ts';
 import { rolesOf } from '../../testkit/cluster/held-followers.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { readUpTo, untilInSync, untilLeader, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
 import { aBatch, patienceMs, sendProduce } from '../../testkit/records/waiting-fetch.ts';
@@ -33,14 +34,19 @@ export default defineCase({
     await cluster.stop(follower, 'kill');
     await sendProduce(client, connection, { topic: needsOne, records: await aBatch(client), timeoutMs });
     for (const topic of [needsOne, needsTwo]) await untilInSync(client, topic, [leader]);
-    const reply = await connection.receive(patienceMs);
-    const what = 'a Produce whose follower has left the ISR';
-    const { errorCode } = readProduce(expectResponse(expect, 'ISR-027', reply, `reply to ${what}`));
-    expect('ISR-027', errorCode, `error code of ${what}`).isError('NONE');
 
-    await cluster.restart(leader, 'clean');
-    await untilLeader(context, needsTwo, [leader], 'ELE-001');
-    const read = valuesOf(await readUpTo(client, needsTwo, 1n));
-    expect('ISR-028', read, 'records after a clean restart of the leader', 'records').equals(['a']);
+    const expectAnswer = async (): Promise<void> => {
+      const reply = await connection.receive(patienceMs);
+      const what = 'a Produce whose follower has left the ISR';
+      const { errorCode } = readProduce(expectResponse(expect, 'ISR-027', reply, `reply to ${what}`));
+      expect('ISR-027', errorCode, `error code of ${what}`).isError('NONE');
+    };
+    const readAfterRestart = async (): Promise<void> => {
+      await cluster.restart(leader, 'clean');
+      await untilLeader(context, needsTwo, [leader], 'ELE-001');
+      const read = valuesOf(await readUpTo(client, needsTwo, 1n));
+      expect('ISR-028', read, 'records after a clean restart of the leader', 'records').equals(['a']);
+    };
+    await independently(context, expectAnswer, readAfterRestart);
   },
 });

@@ -188,13 +188,18 @@ export default defineCase({
       };
     });
 
-    // A broker that replicates by majority or on shared storage ends here.
-    expect('ISR-020', seen.attempts, 'error codes of a batch and its retry while a follower lacks it', {
-      compares: 'error',
-      api: 'Produce',
-    })
-      .equals(seen.attempts.map(() => REQUEST_TIMED_OUT))
-      .orStop();
+    const waited = expect(
+      'ISR-020',
+      seen.attempts,
+      'error codes of a batch and its retry while a follower lacks it',
+      {
+        compares: 'error',
+        api: 'Produce',
+      },
+    ).equals(seen.attempts.map(() => REQUEST_TIMED_OUT));
+    // A broker that replicates by majority or on shared storage ends here. A wrong answer to the retry
+    // commits nothing.
+    if (seen.attempts[0] !== REQUEST_TIMED_OUT) waited.orStop();
     expect('ISR-025', seen.mixed, 'error codes with and without a follower, in both orders', 'error').equals([
       [NONE, REQUEST_TIMED_OUT],
       [REQUEST_TIMED_OUT, NONE],

@@ -1,5 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/subject/cluster.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import {
   checkpointBytes,
   checkpointRows,
@@ -76,16 +77,23 @@ export default defineCase({
     const sequenced = await served(context, topics.sequenced);
     await cluster.restart(cluster.nodes[0]!, how, (disk) => damage(context, disk, topics));
 
-    await untilServed(client, topics.ahead);
-    const fetched = await client.fetch(topics.ahead, 0, 0n, { maxWaitMs: 0 });
-    expect('CKP-005', fetched.highWatermark, 'high watermark').equals(BigInt(ahead.length));
-    await expectUnchanged(context, 'CKP-005', topics.ahead, ahead);
+    await independently(context, async () => {
+      await untilServed(client, topics.ahead);
+      const fetched = await client.fetch(topics.ahead, 0, 0n, { maxWaitMs: 0 });
+      expect('CKP-005', fetched.highWatermark, 'high watermark').equals(BigInt(ahead.length));
+      await expectUnchanged(context, 'CKP-005', topics.ahead, ahead);
+    });
 
-    await untilServed(client, topics.emptied);
-    expect('RCV-013', await served(context, topics.emptied), 'records of the emptied log', 'records').equals(
-      [],
-    );
-    await expectEnd(context, 'RCV-013', topics.emptied, 0n);
+    await independently(context, async () => {
+      await untilServed(client, topics.emptied);
+      expect(
+        'RCV-013',
+        await served(context, topics.emptied),
+        'records of the emptied log',
+        'records',
+      ).equals([]);
+      await expectEnd(context, 'RCV-013', topics.emptied, 0n);
+    });
 
     await untilServed(client, topics.sequenced);
     expect('RCV-014', await served(context, topics.sequenced), 'records').equals(sequenced);

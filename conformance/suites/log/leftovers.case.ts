@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import {
   checkpointBytes,
   createInSmallSegments,
@@ -60,7 +61,7 @@ export default defineCase({
       evidence('halfWritten');
     });
     await untilServed(client, littered);
-    await expectUnchanged(context, 'RCV-005', littered, before[0]);
+    await independently(context, () => expectUnchanged(context, 'RCV-005', littered, before[0]));
     await expectUnchanged(context, 'CKP-002', plain, before[1]);
     context
       .expect('CKP-002', (await client.listOffset(plain, 0, special.earliest)).offset, 'log start offset')

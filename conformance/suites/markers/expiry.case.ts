@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { endsOf } from '../../testkit/producers/markers.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { endsOnceStable, TxnWriter } from '../../testkit/producers/writers.ts';
@@ -33,12 +34,14 @@ export default defineCase({
       { intervalMs: 500 },
     );
     if (gap.errorCode === NONE) evidence('forgotten');
-    const strange = await open.send(5);
-    expect(
-      'MARK-025',
-      strange.errorCode,
-      'a batch after a gap, from the producer with an open transaction',
-    ).isError('OUT_OF_ORDER_SEQUENCE_NUMBER');
+    await independently(context, async () => {
+      const strange = await open.send(5);
+      expect(
+        'MARK-025',
+        strange.errorCode,
+        'a batch after a gap, from the producer with an open transaction',
+      ).isError('OUT_OF_ORDER_SEQUENCE_NUMBER');
+    });
     expect('MARK-025', (await endsOf(context, topic)).lastStableOffset, 'last stable offset').equals(first);
     const next = await open.send(1);
     expect('MARK-025', next.errorCode, 'its next sequence').isError('NONE');

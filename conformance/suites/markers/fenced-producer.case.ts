@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
 import { endOffset } from '../../testkit/records/appends.ts';
@@ -30,10 +31,14 @@ export default defineCase({
     });
     expect('MARK-011', await endOffset(client, topic), 'log end offset after both').equals(end);
     await next.begin();
-    const gap = await next.send(2);
-    expect('MARK-011', gap.errorCode, 'error code of a first batch of the new epoch with sequence 2').isError(
-      'OUT_OF_ORDER_SEQUENCE_NUMBER',
-    );
+    await independently(context, async () => {
+      const gap = await next.send(2);
+      expect(
+        'MARK-011',
+        gap.errorCode,
+        'error code of a first batch of the new epoch with sequence 2',
+      ).isError('OUT_OF_ORDER_SEQUENCE_NUMBER');
+    });
     expect('MARK-011', (await next.send(0)).errorCode, 'error code with sequence 0').isError('NONE');
   },
 });

@@ -1,4 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { type Ended, endsOf, markersApi, Txn, verificationOff } from '../../testkit/producers/markers.ts';
 import { endOffset } from '../../testkit/records/appends.ts';
 
@@ -35,12 +36,16 @@ export default defineCase({
     await marker('MARK-015', 'old in both ways', { coordinatorEpoch: 1, epoch: txn.epoch(2) }, 47);
 
     const end = await endOffset(client, topic);
-    const old = await txn.send(3);
-    expect('MARK-011', old.errorCode, 'a batch of the old epoch').isError('INVALID_PRODUCER_EPOCH');
-    const gap = await txn.send(3, { epoch: txn.epoch(3) });
-    expect('MARK-011', gap.errorCode, 'a batch of the new epoch with a sequence other than 0').isError(
-      'OUT_OF_ORDER_SEQUENCE_NUMBER',
-    );
+    await independently(context, async () => {
+      const old = await txn.send(3);
+      expect('MARK-011', old.errorCode, 'a batch of the old epoch').isError('INVALID_PRODUCER_EPOCH');
+    });
+    await independently(context, async () => {
+      const gap = await txn.send(3, { epoch: txn.epoch(3) });
+      expect('MARK-011', gap.errorCode, 'a batch of the new epoch with a sequence other than 0').isError(
+        'OUT_OF_ORDER_SEQUENCE_NUMBER',
+      );
+    });
     expect('MARK-011', await endOffset(client, topic), 'log end offset after both').equals(end);
     const begun = await txn.send(0, { epoch: txn.epoch(3) });
     expect('MARK-011', begun.errorCode, 'the first batch of the new epoch').isError('NONE');
@@ -61,18 +66,23 @@ export default defineCase({
 });
 
 /** Sends a marker; expects this error code, and that the log grows only if the marker is accepted. */
-function markersOf({ client, expect, axis, evidence }: CaseContext, topic: string, txn: Txn) {
+function markersOf(context: CaseContext, topic: string, txn: Txn) {
+  const { client, expect, axis, evidence } = context;
   return async (
     id: 'MARK-009' | 'MARK-010' | 'MARK-011' | 'MARK-015',
     what: string,
     said: Ended,
     code: number,
   ): Promise<void> => {
-    const before = await endOffset(client, topic);
-    const answered = await txn.end(true, { ...said, version: Number(axis.version) });
-    expect(id, answered, `error code for ${what}`, 'error').equals(code);
-    const grown = (await endOffset(client, topic)) - before;
-    expect(id, grown, `growth of the log after ${what}`, 'records').equals(code === 0 ? 1n : 0n);
-    evidence(answered === 0 ? 'accepted' : 'fenced');
+    const send = async (): Promise<void> => {
+      const before = await endOffset(client, topic);
+      const answered = await txn.end(true, { ...said, version: Number(axis.version) });
+      expect(id, answered, `error code for ${what}`, 'error').equals(code);
+      const grown = (await endOffset(client, topic)) - before;
+      expect(id, grown, `growth of the log after ${what}`, 'records').equals(code === 0 ? 1n : 0n);
+      evidence(answered === 0 ? 'accepted' : 'fenced');
+    };
+    // Later steps rely on the markers that must be accepted.
+    await (code === 0 ? send() : independently(context, send));
   };
 }

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { endsOnceStable, TxnWriter } from '../../testkit/producers/writers.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -27,11 +28,13 @@ export default defineCase({
       offset: bigint,
       what: string,
     ): Promise<void> => {
-      const found = await client.listOffset(topic, 0, timestamp, { version, isolationLevel });
-      expect('MARK-005', found.errorCode, `error code, ${what}`).isError('NONE');
-      expect('MARK-005', found.offset, `offset, ${what}`).equals(offset);
-      if (offset < 0n) expect('MARK-005.1', found.timestamp, `timestamp, ${what}`, 'detail').equals(-1n);
-      evidence('lookups');
+      await independently(context, async () => {
+        const found = await client.listOffset(topic, 0, timestamp, { version, isolationLevel });
+        expect('MARK-005', found.errorCode, `error code, ${what}`).isError('NONE');
+        expect('MARK-005', found.offset, `offset, ${what}`).equals(offset);
+        if (offset < 0n) expect('MARK-005.1', found.timestamp, `timestamp, ${what}`, 'detail').equals(-1n);
+        evidence('lookups');
+      });
     };
     const hasLargest = version >= 7;
     await ask(now + 1n, 1, 1n, 'a time before the transaction, level 1');

@@ -27,11 +27,12 @@ export default defineCase({
       );
       expect('IDM-013', errorCode, 'error code of a plain batch inside').isError('INVALID_TXN_STATE');
     });
-    expect('IDM-013', await endOffset(client, topic), 'log end offset after them').equals(end);
+    const endAfterThem = await endOffset(client, topic);
+    expect('IDM-013', endAfterThem, 'log end offset after them').equals(end);
     const plain = await other.send(0, { transactional: false });
     expect('IDM-013', [plain.errorCode, plain.baseOffset], 'a plain batch of another producer', [
       'error',
-    ]).equals([0, end]);
+    ]).equals([0, endAfterThem]);
     const marker = await txn.end(true);
     const next = await txn.send(2, { transactional: false });
     expect('IDM-013', [next.errorCode, next.baseOffset], 'the plain batch after the marker', [

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { endsOf, markersApi, Txn, verificationOff } from '../../testkit/producers/markers.ts';
 
 export default defineCase({
@@ -27,7 +28,7 @@ export default defineCase({
     };
     await txn.send(0);
     const open = await endsOf(context, topic);
-    await end('a marker of the epoch of the open transaction', {}, 47);
+    await independently(context, () => end('a marker of the epoch of the open transaction', {}, 47));
     expect('MARK-013', await endsOf(context, topic), 'high watermark and last stable offset after it').equals(
       open,
     );
@@ -37,7 +38,9 @@ export default defineCase({
     expect('MARK-013', ended.lastStableOffset, 'last stable offset').equals(ended.highWatermark);
 
     const { baseOffset } = await txn.send(0, { epoch: txn.epoch(1) });
-    await end('the same marker once more, with the next transaction open', { epoch: txn.epoch(1) }, 47);
+    await independently(context, () =>
+      end('the same marker once more, with the next transaction open', { epoch: txn.epoch(1) }, 47),
+    );
     expect('MARK-013', (await endsOf(context, topic)).lastStableOffset, 'last stable offset').equals(
       baseOffset,
     );

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { untilLed } from '../../testkit/cluster/controllers.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { FakeBroker, uuidOf } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
@@ -20,11 +21,19 @@ export default defineCase({
     const { leaderId, leaderEpoch } = old.partition.currentLeader ?? {};
     expect('REG-010', leaderId, 'leader in the response').equals((await untilLed(context)).leader);
     const current = Number(leaderEpoch);
-    const later = await broker.fetchMetadata({ offset: 0n, leaderEpoch: current + 1 });
-    expect('REG-010', later.errorCode, 'error code for a later leader epoch').isError('UNKNOWN_LEADER_EPOCH');
-    const clusterId = uuidOf('another cluster');
-    const foreign = await broker.fetchMetadata({ offset: 0n, leaderEpoch: current, clusterId });
-    expect('REG-010', foreign.errorCode, 'error code for another cluster').isError('INCONSISTENT_CLUSTER_ID');
+    await independently(context, async () => {
+      const later = await broker.fetchMetadata({ offset: 0n, leaderEpoch: current + 1 });
+      expect('REG-010', later.errorCode, 'error code for a later leader epoch').isError(
+        'UNKNOWN_LEADER_EPOCH',
+      );
+    });
+    await independently(context, async () => {
+      const clusterId = uuidOf('another cluster');
+      const foreign = await broker.fetchMetadata({ offset: 0n, leaderEpoch: current, clusterId });
+      expect('REG-010', foreign.errorCode, 'error code for another cluster').isError(
+        'INCONSISTENT_CLUSTER_ID',
+      );
+    });
     evidence('refused', 3);
 
     const topic = topicName();

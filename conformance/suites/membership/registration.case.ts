@@ -1,6 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { eventualBrokers, listedBrokers, sorted } from '../../testkit/cluster/replicas.ts';
 import { FakeBroker, uuidOf } from '../../testkit/peers/fake-broker.ts';
 
@@ -18,14 +19,18 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, evidence } = context;
     const broker = await FakeBroker.open(context, 71);
-    const foreign = await broker.register('first', { clusterId: uuidOf('another cluster') });
-    expect('REG-001', foreign.errorCode, 'error code for another cluster id').isError(
-      'INCONSISTENT_CLUSTER_ID',
-    );
-    const withoutDirectories = await broker.register('first', { logDirs: [] });
-    expect('REG-001', withoutDirectories.errorCode, 'error code without log directories').isError(
-      'INVALID_REGISTRATION',
-    );
+    await independently(context, async () => {
+      const foreign = await broker.register('first', { clusterId: uuidOf('another cluster') });
+      expect('REG-001', foreign.errorCode, 'error code for another cluster id').isError(
+        'INCONSISTENT_CLUSTER_ID',
+      );
+    });
+    await independently(context, async () => {
+      const withoutDirectories = await broker.register('first', { logDirs: [] });
+      expect('REG-001', withoutDirectories.errorCode, 'error code without log directories').isError(
+        'INVALID_REGISTRATION',
+      );
+    });
 
     const registered = await broker.register('first');
     expect('REG-002', registered.errorCode, 'error code of the first registration').isError('NONE').orStop();

@@ -1,6 +1,7 @@
 import { NONE, NOT_LEADER_OR_FOLLOWER } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { requireEffectiveCuts } from '../../testkit/cluster/held-followers.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { eventualPartition, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { untilStored } from '../../testkit/files/partition-directory.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
@@ -45,8 +46,10 @@ export default defineCase({
       ({ errorCode }) => errorCode !== NOT_LEADER_OR_FOLLOWER,
     );
     expect('LOF-016', led.errorCode, 'error code of ListOffsets v5').isError('OFFSET_NOT_AVAILABLE');
-    const older = await latest(4);
-    expect('LOF-016', older.errorCode, 'error code of ListOffsets v4').isError('LEADER_NOT_AVAILABLE');
+    await independently(context, async () => {
+      const older = await latest(4);
+      expect('LOF-016', older.errorCode, 'error code of ListOffsets v4').isError('LEADER_NOT_AVAILABLE');
+    });
 
     await cluster.mend(next, last);
     const known = await client.eventually(

@@ -1,6 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { timed } from '../../testkit/records/list-offsets.ts';
 
@@ -11,20 +12,23 @@ export default defineCase({
   axes: { version: { api: 'ListOffsets', from: 1 } },
   minEvidence: { lookups: 5 },
 
-  async run({ client, expect, axis, evidence, topicName, untestable, canCheck, leaveOut }) {
+  async run(context) {
+    const { client, expect, axis, evidence, topicName, untestable, canCheck, leaveOut } = context;
     const topic = topicName();
     await client.createTopic(topic);
     const version = Number(axis.version);
     const now = await wallClock(client);
     const ask = async (target: bigint, what: string): Promise<void> => {
-      const found = await client.listOffset(topic, 0, target, { version });
-      expect(
-        'LOF-004',
-        [found.errorCode, found.offset, found.timestamp],
-        `error code, offset and timestamp ${what}`,
-        ['error', 'offset', 'detail'],
-      ).equals([NONE, -1n, -1n]);
-      evidence('lookups');
+      await independently(context, async () => {
+        const found = await client.listOffset(topic, 0, target, { version });
+        expect(
+          'LOF-004',
+          [found.errorCode, found.offset, found.timestamp],
+          `error code, offset and timestamp ${what}`,
+          ['error', 'offset', 'detail'],
+        ).equals([NONE, -1n, -1n]);
+        evidence('lookups');
+      });
     };
     await ask(0n, 'for time 0 in an empty log');
     await ask(now, 'for now in an empty log');

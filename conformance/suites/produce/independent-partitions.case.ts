@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, flipBit, records } from '../../testkit/records/batches.ts';
@@ -28,43 +29,47 @@ export default defineCase({
     ];
     const named = version >= 13 ? { topicId } : { name: topic };
     const body = { transactionalId: null, acks: -1, timeoutMs: 15_000 };
-    const answer = await client.call('Produce', version, {
-      ...body,
-      topicData: [{ ...named, partitionData }],
-    });
+    await independently(context, async () => {
+      const answer = await client.call('Produce', version, {
+        ...body,
+        topicData: [{ ...named, partitionData }],
+      });
 
-    const topics = answer.responses;
-    expect('PRD-008.1', topics.length, 'topics in the response').equals(1).orStop();
-    const partitions = topics[0]?.partitionResponses ?? [];
-    const codes = new Map(partitions.map(({ index, errorCode }) => [index, errorCode]));
-    expect(
-      'PRD-008.1',
-      partitions.map(({ index }) => Number(index)).sort((a, b) => a - b),
-      'partitions in the response',
-    ).equals([0, second, third, unknownPartition]);
-    for (const index of [0, third])
-      expect('PRD-008.2', codes.get(index), `error code of good partition ${index}`).isError('NONE');
-    const refused = [second, unknownPartition].filter((index) => codes.get(index) !== 0);
-    evidence('refused', refused.length);
-    await eachExample(
-      [
-        [0, 2n],
-        [second, refused.includes(second) ? 0n : 2n], // PRD-010 decides whether a wrong checksum is refused.
-        [third, 2n],
-      ] as const,
-      async ([partition, end]) => {
-        expect(
-          'PRD-008.2',
-          await endOffset(client, topic, partition),
-          `log end offset of partition ${partition}`,
-          'records',
-        ).equals(end);
-      },
-    );
-    evidence('appended', [0, third].filter((index) => codes.get(index) === 0).length);
+      const topics = answer.responses;
+      expect('PRD-008.1', topics.length, 'topics in the response').equals(1).orStop();
+      const partitions = topics[0]?.partitionResponses ?? [];
+      const codes = new Map(partitions.map(({ index, errorCode }) => [index, errorCode]));
+      expect(
+        'PRD-008.1',
+        partitions.map(({ index }) => Number(index)).sort((a, b) => a - b),
+        'partitions in the response',
+      ).equals([0, second, third, unknownPartition]);
+      for (const index of [0, third])
+        expect('PRD-008.2', codes.get(index), `error code of good partition ${index}`).isError('NONE');
+      const refused = [second, unknownPartition].filter((index) => codes.get(index) !== 0);
+      evidence('refused', refused.length);
+      await eachExample(
+        [
+          [0, 2n],
+          // PRD-010 decides whether a wrong checksum is refused.
+          [second, refused.includes(second) ? 0n : 2n],
+          [third, 2n],
+        ] as const,
+        async ([partition, end]) => {
+          expect(
+            'PRD-008.2',
+            await endOffset(client, topic, partition),
+            `log end offset of partition ${partition}`,
+            'records',
+          ).equals(end);
+        },
+      );
+      evidence('appended', [0, third].filter((index) => codes.get(index) === 0).length);
+    });
 
     const unknown = version >= 13 ? { topicId: 'S6fzKX5hQ0eYdGkzcnV0dw' } : { name: topicName('missing') };
     const topicData = [unknown, named].map((name) => ({ ...name, partitionData: partitionData.slice(0, 1) }));
+    const before = await endOffset(client, topic);
     const leader = await client.connect(await client.leaderOf(topic));
     const { responses } = await leader.call('Produce', version, { ...body, topicData });
     const results = responses.flatMap(({ partitionResponses }) => partitionResponses);
@@ -74,7 +79,7 @@ export default defineCase({
       await endOffset(client, topic),
       'log end offset of the known topic',
       'records',
-    ).equals(4n);
+    ).equals(before + 2n);
     await client.expectAlive();
   },
 });

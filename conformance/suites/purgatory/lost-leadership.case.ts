@@ -4,6 +4,7 @@ import type { Connection } from '../../driver/client/client.ts';
 import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
 import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { eventualPartition } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
@@ -50,8 +51,11 @@ export default defineCase({
     const elected = await errorOfElection(client, topic, 'preferred');
     if (elected === PREFERRED_LEADER_NOT_AVAILABLE)
       untestable('the fake follower left the ISR before the election');
-    await expectError(withEpoch, 'a Fetch with the former leader epoch', ['FENCED_LEADER_EPOCH']);
-    await expectError(old, 'a Fetch of version 10', ['NOT_LEADER_OR_FOLLOWER']);
+    await independently(
+      context,
+      () => expectError(withEpoch, 'a Fetch with the former leader epoch', ['FENCED_LEADER_EPOCH']),
+      () => expectError(old, 'a Fetch of version 10', ['NOT_LEADER_OR_FOLLOWER']),
+    );
 
     const atFollower = await waiting(12, -1);
     await errorOfReassignment(client, topic, [next.id]);

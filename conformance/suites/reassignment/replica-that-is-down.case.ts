@@ -1,6 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { eventualPartition, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
@@ -13,7 +14,8 @@ export default defineCase({
   needs: ['crash'],
   destructive: true,
 
-  async run({ client, cluster, expect, topicName }) {
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
     const [removed, added, down] = cluster.nodes as [number, number, number];
     const topic = topicName();
     await client.createTopic(topic, { replicas: [removed, down] });
@@ -22,32 +24,43 @@ export default defineCase({
     await client.createTopic(grown, { replicas: [removed, added] });
     await cluster.stop(down, 'clean');
     await untilInSync(client, topic, [removed]);
-    expect('RAS-011', await errorOfReassignment(client, topic, [added, down]), 'error code')
-      .isError('NONE')
-      .orStop();
-    const { replicas } = await eventualPartition(client, topic, (state) => !state.replicas.includes(removed));
-    expect('RAS-011', replicas, 'replicas while the one that stays is down').equals([added, down]);
-    const former = await client.connect(removed);
-    const isListed = async (): Promise<boolean> => {
-      const { results } = await former.call('DescribeLogDirs', { topics: [{ topic, partitions: [0] }] });
-      return results.some(({ topics }) => topics.some(({ partitions }) => partitions.length > 0));
-    };
-    expect(
-      'REP-007',
-      await client.eventually(isListed, (listed) => !listed),
-      'whether DescribeLogDirs lists the former replica',
-    ).equals(false);
 
-    await untilInSync(client, shrunk, [removed, added]);
-    for (const [name, what] of [
-      [shrunk, 'to fewer replicas'],
-      [grown, 'that adds the stopped broker'],
-    ] as const) {
-      const found = [await errorOfReassignment(client, name, [added, down]), await inProgress(client, name)];
-      expect('RAS-011', found, `error code and listed replicas of a reassignment ${what}`, ['error']).equals([
-        NONE,
-        sorted([removed, added, down]),
-      ]);
-    }
+    const replaceReplica = async (): Promise<void> => {
+      expect('RAS-011', await errorOfReassignment(client, topic, [added, down]), 'error code')
+        .isError('NONE')
+        .orStop();
+      const { replicas } = await eventualPartition(
+        client,
+        topic,
+        (state) => !state.replicas.includes(removed),
+      );
+      expect('RAS-011', replicas, 'replicas while the one that stays is down').equals([added, down]);
+      const former = await client.connect(removed);
+      const isListed = async (): Promise<boolean> => {
+        const { results } = await former.call('DescribeLogDirs', { topics: [{ topic, partitions: [0] }] });
+        return results.some(({ topics }) => topics.some(({ partitions }) => partitions.length > 0));
+      };
+      expect(
+        'REP-007',
+        await client.eventually(isListed, (listed) => !listed),
+        'whether DescribeLogDirs lists the former replica',
+      ).equals(false);
+    };
+    const resize = async (): Promise<void> => {
+      await untilInSync(client, shrunk, [removed, added]);
+      for (const [name, what] of [
+        [shrunk, 'to fewer replicas'],
+        [grown, 'that adds the stopped broker'],
+      ] as const) {
+        const found = [
+          await errorOfReassignment(client, name, [added, down]),
+          await inProgress(client, name),
+        ];
+        expect('RAS-011', found, `error code and listed replicas of a reassignment ${what}`, [
+          'error',
+        ]).equals([NONE, sorted([removed, added, down])]);
+      }
+    };
+    await independently(context, replaceReplica, resize);
   },
 });

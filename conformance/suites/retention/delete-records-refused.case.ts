@@ -1,6 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { earliest } from '../../testkit/records/retention.ts';
@@ -23,13 +24,21 @@ export default defineCase({
       evidence('refused');
       return errorCode;
     };
-    const ofCompacted = await code(topic, 0);
-    if (expect('DRC-005', ofCompacted, 'a compacted topic', 'error').notEquals(NONE).passed)
-      expect('DRC-011', ofCompacted, 'a compacted topic').isError('POLICY_VIOLATION');
-    expect('DRC-005.1', await earliest(context, topic), 'earliest offset of the compacted topic').equals(0n);
+    await independently(context, async () => {
+      const ofCompacted = await code(topic, 0);
+      if (expect('DRC-005', ofCompacted, 'a compacted topic', 'error').notEquals(NONE).passed)
+        expect('DRC-011', ofCompacted, 'a compacted topic').isError('POLICY_VIOLATION');
+      expect('DRC-005.1', await earliest(context, topic), 'earliest offset of the compacted topic').equals(
+        0n,
+      );
+    });
     const missing = 'UNKNOWN_TOPIC_OR_PARTITION';
-    expect('DRC-005.2', await code(topic, 7), 'a partition that does not exist').isError(missing);
-    expect('DRC-005.2', await code(topicName('absent'), 0), 'a topic that does not exist').isError(missing);
+    await independently(context, async () => {
+      expect('DRC-005.2', await code(topic, 7), 'a partition that does not exist').isError(missing);
+    });
+    await independently(context, async () => {
+      expect('DRC-005.2', await code(topicName('absent'), 0), 'a topic that does not exist').isError(missing);
+    });
 
     const both = topicName('both');
     await client.createTopic(both, { configs: { 'cleanup.policy': 'compact,delete' } });

@@ -4,6 +4,7 @@ import { jsonOf } from '../../driver/client/zookeeper.ts';
 import { promised } from '../../driver/waits.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
 import { createAssigned, statePath, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
@@ -72,10 +73,12 @@ export default defineCase({
       ).equals([NONE, [leader], 1]);
       expect('STM-035', (await storedPartition(zookeeper, topic))?.isr, 'stored ISR').equals([leader]);
     });
-    const unknown = await alter(1, topicName('unknown'), [leader]);
-    expect('STM-035', unknown.errorCode, 'error code for an unknown name').isError(
-      'UNKNOWN_TOPIC_OR_PARTITION',
-    );
+    await independently(context, async () => {
+      const unknown = await alter(1, topicName('unknown'), [leader]);
+      expect('STM-035', unknown.errorCode, 'error code for an unknown name').isError(
+        'UNKNOWN_TOPIC_OR_PARTITION',
+      );
+    });
 
     const writes: readonly (readonly [what: string, fields: Tree])[] = [
       ['ISR', { isr: [follower, leader] }],

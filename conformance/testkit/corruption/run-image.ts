@@ -11,6 +11,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, type CaseDefinition, defineCase } from '../../case.ts';
 import { CaseEnded, OperationFailed } from '../../driver/endings.ts';
 import type { Cluster, NodeDisk } from '../../driver/subject/cluster.ts';
+import { independently } from '../cluster/independent-steps.ts';
 import { byName, topicNamed } from '../cluster/metadata.ts';
 import {
   checkpointBytes,
@@ -193,23 +194,24 @@ async function expectState(context: CaseContext, { image, log }: DamagedLog): Pr
   await untilServed(client, topic);
   if (expected.anyPart) return await expectNoWrongRecord(context, image, log);
   const kept = survivors(image, log.contents);
-  await expectRecords(context, image, topic, kept);
-  const earliest = await client.listOffset(topic, 0, special.earliest);
   const start = expected.earliest ?? BigInt((expected.from ?? 0) * base.recordsEach);
-  expect(id, earliest.offset, `[${image.id}] earliest offset`).equals(start);
   const end = expected.end ?? BigInt((expected.keeps ?? base.batches) * base.recordsEach);
-  expect(
-    id,
-    (await client.listOffset(topic, 0, special.latest)).offset,
-    `[${image.id}] log end offset`,
-  ).equals(end);
-  if (expected.times !== 'unknown') {
-    const visible = kept.filter(({ offset }) => offset >= start);
-    await expectTimes(context, image, log.topic, visible);
-  }
-  await expectSoundFiles(context, image, topic);
-  await expectIdentity(context, image);
-  await expectProducer(context, image, log, Number(end));
+  const timed = expected.times === 'unknown' ? [] : kept.filter(({ offset }) => offset >= start);
+  const expectOffset = async (timestamp: bigint, what: string, wanted: bigint): Promise<void> => {
+    const { offset } = await client.listOffset(topic, 0, timestamp);
+    expect(id, offset, `[${image.id}] ${what}`).equals(wanted);
+  };
+
+  await independently(
+    context,
+    () => expectRecords(context, image, topic, kept),
+    () => expectOffset(special.earliest, 'earliest offset', start),
+    () => expectOffset(special.latest, 'log end offset', end),
+    () => expectTimes(context, image, topic, timed),
+    () => expectSoundFiles(context, image, topic),
+    () => expectIdentity(context, image),
+    () => expectProducer(context, image, log, Number(end)),
+  );
   evidence('judged');
 }
 
@@ -283,29 +285,31 @@ async function expectRecords(
 async function expectNoWrongRecord(context: CaseContext, image: Image, log: BaseLog): Promise<void> {
   const { client, expect, evidence } = context;
   const before = new Map(log.contents.map((record) => [record.offset, record]));
-  for (const { offset } of log.contents) {
+  await context.eachExample(log.contents, async ({ offset }) => {
     const found = await client.fetch(log.topic, 0, offset, { maxWaitMs: 0 });
-    if (found.errorCode !== NONE) continue;
+    if (found.errorCode !== NONE) return;
     const records = contents(found.batches);
     expect(image.requirement, records, `[${image.id}] records of a fetch at ${offset}`).equals(
       records.map((record) => before.get(record.offset)),
     );
-  }
+  });
   const next = log.batchWithoutProducer();
-  await expectAppended(context, image.requirement, log.topic, next, { what: `[${image.id}] the next batch` });
+  await independently(context, () =>
+    expectAppended(context, image.requirement, log.topic, next, { what: `[${image.id}] the next batch` }),
+  );
   evidence('judged');
 }
 
 /** Checks that ListOffsets finds the first, the middle and the last record by their timestamps. */
 async function expectTimes(
-  { client, expect }: CaseContext,
+  { client, expect, eachExample }: CaseContext,
   image: Image,
   topic: string,
   kept: readonly Content[],
 ): Promise<void> {
-  for (const at of new Set([0, Math.floor(kept.length / 2), kept.length - 1])) {
+  await eachExample(new Set([0, Math.floor(kept.length / 2), kept.length - 1]), async (at) => {
     const record = kept[at];
-    if (record === undefined) continue;
+    if (record === undefined) return;
     const { offset, timestamp } = await client.listOffset(topic, 0, record.timestamp);
     expect(
       image.requirement,
@@ -316,7 +320,7 @@ async function expectTimes(
       offset: record.offset,
       timestamp: record.timestamp,
     });
-  }
+  });
 }
 
 /** Checks that segment files contain only valid batches, and that files which must be removed are gone. */
@@ -357,12 +361,14 @@ async function expectBeside(
 async function expectProducer(context: CaseContext, image: Image, log: BaseLog, end: number): Promise<void> {
   const { requirement: id, expected } = image;
   if (expected.producers !== 'forgotten') {
-    const gap = await expectRefused(context, id, log.topic, log.batch(end + 7), {
-      what: `[${image.id}] a batch after a gap in the sequence`,
+    await independently(context, async () => {
+      const gap = await expectRefused(context, id, log.topic, log.batch(end + 7), {
+        what: `[${image.id}] a batch after a gap in the sequence`,
+      });
+      context
+        .expect(id, gap.errorCode, `[${image.id}] error code of the batch after a gap`)
+        .isError('OUT_OF_ORDER_SEQUENCE_NUMBER');
     });
-    context
-      .expect(id, gap.errorCode, `[${image.id}] error code of the batch after a gap`)
-      .isError('OUT_OF_ORDER_SEQUENCE_NUMBER');
   }
   await expectAppended(context, id, log.topic, log.batch(end), { what: `[${image.id}] the next batch` });
 }

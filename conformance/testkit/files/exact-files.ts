@@ -58,11 +58,11 @@ export async function expectShortLists(
   segment: SegmentFiles,
 ): Promise<void> {
   const { batches } = segment.stream;
-  for (const { baseOffset, position, bytes } of batches) {
+  await context.eachExample(batches, async ({ baseOffset, position, bytes }) => {
     const entry = indexEntries(segment.index).find((one) => one.position > position + bytes.length);
     const bound = entry === undefined ? endOf(batches) : segment.base + BigInt(entry.relative + 1);
     const { aborted } = await readCommitted(context, topic, baseOffset, { partitionMaxBytes: 1 });
     const late = aborted.filter((name) => BigInt(name.split('@')[1]!) >= bound);
     context.expect('MARK-030', late, `transactions from ${bound} on in a Fetch at ${baseOffset}`).equals([]);
-  }
+  });
 }

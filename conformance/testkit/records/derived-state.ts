@@ -1,10 +1,12 @@
 /**
  * Compares what a broker says about partition 0 with what follows from the batches that its log must have.
  */
+
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
 import { lastOffset } from '../../wire/batch.ts';
+import { independently } from '../cluster/independent-steps.ts';
 import { readCommitted } from '../producers/markers.ts';
 import { logStartOf } from './fetches.ts';
 import { endOfEpoch } from './list-offsets.ts';
@@ -37,42 +39,48 @@ export async function expectReplica(
     .filter((first) => first >= 0n);
   const firstUndecided = open.reduce((first, one) => (one < first ? one : first), endOf(log));
   const stable = firstUndecided < logStartOffset ? logStartOffset : firstUndecided;
-  const ends = await client.fetch(topic, 0, endOf(log), { connection, maxWaitMs: 0 });
-  const start =
-    ends.logStartOffset === -1n
-      ? await logStartOf(client, topic, endOf(log), { connection })
-      : ends.logStartOffset;
-  expect(
-    id,
-    [start, ends.lastStableOffset, ends.highWatermark],
-    `log start offset, last stable offset and high watermark ${what}`,
-  ).equals([logStartOffset, stable, endOf(log)]);
+  await independently(context, async () => {
+    const ends = await client.fetch(topic, 0, endOf(log), { connection, maxWaitMs: 0 });
+    const start =
+      ends.logStartOffset === -1n
+        ? await logStartOf(client, topic, endOf(log), { connection })
+        : ends.logStartOffset;
+    expect(
+      id,
+      [start, ends.lastStableOffset, ends.highWatermark],
+      `log start offset, last stable offset and high watermark ${what}`,
+    ).equals([logStartOffset, stable, endOf(log)]);
+  });
 
-  for (const one of log.filter((each) => lastOffset(each) >= logStartOffset)) {
-    const from = lastOffset(one);
-    const options = { connection, partitionMaxBytes: 1 };
-    if (from >= stable) {
-      const { batches } = await client.fetch(topic, 0, from, { ...options, maxWaitMs: 0 });
-      expect(id, batches[0]?.bytes, `batch at ${from} ${what}`, 'records').equals(one.bytes);
-      continue;
-    }
-    const read = await readCommitted(context, topic, from, options);
-    expect(id, read.batches[0]?.bytes, `committed batch at ${from} ${what}`, 'records').equals(one.bytes);
-    const possible = aborted.filter((txn) => txn.lastOffset >= from);
-    const due = possible.filter(
-      (txn) => txn.producerId === one.producerId && txn.firstOffset <= from && !one.control,
-    );
-    const [possibleNames, dueNames] = [possible, due].map((list) =>
-      list.map((txn) => `${txn.producerId}@${txn.firstOffset}`),
-    );
-    const missing = dueNames!.filter((name) => !read.aborted.includes(name));
-    const wrong = read.aborted.filter((name) => !possibleNames!.includes(name));
-    expect(id, { missing, wrong }, `aborted transactions at ${from} ${what}`, 'records').equals({
-      missing: [],
-      wrong: [],
-    });
-  }
-  if (context.canCheck({ DescribeProducers: 0 })) await expectProducers(context, id, replica);
+  await context.eachExample(
+    log.filter((each) => lastOffset(each) >= logStartOffset),
+    async (one) => {
+      const from = lastOffset(one);
+      const options = { connection, partitionMaxBytes: 1 };
+      if (from >= stable) {
+        const { batches } = await client.fetch(topic, 0, from, { ...options, maxWaitMs: 0 });
+        expect(id, batches[0]?.bytes, `batch at ${from} ${what}`, 'records').equals(one.bytes);
+        return;
+      }
+      const read = await readCommitted(context, topic, from, options);
+      expect(id, read.batches[0]?.bytes, `committed batch at ${from} ${what}`, 'records').equals(one.bytes);
+      const possible = aborted.filter((txn) => txn.lastOffset >= from);
+      const due = possible.filter(
+        (txn) => txn.producerId === one.producerId && txn.firstOffset <= from && !one.control,
+      );
+      const [possibleNames, dueNames] = [possible, due].map((list) =>
+        list.map((txn) => `${txn.producerId}@${txn.firstOffset}`),
+      );
+      const missing = dueNames!.filter((name) => !read.aborted.includes(name));
+      const wrong = read.aborted.filter((name) => !possibleNames!.includes(name));
+      expect(id, { missing, wrong }, `aborted transactions at ${from} ${what}`, 'records').equals({
+        missing: [],
+        wrong: [],
+      });
+    },
+  );
+  if (context.canCheck({ DescribeProducers: 0 }))
+    await independently(context, () => expectProducers(context, id, replica));
 }
 
 /** Checks that DescribeProducers lists exactly the producers that the log implies. */
@@ -128,21 +136,25 @@ export async function expectLeader(context: CaseContext, id: RequirementId, repl
     })),
   );
   const kept = records.filter(({ offset }) => offset >= logStartOffset);
-  for (const target of new Set(
-    log.filter((one) => one.baseOffset >= logStartOffset).map((one) => one.maxTimestamp),
-  )) {
-    const { offset, timestamp, leaderEpoch } = await client.listOffset(topic, 0, target);
-    const wanted = kept.find((record) => record.timestamp >= target);
-    expect(id, { offset, timestamp, leaderEpoch }, `record for the time ${target} ${what}`, 'offset').equals(
-      wanted,
-    );
-  }
-  for (const leaderEpoch of new Set(kept.map((record) => record.leaderEpoch))) {
+  await context.eachExample(
+    new Set(log.filter((one) => one.baseOffset >= logStartOffset).map((one) => one.maxTimestamp)),
+    async (target) => {
+      const { offset, timestamp, leaderEpoch } = await client.listOffset(topic, 0, target);
+      const wanted = kept.find((record) => record.timestamp >= target);
+      expect(
+        id,
+        { offset, timestamp, leaderEpoch },
+        `record for the time ${target} ${what}`,
+        'offset',
+      ).equals(wanted);
+    },
+  );
+  await context.eachExample(new Set(kept.map((record) => record.leaderEpoch)), async (leaderEpoch) => {
     const { endOffset } = await endOfEpoch(client, client.version('OffsetForLeaderEpoch', 4), {
       topic,
       leaderEpoch,
     });
     const wanted = kept.find((record) => record.leaderEpoch > leaderEpoch)?.offset ?? endOf(log);
     expect(id, endOffset, `end of leader epoch ${leaderEpoch} ${what}`).equals(wanted);
-  }
+  });
 }

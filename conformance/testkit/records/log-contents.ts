@@ -3,6 +3,7 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import { CaseEnded } from '../../driver/endings.ts';
+import { independently } from '../cluster/independent-steps.ts';
 import { endOffset, expectAppended, wallClock } from './appends.ts';
 import { batch, type Content, contents, records } from './batches.ts';
 import { fill } from './fetches.ts';
@@ -51,7 +52,9 @@ export async function expectUnchanged(
   const { client, expect } = context;
   const where = `${topic}-${partition}`;
   await untilServed(client, topic, partition);
-  expect(id, await served(context, topic, partition), `records of ${where}`, 'log').equals(before);
+  await independently(context, async () => {
+    expect(id, await served(context, topic, partition), `records of ${where}`, 'log').equals(before);
+  });
   await expectEnd(context, id, topic, BigInt(before.length), partition);
 }
 
@@ -66,7 +69,9 @@ export async function expectEnd(
   const { client, expect } = context;
   await untilServed(client, topic, partition);
   const where = `${topic}-${partition}`;
-  expect(id, await endOffset(client, topic, partition), `log end offset of ${where}`).equals(end);
+  await independently(context, async () => {
+    expect(id, await endOffset(client, topic, partition), `log end offset of ${where}`).equals(end);
+  });
   const next = batch(records(1, await wallClock(client), 'next-'));
   await expectAppended(context, id, topic, next, { what: `the next batch of ${where}`, partition });
 }

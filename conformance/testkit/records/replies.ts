@@ -22,6 +22,17 @@ export function expectResponse<Name extends Api>(
   return reply.kind === 'answer' ? (reply.body as ResponseOf<Name>) : unexpected('no-answer', what);
 }
 
+/** Like `expectResponse`, but the case goes on without a response. It then returns `undefined`. */
+export function responseIfAny<Name extends Api>(
+  expect: Expect,
+  id: RequirementId,
+  reply: Reply,
+  what: string,
+): ResponseOf<Name> | undefined {
+  expect(id, reply, what).isAnswer();
+  return reply.kind === 'answer' ? (reply.body as ResponseOf<Name>) : undefined;
+}
+
 /** Returns the response without decoding it. */
 export function expectFrame(expect: Expect, id: RequirementId, reply: FrameReply, what: string): Uint8Array {
   expect(id, reply, what).isAnswer().orStop();
