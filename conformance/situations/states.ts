@@ -37,6 +37,9 @@ const state = (name: string, own: Partial<State> = {}): State => ({
 
 export const plainState = state('plain', { producers: 'plain' });
 
+/** The state of the partition at whose leader the rounds of faults aim. It is never audited. */
+export const targetState = state('rounds', { producers: 'transactional', hasUniqueKeys: true });
+
 export const states: readonly State[] = [
   plainState,
   state('three-of-three', { minimum: 3, producers: 'plain', isInRounds: true }),

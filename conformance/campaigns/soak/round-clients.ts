@@ -37,13 +37,13 @@ export class RoundClients {
     const { judge, watch, findings } = parts;
     this.#parts = parts;
     this.#nodes = judge.cluster.nodes;
-    this.#session = new RoundSession(judge);
+    this.#session = new RoundSession(judge, findings);
     this.#clients = new Clients(this.#session);
     this.#followedMs = watch.nowMs();
 
     // Each situation ends its own faults, so none is left to repair.
     const noFaults = new LastingFaults(judge, this.#session);
-    this.#progress = new Progress(this.#session, this.#clients, noFaults, findings);
+    this.#progress = new Progress(this.#session, this.#clients, noFaults);
   }
 
   /** Creates the topics and the first state of the clients. */
@@ -104,7 +104,7 @@ export class RoundClients {
 
     for (const { operation, args } of calls) {
       if (operation === 'node.stop') {
-        clients.records.rewind(args.node!);
+        clients.consumers.rewind(args.node!);
         await this.#session.disconnect(args.node!);
       } else if (operation === 'node.wipe') {
         // Unlike a round, a situation also wipes a node that may have the only copy of a coordinator.

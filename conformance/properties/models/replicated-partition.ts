@@ -16,7 +16,7 @@ import type { KnownLog, SentBatch } from '../../situations/workload/known-log.ts
 import { type ByLog, produceAllRequest } from '../../situations/workload/requests.ts';
 import { afterLoss, afterMove } from '../../situations/workload/rules.ts';
 import { Workload } from '../../situations/workload/workload.ts';
-import { noteProduced, sendAll, Writer } from '../../situations/workload/writers.ts';
+import { noteProduced, Writer } from '../../situations/workload/writers.ts';
 import { untilInSync } from '../../testkit/cluster/durable-topics.ts';
 import { partitionApis, produceTimeoutMs, succeeded } from '../../testkit/cluster/partition-requests.ts';
 import { producerIdFrom } from '../../testkit/producers/producer-ids.ts';
@@ -74,7 +74,7 @@ const writeAt = stepKind(5, { partition, broker, version: produceVersion }, asyn
   const log = await logFor(state, step);
   const node = runningBroker(state, step.broker);
   const keptBy = (await log.partition.led())?.leader === node ? undefined : 'GUA-004';
-  await sendAll(node, await state.workload.plain.nextAll([log], 1), undefined, keptBy);
+  await state.workload.plain.send(node, await state.workload.plain.nextAll([log], 1), undefined, keptBy);
 });
 
 const read = stepKind(

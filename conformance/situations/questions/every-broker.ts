@@ -13,7 +13,7 @@ import {
   logsWhere,
   mapped,
 } from '../workload/requests.ts';
-import { errorsOf, sendAll } from '../workload/writers.ts';
+import { errorsOf } from '../workload/writers.ts';
 
 /**
  * Returns the logs that another running broker leads, according to this node. `hasReplica` selects those with
@@ -157,7 +157,7 @@ export function nonLeaders(scene: Scene): Moments {
       for (const node of brokers.running) {
         const produce = (hasReplica: boolean) => async (): Promise<ByLog<string>> => {
           const batches = await workload.plain.nextAll(await ledElsewhere(scene, logs, node, hasReplica), 1);
-          return errorsOf([...batches.keys()], await sendAll(node, batches, 200, 'GUA-004'));
+          return errorsOf([...batches.keys()], await workload.plain.send(node, batches, 200, 'GUA-004'));
         };
         const list = async (): Promise<ByLog<string>> => {
           const asked = await ledElsewhere(scene, logs, node);

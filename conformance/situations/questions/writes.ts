@@ -4,7 +4,7 @@ import type { Moments, Scene } from '../scene.ts';
 import type { KnownLog } from '../workload/known-log.ts';
 import { loweredLimit } from '../workload/progress.ts';
 import { type ByLog, describe, fetchAll, type Logs, ledBy, logsWhere } from '../workload/requests.ts';
-import { errorsOf, sendAll, type Writer } from '../workload/writers.ts';
+import { errorsOf, type Writer } from '../workload/writers.ts';
 
 const mostTruncatedRecords = 32;
 
@@ -64,7 +64,7 @@ async function sendFlawed(scene: Scene, writer: Writer, logs: Logs): Promise<voi
       const what = `the error of a batch with ${which}`;
       const write = async (): Promise<ByLog<string>> => {
         const led = await ledBy(brokers, logs, node);
-        const errors = errorsOf(led, await sendAll(node, await writer.nextAll(led, 1, { flaw })));
+        const errors = errorsOf(led, await writer.send(node, await writer.nextAll(led, 1, { flaw })));
         for (const log of logsWhere(errors, (error) => error === 'NONE'))
           log.check(requirement, `${what} in ${log.name}`, 'NONE', expected);
         return errors;
@@ -86,7 +86,7 @@ export function timedOutWrites({ workload, brokers }: Scene): Moments {
       const logs = all.filter(isPlain);
       for (const node of brokers.running) {
         const led = await ledBy(brokers, logs, node);
-        for (let count = 0; count < 2; count++) await sendAll(node, await plain.nextAll(led, 1), 1);
+        for (let count = 0; count < 2; count++) await plain.send(node, await plain.nextAll(led, 1), 1);
       }
       await plain.writeAll(logs, 1);
     },
@@ -108,7 +108,10 @@ export function sizeLimit(scene: Scene): Moments {
           const led = await ledBy(brokers, limited, node);
           return errorsOf(
             led,
-            await sendAll(node, await workload.plain.nextAll(led, 1, { paddingBytes: loweredLimit })),
+            await workload.plain.send(
+              node,
+              await workload.plain.nextAll(led, 1, { paddingBytes: loweredLimit }),
+            ),
           );
         };
         isApplied ||= [...(await write()).values()].includes('MESSAGE_TOO_LARGE');
@@ -138,7 +141,7 @@ export function belowMinimum(scene: Scene): Moments {
         const weak = new Set<string | null>();
         const write = (acks: number) => async (): Promise<ByLog<string>> => {
           const batches = await plain.nextAll(await led(), 1, { acks });
-          const errors = await sendAll(node, batches, 200);
+          const errors = await workload.plain.send(node, batches, 200);
           for (const [log, errorCode] of errors) {
             const sent = batches.get(log)!;
             if (errorCode === errorCodes.NOT_ENOUGH_REPLICAS) sent.refusedBy = 'ISR-021';

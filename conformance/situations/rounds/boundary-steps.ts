@@ -131,7 +131,7 @@ export class BoundarySteps {
     const { session, clients, progress } = this;
     let isActing = true;
     for (const node of this.cluster.nodes)
-      session.repeat(async () => !isActing || void (await clients.records.write(node)));
+      session.repeat(async () => !isActing || void (await clients.producers.write(node)));
 
     await clients.during('requests', progress.leader, action).finally(() => {
       isActing = false;
@@ -201,7 +201,7 @@ export class BoundarySteps {
       if (faults.paused.delete(fault.node)) await cluster.resume(fault.node);
       if (load === 'only burst') {
         const { phase } = session;
-        session.repeat(() => clients.records.burst(progress.leader, () => session.phase === phase));
+        session.repeat(() => clients.producers.burst(progress.leader, () => session.phase === phase));
         hasStruck = await untilStruck();
       } else hasStruck = await clients.during(load, progress.leader, untilStruck);
 

@@ -103,7 +103,7 @@ const behindAddress = (kind: BoundaryKind): BoundaryEntry => ({
     await steps.clients.keepBusy(node, 5);
     await steps.withFaults([{ kind, node, choice }], async () => {
       await steps.session.disconnect(node);
-      steps.clients.records.rewind(node);
+      steps.clients.consumers.rewind(node);
       if (await steps.serveWithout([])) await steps.compare();
     });
 
@@ -193,7 +193,7 @@ const boundaryTable = {
     async play(steps, cast) {
       const { node, choice } = cast;
       await steps.faults.pause([node]);
-      if (await steps.serveWithout([node])) await steps.clients.records.burst(steps.progress.leader);
+      if (await steps.serveWithout([node])) await steps.clients.producers.burst(steps.progress.leader);
 
       await steps.killAt({ kind: 'file-event', node, choice }, { load: 'requests' });
       await dependTwice(steps, cast);

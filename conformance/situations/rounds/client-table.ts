@@ -5,7 +5,9 @@
 import { thresholds } from '../../driver/thresholds.ts';
 import { type PartitionView, partitionView } from '../../testkit/cluster/durable-topics.ts';
 import { topicNamed } from '../../testkit/cluster/metadata.ts';
-import { Group } from './commits.ts';
+import type { Group } from '../workload/group.ts';
+import { canCommit, expectUnchanged, newGroup } from './commits.ts';
+import type { Consumers } from './consumers.ts';
 import { classicMembers } from './cycles/classic-members.ts';
 import { consumerMembers } from './cycles/consumer-members.ts';
 import type { CycleKind } from './cycles/cycle.ts';
@@ -15,16 +17,21 @@ import { offsets } from './cycles/offsets.ts';
 import { sequences } from './cycles/sequences.ts';
 import { topicChanges } from './cycles/topic-changes.ts';
 import { transactionSteps } from './cycles/transaction-steps.ts';
-import type { Records } from './records.ts';
+import type { LogStates } from './log-states.ts';
+import type { Producers } from './producers.ts';
 import type { RoundSession } from './session.ts';
 import type { Topics } from './topics.ts';
 import { Transactions } from './transactions.ts';
 
 /** What the clients know together. Each phase has a new `writer`, `views` and `served`. */
 export interface ClientState {
-  readonly records: Records;
+  readonly states: LogStates;
+  readonly producers: Producers;
+  readonly consumers: Consumers;
   readonly topics: Topics;
   groups: { readonly busy: Group; readonly idle: Group } | undefined;
+  /** The node that has acknowledged the last commit of the busy group. */
+  coordinator: number | undefined;
   hasProducers: boolean;
   hasTransactions: boolean;
   /** The node that has acknowledged a write. */
@@ -48,6 +55,8 @@ export interface RoundClient {
   watch?(node: number, mayServe: () => boolean): void;
   /** After a recovery: asks for the old state, and makes new state. */
   work?(leader: number, nodes: readonly number[]): Promise<unknown>;
+  /** On a repaired cluster, before an audit of the states: ends what it keeps open there. */
+  rest?(): Promise<void>;
   /** Its work may need a node that is away, so the round waits only briefly for it. */
   readonly mayLag?: true;
 }
@@ -61,10 +70,10 @@ const manyPartitions = 60;
 export const works = async ({ partition }: RoundSession, attempt: () => Promise<boolean>): Promise<boolean> =>
   (await partition.brokers.within(thresholds.settleMs, async () => (await attempt()) || undefined)) === true;
 
-const consumers: ClientKind = (session, { records }) => ({
+const readers: ClientKind = (session, { consumers }) => ({
   watch(node) {
-    session.repeat(() => records.read(node));
-    session.repeat(() => records.listLatest(node));
+    session.repeat(() => consumers.read(node));
+    session.repeat(() => consumers.listLatest(node));
   },
 });
 
@@ -81,81 +90,97 @@ const metadata: ClientKind = (session, state) => ({
 });
 
 const plainProducers: ClientKind = (session, state) => ({
-  keepBusy: (leader, keep) => keep(() => state.records.write(leader)),
+  keepBusy: (leader, keep) => keep(() => state.producers.write(leader)),
 
   send(node, writes) {
     for (let count = 0; count < writes; count++)
-      session.spawn(() => state.records.write(node, { timeoutMs: 15_000 }));
+      session.spawn(() => state.producers.write(node, { timeoutMs: 15_000 }));
   },
 
   watch(node, mayServe) {
     session.repeat(async () => {
       if (!mayServe() || state.writer !== undefined) return true;
-      if ((await state.records.write(node)) && mayServe()) state.writer ??= node;
+      if ((await state.producers.write(node)) && mayServe()) state.writer ??= node;
       return false;
     });
   },
-});
 
-const commits: ClientKind = (session, state) => ({
-  async begin() {
-    const groups = { busy: new Group(session, 'busy'), idle: new Group(session, 'idle') };
-    const hasApis = session.offers({ FindCoordinator: 3, OffsetCommit: 8, OffsetFetch: 7 });
-    if (hasApis && (await groups.idle.works()) && (await groups.busy.works())) state.groups = groups;
-    else session.judge.leaveOut('commits, which the subject did not serve before the first fault');
-  },
-
-  keepBusy(_, keep) {
-    // No later commit covers those of this group.
-    const group = state.groups && new Group(session, `${session.phase}`);
-    for (const node of session.judge.cluster.nodes) keep(async () => group?.commit(node));
-  },
-
-  send(node, writes) {
-    if (writes > 1) session.spawn(async () => state.groups?.busy.commit(node));
-  },
-
-  watch(node, mayServe) {
-    const { groups, served } = state;
-    const { phase } = session;
-    if (!groups) return;
-
-    session.repeat(async () => {
-      const { busy, idle } = groups;
-      const isDue = (await busy.fetch(node)) !== undefined && mayServe() && !served.has(busy);
-      if (isDue && (await busy.commit(node))) served.add(busy);
-      if (session.phase === phase && (await idle.expectUnchanged(node)) && mayServe()) served.add(idle);
-    });
+  async work(_, nodes) {
+    for (const node of nodes) session.spawn(() => state.producers.writeToStates(node));
   },
 });
+
+const commits: ClientKind = (session, state) => {
+  const { partition } = session;
+  const commitBusy = async (node: number): Promise<boolean> => {
+    const isAcknowledged = (await state.groups?.busy.commitAt(node, partition)) === true;
+    if (isAcknowledged) state.coordinator = node;
+    return isAcknowledged;
+  };
+
+  return {
+    async begin() {
+      const groups = { busy: newGroup(session, 'busy'), idle: newGroup(session, 'idle') };
+      const hasApis = session.offers({ FindCoordinator: 3, OffsetCommit: 8, OffsetFetch: 7 });
+      if (hasApis && (await canCommit(session, groups.idle)) && (await canCommit(session, groups.busy)))
+        state.groups = groups;
+      else session.judge.leaveOut('commits, which the subject did not serve before the first fault');
+      state.coordinator = await state.groups?.busy.coordinator.find();
+    },
+
+    keepBusy(_, keep) {
+      // No later commit covers those of this group.
+      const group = state.groups && newGroup(session, `${session.phase}`);
+      for (const node of session.judge.cluster.nodes) keep(async () => group?.commitAt(node, partition));
+    },
+
+    send(node, writes) {
+      if (writes > 1) session.spawn(() => commitBusy(node));
+    },
+
+    watch(node, mayServe) {
+      const { groups, served } = state;
+      const { phase } = session;
+      if (!groups) return;
+
+      session.repeat(async () => {
+        const { busy, idle } = groups;
+        const isDue = (await busy.offsetAt(node, partition)) !== undefined && mayServe() && !served.has(busy);
+        if (isDue && (await commitBusy(node))) served.add(busy);
+        if (session.phase === phase && (await expectUnchanged(session, idle, node)) && mayServe())
+          served.add(idle);
+      });
+    },
+  };
+};
 
 const idempotentProducers: ClientKind = (session, state) => ({
   async begin(leader) {
     state.hasProducers =
       session.offers({ InitProducerId: 4 }) &&
-      (await works(session, () => state.records.addProducer(leader)));
-    if (state.hasProducers) await state.records.sendBatches(leader, [0]);
+      (await works(session, () => state.producers.addIdempotent(leader)));
+    if (state.hasProducers) await state.producers.sendAgain(leader, [0]);
     else session.judge.leaveOut('idempotent producers, which got no id before the first fault');
   },
 
   send(node, writes) {
-    if (writes > 1) session.spawn(() => state.records.sendBatches(node, [-1]));
+    if (writes > 1) session.spawn(() => state.producers.sendAgain(node, [-1]));
   },
 
   async work(leader, nodes) {
-    const { records } = state;
-    await records.sendBatches(leader, [0, 1, -3, -2, -1]);
-    await records.read(leader);
-    await records.listLatest(leader);
-    if (state.hasProducers) await records.addProducer(nodes[session.phase % nodes.length]!);
+    const { producers, consumers } = state;
+    await producers.sendAgain(leader);
+    await consumers.read(leader);
+    await consumers.listLatest(leader);
+    if (state.hasProducers) await producers.addIdempotent(nodes[session.phase % nodes.length]!);
   },
 });
 
 const transactions: ClientKind = (session, state) => {
+  const tried = new Transactions(session, state.consumers, state.states);
   let working: Transactions | undefined;
   return {
     async begin(leader) {
-      const tried = new Transactions(session, state.records);
       const hasApis =
         session.offers({ FindCoordinator: 3, AddPartitionsToTxn: 3, EndTxn: 3, Produce: 9 }) &&
         session.judge.client.version('FindCoordinator') > 0;
@@ -168,6 +193,15 @@ const transactions: ClientKind = (session, state) => {
 
     keepBusy: (leader) => void session.spawn(async () => working?.advanceIntoFault(leader)),
     work: async (leader) => await working?.work(leader),
+
+    async rest() {
+      if (!tried.reachesStates) return;
+      if (working && session.keepsCoordinatedState && (await works(session, () => tried.abortAll()))) return;
+      state.states.retireTransactional();
+      session.judge.leaveOut(
+        'the lookups in topics with transactions, because one of these may still be open',
+      );
+    },
   };
 };
 
@@ -185,7 +219,7 @@ const racedTopics: ClientKind = (session, { topics }) => ({
 
 /** At each moment the clients act in this order. */
 export const clientTable: readonly ClientKind[] = [
-  consumers,
+  readers,
   metadata,
   plainProducers,
   commits,

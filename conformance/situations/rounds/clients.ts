@@ -5,15 +5,20 @@ import { preparation } from '../../driver/waits.ts';
 import { describedMs } from '../../testkit/cluster/broker-timers.ts';
 import { createTopic, durability, tryCreateTopic } from '../../testkit/cluster/durable-topics.ts';
 import { type ClientState, clientTable, cycleTable, type RoundClient, works } from './client-table.ts';
+import { Consumers } from './consumers.ts';
 import { StaggeredClients } from './cycles/staggered-clients.ts';
-import { Records } from './records.ts';
+import { LogStates } from './log-states.ts';
+import { Producers } from './producers.ts';
 import { type RoundSession, secondTopicLimitBytes } from './session.ts';
 import { oldSetting, Topics } from './topics.ts';
 
 export class Clients implements ClientState {
-  readonly records: Records;
+  readonly states: LogStates;
+  readonly producers: Producers;
+  readonly consumers: Consumers;
   readonly topics: Topics;
   groups: ClientState['groups'];
+  coordinator: number | undefined;
   hasProducers = false;
   hasTransactions = false;
   staggered: readonly StaggeredClients[] = [];
@@ -26,7 +31,9 @@ export class Clients implements ClientState {
 
   constructor(session: RoundSession) {
     this.#session = session;
-    this.records = new Records(session);
+    this.states = new LogStates(session);
+    this.producers = new Producers(session, this.states);
+    this.consumers = new Consumers(session, this.producers.bursts);
     this.topics = new Topics(session);
     this.#all = clientTable.map((kind) => kind(session, this));
   }
@@ -36,19 +43,22 @@ export class Clients implements ClientState {
     return Object.values(this.groups ?? {}).every((group) => this.served.has(group));
   }
 
-  /** Makes the state that grows old, with the features that work without a fault. */
-  async begin(): Promise<void> {
-    const { partition, judge } = this.#session;
+  /**
+   * Makes the state that grows old, with the features that work without a fault. With `withStates` it also
+   * creates the partitions of the states.
+   */
+  async begin(withStates?: { readonly hasFailover: boolean }): Promise<void> {
+    const { partition, judge, replicationFactor } = this.#session;
     const { brokers, topic: name } = partition;
     const { nodes } = judge.cluster;
-    const replicationFactor = Math.min(3, nodes.length);
     const optionalConfigs = { ...(replicationFactor === 3 && durability), ...oldSetting };
     await createTopic(brokers, { name, partitions: 1, replicationFactor, optionalConfigs });
     const leader = await brokers.waitFor(preparation('the first acknowledged record'), () =>
-      partition.atLeader(async (node) => ((await this.records.write(node)) ? node : undefined)),
+      partition.atLeader(async (node) => ((await this.producers.write(node)) ? node : undefined)),
     );
 
     this.#session.durableTopics.push(name);
+    if (withStates) await this.states.begin(withStates.hasFailover);
     for (const client of this.#all) await client.begin?.(leader);
     if (judge.client.versions('ConsumerGroupHeartbeat'))
       this.#session.consumerSessionMs = await describedMs(
@@ -56,15 +66,15 @@ export class Clients implements ClientState {
         leader,
         'group.consumer.session.timeout.ms',
       );
-    await this.#beginCycles(replicationFactor);
+    await this.#beginCycles();
     await this.work(leader, nodes);
     for (const node of nodes) await works(this.#session, async () => !(await this.topics.differenceAt(node)));
   }
 
   /** Creates the second topic, and starts the stepping clients of each kind that the subject offers. */
-  async #beginCycles(replicationFactor: number): Promise<void> {
+  async #beginCycles(): Promise<void> {
     const session = this.#session;
-    const { judge, partition, secondTopic: name } = session;
+    const { judge, partition, replicationFactor, secondTopic: name } = session;
     const working = {
       commits: this.groups,
       producers: this.hasProducers,
@@ -97,6 +107,7 @@ export class Clients implements ClientState {
    */
   watch(nodes: readonly number[], serving: readonly number[]): void {
     const phase = ++this.#session.phase;
+    this.#session.brokers.serving = serving;
     this.writer = undefined;
     this.views = new Map();
     this.served = new Set();
@@ -148,8 +159,8 @@ export class Clients implements ClientState {
       });
 
     keep(async () => {
-      if (!(await this.records.write(node))) node = nodes[(nodes.indexOf(node) + 1) % nodes.length]!;
-      else if (load === 'burst') await this.records.burst(node, () => isActing);
+      if (!(await this.producers.write(node))) node = nodes[(nodes.indexOf(node) + 1) % nodes.length]!;
+      else if (load === 'burst') await this.producers.burst(node, () => isActing);
     });
     for (const client of this.#all) client.keepBusy?.(leader, keep);
 
@@ -158,6 +169,12 @@ export class Clients implements ClientState {
     } finally {
       isActing = false;
     }
+  }
+
+  /** Ends the phase, and lets the clients end what they keep open in the states, so that an audit can follow. */
+  async rest(): Promise<void> {
+    this.#session.phase++;
+    for (const client of this.#all) await client.rest?.();
   }
 
   /** Stops comparing the groups unless they were served in this phase. Their only copy may have been lost. */

@@ -35,8 +35,6 @@ export class Progress {
   isShortOfTime = (): boolean => false;
   /** The time that is left for rounds. */
   leftMs = (): number => Infinity;
-  /** Called with the serving nodes when the clients begin the work of a round. */
-  onWork: ((nodes: readonly number[]) => void) | undefined;
   /** The node that has last taken writes. */
   leader = -1;
   readonly stalls: Stalls;
@@ -45,8 +43,6 @@ export class Progress {
   readonly #session: RoundSession;
   readonly #clients: Clients;
   readonly #faults: LastingFaults;
-  readonly #findings: () => number;
-  #findingsBeforeFaults = Infinity;
   /** Whether single nodes can be left out. */
   hasFailover = false;
   /** The longest time that a new leader has taken. */
@@ -61,27 +57,23 @@ export class Progress {
   /** The last wait for all replicas has given up. */
   #isCatchUpOverdue = false;
 
-  constructor(session: RoundSession, clients: Clients, faults: LastingFaults, findings: () => number) {
+  constructor(session: RoundSession, clients: Clients, faults: LastingFaults) {
     this.#judge = session.judge;
     this.#nodes = session.judge.cluster.nodes;
     this.#session = session;
     this.#clients = clients;
     this.#faults = faults;
-    this.#findings = findings;
-    this.stalls = new Stalls(session, faults, () => this.hasWrongData);
+    this.stalls = new Stalls(session, faults);
   }
 
-  /**
-   * Whether acknowledged data has gone wrong since the first fault. These topics then get no further round.
-   */
   get hasWrongData(): boolean {
-    return this.#findings() > this.#findingsBeforeFaults;
+    return this.#session.hasWrongData;
   }
 
   /** Notes the state before the first fault. */
   async begin(leader: number, hasFailover: boolean): Promise<void> {
     this.leader = leader;
-    this.#findingsBeforeFaults = this.#findings();
+    this.#session.beginFaults();
     this.hasFailover = hasFailover;
     this.showsReplicas =
       hasFailover &&
@@ -116,7 +108,7 @@ export class Progress {
   /** Resumes and starts all other nodes, and begins a phase in which the clients ask them. */
   async bringBackExcept(away: readonly number[]): Promise<void> {
     const { stopped, paused } = this.#faults;
-    for (const node of stopped) this.#clients.records.rewind(node);
+    for (const node of stopped) this.#clients.consumers.rewind(node);
     await this.#faults.bringBackExcept(away);
     const running = this.#nodes.filter((node) => !stopped.has(node) && !paused.has(node));
     this.#clients.watch(
@@ -186,14 +178,13 @@ export class Progress {
     if (until === 'write') await clients.addTopic(nodes);
     if (until !== 'clients') return;
 
-    this.onWork?.(nodes);
     await clients.work(this.leader, nodes);
     await this.#expectReads();
     if (!this.hasWrongData)
       await new StateComparison(this.#session, clients.staggered, this).compareAndAdvance(nodes);
     this.report();
 
-    if (this.#isBurstDue) await clients.records.burst(this.leader);
+    if (this.#isBurstDue) await clients.producers.burst(this.leader);
     this.#isBurstDue = false;
     // Where every node takes writes, Metadata tells the leader.
     this.leader = nodes.find((node) => node === clients.views.get(this.leader)?.leader) ?? this.leader;
@@ -201,7 +192,7 @@ export class Progress {
 
   /** If the leaders have refused Fetch in several rounds, ends all faults and requires that they serve it. */
   async #expectReads(): Promise<void> {
-    const { refusedReads } = this.#clients.records;
+    const { refusedReads } = this.#clients.consumers;
     const refusal = refusedReads.get(this.leader);
     this.#unreadRounds = refusal === undefined ? 0 : this.#unreadRounds + 1;
     if (this.#unreadRounds <= mostUnreadRounds) return;
@@ -234,7 +225,7 @@ export class Progress {
     const beganMs = await this.#session.nowMs();
     const awaited = promised('GUA-003', 'an acknowledged record after all faults have ended');
     await this.require(awaited, () => clients.writer !== undefined, {
-      seen: () => clients.records.refusedWrites,
+      seen: () => clients.producers.refusedWrites,
     });
     this.stalls.noteRecovery((await this.#session.nowMs()) - beganMs);
     this.leader = clients.writer ?? this.leader;

@@ -16,7 +16,6 @@ import { BoundarySteps } from './boundary-steps.ts';
 import type { Cast } from './boundary-table.ts';
 import { Clients } from './clients.ts';
 import { type Aftermath, faultTable, offeredRound, type Roles } from './faults.ts';
-import { LogStates } from './log-states.ts';
 import { Progress } from './progress.ts';
 import { type Round, simplestRound } from './round.ts';
 import type { BoundaryRound, SituationRound } from './sequence.ts';
@@ -35,7 +34,6 @@ export class Rounds {
   readonly #clients: Clients;
   readonly #faults: LastingFaults;
   readonly #boundaries: BoundaryRounds;
-  readonly #states: LogStates;
   /** The nodes that the round before has left out. */
   #lastOut: readonly number[] = [];
   #replicas: readonly number[] = [];
@@ -44,13 +42,11 @@ export class Rounds {
   constructor(judge: Judge, findings: () => number) {
     this.#judge = judge;
     this.#nodes = judge.cluster.nodes;
-    this.#session = new RoundSession(judge);
+    this.#session = new RoundSession(judge, findings);
     this.#clients = new Clients(this.#session);
     this.#faults = new LastingFaults(judge, this.#session);
-    this.progress = new Progress(this.#session, this.#clients, this.#faults, findings);
+    this.progress = new Progress(this.#session, this.#clients, this.#faults);
     this.#faults.mayExit = (node) => this.#session.storage.excusesExit(node);
-    this.#states = new LogStates(this.#session, () => this.progress.hasWrongData);
-    this.progress.onWork = (nodes) => this.#states.write(nodes);
     this.#boundaries = new BoundaryRounds(
       new BoundarySteps(this.#session, this.#clients, this.#faults, this.progress),
     );
@@ -58,8 +54,7 @@ export class Rounds {
 
   /** Makes the first state of the clients. With `hasFailover`, single nodes can be left out. */
   async begin(hasFailover: boolean): Promise<void> {
-    await this.#clients.begin();
-    if (hasFailover) await this.#states.begin();
+    await this.#clients.begin({ hasFailover });
     const { leader, replicas } = await this.#session.partition.untilLed();
     this.#replicas = replicas;
     await this.progress.begin(leader, hasFailover);
@@ -140,16 +135,22 @@ export class Rounds {
     const { progress } = this;
     const name = wanted === 'isolated' && !this.#faults.canCut ? 'truncated' : wanted;
     const isOffered = this.#nodes.length === 3 && (name === 'isolated' || this.#judge.offers('pause'));
+    const { states } = this.#clients;
 
     await this.#faults.expectRunning();
-    if (!isOffered || !this.#states.isActive || !this.#hasTimeForLongRound || !(await progress.recover(true)))
+    if (
+      !isOffered ||
+      states.logs.length === 0 ||
+      !this.#hasTimeForLongRound ||
+      !(await progress.recover(true))
+    )
       return await this.play({ ...simplestRound, until: 'clients' });
     if (progress.hasWrongData) return;
 
-    this.#session.phase++;
+    await this.#clients.rest();
     const show = (victim: number): void => this.onRound?.(name, { out: [victim], restarted: [] });
-    for (const node of await this.#states.play(situations[name], show)) {
-      this.#clients.records.rewind(node);
+    for (const node of await states.play(situations[name], show)) {
+      this.#clients.consumers.rewind(node);
       await this.#session.disconnect(node);
     }
 
@@ -160,8 +161,10 @@ export class Rounds {
   /** Ends all faults, and asks for everything once more. */
   async end(): Promise<void> {
     await this.progress.end();
-    this.#session.phase++;
-    if (!this.progress.hasWrongData) await this.#states.audit();
+    if (this.progress.hasWrongData || !this.progress.hasFailover) return;
+
+    await this.#clients.rest();
+    await this.#clients.states.audit();
   }
 
   get #hasTimeForLongRound(): boolean {
@@ -187,7 +190,7 @@ export class Rounds {
       this.#nodes.includes(id),
     );
     const controller = await this.#controller();
-    const coordinator = this.#clients.groups?.busy.coordinator;
+    const coordinator = this.#clients.coordinator;
     const [leader, next, last] = all;
     const voter = all.find((node) => node !== controller);
     const wanted = { leader, next, last, controller, coordinator, 'not-controller': voter }[round.out];
@@ -257,7 +260,7 @@ export class Rounds {
   /** Sends writes to the node that is left out. Several writes also go to the partitions in other states. */
   #sendUnreplicated(node: number, writes: number, isController = false): void {
     this.#clients.send(node, writes, isController);
-    if (writes > 1) this.#states.writeUnreplicated(node);
+    if (writes > 1) this.#session.spawn(() => this.#clients.producers.writeUnreplicated(node));
   }
 
   /** Cuts links for as long as an election takes. It waits for all starts, which may need these links. */

@@ -16,7 +16,10 @@ import { producerIdRequest } from '../../testkit/producers/producer-ids.ts';
 import type { RecordSpec } from '../../wire/batch.ts';
 import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
+import { targetState } from '../states.ts';
 import type { Judge } from '../workload/judge.ts';
+import { KnownLog } from '../workload/known-log.ts';
+import { RoundBrokers } from './round-brokers.ts';
 import { StorageFailures } from './storage-failures.ts';
 
 export interface Comparison extends Meaning {
@@ -31,10 +34,17 @@ export interface Comparison extends Meaning {
 /** `max.message.bytes` of the second topic. */
 export const secondTopicLimitBytes = 4_096;
 
+const ignore = (): void => undefined;
+
 export class RoundSession extends ConcurrentClient {
   readonly judge: Judge;
   /** The partition at whose leader the faults aim. */
   readonly partition: Partition;
+  /** What the producers have sent to that partition. Only the journal judges it. */
+  readonly log: KnownLog;
+  /** The clients of the workload send through these. */
+  readonly brokers: RoundBrokers;
+  readonly replicationFactor: number;
   /** The topic with a partition for each client that needs its own. */
   readonly secondTopic: string;
   secondTopicPartitions = 0;
@@ -51,6 +61,8 @@ export class RoundSession extends ConcurrentClient {
   consumerSessionMs: number | undefined;
   /** The comparisons of this round. They wait, because lost records would explain them. */
   readonly pending: Parameters<Judge['advise']>[] = [];
+  readonly #findings: () => number;
+  #findingsBeforeFaults = Infinity;
   readonly #producerIds = new Set<bigint>();
   #names = 0;
   #records = 0;
@@ -58,12 +70,29 @@ export class RoundSession extends ConcurrentClient {
   /** The errors of each API before the first fault. Other cases report them. */
   readonly #usualErrors = new Set<string>();
 
-  constructor(judge: Judge) {
+  /** `findings` counts the violations of acknowledged data in the journal. */
+  constructor(judge: Judge, findings: () => number) {
     super(judge.client);
     this.judge = judge;
     this.partition = new Partition(new Brokers(judge), judge.topicName('rounds'));
+    this.log = new KnownLog(this.partition, targetState, [], { ...judge, check: ignore, advise: ignore });
+    this.brokers = new RoundBrokers(judge, this);
+    this.replicationFactor = Math.min(3, judge.cluster.nodes.length);
+    this.#findings = findings;
     this.secondTopic = judge.topicName('rounds-2');
     this.onResponse = (node, api, response) => this.#checkError(node, api, response);
+  }
+
+  /**
+   * Whether acknowledged data has gone wrong since the first fault. These topics then get no further round.
+   */
+  get hasWrongData(): boolean {
+    return this.#findings() > this.#findingsBeforeFaults;
+  }
+
+  /** Notes that the faults begin. Data that has gone wrong before is left to other cases. */
+  beginFaults(): void {
+    this.#findingsBeforeFaults = this.#findings();
   }
 
   /** Whether the subject has a version of each API up to this one. */

@@ -24,14 +24,12 @@ const probeIntervalMs = 1_000;
 export class Stalls {
   readonly #session: RoundSession;
   readonly #faults: LastingFaults;
-  readonly #hasWrongData: () => boolean;
   #longestFailoverMs = 0;
   #hasSeenFailover = false;
 
-  constructor(session: RoundSession, faults: LastingFaults, hasWrongData: () => boolean) {
+  constructor(session: RoundSession, faults: LastingFaults) {
     this.#session = session;
     this.#faults = faults;
-    this.#hasWrongData = hasWrongData;
   }
 
   /** Notes how long the cluster has taken to serve again after a fault. */
@@ -78,7 +76,7 @@ export class Stalls {
     let spentMs = 0;
     let promptMs = 0;
     const read = async (): Promise<true | string | undefined> => {
-      if ((await session.within(probeIntervalMs, holds)) || this.#hasWrongData()) return true;
+      if ((await session.within(probeIntervalMs, holds)) || session.hasWrongData) return true;
       await this.#faults.expectRunning();
       spentMs += probeIntervalMs;
       promptMs = (await this.#areNodesPrompt()) ? promptMs + probeIntervalMs : 0;

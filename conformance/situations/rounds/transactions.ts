@@ -1,158 +1,179 @@
 /**
- * The transactions of the rounds. One producer keeps each open during some faults, and another one makes
- * short ones in between. The checker of acknowledged data compares the outcomes.
+ * Decides what the transactional producers of the workload do in the rounds. One keeps each transaction open
+ * during some faults, and another one makes short ones in between. The journal judges the outcomes.
  *
- * Shape   each has a new epoch, so that a late request cannot end the next one. On releases of Apache Kafka
- *         with FAULT-9 there is no second producer, and with FAULT-14 the rounds wait for each marker.
+ * Shape   a transaction spans the first partition and the transactional states. On releases of Apache Kafka
+ *         with FAULT-9 there is no second producer. With FAULT-14 the rounds wait for each marker, and the
+ *         states get no transactions.
  */
-import { producedRow } from '../../testkit/cluster/partition-requests.ts';
-import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
-import type { Records } from './records.ts';
+import type { Check } from '../workload/judge.ts';
+import type { Logs } from '../workload/requests.ts';
+import { undisturbed } from '../workload/rules.ts';
+import { TransactionalWriter } from '../workload/transactional-writer.ts';
+import type { Consumers } from './consumers.ts';
+import type { LogStates } from './log-states.ts';
+import { GaveUp } from './round-brokers.ts';
 import type { RoundSession } from './session.ts';
 
-/** Two transactions take four steps, and a coordinator refuses a step while it writes a marker. */
+/** Two transactions take four steps, and a step may fail. */
 const shortSteps = 4;
 const shortAttempts = 6;
 /** So many of the last short transactions are fetched one by one. */
 const singleReads = 4;
 /** Above the usual interval of a sparse index, which limits the search for aborted transactions. */
-const recordBytes = 4_200;
+const paddingBytes = 4_200;
+const recordsPerState = 4;
+const markerMs = 10_000;
+
+const giveUpUnlessEqual: Check = (_requirement, what, actual, expected) => {
+  if (actual !== expected) throw new GaveUp(what);
+};
+
+/** A transactional producer that judges no error, because any fault may abort its transaction. */
+class RoundTransactor extends TransactionalWriter {
+  /** The offsets of its records in the first partition. */
+  readonly written: bigint[] = [];
+  isBusy = false;
+  readonly #commitsEvery: number;
+
+  constructor({ brokers, partition }: RoundSession, name: string, commitsEvery: number) {
+    super(brokers, giveUpUnlessEqual, `${partition.topic}-${name}`, () => undisturbed);
+    this.#commitsEvery = commitsEvery;
+  }
+
+  get commitsNext(): boolean {
+    return this.open !== undefined && this.written.length % this.#commitsEvery === 0;
+  }
+
+  /** Takes the step unless another one is under way, and returns whether it has succeeded. */
+  async attempt(step: () => Promise<boolean>): Promise<boolean> {
+    if (this.isBusy) return false;
+    this.isBusy = true;
+    try {
+      return await step();
+    } catch (error) {
+      if (!(error instanceof GaveUp)) throw error;
+      this.abandon();
+      return false;
+    } finally {
+      this.isBusy = false;
+    }
+  }
+
+  protected override refused(_check: Check, _requirement: string, what: string): void {
+    throw new GaveUp(what);
+  }
+}
 
 export class Transactions {
+  /** Whether a transaction may have written to the states. */
+  reachesStates = false;
   readonly #session: RoundSession;
-  readonly #records: Records;
-  readonly #long: Transactor;
-  readonly #short: Transactor | undefined;
+  readonly #consumers: Consumers;
+  readonly #states: LogStates;
+  readonly #mayLoseMarker: boolean;
+  readonly #long: RoundTransactor;
+  readonly #short: RoundTransactor | undefined;
 
-  constructor(session: RoundSession, records: Records) {
+  constructor(session: RoundSession, consumers: Consumers, states: LogStates) {
+    const { hasKnownBug } = session.judge.cluster;
     this.#session = session;
-    this.#records = records;
-    this.#long = new Transactor(session, records, 'long', 2);
+    this.#consumers = consumers;
+    this.#states = states;
+    this.#mayLoseMarker = hasKnownBug('FAULT-14');
+    this.#long = new RoundTransactor(session, 'long', 2);
     // Behind the open transaction of another producer, the last stable offset does not show a marker.
-    const mustBeAlone = session.judge.cluster.hasKnownBug('FAULT-9') || this.#long.mayLoseMarker;
-    this.#short = mustBeAlone ? undefined : new Transactor(session, records, 'short', 5);
+    const mustBeAlone = hasKnownBug('FAULT-9') || this.#mayLoseMarker;
+    this.#short = mustBeAlone ? undefined : new RoundTransactor(session, 'short', 5);
   }
 
   /** Ends the long transaction, or begins one. Returns whether that has succeeded. */
   async advance(leader: number): Promise<boolean> {
-    return await this.#long.advance(leader);
+    return await this.#advance(this.#long, leader);
   }
 
   /** Takes that step just before a fault. A marker that FAULT-14 loses would hide a committed record. */
   async advanceIntoFault(leader: number): Promise<void> {
     const isSafe = this.#session.judge.cluster.nodes.length === 1 && !this.#long.commitsNext;
-    if (isSafe || !this.#long.mayLoseMarker) await this.advance(leader);
+    if (isSafe || !this.#mayLoseMarker) await this.advance(leader);
   }
 
   /** Reads the earlier outcomes, and advances both producers. */
   async work(leader: number): Promise<void> {
-    await this.#records.read(leader, 1);
+    await this.#consumers.read(leader, 1);
     if (this.#short) await this.#workBriefly(this.#short, leader);
     await this.advance(leader);
   }
 
+  /** Tries once to abort the open transactions, and returns whether none is left. */
+  async abortAll(): Promise<boolean> {
+    for (const writer of [this.#long, this.#short ?? []].flat())
+      if (!(await writer.attempt(() => writer.fence().then(() => true)))) return false;
+    return true;
+  }
+
+  /** The partitions of the states that its transactions write to. */
+  get #stateLogs(): Logs {
+    return this.#states.logs.filter(
+      ({ state }) => state.producers === 'transactional' && !this.#mayLoseMarker,
+    );
+  }
+
   /** Fetches the last short transactions one by one, and then tries to complete two more. */
-  async #workBriefly(short: Transactor, leader: number): Promise<void> {
+  async #workBriefly(short: RoundTransactor, leader: number): Promise<void> {
     const session = this.#session;
 
     // A Fetch of one batch needs a precise search among the aborted transactions.
     const oneBatch = { isolationLevel: 1, partitionMaxBytes: 1 };
-    for (const offset of short.offsets.slice(-singleReads))
-      await session.ask(leader, session.partition.fetchRequest(BigInt(offset), oneBatch));
+    for (const offset of short.written.slice(-singleReads))
+      await session.ask(leader, session.partition.fetchRequest(offset, oneBatch));
 
-    let steps = short.isOpen ? 1 : 0;
+    let steps = short.open ? 1 : 0;
     for (let attempt = 0; attempt < shortAttempts && steps < shortSteps; attempt++) {
-      if (await short.advance(leader)) steps++;
+      if (await this.#advance(short, leader)) steps++;
       else await session.sleep(session.intervalMs);
     }
   }
-}
 
-/** One transactional producer, whose transactions have one record each. */
-class Transactor {
-  /** The offsets of its records. */
-  readonly offsets: number[] = [];
-  readonly mayLoseMarker: boolean;
-  isOpen = false;
-  readonly #session: RoundSession;
-  readonly #records: Records;
-  readonly #producer: TransactionalProducer;
-  readonly #name: string;
-  readonly #commitsEvery: number;
-  #count = 0;
-  #isBusy = false;
-
-  constructor(session: RoundSession, records: Records, name: string, commitsEvery: number) {
-    this.#session = session;
-    this.#records = records;
-    this.#name = name;
-    this.#commitsEvery = commitsEvery;
-    this.mayLoseMarker = session.judge.cluster.hasKnownBug('FAULT-14');
-    this.#producer = new TransactionalProducer(session.judge.client, `${session.partition.topic}-${name}`, {
-      versions: { InitProducerId: 4, Produce: 9, EndTxn: 3 },
-    });
+  #advance(writer: RoundTransactor, leader: number): Promise<boolean> {
+    return writer.attempt(() => (writer.open ? this.#end(writer, leader) : this.#begin(writer, leader)));
   }
 
-  get commitsNext(): boolean {
-    return this.isOpen && this.#count % this.#commitsEvery === 0;
-  }
-
-  /** Ends the open transaction, or begins one. Returns whether that has succeeded. */
-  async advance(leader: number): Promise<boolean> {
-    if (this.#isBusy) return false;
-    this.#isBusy = true;
-
-    const version = this.#session.judge.client.version('FindCoordinator', 3);
-    const body = { key: this.#producer.transactionalId, keyType: 1 };
-    const found = await this.#session.succeed(leader, ['FindCoordinator', version, body]);
-    const node = this.#session.judge.cluster.nodes.find((id) => id === found?.nodeId);
-
-    const isDone =
-      node !== undefined && (await (this.isOpen ? this.#end(node, leader) : this.#begin(node, leader)));
-    this.#isBusy = false;
-    return isDone;
-  }
-
-  /** Takes a new epoch, and opens a transaction with one record. Returns whether that has succeeded. */
-  async #begin(coordinator: number, leader: number): Promise<boolean> {
-    const session = this.#session;
-    const producer = this.#producer;
-    const { topic } = session.partition;
-    const identity = await session.succeed(coordinator, producer.initRequest());
-    if (!identity) return false;
-    producer.take(identity);
-
+  /** Takes a new epoch, and opens a transaction. Returns whether that has succeeded. */
+  async #begin(writer: RoundTransactor, leader: number): Promise<boolean> {
+    const { log } = this.#session;
+    await writer.fence();
     // Without its marker, the last transaction would get the outcome of this one.
-    if (this.mayLoseMarker && !(await this.#hasMarker(leader))) return false;
+    if (this.#mayLoseMarker && !(await this.#hasMarker(writer, leader))) return false;
 
-    if (!(await session.succeed(coordinator, producer.addRequest([[topic, 0]])))) return false;
-    const label = `${this.#name} txn ${++this.#count}`;
-    const record = { ...(await session.partition.recordOf(label)), value: label.padEnd(recordBytes, '.') };
-    const row = producedRow(await session.succeed(leader, producer.produceRequest(topic, [record])));
-    if (row) this.offsets.push(Number(row.baseOffset));
-    this.isOpen = row !== undefined;
-    return this.isOpen;
+    await writer.writeAll([log], 1, { paddingBytes });
+    const offset = writer.lastOffsetIn(log);
+    if (offset !== undefined) writer.written.push(offset);
+
+    const logs = this.#stateLogs;
+    this.reachesStates ||= logs.length > 0;
+    await writer.writeAll(logs, recordsPerState);
+    return true;
   }
 
   /**
    * Commits or aborts the transaction, and waits for its marker where that is needed. Returns whether that
    * has succeeded.
    */
-  async #end(coordinator: number, leader: number): Promise<boolean> {
-    const request = this.#producer.endRequest(this.commitsNext);
-    this.isOpen = false;
-    if (!(await this.#session.succeed(coordinator, request))) return false;
+  async #end(writer: RoundTransactor, leader: number): Promise<boolean> {
+    const session = this.#session;
+    await writer.end(writer.commitsNext);
 
     // The very first marker shows that the subject completes transactions.
-    const isFirst = this.#session.phase === 0 && this.#count === 1;
-    if (!this.mayLoseMarker && !isFirst) return true;
-    const hasMarker = this.#session.repeat(() => this.#hasMarker(leader));
-    return await this.#session.within(10_000, hasMarker);
+    const isFirst = session.phase === 0 && writer.written.length === 1;
+    if (!this.#mayLoseMarker && !isFirst) return true;
+    const hasMarker = session.repeat(() => this.#hasMarker(writer, leader));
+    return await session.within(markerMs, hasMarker);
   }
 
-  /** Reads with read_committed, and returns whether the last stable offset has passed its last record. */
-  async #hasMarker(leader: number): Promise<boolean> {
-    await this.#records.read(leader, 1);
-    return this.#records.lastStableOffset > (this.offsets.at(-1) ?? -1);
+  /** Reads with read_committed, and returns whether the last stable offset has passed the last record. */
+  async #hasMarker({ written }: RoundTransactor, leader: number): Promise<boolean> {
+    await this.#consumers.read(leader, 1);
+    return this.#consumers.lastStableOffset > (written.at(-1) ?? -1n);
   }
 }

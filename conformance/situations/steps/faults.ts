@@ -10,7 +10,6 @@ import { ofMetadataLog } from '../../testkit/cluster/controllers.ts';
 import type { Scene } from '../scene.ts';
 import { ledBy } from '../workload/requests.ts';
 import { afterLoss, afterRestart } from '../workload/rules.ts';
-import { sendAll } from '../workload/writers.ts';
 import { areLedSoon, durableLogs, expectHandOver, hold, mayHold } from './failover.ts';
 import { changeReplicas, electWhereLeaderless, moveLeaders, toNext } from './moves.ts';
 import { loseWithRequests, noteDivergence, strand, writeOnce } from './unreplicated.ts';
@@ -153,7 +152,7 @@ export async function areCutsEffective(scene: Scene): Promise<boolean> {
   const { workload, brokers, victim } = scene;
   const logs = (await ledBy(brokers, durableLogs(scene), victim)).slice(0, 1);
   await scene.lose('isolate', victim);
-  const errors = await sendAll(victim, await workload.plain.nextAll(logs, 1), lateMs);
+  const errors = await workload.plain.send(victim, await workload.plain.nextAll(logs, 1), lateMs);
   await scene.bringBack(victim);
   return ![...errors.values()].includes(NONE);
 }

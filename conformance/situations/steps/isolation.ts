@@ -3,7 +3,6 @@ import { describedMs } from '../../testkit/cluster/broker-timers.ts';
 import type { Scene } from '../scene.ts';
 import { describe, type Logs, ledBy, logsWhere } from '../workload/requests.ts';
 import { isDurable } from '../workload/state.ts';
-import { sendAll } from '../workload/writers.ts';
 import { hold, mayHold } from './failover.ts';
 import { effectiveCut } from './faults.ts';
 import { writeOnce, writeUnreplicated } from './unreplicated.ts';
@@ -77,7 +76,12 @@ async function keepWriting(scene: Scene, logs: Logs, endMs: number): Promise<voi
  */
 async function writeToReplaced({ workload, brokers, judge, victim }: Scene, logs: Logs): Promise<void> {
   const replaced = logsWhere(await describe(brokers, logs), ({ leader }) => brokers.running.includes(leader));
-  const errors = await sendAll(victim, await workload.plain.nextAll(replaced, 1), shortTimeoutMs, 'GUA-016');
+  const errors = await workload.plain.send(
+    victim,
+    await workload.plain.nextAll(replaced, 1),
+    shortTimeoutMs,
+    'GUA-016',
+  );
 
   const [wrong] = logsWhere(errors, (errorCode) => errorCode === NONE);
   if (!wrong || !judge.enforces('ISR-004')) return;

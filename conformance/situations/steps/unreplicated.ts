@@ -25,7 +25,7 @@ import {
   produceAllRequest,
   rowsByLog,
 } from '../workload/requests.ts';
-import { noteProduced, sendAll } from '../workload/writers.ts';
+import { noteProduced } from '../workload/writers.ts';
 
 const shortTimeoutMs = 100;
 /** A request that waits at a broker during a fault is not ended by its own timeout. */
@@ -159,7 +159,7 @@ export async function writeUnreplicated(
   let weak = logs.filter(({ state }) => !state.hasOnlyFullAcks);
   for (let count = 0; count < weakBatches; count++) {
     const batches = await workload.plain.nextAll(weak, 3, { acks: 1, isLate: true });
-    weak = logsWhere(await sendAll(leader, batches, shortTimeoutMs), isStored);
+    weak = logsWhere(await workload.plain.send(leader, batches, shortTimeoutMs), isStored);
   }
   await abortAt(scene, leader, logs);
 
@@ -176,7 +176,7 @@ export async function writeUnreplicated(
     const attempts = batches.size === 0 ? 0 : writer === workload.plain ? 1 : 2;
     for (let count = 0; count < attempts; count++) {
       if (!isSilent) {
-        const errors = await sendAll(leader, batches, shortTimeoutMs, requirement);
+        const errors = await writer.send(leader, batches, shortTimeoutMs, requirement);
         isSilent = errors.size < batches.size;
         acknowledged.push(...logsWhere(errors, isStored));
       } else if (writer !== committer) await sendWithoutWaiting(scene, leader, batches, requirement);
@@ -240,6 +240,6 @@ async function abortAt(scene: Scene, leader: number, all: Logs): Promise<void> {
 export async function writeOnce({ workload, brokers }: Scene): Promise<void> {
   for (const node of brokers.running) {
     const logs = await ledBy(brokers, workload.wellKnown, node);
-    await sendAll(node, await workload.plain.nextAll(logs, 2), 3 * shortTimeoutMs);
+    await workload.plain.send(node, await workload.plain.nextAll(logs, 2), 3 * shortTimeoutMs);
   }
 }

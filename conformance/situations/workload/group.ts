@@ -1,14 +1,12 @@
-/**
- * The consumer group of the workload: one member that commits offsets for all partitions. Without JoinGroup
- * it commits as no member.
- */
+/** A consumer group of the workload. It commits offsets for all partitions, as its only member or as none. */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
+import { firstErrorOf } from '../../driver/responses/wrong-response.ts';
 import type { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import type { Partition } from '../../testkit/cluster/partition-requests.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
 import { ClassicRequests } from '../../testkit/groups/classic-requests.ts';
-import { offsetFetchRequest, offsetsOf } from '../../testkit/groups/commits.ts';
+import { commitRequest, offsetFetchRequest, offsetIn, offsetsOf } from '../../testkit/groups/commits.ts';
 import type { Check } from './judge.ts';
 import type { KnownLog } from './known-log.ts';
 import type { Rules } from './rules.ts';
@@ -22,8 +20,8 @@ const assignment = Uint8Array.of(0, 0, 0, 0, 0, 0, 255, 255, 255, 255);
 export class Group {
   readonly coordinator: Coordinator;
   /**
-   * For each partition the last acknowledged offset, and those whose commit had to be repeated: the first
-   * request may come late.
+   * For each partition the last acknowledged offset, and those of the commits without an acknowledgement,
+   * which may take effect late.
    */
   readonly offsets = new Map<Partition, { readonly last: bigint; readonly repeated: readonly bigint[] }>();
   readonly #check: Check;
@@ -51,6 +49,30 @@ export class Group {
     mustSucceed('OffsetCommit', errorCode);
     const repeated = [...(this.offsets.get(partition)?.repeated ?? []), ...(first ? [] : [offset])];
     this.offsets.set(partition, { last: offset, repeated });
+  }
+
+  /**
+   * Sends the next offset for the partition to this node once, as no member. Returns whether the node
+   * acknowledges it.
+   */
+  async commitAt(node: number, partition: Partition): Promise<boolean> {
+    const { brokers, key } = this.coordinator;
+    const offset = ++this.#offset;
+    const request = commitRequest(brokers, key, offsetsOf(partition.topic, partition.index, offset));
+    const response = await brokers.ask(node, ...request);
+    const isAcknowledged = response !== undefined && !firstErrorOf(response);
+
+    const { last = -1n, repeated = [] } = this.offsets.get(partition) ?? {};
+    const known = isAcknowledged ? { last: offset, repeated } : { last, repeated: [...repeated, offset] };
+    this.offsets.set(partition, known);
+    return isAcknowledged;
+  }
+
+  /** Returns the committed offset of the partition, if this node answers without an error. */
+  async offsetAt(node: number, { topic, index }: Partition): Promise<bigint | undefined> {
+    const { brokers, key } = this.coordinator;
+    const response = await brokers.ask(node, ...offsetFetchRequest(brokers, key, topic, [index]));
+    return response && !firstErrorOf(response) ? offsetIn(response, index) : undefined;
   }
 
   /**

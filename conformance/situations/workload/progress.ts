@@ -8,7 +8,7 @@ import { succeeded } from '../../testkit/cluster/partition-requests.ts';
 import type { KnownLog } from './known-log.ts';
 import type { Logs } from './requests.ts';
 import { lower, type Workload } from './workload.ts';
-import { nameOf, sendAll } from './writers.ts';
+import { nameOf } from './writers.ts';
 
 /** max.message.bytes after a large batch. */
 export const loweredLimit = 2_048;
@@ -87,7 +87,7 @@ export async function writeLargeBatches({ plain, topics }: Workload, logs: Logs)
     const { state, partition } = log;
     if (state.largeBatchBytes === undefined || log.hasLoweredLimit) continue;
     const batches = await plain.nextAll([log], 1, { paddingBytes: state.largeBatchBytes });
-    await sendAll((await partition.untilLed()).leader, batches);
+    await plain.send((await partition.untilLed()).leader, batches);
     const isLowered = await topics.alter(partition.topic, 'max.message.bytes', String(loweredLimit));
     for (const each of logs) each.hasLoweredLimit ||= isLowered && each.state === state;
   }

@@ -27,8 +27,10 @@ export interface State {
   readonly deletedPercent?: number;
   /** It gets a batch of this size during a situation, and then a lower max.message.bytes. */
   readonly largeBatchBytes?: number;
-  /** The rounds of faults have a partition in this state. It needs three replicas. */
+  /** The rounds of faults have a partition in this state. It must have three replicas. */
   readonly isInRounds?: boolean;
+  /** No key repeats, so its records stay whichever cleanup policy the subject has by default. */
+  readonly hasUniqueKeys?: boolean;
   /** Nothing is written to it while a situation is held. */
   readonly isIdle?: boolean;
   /** All of its records are written with acks=−1. */

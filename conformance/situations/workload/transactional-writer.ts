@@ -15,7 +15,7 @@ import type { Check } from './judge.ts';
 import type { Transaction } from './known-log.ts';
 import { type Logs, partitionIndexesOf } from './requests.ts';
 import type { Rules } from './rules.ts';
-import { nameOf, Writer } from './writers.ts';
+import { type BatchOptions, nameOf, Writer } from './writers.ts';
 
 /** Longer than a scenario, so that no transaction ends by itself. */
 const timeoutMs = 600_000;
@@ -76,7 +76,7 @@ export class TransactionalWriter extends Writer {
 
   /** Takes a new epoch, which aborts the open transaction. */
   async fence(): Promise<void> {
-    this.#recordOutcome(this.transaction?.outcome === 'unknown' ? 'unknown' : 'aborted');
+    this.abandon();
     const { identity: before, coordinator } = this;
     this.hasLostRequest = false;
     const request = this.#producer.initRequest();
@@ -92,6 +92,12 @@ export class TransactionalWriter extends Writer {
     this.batches.clear();
   }
 
+  /** Gives up the open transaction without a request. The next epoch aborts it, unless it has committed. */
+  abandon(): void {
+    this.#recordOutcome(this.transaction?.outcome === 'unknown' ? 'unknown' : 'aborted');
+    this.dropEpoch();
+  }
+
   /** Makes the next transaction take a new epoch, so that no partition has to know the earlier batches. */
   dropEpoch(): void {
     this.#needsEpoch = true;
@@ -99,7 +105,7 @@ export class TransactionalWriter extends Writer {
   }
 
   /** Adds the logs to the open transaction, which it begins if necessary, and writes one batch to each. */
-  override async writeAll(logs: Logs, size: number): Promise<void> {
+  override async writeAll(logs: Logs, size: number, options: BatchOptions = {}): Promise<void> {
     if (this.transaction?.outcome === 'aborted') await this.end(false);
     if (logs.length === 0) return;
     await this.#unlessOvertaken(async () => {
@@ -115,7 +121,7 @@ export class TransactionalWriter extends Writer {
         await this.#requireSuccess(this.coordinator, this.#producer.addRequest(partitions));
         this.coordinator.hasOpenTransaction = true;
       }
-      await super.writeAll(logs, size);
+      await super.writeAll(logs, size, options);
     });
   }
 

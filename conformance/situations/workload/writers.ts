@@ -12,6 +12,7 @@ import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { coordinatorFailoverErrors, partitionErrors } from '../../driver/client/retriable-errors.ts';
 import { promised } from '../../driver/waits.ts';
 import type { Brokers } from '../../testkit/cluster/brokers.ts';
+import { Partition } from '../../testkit/cluster/partition-requests.ts';
 import type { ProducerId } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
@@ -82,7 +83,7 @@ function recordOf(log: KnownLog, number: number, now: bigint, isLate = false): R
   const earlierMs = number % 3 === 1 ? BigInt((number * 7_919) % 500) : 0n;
   // A cleaner that trusts a late record removes the only committed value of its key.
   const keyNumber = isLate ? 4 * Math.floor(number / 12) : number;
-  const key = number % 4 === 0 ? `once-${keyNumber}` : `k${number % keys}`;
+  const key = number % 4 === 0 || state.hasUniqueKeys ? `once-${keyNumber}` : `k${number % keys}`;
   const value = `${state.name}-${partition.index}-${number}`;
   // A segment that begins with a late timestamp would not roll by time.
   const laterMs = isLate && state.cleanup !== 'compaction' ? aheadMs : 0n;
@@ -130,16 +131,16 @@ export class Writer {
    * each leader, and then with single retries. A log that stalls or refuses its batch is left without an
    * acknowledgement.
    */
-  async writeAll(all: Logs, size: number, acks = -1): Promise<void> {
+  async writeAll(all: Logs, size: number, options: BatchOptions = {}): Promise<void> {
     const logs = all.filter(({ isRetired, isStalled }) => !isRetired && !isStalled);
     for (const log of logs) await this.settle(log);
-    const batches = await this.nextAll(logs, size, { acks });
+    const batches = await this.nextAll(logs, size, options);
     const stored = await this.#sendToLeaders(batches);
     for (const log of logs) {
       const rule = this.identity ? log.rules.continuesSequence : log.rules.acceptsBatch;
       // Without idempotence each attempt has new records.
       const next = async (): Promise<SentBatch> =>
-        (this.identity ? batches : await this.nextAll([log], size, { acks })).get(log)!;
+        (this.identity ? batches : await this.nextAll([log], size, options)).get(log)!;
       if (stored.includes(log)) log.check(rule, `the error of a Produce to ${log.name}`, 'NONE', 'NONE');
       else await this.#deliver(log, next, this.#beginsRaisedEpoch(batches.get(log)!) ? 'IDM-004' : rule);
     }
@@ -152,7 +153,22 @@ export class Writer {
   }
 
   async write(log: KnownLog, size: number, acks = -1): Promise<void> {
-    await this.writeAll([log], size, acks);
+    await this.writeAll([log], size, { acks });
+  }
+
+  /**
+   * Sends the batches of any one producer to the node in one Produce, and returns their error codes.
+   * `requirement` is the one that keeps the acknowledged records.
+   */
+  async send(
+    node: number,
+    batches: ByLog<SentBatch>,
+    timeoutMs?: number,
+    requirement?: RequirementId,
+  ): Promise<ByLog<number>> {
+    if (batches.size === 0) return new Map();
+    const response = await this.brokers.ask(node, ...produceAllRequest(batches, timeoutMs));
+    return noteProduced(batches, response, requirement);
   }
 
   get producerId(): bigint | undefined {
@@ -255,7 +271,7 @@ export class Writer {
     const stored: KnownLog[] = [];
     for (const node of this.brokers.running) {
       const own = new Map([...batches].filter(([log]) => views.get(log)?.leader === node));
-      const errors = await sendAll(node, own, timeoutMs);
+      const errors = await this.send(node, own, timeoutMs);
       this.hasLostRequest ||= errors.size < own.size;
       // With all brokers back, a timeout is no failover. The driver waits for these partitions at its end.
       for (const log of this.brokers.lastReturn && !this.transaction ? own.keys() : [])
@@ -275,13 +291,13 @@ export class Writer {
     requirement: RequirementId,
     mayBeForgotten = false,
   ): Promise<void> {
-    const { partition } = log;
     if (log.isRetired || log.isStalled) return;
+    const partition = new Partition(this.brokers, log.partition.topic, log.partition.index);
 
     const attempt = async (leader: number): Promise<number | undefined> => {
       const sent = await next();
       const keptBy = sent.truncatedBy === leader ? 'REP-018' : undefined;
-      const errors = await sendAll(leader, new Map([[log, sent]]), undefined, keptBy);
+      const errors = await this.send(leader, new Map([[log, sent]]), undefined, keptBy);
       this.hasLostRequest ||= errors.size === 0;
       return errors.get(log);
     };
@@ -302,21 +318,6 @@ export class Writer {
       }
     }
   }
-}
-
-/**
- * Sends the batches to the node in one Produce, and returns their error codes. `requirement` is the one that
- * keeps the acknowledged records.
- */
-export async function sendAll(
-  node: number,
-  batches: ByLog<SentBatch>,
-  timeoutMs?: number,
-  requirement?: RequirementId,
-): Promise<ByLog<number>> {
-  const [first] = batches.keys();
-  const response = await first?.partition.brokers.ask(node, ...produceAllRequest(batches, timeoutMs));
-  return noteProduced(batches, response, requirement);
 }
 
 /**

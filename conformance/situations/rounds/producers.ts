@@ -1,0 +1,146 @@
+/**
+ * Decides what the plain and idempotent producers of the workload send in the rounds. The journal judges the
+ * responses.
+ *
+ * Shape   each idempotent producer writes one batch to a partition, and only sends that batch again.
+ */
+
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { thresholds } from '../../driver/thresholds.ts';
+import type { SentBatch } from '../workload/known-log.ts';
+import { type ByLog, type Logs, logsWhere } from '../workload/requests.ts';
+import { type BatchOptions, nameOf, Writer } from '../workload/writers.ts';
+import type { LogStates } from './log-states.ts';
+import type { RoundSession } from './session.ts';
+
+/** No burst begins beyond these, because the journal keeps every record in memory. */
+const mostRecords = 100_000;
+const mostBursts = 16;
+const burstConnections = 16;
+const largestBurstRecordBytes = 32_768;
+/** Together they fill a small segment. */
+const [batchesPerState, recordsPerBatch] = [3, 8];
+/** The two oldest and the three newest idempotent producers send their batches again in each round. */
+const retryingProducers = [0, 1, -3, -2, -1];
+
+/** The offsets that a burst has written. */
+export interface Burst {
+  readonly start: number;
+  readonly end: number;
+}
+
+export class Producers {
+  readonly bursts: Burst[] = [];
+  readonly #session: RoundSession;
+  readonly #states: LogStates;
+  readonly #plain: Writer;
+  /** The batches of each idempotent producer. */
+  readonly #batches: ByLog<SentBatch>[] = [];
+  /** By node, the error of its last response to Produce. */
+  readonly #writeErrors = new Map<number, number>();
+  /** A burst that has ended early counts in part. */
+  #writtenBursts = 0;
+
+  constructor(session: RoundSession, states: LogStates) {
+    this.#session = session;
+    this.#states = states;
+    this.#plain = new Writer(session.brokers);
+  }
+
+  /** Says how the nodes have answered their last writes, if any has refused one. */
+  get refusedWrites(): string | undefined {
+    const errors = [...this.#writeErrors]
+      .filter(([, code]) => code !== NONE)
+      .map(([node, code]) => `${nameOf(code)} at node ${node}`);
+    return errors.length > 0
+      ? `Produce to ${this.#session.partition.topic}-0: ${errors.join(', ')}`
+      : undefined;
+  }
+
+  /** Returns whether the node acknowledges a new record of the first partition. */
+  async write(node: number, { paddingBytes = 0, timeoutMs = 5_000 } = {}): Promise<boolean> {
+    const { log } = this.#session;
+    const batches = await this.#plain.nextAll([log], 1, { paddingBytes });
+    const errorCode = (await this.#plain.send(node, batches, timeoutMs)).get(log);
+    if (errorCode !== undefined) this.#writeErrors.set(node, errorCode);
+    return errorCode === NONE;
+  }
+
+  /** Writes enough for a snapshot and a new segment. A size that the subject states gets more time. */
+  async burst(node: number, isWanted = (): boolean => true): Promise<void> {
+    const session = this.#session;
+    const { log } = session;
+    if (this.#writtenBursts >= mostBursts || log.sent.size > mostRecords) return;
+
+    const { client, cluster, leaveOut } = session.judge;
+    const { writes = client.clock === 'real' ? 1_280 : 64, bytes = 1_200_000 } = cluster.burst ?? {};
+    const start = Number(log.end);
+    const count = Math.max(writes, Math.ceil(bytes / largestBurstRecordBytes));
+    const paddingBytes = Math.ceil(bytes / count);
+    let left = count;
+
+    const writers = Array.from({ length: burstConnections }, () =>
+      session.spawn(async () => {
+        while (left > 0 && isWanted() && (await this.write(node, { paddingBytes }))) left--;
+      }),
+    );
+    await session.within(cluster.burst ? 120_000 : 8_000, () => writers.every((hasEnded) => hasEnded()));
+    if (left > 0 && isWanted())
+      leaveOut('a part of a burst of writes, which the leader did not acknowledge in time');
+
+    this.#writtenBursts += 1 - left / count;
+    left = 0;
+    this.bursts.push({ start, end: Number(log.end) });
+  }
+
+  /** Writes to the partitions of the states that the node accepts, and repeats their idempotent batches. */
+  async writeToStates(node: number): Promise<void> {
+    const { logs } = this.#states;
+    await this.#writeBatches(node, logs);
+    await this.sendAgain(node, retryingProducers, logs);
+  }
+
+  /** Gives a node that is left out records of each state, which it cannot replicate. */
+  async writeUnreplicated(node: number): Promise<void> {
+    const { logs } = this.#states;
+    const weak = logs.filter(({ state }) => !state.hasOnlyFullAcks);
+    await this.#writeBatches(node, weak, { acks: 1, isLate: true });
+    await this.#writeBatches(node, logs);
+  }
+
+  /** Adds an idempotent producer with an id from this node, and returns whether the node has issued one. */
+  async addIdempotent(node: number): Promise<boolean> {
+    const session = this.#session;
+    const identity = await session.newProducer(node);
+    if (!identity) return false;
+
+    const logs = [session.log, ...this.#states.logs.filter(({ state }) => state.producers === 'idempotent')];
+    this.#batches.push(await new Writer(session.brokers, identity).nextAll(logs, 1));
+    return true;
+  }
+
+  /**
+   * Sends the batches that these idempotent producers have for the logs, by default for the first partition.
+   * The producer −1 is the newest.
+   */
+  async sendAgain(
+    node: number,
+    producers: readonly number[] = retryingProducers,
+    logs: Logs = [this.#session.log],
+  ): Promise<void> {
+    const selected = new Set(producers.flatMap((at) => this.#batches.at(at) ?? []));
+    const forLogs = (all: ByLog<SentBatch>): ByLog<SentBatch> =>
+      new Map([...all].filter(([log]) => logs.includes(log)));
+    await Promise.all([...selected].map((batches) => this.#plain.send(node, forLogs(batches))));
+  }
+
+  /** Sends a few batches to the node, each to the partitions that have accepted the one before. */
+  async #writeBatches(node: number, all: Logs, options: BatchOptions = {}): Promise<void> {
+    let logs = all;
+    for (let count = 0; count < batchesPerState && logs.length > 0; count++) {
+      const batches = await this.#plain.nextAll(logs, recordsPerBatch, options);
+      const errors = await this.#plain.send(node, batches, thresholds.stallMs);
+      logs = logsWhere(errors, (errorCode) => errorCode === NONE);
+    }
+  }
+}

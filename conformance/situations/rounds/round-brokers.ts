@@ -1,0 +1,63 @@
+/**
+ * Lets the clients of the workload take part in rounds of faults, in which no response is due.
+ *
+ * Shape   any number of clients may send at the same time. A client that would wait for a recovery gives up
+ *         after a few attempts.
+ * Errors  `GaveUp` in place of a timeout.
+ */
+import type { Awaited } from '../../driver/waits.ts';
+import { Brokers } from '../../testkit/cluster/brokers.ts';
+import type { ConcurrentClient } from '../../testkit/cluster/concurrent-client.ts';
+import { produceTimeoutMs } from '../../testkit/cluster/partition-requests.ts';
+import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
+import type { Tree } from '../../wire/tree.ts';
+import type { Judge } from '../workload/judge.ts';
+
+/** Enough for a coordinator that is still writing the markers of the last transaction. */
+const mostAttempts = 4;
+/** How much longer a client waits for a response than the timeout in its request. */
+const graceMs = 1_000;
+
+/** A client has left a step unfinished. Its requests may still take effect. */
+export class GaveUp extends Error {}
+
+export class RoundBrokers extends Brokers {
+  /** The nodes that should serve in this round. */
+  serving: readonly number[];
+  readonly #concurrent: ConcurrentClient;
+
+  constructor(judge: Judge, concurrent: ConcurrentClient) {
+    super(judge);
+    this.serving = judge.cluster.nodes;
+    this.#concurrent = concurrent;
+  }
+
+  override get running(): number[] {
+    return [...this.serving];
+  }
+
+  override async ask<Name extends Api>(
+    node: number,
+    api: Name,
+    version: number,
+    body: RequestOf<Name>,
+  ): Promise<ResponseOf<Name> | undefined> {
+    const timeoutMs = Math.max(produceTimeoutMs, Number((body as Tree).timeoutMs ?? 0));
+    return await this.#concurrent.ask(node, [api, version, body], timeoutMs + graceMs);
+  }
+
+  override async waitFor<Value>(
+    awaited: Awaited,
+    read: () => Promise<Value | undefined>,
+    isDone: (value: Value) => boolean = () => true,
+  ): Promise<Value> {
+    for (let attempt = 1; ; attempt++) {
+      const value = await read();
+      if (value !== undefined && isDone(value)) return value;
+      if (attempt === mostAttempts) throw new GaveUp(awaited.what);
+
+      this.nextBroker();
+      await this.#concurrent.sleep(attempt * this.#concurrent.intervalMs);
+    }
+  }
+}
