@@ -9,7 +9,6 @@
 
 import type { CaseDefinition } from '../../case.ts';
 import { digest } from '../../driver/chance.ts';
-import { grouped } from '../../driver/grouped.ts';
 import { prefixOf } from '../../driver/subject/operations.ts';
 import type { CaseResult, ClientCell, LeftOut, NotRun, OpenWait } from '../../result.ts';
 import { caseName } from '../../result.ts';
@@ -17,48 +16,18 @@ import { type FaultsByKind, faultsByKind } from '../../timeline/fault-counts.ts'
 import { playsFault } from '../../verdict/core-faults.ts';
 import { isFirstTest } from '../../verdict/first-tests.ts';
 import { formFor, lackOf } from '../case-needs.ts';
-import { recordedDurations } from '../durations.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';
 import { AttemptsUnderWay } from '../execution/cut-off.ts';
-import type { Pass, RunOptions } from '../execution/run-options.ts';
+import type { RunOptions } from '../execution/run-options.ts';
 import { unservedLines } from '../execution/version-probe.ts';
-import {
-  type AxisValues,
-  expandAxes,
-  type Group,
-  groupCases,
-  type Refusal,
-  refusalOf,
-  sizeOf,
-} from '../plan.ts';
+import { type AxisValues, expandAxes, type Group, type Refusal, refusalOf, sizeOf } from '../plan.ts';
 import { parsePatterns, selectedAxes, wantsAxis } from '../selection.ts';
 import type { Planned } from './case-attempts.ts';
 import { ClusterPool, type Task } from './cluster-pool.ts';
+import { GroupOrder, type PlannedGroup } from './group-order.ts';
 import { Jobs } from './jobs.ts';
-import {
-  faultSequence,
-  isCoveredBy,
-  leavesClusterIntact,
-  type OpeningGroup,
-  openingOrder,
-  selectedSituations,
-} from './opening.ts';
-import {
-  bestValues,
-  casesInOrder,
-  faultRounds,
-  firstFailover,
-  groupsInOrder,
-  isFirst,
-  isOfCoreMechanism,
-  isOrdinary,
-  isRestartOrWipe,
-  longestFirst,
-  type TimeOf,
-  withQuickStart,
-  withShortEnd,
-} from './order.ts';
-import { briefMsOf } from './passes.ts';
+import { leavesClusterIntact, selectedSituations } from './opening.ts';
+import { bestValues, faultRounds, firstFailover, isOfCoreMechanism, isRestartOrWipe } from './order.ts';
 import { CaseRunner, type Elsewhere } from './run-cases.ts';
 import { RunRecord } from './run-record.ts';
 
@@ -79,24 +48,6 @@ export interface RunOutcome {
   readonly clients?: readonly ClientCell[] | undefined;
 }
 
-/** A group of a pass. */
-interface PlannedGroup extends OpeningGroup {
-  /** It may use the cluster that another group of the opening has left, and leaves its own to them. */
-  readonly isOpening?: boolean;
-  readonly isBrief: boolean;
-  readonly pass: number;
-}
-
-/**
- * Whether the version probe can run on the group's cluster, which has no required settings, separate
- * controllers or security. Optional settings only make a case quicker or stricter. Others may refuse the
- * requests of the probe.
- */
-const mayBeProbed = ({ cases, controllers, secured }: Group): boolean =>
-  controllers === undefined &&
-  !secured &&
-  cases.every(({ config, needs }) => !config && !needs?.includes('remote'));
-
 /** A first cluster that takes more of the budget than this share is too costly to start others beside it. */
 const slowStartShare = 0.12;
 const shortRunMs = 300_000;
@@ -107,6 +58,7 @@ export class Run {
   readonly #cases: CaseRunner;
   readonly #jobs: number;
   readonly #pool: ClusterPool;
+  readonly #order: GroupOrder;
   readonly #underWay = new AttemptsUnderWay();
   /** The selected values of each case that has begun. */
   readonly #values = new Map<string, readonly AxisValues[]>();
@@ -123,6 +75,7 @@ export class Run {
     this.#jobs = subject.clock === 'virtual' ? 1 : Math.max(1, options.jobs);
     this.#record = new RunRecord(options);
     this.#pool = new ClusterPool(options, this.#jobs);
+    this.#order = new GroupOrder(options, this.#pool, this.#jobs);
     // A running broker may have topics of an earlier run, so names contain time and process id. On a
     // simulated one only the seed counts.
     const salt = subject.clock === 'real' && !subject.virtualMs ? `${Date.now()}-${process.pid}` : '';
@@ -170,7 +123,7 @@ export class Run {
     try {
       const passes = this.#options.plan?.(admitted) ?? [{ cases: admitted, isBrief: false }];
       this.#lastBriefPass = passes.findLastIndex(({ isBrief }) => isBrief);
-      await this.#runGroups(this.#groupsOfAll(passes));
+      await this.#runGroups(this.#order.ofPasses(passes));
 
       const openWaits = this.#record.lateWaits.open;
       if (subject.clock === 'real' && this.#record.isCutOff) await this.#underWay.end();
@@ -203,63 +156,12 @@ export class Run {
       : undefined;
   }
 
-  /**
-   * Returns the groups of all passes, with the fixed sequence of faults. That comes first in a whole run, and
-   * otherwise belongs to the first pass.
-   */
-  #groupsOfAll(passes: readonly Pass[]): PlannedGroup[] {
-    const { subject, plan } = this.#options;
-    if (subject.clock === 'virtual' && !plan) return this.#groupsOf(passes[0]!);
-
-    const { isBrief } = passes[0]!;
-    const { cases } = passes.find((pass) => !pass.isBrief) ?? passes[0]!;
-    const sequence = faultSequence(cases, this.#options);
-    const faults = sequence.map((group) => ({ ...group, isBrief, pass: 0, isOpening: true }));
-
-    // The last pass keeps these cases, for a cluster that does not start in a brief one.
-    const hasOtherTests = (each: CaseDefinition): boolean => !isCoveredBy(sequence, each, this.#options);
-    const [first = [], ...later] = passes
-      .map((pass) => (pass.isBrief === isBrief ? { ...pass, cases: pass.cases.filter(hasOtherTests) } : pass))
-      .map((pass, number) => this.#groupsOf(pass, number));
-    return [...(isBrief ? [...first, ...faults] : [...faults, ...first]), ...later.flat()];
-  }
-
   /** Returns the ids of the begun cases that lack a result for some of their selected values. */
   #partlyRunCases(): string[] {
     const lacking = [...this.#values].filter(([id, values]) =>
       values.some((axis) => !this.#record.has(id, axis)),
     );
     return lacking.map(([id]) => id).sort();
-  }
-
-  /**
-   * Groups the cases of a pass by cluster, in the order in which they run. A whole simulated run keeps the
-   * order of the suite, so that new records change no events of a seed.
-   */
-  #groupsOf({ cases, isBrief, isOpening = false }: Pass, pass = 0): PlannedGroup[] {
-    const { subject, plan, claims, durations = recordedDurations } = this.#options;
-    if (subject.clock === 'virtual' && !plan)
-      return groupCases(cases, subject).map((group) => ({ ...group, isBrief, pass }));
-
-    const msOf: TimeOf = (each) =>
-      isBrief ? briefMsOf(each, durations, claims.release) : durations.of(each.id);
-    // On its only cluster, a run without a time limit is quicker if the first cases share their faults too.
-    const apart = plan || this.#pool.hasSeveralClusters ? cases.filter(isFirst) : [];
-    const others = cases.filter((each) => !apart.includes(each));
-    const ordered = this.#jobs > 1 && !plan ? longestFirst(others, msOf) : casesInOrder(others, msOf);
-    // Histories are long. On a cluster of their own, a crash in another case does not make them begin again.
-    const parts = grouped(ordered, ({ isDrawn }) =>
-      isDrawn && this.#pool.hasSeveralClusters && !isOpening ? 'drawn' : 'others',
-    );
-    const groups = [
-      ...groupCases(apart, subject),
-      ...[...parts.values()].flatMap((part) => groupCases(part, subject, this.#jobs > 1)),
-    ];
-
-    const ranked = groupsInOrder(groups, msOf, this.#jobs);
-    const whole = this.#pool.hasSeveralClusters ? withShortEnd(ranked, msOf, this.#jobs) : ranked;
-    const all = plan ? withQuickStart(ranked, this.#pool.hasSeveralClusters) : whole;
-    return all.map((group) => ({ ...group, isBrief, pass, isOpening }));
   }
 
   /** Returns how many cases of the group may run at the same time. */
@@ -273,11 +175,8 @@ export class Run {
    */
   async #runGroups(groups: readonly PlannedGroup[]): Promise<void> {
     const { first } = this.#pool;
-    const { probe, failFast, endMs = Infinity, subject } = this.#options;
-    const smallest = groups.toSorted(
-      (a, b) => sizeOf(a) - sizeOf(b) || Number(isOrdinary(b)) - Number(isOrdinary(a)),
-    );
-    const begin = smallest.slice(0, 1).find((group) => (probe?.isDone ?? true) || mayBeProbed(group));
+    const { failFast, endMs = Infinity, subject } = this.#options;
+    const begin = this.#order.ofFirstCluster(groups);
 
     // The subject is opened even if no case can run, because the report's header describes it.
     const roundTripMs = await first.start(
@@ -291,7 +190,7 @@ export class Run {
 
     this.#startsSlowly = subject.clock === 'real' && performance.now() > slowStartShare * endMs;
 
-    const tasks = this.#orderForRunningCluster(this.#withOpeningOrder(groups), begin).map((group) => ({
+    const tasks = this.#order.afterFirstStart(groups, begin, this.#startsSlowly).map((group) => ({
       ...this.#taskOf(group, async (host) => await this.#runGroup(host, group)),
       fits: (host: ClusterHost) => this.#needsNoStart(host, group),
       keepsPlace: group.isOpening === true,
@@ -306,18 +205,6 @@ export class Run {
     await this.#orInterrupted(this.#pool.runAll(all, () => this.#record.mayGoOn()));
   }
 
-  /**
-   * Orders the opening of a run with a time limit, which depends on how quickly the first cluster has
-   * started.
-   */
-  #withOpeningOrder(groups: readonly PlannedGroup[]): readonly PlannedGroup[] {
-    if (!groups[0]?.isOpening || !groups[0].isBrief) return groups;
-
-    const isParallel = this.#pool.hasSeveralClusters && !this.#startsSlowly;
-    const opening = groups.filter(({ isOpening }) => isOpening);
-    return [...openingOrder(opening, isParallel), ...groups.filter(({ isOpening }) => !isOpening)];
-  }
-
   /** Whether the group can run on the cluster that the host already has. */
   #needsNoStart(
     host: ClusterHost,
@@ -325,23 +212,6 @@ export class Run {
   ): boolean {
     const isUsable = host.isUnused || host.subject.reusesClusters || (host.isPassedOn && isOpening);
     return isUsable === true && host.fits(config, Math.max(nodes, this.#leastNodes), controllers, secured);
-  }
-
-  /**
-   * Moves the group of the running cluster to the front if the first group needs another cluster, and both
-   * can run at once. The running one is then not discarded unused.
-   */
-  #orderForRunningCluster(
-    groups: readonly PlannedGroup[],
-    begun: PlannedGroup | undefined,
-  ): readonly PlannedGroup[] {
-    const { first, hasSeveralClusters } = this.#pool;
-    if (!begun || !hasSeveralClusters || !groups.includes(begun)) return groups;
-    const { config, nodes, controllers, secured } = groups[0]!;
-    const fitBoth = sizeOf(begun) + sizeOf(groups[0]!) <= this.#jobs;
-    return !fitBoth || first.isReadyFor(config, nodes, controllers, secured)
-      ? groups
-      : [...new Set([begun, ...groups])];
   }
 
   /**
@@ -359,9 +229,9 @@ export class Run {
     if (isSelected || !isShard) this.#record.addProbed(probe.failed);
     if (isSelected || isShard) return [];
     listener.expanded?.(definition.id, probe.failed.length);
-    return this.#groupsOf({ cases: [definition], isBrief: false }).map((group) =>
-      this.#taskOf(group, async (host) => await this.#runPart(host, group, probe.failed)),
-    );
+    return this.#order
+      .ofPass({ cases: [definition], isBrief: false })
+      .map((group) => this.#taskOf(group, async (host) => await this.#runPart(host, group, probe.failed)));
   }
 
   /**
