@@ -5,6 +5,7 @@
  */
 
 import type { CaseDefinition } from '../../case.ts';
+import { isClaimed } from '../../claims.ts';
 import { grouped } from '../../driver/grouped.ts';
 import { recordedDurations } from '../durations.ts';
 import type { Pass, RunOptions } from '../execution/run-options.ts';
@@ -126,8 +127,12 @@ export class GroupOrder {
     if (!groups[0]?.isOpening || !groups[0].isBrief) return groups;
 
     const isParallel = this.#pool.hasSeveralClusters && !startsSlowly;
+    const hasIsr = isClaimed('isr', this.#options.claims);
     const opening = groups.filter(({ isOpening }) => isOpening);
-    return [...openingOrder(opening, isParallel), ...groups.filter(({ isOpening }) => !isOpening)];
+    return [
+      ...openingOrder(opening, { isParallel, hasIsr }),
+      ...groups.filter(({ isOpening }) => !isOpening),
+    ];
   }
 
   /**

@@ -5,6 +5,8 @@ import { expect, test } from 'vitest';
 import { coreFaults, coreMechanisms } from '../../verdict/core-faults.ts';
 import { outlineSuite } from '../suite.ts';
 import { make, noting, runOutcomeOf } from '../testing/scheduled-cases.ts';
+import { openingOrder } from './opening.ts';
+import { faultRounds } from './order.ts';
 
 test('each fault of the table is a test, and the first three test every core mechanism', async () => {
   const suite = await outlineSuite();
@@ -47,6 +49,21 @@ test('after a slow start the short tests come first, and leave their cluster to 
   expect(await logOf(undefined, { plan, endMs: performance.now() })).toMatch(
     /^cluster short isolated stopped /,
   );
+});
+
+test.each([
+  [true, 'first short second rounds'],
+  [false, 'first rounds short second'],
+])('on several clusters with hasIsr=%s the opening is: %s', (hasIsr, expected) => {
+  const group = (name, more, id = name) => ({ name, config: {}, cases: [{ id }], ...more });
+  const groups = [
+    group('rounds', {}, faultRounds),
+    group('short', { shared: true }),
+    group('first', { fault: coreFaults[0] }),
+    group('second', { fault: coreFaults[1] }),
+  ];
+  const order = openingOrder(groups, { isParallel: true, hasIsr });
+  expect(order.map(({ name }) => name).join(' ')).toBe(expected);
 });
 
 test('a feature selects only its own faults', async () => {

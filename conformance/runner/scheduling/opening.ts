@@ -22,7 +22,7 @@ export interface OpeningGroup extends Group {
 
 type Options = Pick<RunOptions, 'subject' | 'select' | 'skip' | 'endMs'>;
 
-/** The first faults test every mechanism, and precede the random rounds if several clusters can run. */
+/** The first faults test every mechanism, so they begin early if several clusters can run. */
 const faultsBeforeRounds = 3;
 
 /** Returns the selected tests of a case that has no other parameter than `situation`. */
@@ -74,12 +74,23 @@ function withoutLongWaits<Each extends OpeningGroup>(group: Each): Each[] {
   return [...parts].map(([kind, cases]) => ({ ...group, cases, isWaiting: kind === 'waiting' }));
 }
 
+/** The facts about a subject on which the order of the opening depends. */
+interface OpeningFacts {
+  /** Clusters start quickly and side by side. */
+  readonly isParallel: boolean;
+  readonly hasIsr: boolean;
+}
+
 /**
  * Orders the first groups of a run with a time limit. Where clusters start quickly and side by side, the long
  * faults begin at once. Otherwise the short tests and a failover come first, and only one fault precedes the
- * rounds, which keep their cluster for long.
+ * rounds, which keep their cluster for long. Without an ISR the rounds find more than the sequence does, so
+ * they begin beside its first fault.
  */
-export function openingOrder<Each extends OpeningGroup>(all: readonly Each[], isParallel: boolean): Each[] {
+export function openingOrder<Each extends OpeningGroup>(
+  all: readonly Each[],
+  { isParallel, hasIsr }: OpeningFacts,
+): Each[] {
   const groups = isParallel ? all : all.flatMap(withoutLongWaits);
   const withCase = (caseId: string): Each[] => groups.filter(({ cases }) => cases[0]?.id === caseId);
   const faults = groups.filter(({ fault }) => fault);
@@ -88,7 +99,7 @@ export function openingOrder<Each extends OpeningGroup>(all: readonly Each[], is
   const [first, failover, rounds] = [faults.slice(0, 1), withCase(firstFailover), withCase(faultRounds)];
 
   const early = isParallel
-    ? [...first, ...failover, ...short, ...faults.slice(1, faultsBeforeRounds)]
+    ? [...first, ...failover, ...(hasIsr ? [] : rounds), ...short, ...faults.slice(1, faultsBeforeRounds)]
     : [...short, ...failover, ...first];
   // Cases that aim at one rule find more bugs in a second than the last faults do.
   const aimed = groups.filter(({ fault }) => !fault);
