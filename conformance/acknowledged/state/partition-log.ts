@@ -141,6 +141,18 @@ export class PartitionLog {
   }
 
   /**
+   * Reports a record of the first batch that precedes the fetch offset, if it differs from the settled one.
+   * Consumers skip it, so this is no violation, but it shows what the node has at that offset.
+   */
+  servedBeforeFetchOffset(record: ServedRecord, event: TimelineEvent): void {
+    const { offset, value } = record;
+    const slot = this.#slots.get(offset);
+    const text = slot?.settled && changeOf(record, slot.required ?? slot.settled);
+    if (text === undefined) return;
+    this.#reportReplaced(this.#addSighting(offset, { value, event }), { event, offset, text }, false);
+  }
+
+  /**
    * Reports the absence of the first records in a range that a response lacks, if they were settled before
    * its request and not aborted. This is no violation yet, because a replica may lag. `fetchOffset` is given
    * if the response has later records.

@@ -239,6 +239,9 @@ export class PartitionScope extends Scope {
     if (isolationLevel === 1) log.lastStableOffset = Number(row.lastStableOffset);
 
     const isJudged = this.#isDurable && reading.lastFaultMs !== undefined;
+    for (const record of records.filter(({ offset }) => offset < from))
+      log.servedBeforeFetchOffset(record, event);
+
     let next = from;
     for (const record of records.filter(({ offset }) => offset >= from)) {
       if (record.offset > next && !log.mayHaveGaps) {
