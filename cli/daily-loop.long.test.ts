@@ -110,6 +110,17 @@ test('the files for a cluster start three nodes', limits, () => {
   expect(adviceIn(examined)).toBe(adviceIn(explained));
 });
 
+// It takes about a minute, so it runs only with KTCK_ALL_CASES=1.
+test.runIf(isThorough)('these nodes replace a leader whose links are cut', limits, () => {
+  ktck(
+    'run --subject ktck.subject.yaml --select situations/links[situation=isolated,state=plain] --out cut',
+    0,
+  );
+  const [result] = JSON.parse(readFileSync(join(cwd, 'cut/report.json'), 'utf8')).cases;
+  expect(result.verdict).toBe('pass');
+  expect(result.leftOut ?? []).not.toContainEqual(expect.stringContaining('waited for the former ones'));
+});
+
 // It takes over a minute, so it runs only with KTCK_ALL_CASES=1.
 test.runIf(isThorough)('a soak goes on past a minor fault, which a baseline can accept', limits, async () => {
   const mutant = mutantEnvironment((await loadMutants()).find(({ id }) => id === 'LOF-003-a'));

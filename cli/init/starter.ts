@@ -89,6 +89,9 @@ ${clusterClaims}
 for peer in $(echo "$KTCK_NODES_PEER" | tr , ' '); do set -- "$@" --controller "$peer"; done
 # With partition under control, followers must fetch through a proxy.
 [ "$KTCK_ADVERTISED_PORT_CLIENT" = "$KTCK_PORT_CLIENT" ] || set -- "$@" --peer-port "$KTCK_ADVERTISED_PORT_CLIENT"
+# A node that tells the others its address must name its proxy, or their requests bypass a cut link.
+set -- "$@" --config controller.listener.names=CONTROLLER \\
+  --config "advertised.listeners=CONTROLLER://127.0.0.1:$KTCK_ADVERTISED_PORT_PEER"
 exec ${reference} \\
   --combined --node-id "$KTCK_NODE_ID" --port "$KTCK_PORT_CLIENT" --data "$KTCK_DATA_DIR" \\
   --cluster-id "$KTCK_CLUSTER_ID" "$@"
