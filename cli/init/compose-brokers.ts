@@ -27,9 +27,12 @@ export interface Broker {
   readonly target?: string | undefined;
 }
 
+/** Whether a published port leads to one of Kafka's usual ports. */
 const hasKafkaTarget = ({ target }: Port): boolean => isKafkaPort(target);
+/** Makes a usage error. */
 const usage = (sentence: string): CommandError => new CommandError(exitCodes.usage, sentence);
 
+/** The address at which a published port is reached from this machine. */
 export const addressOf = ({ host = '127.0.0.1', published }: Port): string =>
   hostAndPort({ host, port: Number(published) });
 
@@ -66,6 +69,7 @@ function brokerOf(service: Service, all: readonly Service[]): Broker {
   return { service, advertised, target: publishedAs.target };
 }
 
+/** Guesses which services are brokers, by their listeners and ports. */
 export function likelyBrokers(all: readonly Service[]): Service[] {
   const listeners = all.map((service) => clientListener(service, all));
   const isProxy = ({ ports }: Service): boolean =>
@@ -89,7 +93,10 @@ export function controllersOf(brokers: readonly Broker[], all: readonly Service[
   );
 }
 
-/** Equal for the brokers of one cluster. One service may build the image that the others use. */
+/**
+ * Returns a key that is equal for the brokers of one cluster. One service may build the image that the others
+ * use.
+ */
 function clusterOf({ image, build, settings }: Service, all: readonly Service[]): string {
   const source = build ?? all.find((other) => other.build && other.image === image)?.build ?? image;
   const shared = settings.filter((setting) =>
@@ -98,6 +105,7 @@ function clusterOf({ image, build, settings }: Service, all: readonly Service[])
   return JSON.stringify([source, shared.sort()]);
 }
 
+/** Returns the names of the brokers, and refuses a file in which several clusters are possible. */
 function onlyCluster(all: readonly Service[]): string[] {
   const likely = likelyBrokers(all);
   const candidates = likely.length > 0 ? likely : all.filter(({ ports }) => ports.length > 0);
@@ -116,7 +124,10 @@ function onlyCluster(all: readonly Service[]): string[] {
   );
 }
 
-/** `named` has `NAME` or `NAME=HOST:PORT` for each broker, or is empty. */
+/**
+ * Finds the service and the address of each broker. `named` has `NAME` or `NAME=HOST:PORT` for each broker,
+ * or is empty.
+ */
 export function brokersOf(all: readonly Service[], named: readonly string[]): Broker[] {
   const brokers = (named.length > 0 ? named : onlyCluster(all)).map((word): Broker => {
     const [name, address] = word.split('=');

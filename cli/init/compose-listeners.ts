@@ -14,6 +14,7 @@ export interface Listener {
 }
 
 export const usualPort = '9092';
+/** Whether a port ends in 9091 to 9099. */
 export const isKafkaPort = (port: string): boolean => /909[1-9]$/.test(port);
 
 /** The names under which other containers reach the service. */
@@ -83,6 +84,7 @@ export const bindsToName = (service: Service, port: string): boolean =>
 /** The value of `process.roles`. */
 export const rolesOf = (service: Service): string | undefined => valuesOf(service, /process[._]roles$/i)[0];
 
+/** The node id or broker id in a service's settings. */
 export function nodeIdOf(service: Service): number | undefined {
   const id = valuesOf(service, /(node|broker)[._-]id$/i).find((value) => /^\d{1,9}$/.test(value));
   return id === undefined ? undefined : Number(id);

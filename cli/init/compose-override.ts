@@ -16,15 +16,20 @@ const heading = `# The changes that the tests make to your Compose file:
 # - A broker without a fixed address publishes its listener on a free port, which ktck chooses.
 # - A node that can be cut off has a fixed IP address, and a network of its own for clients.`;
 
+/** Quotes a value for YAML. */
 const text = (value: unknown): string => JSON.stringify(value);
 
 /** Returns the lines of a YAML map, or none if it is empty. */
 const block = (key: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : [`${key}:`, ...lines.map((line) => `  ${line}`)];
 
-/** Docker publishes a port in the network whose name sorts first, so a cut leaves clients connected. */
+/**
+ * Names the network through which clients reach a node. Docker publishes a port in the network whose name
+ * sorts first, so a cut leaves clients connected.
+ */
 const clientNetwork = ({ name }: Service): string => `0-clients-${name}`;
 
+/** Renders the Compose override file that gives the tests their own containers, networks and volumes. */
 export function overrideOf(plan: ComposePlan): string {
   const { project, file, nodes, started, subnets, whyNoCuts } = plan;
   const ownName = (key: string): string => `name: ${text(`${project}_${key}`)}`;
@@ -54,6 +59,7 @@ export function overrideOf(plan: ComposePlan): string {
   ].join('\n');
 }
 
+/** Returns the lines of the override file for one service. */
 function changesOf(service: Service, plan: ComposePlan): string[] {
   const isNode = plan.nodes.includes(service);
   const lines: string[] = [];

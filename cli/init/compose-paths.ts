@@ -13,6 +13,7 @@ export function defaultComposePaths(): string[] {
   return nearestFiles(process.cwd()).map((path) => relative('.', path));
 }
 
+/** Finds the Compose file and its override file in this folder, or in the nearest one above it. */
 function nearestFiles(folder: string): string[] {
   const firstOf = (names: readonly string[]): string[] =>
     names

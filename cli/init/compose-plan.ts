@@ -80,6 +80,7 @@ export function ipOf(node: Service, network: string, { subnets, nodes }: Compose
   return node.networks.find(({ name }) => name === network)?.ip;
 }
 
+/** Says why the network between the nodes cannot be cut, if it cannot. */
 function obstacleToCuts(nodes: readonly Service[], brokers: readonly Broker[]): string | undefined {
   if (nodes.length === 1) return 'there is only one';
   const withMode = nodes.find(({ networks }) => networks.length === 0);
@@ -120,7 +121,7 @@ export const sharedNetworks = (node: Service, started: readonly Service[]): stri
       started.some((other) => other !== node && other.networks.some(({ name }) => name === network)),
     );
 
-/** Naming a service activates its profiles. */
+/** Returns the active services, with those of the profiles that naming these services activates. */
 function withProfilesOf(names: readonly string[], { services, inactive }: ComposeProject): Service[] {
   const wanted = inactive.filter(({ name }) => names.includes(name)).flatMap(({ profiles }) => profiles);
   return [...services, ...inactive.filter(({ profiles }) => profiles.some((each) => wanted.includes(each)))];

@@ -123,8 +123,8 @@ export interface ComposeProject {
 }
 
 /**
- * Without a path it reads the files that Compose would choose, which may include an override file. `names`
- * may be of inactive services.
+ * Reads a Compose project. Without a path it reads the files that Compose would choose, which may include an
+ * override file. `names` may be of inactive services.
  */
 export function readComposeProject(
   path: string | undefined,
@@ -192,7 +192,7 @@ function sharedPart({ volumes, networks, services }: ComposeFile): string | unde
   return undefined;
 }
 
-/** Compose repeats its warning for each use of an unset variable. */
+/** Removes repeated lines from the output of Compose, which warns for each use of an unset variable. */
 const withoutRepeats = (output: string): string =>
   [
     ...new Set(
@@ -203,6 +203,7 @@ const withoutRepeats = (output: string): string =>
     ),
   ].join('\n');
 
+/** Lets `docker compose config` resolve the files. */
 function resolved(flags: readonly string[], refusal: (why: string) => CommandError): ComposeFile {
   const words = ['compose', ...flags, 'config', '--format', 'json'];
   const { status, stdout, stderr, error } = spawnSync('docker', words, {
@@ -214,6 +215,7 @@ function resolved(flags: readonly string[], refusal: (why: string) => CommandErr
   return contentOf(() => JSON.parse(stdout), refusal) as ComposeFile;
 }
 
+/** Parses a Compose file without Docker, and refuses one that only Compose can resolve. */
 function plainFile(path: string, hasOverride: boolean, refusal: (why: string) => CommandError): ComposeFile {
   const text = readText(path, 'The Compose file');
   const file = contentOf(
@@ -235,6 +237,7 @@ function plainFile(path: string, hasOverride: boolean, refusal: (why: string) =>
   return file;
 }
 
+/** Converts the keys of a service into a `Service`. */
 function serviceOf(name: string, keys: ServiceKeys, file: ComposeFile, folder: string): Service {
   const {
     image,
@@ -278,6 +281,7 @@ function serviceOf(name: string, keys: ServiceKeys, file: ComposeFile, folder: s
   };
 }
 
+/** Lists the networks of a service, each with its aliases and fixed address. */
 function attachmentsOf({ network_mode: mode, networks = ['default'] }: ServiceKeys): Attachment[] {
   if (mode !== undefined) return [];
   if (Array.isArray(networks)) return networks.map((name) => ({ name, aliases: [] }));
@@ -288,6 +292,7 @@ function attachmentsOf({ network_mode: mode, networks = ['default'] }: ServiceKe
   }));
 }
 
+/** Lists the mounts of a service that are kept in memory. */
 const inMemoryOf = ({ tmpfs = [], volumes = [] }: ServiceKeys, file: ComposeFile): string[] => [
   ...[tmpfs].flat(),
   ...volumes.flatMap((keys) =>
@@ -296,7 +301,7 @@ const inMemoryOf = ({ tmpfs = [], volumes = [] }: ServiceKeys, file: ComposeFile
   ...volumes.flatMap(mountOf).filter((name) => file.volumes?.[name]?.driver_opts?.type === 'tmpfs'),
 ];
 
-/** Only a fixed TCP port counts. */
+/** Parses a published port; nothing unless it is a fixed TCP port. */
 function portOf(keys: PortKeys): Port[] {
   const text =
     typeof keys === 'object'
@@ -307,6 +312,7 @@ function portOf(keys: PortKeys): Port[] {
   return [{ host: ['', '0.0.0.0', '::'].includes(host) ? undefined : host, published, target }];
 }
 
+/** Returns the source of a mount; nothing unless it has one and is writable. */
 function mountOf(keys: VolumeKeys): string[] {
   if (typeof keys === 'object') return keys.read_only || keys.source === undefined ? [] : [keys.source];
   const [source, target, modes = ''] = keys.split(':');

@@ -10,6 +10,7 @@ import { overrideName } from './compose-override.ts';
 import { type ComposePlan, ipOf, sharedNetworks } from './compose-plan.ts';
 import type { Service } from './compose-project.ts';
 
+/** Joins the quoted names of the services for a shell. */
 export const namesOf = (services: readonly Service[]): string =>
   services.map(({ name }) => quoted(name)).join(' ');
 
@@ -53,6 +54,7 @@ function forEachNode(nodes: readonly Service[], commandsFor: (node: Service) => 
   return branches.length === 0 ? [] : ['case $KTCK_NODE_NAME in', ...branches, 'esac'];
 }
 
+/** Returns the shell commands that disconnect a node from its networks, and connect it again. */
 function cutCommands(plan: ComposePlan): Record<string, string[]> {
   const inEachNetwork = (verb: string, flagsOf: (node: Service, network: string) => string[]): string[] =>
     forEachNode(plan.nodes, (node) =>
@@ -71,7 +73,10 @@ function cutCommands(plan: ComposePlan): Record<string, string[]> {
   };
 }
 
-/** A node keeps all its data in its container and in volumes of its own, so it has data while one exists. */
+/**
+ * Returns the shell commands that wipe a node, and that say whether it has data. A node keeps all its data in
+ * its container and in volumes of its own, so it has data while one exists.
+ */
 function wipeCommands({ project, nodes }: ComposePlan): Record<string, string[]> {
   const forEachVolume = (commandFor: (volume: string) => string): string[] =>
     forEachNode(nodes, ({ mounts }) =>
@@ -90,6 +95,7 @@ function wipeCommands({ project, nodes }: ComposePlan): Record<string, string[]>
   };
 }
 
+/** Renders the shell script `compose-node` with these commands. */
 export function scriptOf(
   { project, file, started }: ComposePlan,
   commands: Record<string, string[]>,

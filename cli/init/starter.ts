@@ -13,6 +13,7 @@ export interface Starter {
   readonly advice: string;
 }
 
+/** Renders the first lines of a subject file. */
 export const headOf = (name: string): string => `schemaVersion: 1
 name: ${name}
 version: 0.1.0

@@ -157,10 +157,11 @@ const features: readonly Addition[] = [
 
 const ofProxies: readonly Capability[] = ['crash', 'pause', 'wipe', 'sasl', 'tls', 'accounts'];
 
-/** The subject file of a proxy cannot change the brokers behind it. */
+/** Whether an addition is possible for a proxy, whose subject file cannot change the brokers behind it. */
 const suitsProxy = ({ capabilities = [], facts }: Addition): boolean =>
   facts === undefined && capabilities.every((each) => ofProxies.includes(each));
 
+/** Whether the subject offers faults at one address in front of its nodes. */
 const hasOneAddress = ({ offeredFaults = [] }: Subject): boolean =>
   offeredFaults.some(({ kind }) => boundaryFaults[kind].boundary === 'address');
 
@@ -243,6 +244,7 @@ export function reachLines(suite: readonly CaseDefinition[], subject: Subject, c
   ];
 }
 
+/** Returns the subject as it would be with this addition. */
 const extendedBy = (subject: Subject, { capabilities = [], waits, facts }: Addition): Subject => ({
   ...subject,
   ...facts,

@@ -34,6 +34,7 @@ interface CompletedBroker {
 /** It covers the cleaner of Apache Kafka, but not its retention, which runs every five minutes. */
 const defaultMaxWaitMs = 30_000;
 
+/** Adds the flags `--derived-from` and `--max-wait`. */
 export const addBrokerFlags = (command: Command): Command =>
   command
     .option(
@@ -47,6 +48,7 @@ export const addBrokerFlags = (command: Command): Command =>
       duration,
     );
 
+/** Parses the value of `--derived-from`. */
 function checkedDerivation(value: string): string {
   const fault = derivationFault(value);
   if (fault !== undefined) throw new InvalidArgumentError(fault);
@@ -91,6 +93,7 @@ export async function completedBroker(
   };
 }
 
+/** Marks the subject, and each further cluster of it, with `knownAs`. */
 function withKnownAs(subject: Subject, knownAs: string): Subject {
   const { openAnother } = subject;
   return {

@@ -79,6 +79,7 @@ const ofStartedNodes = [
 ] as const;
 const ofBrokers = [...ofStartedNodes, 'topology', 'limits', 'waits', 'derivedFrom'] as const;
 
+/** Chooses the adapter and the address, and names the keys of the subject file that they do not use. */
 async function plainAdapter(choice: Choice): Promise<Chosen & { unused: readonly (keyof SubjectFile)[] }> {
   const { adapter: plugIn, described } = choice;
   if (plugIn !== undefined) {
@@ -109,7 +110,7 @@ async function plainAdapter(choice: Choice): Promise<Chosen & { unused: readonly
   };
 }
 
-/** The same adapter for a command that has no use for a library. */
+/** Wraps an adapter, so that it refuses a library, for a command that needs a broker. */
 export const ofBroker = ({ scheme, open }: Adapter<AnySubject>): Adapter => ({
   scheme,
   open: async (address, options) => {

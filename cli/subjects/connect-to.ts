@@ -8,11 +8,13 @@ import { parseMapping } from '../../adapters/tcp/address-mapping.ts';
 import type { Adapter, AddressMapping } from '../../conformance/driver/subject/operations.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 
+/** Defines the flag `--connect-to`, or another one with the same syntax. */
 export const connectToOption = (
   flag = '--connect-to',
   description = 'reach an advertised address at another one, like kafka:9092:127.0.0.1:19092',
 ): Option => new Option(`${flag} <from:to>`, `${description} (repeatable)`).argParser(addMapping);
 
+/** Parses a mapping of addresses, and adds it to the earlier ones. */
 function addMapping(text: string, earlier: readonly AddressMapping[] = []): AddressMapping[] {
   const mapping = parseMapping(text);
   if (mapping) return [...earlier, mapping];

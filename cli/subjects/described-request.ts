@@ -9,6 +9,7 @@ type Described = Pick<
   'address' | 'adapter' | 'profiles' | 'release' | 'features' | 'name' | 'version'
 >;
 
+/** Returns the address and the adapter of a subject, with the name and claims of its subject file. */
 export async function describedRequest(named: string | undefined, flags: SubjectFlags): Promise<Described> {
   const choice = choiceOf(named, flags);
   if (isClientAddress(named) || named?.startsWith('dir:')) return { address: named! };

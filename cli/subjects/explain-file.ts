@@ -12,6 +12,7 @@ import { described } from './stated-facts.ts';
 import { readSubjectFile } from './subject-file.ts';
 import { launchOf } from './subject-settings.ts';
 
+/** Explains a subject file: what it starts, and which cases can run on it. */
 export async function explainFile(path: string): Promise<string> {
   const file = readSubjectFile(path);
   const { name, version, kind, security } = file;

@@ -14,6 +14,7 @@ import { launchOf } from './subject-settings.ts';
 
 export const fileScheme = 'file:';
 
+/** Returns the adapter for a `file:` address, with the logins and facts that the file states. */
 export function adapterOfFile(address: string): Adapter {
   const path = address.slice(fileScheme.length);
   const file = readSubjectFile(path);

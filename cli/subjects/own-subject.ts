@@ -33,6 +33,7 @@ interface Wanted {
 
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
+/** Opens the subject of an address, runs `work` on it, and stops it. */
 export async function withSubject(
   { address, adapter: wanted, seed = 1, allowRemote = [], timeoutScale = 1, progress, ...claimed }: Wanted,
   work: (subject: Subject, release: string, machine: MachineWatch) => Promise<void>,
@@ -44,7 +45,7 @@ export async function withSubject(
   await withOpened(open, async (subject, machine) => await work(subject, release, machine));
 }
 
-/** The same for a subject that `open` makes in a temporary directory. */
+/** Runs `work` on a subject that `open` makes in a temporary directory, and then stops and removes it. */
 export async function withOpened(
   open: (workDirectory: string) => Promise<Subject>,
   work: (subject: Subject, machine: MachineWatch) => Promise<void>,

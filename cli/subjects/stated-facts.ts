@@ -13,6 +13,10 @@ import type { SubjectFile } from './subject-keys.ts';
 
 const apacheSource = 'https://github.com/apache/kafka';
 
+/**
+ * Wraps an adapter, so that its broker gets the facts of the subject file. It refuses a subject of another
+ * kind than the file states.
+ */
 export const withStatedFacts = <Opened extends Subject | LibrarySubject>(
   adapter: Adapter<Opened>,
   file: SubjectFile,
@@ -29,6 +33,7 @@ export const withStatedFacts = <Opened extends Subject | LibrarySubject>(
   },
 });
 
+/** Adds the facts of a subject file to a subject, such as its limits, waits and remote tier. */
 export function described(subject: Subject, file: SubjectFile): Subject {
   const { topology, limits, waits, remoteTier, claims } = file;
   const sized = topology ? withSizes(subject, topology.nodes) : subject;

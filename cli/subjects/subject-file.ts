@@ -34,7 +34,7 @@ export const readSubjectFile = (path: string): SubjectFile =>
 
 let validate: ValidateFunction<SubjectFile> | undefined;
 
-/** The same as `readSubjectFile`, from text. */
+/** Parses and checks the text of a subject file. */
 export function parseSubjectFile(
   path: string,
   text: string,
@@ -58,8 +58,8 @@ export function parseSubjectFile(
 }
 
 /**
- * The default release has no ZooKeeper mode, so that the requirements of that mode would not apply. A proxy
- * has the release behind it.
+ * Sets the release that a file with ZooKeeper or with a proxy claims by default. The default release has no
+ * ZooKeeper mode, so that the requirements of that mode would not apply. A proxy has the release behind it.
  */
 function withDefaultRelease(file: SubjectFile): SubjectFile {
   const release = file.zookeeper === undefined ? upstreamRelease(file) : lastZooKeeperRelease;
@@ -67,6 +67,7 @@ function withDefaultRelease(file: SubjectFile): SubjectFile {
   return { ...file, claims: { profiles: ['protocol'], release, ...file.claims } };
 }
 
+/** Resolves the directory of the remote tier relative to the subject file. */
 function withResolvedDirectory(path: string, file: SubjectFile): SubjectFile {
   const { remoteTier } = file;
   if (remoteTier?.directory === undefined) return file;
@@ -108,6 +109,7 @@ interface SchemaError {
   readonly parentSchema?: Readonly<Record<string, object>>;
 }
 
+/** Converts an error of the schema into a message with the line and the key. */
 function schemaRefusal(
   path: string,
   document: Document,
@@ -134,7 +136,7 @@ function schemaRefusal(
   return refusalAt(path, line, `${key} is not a known key${hint}`);
 }
 
-/** An alias may name nothing, or so much that it is refused. */
+/** Converts the YAML document into data, and reports an alias that names nothing or too much. */
 function contentOf(path: string, document: Document): unknown {
   try {
     return document.toJS();

@@ -21,9 +21,11 @@ export interface SubjectFlags {
   readonly allowRemote: string[];
 }
 
+/** Adds the argument `subject` and its flags to a command. */
 export const addSubject = (command: Command): Command =>
   addSubjectFlags(command.argument('[subject]', 'what to test, for example tcp:127.0.0.1:9092'));
 
+/** Adds the flags that say how to reach the subject. */
 export const addSubjectFlags = (command: Command): Command =>
   command
     .option('--adapter <file>', 'JavaScript or TypeScript file that connects ktck to the subject')
@@ -65,8 +67,8 @@ export function choiceOf(
 }
 
 /**
- * Without an address the working directory; for `exec:` the folder of the program, which may follow an
- * interpreter.
+ * Lists where a subject file is looked for: without an address in the working directory, and for `exec:` in
+ * the folder of the program, which may follow an interpreter.
  */
 function usualPlaces(address: string | undefined): string[] {
   if (address === undefined) return [usualName];

@@ -28,6 +28,7 @@ export interface SettingFault {
 /** The command that each control needs under `commands`. */
 const commandOf = { kill: 'kill', restart: 'stop', pause: 'pause', wipe: 'wipe' } as const;
 
+/** Finds the first setting of a subject file that the schema permits, but that cannot work. */
 export function settingFault(file: SubjectFile): SettingFault | undefined {
   return (
     proxyFault(file) ??
@@ -45,6 +46,7 @@ export function settingFault(file: SubjectFile): SettingFault | undefined {
 
 const controlOfProxies: readonly string[] = ['restart', 'kill', 'pause', 'wipe'] satisfies Control[];
 
+/** Finds a setting that is not possible for a proxy. */
 function proxyFault(file: SubjectFile): SettingFault | undefined {
   const { upstream, launch, control = [], topology = { nodes: [1] } } = file;
   if (upstream === undefined) return undefined;
@@ -67,6 +69,7 @@ function proxyFault(file: SubjectFile): SettingFault | undefined {
 /** The release of Apache Kafka behind a proxy. */
 export const upstreamRelease = ({ upstream }: SubjectFile): string | undefined => upstream?.split('@')[1];
 
+/** Finds a cluster size that is larger than ktck starts. */
 function sizeFault({ topology }: SubjectFile): SettingFault | undefined {
   if (!topology?.nodes.some((size) => size > mostNodes)) return undefined;
   return {
@@ -75,6 +78,7 @@ function sizeFault({ topology }: SubjectFile): SettingFault | undefined {
   };
 }
 
+/** Finds what keeps the subject from offering `powerLoss`. */
 function powerFault({ commands, control = [] }: SubjectFile): SettingFault | undefined {
   if (!control.includes('powerLoss')) return undefined;
   const place = ['control'];
@@ -84,6 +88,7 @@ function powerFault({ commands, control = [] }: SubjectFile): SettingFault | und
     : { place, reason: 'a power loss kills the node: add kill beside powerLoss' };
 }
 
+/** Finds a contradiction between the roles of the nodes, ZooKeeper and `control`. */
 function rolesFault({ topology, zookeeper, control = [] }: SubjectFile): SettingFault | undefined {
   const at = (key: string, reason: string): SettingFault => ({ place: ['topology', key], reason });
   const hasControllers = topology?.controllers?.some((count) => count > 0) ?? false;
@@ -107,6 +112,7 @@ function rolesFault({ topology, zookeeper, control = [] }: SubjectFile): Setting
   return undefined;
 }
 
+/** Finds a malformed address in a list. */
 function addressFault(place: readonly string[], addresses: readonly string[] = []): SettingFault | undefined {
   const wrong = addresses.find((each) => each.includes(',') || tcpAddressFault(`tcp:${each}`) !== undefined);
   return wrong === undefined
@@ -114,6 +120,7 @@ function addressFault(place: readonly string[], addresses: readonly string[] = [
     : { place, reason: `"${wrong}" is not an address: write it like 127.0.0.1:9092` };
 }
 
+/** Finds a fault in `topology.members`. */
 function membersFault({ topology, commands }: SubjectFile): SettingFault | undefined {
   if (topology?.members === undefined) return undefined;
   const { members } = topology;
@@ -150,6 +157,7 @@ function membersFault({ topology, commands }: SubjectFile): SettingFault | undef
   );
 }
 
+/** Finds a fault in the services or in ZooKeeper's keys. */
 function servicesFault({ services = {}, zookeeper }: SubjectFile): SettingFault | undefined {
   const placed = Object.entries(services).map(([name, keys]) => ({ place: ['services', name], keys }));
   if (typeof zookeeper === 'object') placed.push({ place: ['zookeeper'], keys: zookeeper });
@@ -168,12 +176,13 @@ function servicesFault({ services = {}, zookeeper }: SubjectFile): SettingFault 
   return undefined;
 }
 
+/** Whether a NUL character stands anywhere in a value. */
 const hasNul = (value: unknown): boolean =>
   typeof value === 'object' && value !== null
     ? Object.entries(value).flat().some(hasNul)
     : String(value).includes('\0');
 
-/** What the operating system starts no process with. */
+/** Finds a command with which the operating system starts no process. */
 function processFault(file: SubjectFile): SettingFault | undefined {
   if (file.launch?.argv[0] === '')
     return { place: ['launch', 'argv'], reason: 'the name of the program is empty' };
@@ -181,6 +190,7 @@ function processFault(file: SubjectFile): SettingFault | undefined {
   return key && { place: [key], reason: `${key} has a NUL character (\\0): delete it` };
 }
 
+/** Finds a fault in `commands`. */
 function commandsFault({ commands, launch, control = [], topology }: SubjectFile): SettingFault | undefined {
   if (commands === undefined) return undefined;
   const at = (reason: string, ...place: string[]): SettingFault => ({
@@ -203,6 +213,7 @@ function commandsFault({ commands, launch, control = [], topology }: SubjectFile
   return at(`the largest cluster has ${largest} nodes: name one address for each`, 'addresses');
 }
 
+/** Finds a claim that is unknown or cannot be tested. */
 function claimsFault({ claims, derivedFrom, commands, control = [] }: SubjectFile): SettingFault | undefined {
   const offersWipe = control.includes('wipe') || commands?.wipe !== undefined;
   if (claims?.survivesWipedVoter && !offersWipe)
@@ -218,6 +229,7 @@ function claimsFault({ claims, derivedFrom, commands, control = [] }: SubjectFil
   return unknown === undefined ? undefined : { place: ['claims', 'release'], reason: unknown.slice(0, -1) };
 }
 
+/** Finds a listener that names a port which the nodes do not have. */
 function listenersFault({ security, launch, commands }: SubjectFile): SettingFault | undefined {
   const { ports = [] } = launch ?? commands ?? {};
   const [protocol, name] =
@@ -250,6 +262,7 @@ export function execOptionsOf(path: string, file: SubjectFile): ExecOptions {
   return { ...supportOf(path, file), settings };
 }
 
+/** Converts what a file says about control, topology and services into options of the launcher. */
 function supportOf(path: string, file: SubjectFile): ExecOptions {
   const { control = defaultControl, topology, config, zookeeper, services } = file;
   const { nodes: sizes, ...roles } = topology ?? {};
@@ -273,5 +286,6 @@ function supportOf(path: string, file: SubjectFile): ExecOptions {
   };
 }
 
+/** Lists the kinds of control for which the file has a command. */
 const controlOf = (commands: Omit<NodeCommands, 'cwd'>): Control[] =>
   Object.entries(commandOf).flatMap(([name, command]) => (commands[command] ? [name as Control] : []));

@@ -21,6 +21,7 @@ const fields = Object.fromEntries(
 
 const ofFailover = ['GUA-011', 'GUA-015', 'GUA-022', 'GUA-030', 'GUA-094', 'GUA-010', 'TOP-006'] as const;
 
+/** Defines the model of the rounds of faults on this number of nodes. */
 function modelOf(name: string, nodes: number, steps: StepKinds<RoundSeries>): Model<RoundSeries> {
   const checks: RequirementId[] = [...ofAcknowledgedData, 'GUA-097', ...(nodes > 1 ? ofFailover : [])];
   const compared = [

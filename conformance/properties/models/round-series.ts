@@ -56,6 +56,7 @@ export class RoundSeries {
     await this.#rounds.close();
   }
 
+  /** Whether the cluster has stalled, or acknowledged data has gone wrong. */
   get #hasFailed(): boolean {
     return this.#hasStalled || this.#rounds.progress.hasWrongData;
   }
@@ -76,11 +77,13 @@ export class RoundSeries {
     }
   }
 
+  /** Ends the series, and notes in the result why its remaining rounds are left out. */
   #giveUp(reason: string): void {
     this.isOver = true;
     this.#stage.leaveOut(`the remaining rounds, because ${reason}`);
   }
 
+  /** Ends all faults after a failure, and begins the rounds anew. */
   async #startAgain(): Promise<void> {
     const { openEnded, offers, leaveOut } = this.#stage;
     openEnded?.announce();
