@@ -1,0 +1,123 @@
+/**
+ * Goal    in a fixed case of a core mechanism, an input that goes wrong hides and spoils no independent later
+ *         one.
+ * Method  see wrong-steps.ts. `KTCK_SEED` chooses a sample of the cases.
+ */
+import { describe, expect, test } from 'vitest';
+import { independently } from '../../conformance/testkit/cluster/independent-steps.ts';
+import { expectRefused } from '../../conformance/testkit/records/appends.ts';
+import { batch, records } from '../../conformance/testkit/records/batches.ts';
+import { briefSuite, isThorough, limits, lotOf, repeating } from '../support/sim-run.ts';
+import { spoilingInputs } from './wrong-steps.ts';
+
+describe('the search', () => {
+  const inTurn = async (_, ...steps) => {
+    for (const step of steps) await step();
+  };
+  const refusing = (runSteps, refuse) => ({
+    id: 'a/b',
+    why: '',
+    checks: ['PRD-002'],
+    async run(context) {
+      const topic = context.topicName();
+      await context.client.createTopic(topic);
+      await runSteps(context, ...[2, 3].map((acks) => () => refuse(context, topic, acks)));
+    },
+  });
+  const bytes = batch(records(1, 0n));
+  const againstOffsetBefore = (context, topic, acks) =>
+    expectRefused(context, 'PRD-002', topic, bytes, { what: `acks=${acks}`, acks });
+  const againstEmptyLog = async ({ client, expect }, topic, acks) => {
+    const { errorCode } = await client.produce(topic, 0, bytes, { acks });
+    expect('PRD-002', errorCode, `error code for acks=${acks}`).isError('INVALID_REQUIRED_ACKS');
+    expect('PRD-002', await client.endOffset(topic, 0), `log end offset after acks=${acks}`).equals(0n);
+  };
+
+  test.each([
+    ['a plain loop', inTurn, againstOffsetBefore, [/closed .* hides PRD-002 error code for acks=3/]],
+    [
+      'a fixed offset',
+      independently,
+      againstEmptyLog,
+      [/accepted .* spoils PRD-002 log end offset after acks=3/],
+    ],
+    ['nothing in a protected case', independently, againstOffsetBefore, []],
+  ])('finds %s', async (_, runSteps, refuse, found) => {
+    expect(await spoilingInputs(refusing(runSteps, refuse))).toEqual(
+      found.map((each) => expect.stringMatching(each)),
+    );
+  });
+});
+
+const folders = [
+  'produce',
+  'fetch',
+  'fetch-sessions',
+  'validation',
+  'records',
+  'idempotence',
+  'offsets',
+  'election',
+  'membership',
+  'leader-and-isr',
+  'state-machines',
+  'controller-election',
+  'requests',
+  'purgatory',
+  'markers',
+  'retention',
+  'index',
+  'isr',
+  'replication',
+  'log',
+  'compaction',
+];
+
+/**
+ * The cases that are not searched, each with the reason why it ends at an input that only looks independent.
+ */
+const dependent = {
+  'compaction/clean-enough': 'it polls until the cleaner has run, which the next step relies on',
+  'compaction/maximum-lag': 'it polls until the cleaner has run, which the next step relies on',
+  'compaction/moved-start': 'it polls until the cleaner has run, which the next step relies on',
+  'compaction/policy-changes': 'it polls until the cleaner has run, which the next step relies on',
+  'compaction/young-in-between': 'it polls until the cleaner has run, which the next step relies on',
+  'election/eligible-replicas': 'it polls for a state that the next step starts from',
+  'election/minimum-without-leader': 'it polls for the leaders after one restart',
+  'isr/below-minimum': 'the write that times out is appended',
+  'leader-and-isr/newer-controller': 'the first request raises the epoch',
+  'log/images-renamed-segment': 'the next image needs a broker that has started',
+  'log/killed': 'the next fault needs a broker that has recovered',
+  'log/metadata-at-rest': 'the next fault needs a broker that has recovered',
+  'log/written-after-recovery': 'the next fault needs a broker that has recovered',
+  'markers/aborted-while-away': 'one check compares both reads',
+  'membership/metadata-log': 'the first refusal tells the leader epoch',
+  'membership/played-controller': 'the case answers the forwarded requests in their order',
+  'offsets/after-an-election': 'it polls until the new leader answers',
+  'purgatory/lost-leadership': 'both requests must be waiting before the election',
+  'purgatory/no-lost-wake-up': 'each Fetch waits at the end of the preceding append',
+  'purgatory/replicated-records': 'the same record wakes both requests',
+  'retention/in-flight': 'the responses share one connection',
+  'retention/intervals': 'it polls for the deletions, and compares their times',
+  'state-machines/busy-topic':
+    'expectNoEffect requires its examples, because later steps need the same state',
+  'state-machines/proposals': 'its rows lead through the states of one recovery',
+  'state-machines/topic-znodes': 'it polls to see whether the controller still works',
+};
+
+test(
+  `no input of a case hides a later one: ${repeating('tests/guarantees/wrong-steps.long.test.ts')}`,
+  limits,
+  async () => {
+    const cases = (await briefSuite()).filter(
+      ({ id, isDrawn }) =>
+        folders.includes(id.split('/')[0]) && !isDrawn && !id.endsWith('known-clients') && !(id in dependent),
+    );
+    const sample = cases.filter((each) => isThorough || lotOf(each, 'wrong steps', 25) === 0);
+    const found = [];
+    for (const definition of sample) found.push(...(await spoilingInputs(definition)));
+
+    expect(sample).not.toEqual([]);
+    expect(found, 'use eachExample, eachRefusal or independently').toEqual([]);
+  },
+);
