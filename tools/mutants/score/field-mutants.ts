@@ -33,7 +33,12 @@ export async function runFields(request: ScoreRequest): Promise<number> {
   const name = digest([...chosen, ...cases.map(({ id }) => id)].join()).slice(0, 8);
   const journal = openJournal(name, request.isContinued);
   const search = new Search(new Trials({ journal, jobs }), cases, progress);
-  const findings = await search.run(chosen.map((field) => candidateOf(field, recorded[field]?.[0])));
+  const candidates = chosen.map((field) => ({
+    ...candidateOf(field, recorded[field]?.[0]),
+    // The recorded cases have already been searched for a failure.
+    needsOnlyWarning: isOwnOnly && recorded[field]?.[1] === 'warn',
+  }));
+  const findings = await search.run(candidates);
   for (const line of search.unusable) progress(`left out, because it does not pass without changes: ${line}`);
   const noticeOf = (field: string): Notice | null => {
     const finding = findings.get(field);

@@ -28,6 +28,8 @@ export interface Candidate {
   relevance(definition: CaseDefinition, baseline: Baseline): number;
   /** The only mode in which it is tried; by default both. */
   readonly mode?: Target['mode'] | undefined;
+  /** A case that warns ends the search for it. */
+  readonly needsOnlyWarning?: boolean;
 }
 
 /** `unreached`: it makes no difference in any case. */
@@ -92,7 +94,7 @@ export class Search {
       .slice(0, casesAlone);
     this.#findings.set(id, { result: promising.length === 0 ? 'unreached' : 'pass' });
     for (const { baseline } of promising) {
-      if (isFound(this.#findings.get(id)!)) return;
+      if (this.#isSettled(candidate)) return;
       const { verdict, reached } = await this.#trials.run(baseline, [id]);
       // Its code filled a cache in an earlier case.
       if (verdict === 'pass' && !reached.includes(id)) this.#trials.atLoad.add(id);
@@ -146,9 +148,14 @@ export class Search {
     if (verdict !== 'inapplicable' && !saysLess) this.#findings.set(id, { result: verdict, by });
   }
 
+  #isSettled({ id, needsOnlyWarning = false }: Candidate): boolean {
+    const finding = this.#findings.get(id)!;
+    return isFound(finding) || (needsOnlyWarning && finding.result === 'warn');
+  }
+
   #isOpen(candidate: Candidate, baseline: Baseline): boolean {
     const { id } = candidate;
-    if (isFound(this.#findings.get(id)!) || !this.#reaches(baseline, candidate)) return false;
+    if (this.#isSettled(candidate) || !this.#reaches(baseline, candidate)) return false;
     if (this.#tried.has(`${id} ${nameOf(baseline)}`)) return false;
     return (this.#disturbed.get(id) ?? 0) < mostDisturbedCases || this.#relevance(candidate, baseline) > 1;
   }
