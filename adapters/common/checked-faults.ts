@@ -45,7 +45,8 @@ export function withCheckedFaults(
     ) {
       const message =
         `node ${node} answers again, although the runner has stopped it. Turn automatic restarts off, ` +
-        'and let the start command start one node only (with Docker Compose: up --no-deps)';
+        'and let the start command start one node only (with Docker Compose: up --no-deps). ' +
+        'Nodes that always return, such as those of a StatefulSet, can be tested only by a tcp: address';
       return { error: { code: 'ANSWERS_AGAIN', definite: true, message } };
     }
     if (operation === 'node.start') stopped.delete(node);

@@ -61,6 +61,7 @@ function warningsOf({ brokers, nodes, started, whyNoCuts }: ComposePlan): string
   const reachingHost = started.filter(reachesHost);
   const hasSetting = (name: RegExp, value: string): boolean =>
     nodes.some((node) => valuesOf(node, name).includes(value));
+  const isDevContainer = hasSetting(/^--mode$/, 'dev-container');
 
   return [
     nodes.length > 1 && whyNoCuts !== undefined && `No node is cut off, because ${whyNoCuts}.`,
@@ -68,8 +69,11 @@ function warningsOf({ brokers, nodes, started, whyNoCuts }: ComposePlan): string
       `Docker empties a tmpfs at each stop, and ktck then reports lost records. Keep the brokers' data out of: ${[...inMemory].join(', ')}.`,
     reachingHost.length > 0 &&
       `Stop your own cluster and its services before a test, because these services connect to ports of this machine: ${namesOf(reachingHost)}.`,
-    hasSetting(/^--mode$/, 'dev-container') &&
-      'In the mode dev-container Redpanda acknowledges records before it writes them, so kills may lose them. Remove that mode, and raise crash_loop_limit.',
+    isDevContainer &&
+      'In the mode dev-container Redpanda acknowledges records before it writes them, so kills may lose them. Remove that mode.',
+    (isDevContainer || nodes.some(({ image }) => image?.includes('redpanda'))) &&
+      !nodes.every(({ settings }) => settings.some((setting) => setting.includes('crash_loop_limit'))) &&
+      'Outside the mode dev-container Redpanda refuses to start after five kills in a row. Raise crash_loop_limit.',
     brokers.length > 1 &&
       hasSetting(/(offsets.topic|transaction.state.log).replication.factor$/i, '1') &&
       'With one replica of the internal topics, groups and transactions cannot fail over. Raise their replication factors.',

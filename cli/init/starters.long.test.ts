@@ -99,10 +99,27 @@ test('a node that was cut off returns with its address and its name', () => {
   expect(run('rejoin')).toBe(`network connect --ip ${networks.default.ipv4_address} --alias b ${ends}`);
 });
 
+const ofApacheKafka = readFileSync(join(import.meta.dirname, '../../tests/compose/compose.yaml'), 'utf8');
+const ofRedpanda = (flags: string): string =>
+  compose.replace('build: .', `image: redpandadata/redpanda, command: redpanda start ${flags}`);
+
+test.each([
+  ["Redpanda's quick start", ofRedpanda('--mode dev-container'), ['before it writes', 'crash_loop_limit']],
+  ['Redpanda without that mode', ofRedpanda(''), ['crash_loop_limit']],
+  ['Redpanda as the guide advises', ofRedpanda('--set redpanda.crash_loop_limit=1000'), []],
+  ['Apache Kafka with one replica', ofApacheKafka.replaceAll('FACTOR: 3', 'FACTOR: 1'), ['cannot fail over']],
+  ['Apache Kafka as the guide advises', ofApacheKafka, []],
+])(
+  '%s claims only the protocol, and gets advice on the settings that do not suit faults',
+  (_, text, found) => {
+    const { claims, waits, advice } = fromCompose(text);
+    expect([claims, waits]).toEqual([{ profiles: ['protocol'] }, undefined]);
+    expect(advice.match(/before it writes|crash_loop_limit|cannot fail over/g) ?? []).toEqual(found);
+  },
+);
+
 test('dedicated controllers become members, with their ids', () =>
-  expect(
-    fromCompose(readFileSync(join(import.meta.dirname, '../../tests/compose/compose.yaml'), 'utf8')).topology,
-  ).toMatchObject({
+  expect(fromCompose(ofApacheKafka).topology).toMatchObject({
     nodes: [3],
     controllers: [1],
     members: { controllers: [{ id: 1, name: 'controller' }] },
@@ -135,7 +152,6 @@ test.each([
   ['command: --etcd host.docker.internal', 'build: .', /this machine: a b\./],
   ['network_mode: bridge', 'build: .', /No node is cut off, because a has a network_mode/],
   ["command: '--listen a:9092'", 'build: .', /No node is cut off, because a binds port 9092/],
-  ['command: start --mode dev-container', 'build: .', /acknowledges records before/],
   ['environment: [KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=1]', 'build: .', /cannot fail over/],
 ])('warns about %s', (keys, replaced, warning) =>
   expect(fromCompose(compose.replace(replaced, keys)).advice).toMatch(warning),

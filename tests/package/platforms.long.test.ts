@@ -4,6 +4,9 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, write
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { selectCases } from '../../conformance/runner/selection.ts';
+import { outlineSuite } from '../../conformance/runner/suite.ts';
 
 const root = join(import.meta.dirname, '../..');
 const ktck = join(root, 'cli/ktck.ts');
@@ -56,4 +59,17 @@ test('the package asks for a Node.js 20 that all its dependencies support', () =
   const lowestMinor = ({ engines }): number => Number(/(?<![\d.])20\.(\d+)/.exec(engines?.node)?.[1] ?? 0);
   const needed = Object.values(read('package-lock.json').packages).filter(({ dev }) => !dev);
   expect(lowestMinor(read('package.json'))).toBe(Math.max(...needed.map(lowestMinor)));
+});
+
+test('a workflow runs on macOS and with Compose, and names only cases and tests that exist', async () => {
+  const text = readFileSync(join(root, '.github/workflows/platforms.yml'), 'utf8');
+  expect(parse(text).jobs).toMatchObject({
+    macos: { 'runs-on': 'macos-latest' },
+    compose: { steps: expect.arrayContaining([{ run: expect.stringContaining('init compose') }]) },
+  });
+
+  const suite = await outlineSuite();
+  for (const [, pattern] of text.matchAll(/--select '?([^\s']+)/g))
+    expect(selectCases(suite, { select: [pattern], skip: [], reqs: [], levels: [] })).not.toEqual([]);
+  expect(text.match(/\S+\.test\.ts/g).filter((path) => !existsSync(join(root, path)))).toEqual([]);
 });
