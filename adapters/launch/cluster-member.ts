@@ -8,6 +8,7 @@ import type {
   AdapterOptions,
   NodeAddress,
   NodeDescription,
+  NodeExit,
   Operations,
   PowerLoss,
 } from '../../conformance/driver/subject/operations.ts';
@@ -20,7 +21,7 @@ import { CommandedNode } from './commanded-node.ts';
 import { ownConfig } from './config-names.ts';
 import { type Config, type LaunchOptions, type Starter, settingsOf } from './launch-options.ts';
 import { NodeProcess } from './node-process.ts';
-import type { OwnNode } from './own-node.ts';
+import { exitOf, type OwnNode } from './own-node.ts';
 import { filesIn, removeRanges, syncFiles, unsyncedRanges } from './unsynced-data.ts';
 
 const defaultReadyTimeoutMs = 30_000;
@@ -45,6 +46,10 @@ export class ClusterMember {
   #config: Config = {};
   #isNew = true;
   #hasUnsyncedFormat = false;
+  /** Stands for the present start, until the runner stops the node or its exit is noted. */
+  #watchedStart: symbol | undefined;
+  /** Gets each exit that the runner has not caused. */
+  onExit: ((exit: NodeExit) => void) | undefined;
   /** The address under which Metadata names the node. Its id need not be KTCK_NODE_ID. */
   address: NodeAddress;
   /** `starting`: it has not answered since its start. */
@@ -92,6 +97,7 @@ export class ClusterMember {
 
   /** Starts the node with `more` added to its configuration. It returns before the node answers. */
   async start(more: Config = {}): Promise<void> {
+    await this.#stopWatching();
     this.#config = { ...this.#config, ...more };
     // While its disk has failed, a file stands there.
     if (!existsSync(this.plan.dataDir)) mkdirSync(this.plan.dataDir, { recursive: true });
@@ -103,6 +109,28 @@ export class ClusterMember {
     this.state = 'starting';
     this.mayHaveSession = true;
     await this.node.start(contract);
+
+    this.#watchedStart = Symbol();
+    void this.node.ended?.then(async () => await this.noteExit());
+  }
+
+  /** Calls `onExit` if the node has ended by itself, once for each start. */
+  async noteExit(): Promise<void> {
+    const start = this.#watchedStart;
+    if (start === undefined || this.hasFailingWrites) return;
+    const isAtStart = this.state === 'starting';
+    // A wait command that has failed says nothing about the node.
+    const how = await exitOf(this.node).catch(() => undefined);
+    if (how === undefined || start !== this.#watchedStart) return;
+
+    this.#watchedStart = undefined;
+    this.onExit?.({ node: this.address.id, how, isAtStart });
+  }
+
+  /** Notes an exit that has happened, and takes any later one as caused by the runner. */
+  async #stopWatching(): Promise<void> {
+    await this.noteExit();
+    this.#watchedStart = undefined;
   }
 
   /**
@@ -111,6 +139,7 @@ export class ClusterMember {
    */
   async stop(how: 'clean' | 'kill', graceMs = this.stopMs): Promise<{ bySignal: boolean }> {
     if (how === 'clean') await this.resume();
+    await this.#stopWatching();
     const wasRunning = this.node.isRunning;
     const stopped = await this.node.stop(how, graceMs);
     const bySignal = stopped.bySignal || this.hasFailingWrites;

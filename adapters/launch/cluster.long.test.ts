@@ -1,7 +1,4 @@
-/**
- * Tests clusters that the runner starts, by `launch` and by `commands`. A node is a small script that answers
- * ApiVersions and Metadata, and passes what it gets on its port `own` to a file.
- */
+/** Tests clusters that the runner starts, by `launch` and by `commands`. */
 import { execSync } from 'node:child_process';
 import fs, { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
@@ -13,42 +10,15 @@ import type { Subject } from '../../conformance/driver/subject/operations.ts';
 import { perform } from '../../conformance/driver/subject/perform.ts';
 import { CaseSubject } from '../../conformance/runner/execution/case-subject.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
+import { smallNode, watchedCommands } from '../../tests/support/small-node.ts';
 import { freePorts } from '../common/processes.ts';
 import { isListening } from '../tcp/discover.ts';
 import { tcpAdapter } from '../tcp/tcp-adapter.ts';
 import { launchAdapter } from './launch-adapter.ts';
 import type { LaunchOptions } from './launch-options.ts';
 
-const program = `
-const { createServer } = require('node:net');
-const { appendFileSync, writeFileSync } = require('node:fs');
-const { env } = process;
-writeFileSync('node-' + env.KTCK_NODE_ID, JSON.stringify({ ...env, pid: process.pid }));
-appendFileSync(env.KTCK_DATA_DIR + '/starts', 'x');
-console.log('{"level":"info","msg":"ready"}');
-const int = (value) => value.toString(16).padStart(8, '0');
-const own = Number(env.KTCK_PORT_CLIENT);
-const others = JSON.parse(env.KTCK_PEERS).filter(({ roles }) => roles.includes('broker')).map(({ listen }) => Number(listen.split(':')[1]));
-const ports = env.SHOWN ? [Number(env.KTCK_NODES_CLIENT.split(/[:,]/)[1])] : env.ALL ? [own, Number(env.KTCK_PORT_OWN)] : others.toSpliced(env.KTCK_NODE_ID - (env.FIRST_NODE_ID ?? 1), 0, own);
-// The ids of its brokers count from 0, or from FIRST_ID.
-const brokers = ports.map((port, id) => int(id + Number(env.FIRST_ID ?? 0)) + '0009' + Buffer.from(env.NAMED ? 'k.invalid' : '127.0.0.1').toString('hex') + int(env.NAMED ? 9092 + id : port));
-const answers = { 18: '0000' + int(1) + '000300000000', 3: int(ports.length) + brokers.join('') + int(0) };
-if (env.CLUSTER) {
-  // Metadata v2 has racks, the cluster id and the controller.
-  answers[18] = '0000' + int(1) + '000300020002';
-  answers[3] = int(ports.length) + brokers.join('ffff') + 'ffff0001' + Buffer.from(env.CLUSTER).toString('hex') + int(0) + int(0);
-}
-process.on('SIGUSR2', () => process.stderr.write('panic: planted', () => process.exit(2)));
-const serve = (handle, port) => createServer((socket) => socket.on('error', () => {}).on('data', (bytes) => handle(bytes, socket))).listen(port, '127.0.0.1');
-serve((request, socket) => {
-  const answer = int(1) + answers[request.readInt16BE(4)];
-  socket.write(Buffer.from(int(answer.length / 2) + answer, 'hex'));
-}, own);
-if (env.KTCK_PORT_OWN) serve((bytes) => appendFileSync('heard', bytes), Number(env.KTCK_PORT_OWN));
-`;
-
 const cwd = mkdtempSync(join(tmpdir(), 'ktck-cluster-'));
-writeFileSync(join(cwd, 'node.cjs'), program);
+writeFileSync(join(cwd, 'node.cjs'), smallNode);
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 afterEach(() => vi.unstubAllEnvs());
 
@@ -294,9 +264,31 @@ test('a stopped node that something else starts is noticed, and ends with the cl
   await expect
     .poll(async () => await inCase.undoneStop(), { timeout: 30_000 })
     .toMatchObject({ kind: 'inconclusive' });
-  expect(await subject.call('node.start', { node: 0 })).toMatchObject({ error: { code: 'ANSWERS_AGAIN' } });
+  expect(await subject.call('node.start', { node: 0 })).toMatchObject({
+    error: { code: 'ANSWERS_AGAIN', message: expect.stringMatching(/StatefulSet.*tcp: address/) },
+  });
   await subject.stop();
   await expect.poll(async () => await listens(1), { timeout: 30_000 }).toBe(false);
+});
+
+test('commands for nodes that already run are refused, and the message names their address', async () => {
+  await open({ launch: { argv, cwd }, control: [] });
+  const { KTCK_LISTEN: address } = envOf(1);
+  const commands = { cwd, addresses: [address], start: 'touch scaled', kill: 'touch scaled' };
+  await expect(open({ commands, control: ['kill'] })).rejects.toThrow(
+    `test it as it is with tcp:${address}.`,
+  );
+  expect([existsSync(join(cwd, 'scaled')), await listens(1)]).toEqual([false, true]);
+});
+
+test.each([
+  ['darwin', ['kill'], true],
+  ['darwin', ['pause'], false],
+  ['linux', ['kill'], false],
+])('on %s with %j, whether the summary says that file events are late: %s', async (name, control, isSaid) => {
+  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue(name);
+  const subject = await open({ launch: { argv, cwd }, control }).finally(() => platform.mockRestore());
+  expect(/kill at a file.*macOS/.test(subject.faultLimits.join())).toBe(isSaid);
 });
 
 test('a kill that reaches only the wrapper of a daemon does not count', async () => {
@@ -417,17 +409,7 @@ test.each([
   expect(await subject.call('node.start', { node: 0 })).toMatchObject(answer);
 });
 
-/** Commands for one node in the background. Like a container engine, they report its exit with a delay. */
-function watched(program = `"${argv[0]}" node.cjs`) {
-  const untilExit = 'until [ -s code ]; do sleep 0.2; done';
-  return {
-    cwd,
-    start: `rm -f code pid; (${program} >out 2>&1 & echo $! >pid; wait $!; echo $? >code) & until [ -s pid ]; do sleep 0.1; done`,
-    kill: `kill -KILL $(cat pid); ${untilExit}`,
-    logs: `${untilExit}; cat out`,
-    wait: `${untilExit}; cat code`,
-  };
-}
+const watched = (program?: string) => watchedCommands(cwd, program);
 
 test('with the wait command, a crash is reported with the last output, and a kill is no crash', async () => {
   const subject = await open({ commands: watched(), control: ['kill'] });

@@ -56,6 +56,10 @@ export class CommandedNode implements OwnNode {
     return this.#isStarted && this.#exitWatch?.exitCode === undefined;
   }
 
+  get ended(): Promise<unknown> | undefined {
+    return this.#exitWatch?.ended;
+  }
+
   /**
    * Runs the start command and then the commands `logs` and `wait`, and registers the cleanup for the
    * runner's exit.

@@ -11,11 +11,13 @@ import { mkdirSync } from 'node:fs';
 import type { Login } from '../../conformance/driver/security/access.ts';
 import {
   type NodeAddress,
+  type NodeExit,
   type Operations,
   type PowerLoss,
   SubjectUnavailable,
 } from '../../conformance/driver/subject/operations.ts';
 import { tryToRemove } from '../../reference/hosts/node/launch/remove-directory.ts';
+import { endsWithin } from '../common/ends-within.ts';
 import { Links } from '../common/links.ts';
 import { Refused, Unsupported } from '../common/subject.ts';
 import { type Routing, routed, targetOf } from '../tcp/address-mapping.ts';
@@ -51,6 +53,8 @@ export class LaunchedCluster {
   readonly activeFaults = new Map<string, ActiveFault>();
   /** The kinds of file events at which a node was frozen. */
   readonly struckFileKinds = new Set<string>();
+  /** The exits of brokers and controllers that the runner has not caused, until somebody takes them. */
+  readonly exits: NodeExit[] = [];
   /** With `oneAddress`, the broker that Metadata names. `brokers` then has the nodes behind it. */
   shownBroker: NodeAddress | undefined;
   #brokers: readonly NodeAddress[] = [];
@@ -75,6 +79,7 @@ export class LaunchedCluster {
       .slice(0, request.size)
       .map((own) => new ClusterMember(own, request.options, request));
     this.backing = new BackingMembers(plan, request);
+    for (const member of this.#nodes) member.onExit = (exit) => this.exits.push(exit);
 
     const { allowRemote, connectTo = [] } = request;
     const ofMembers = plan.nodes.flatMap(({ advertised, listen }) =>
@@ -110,6 +115,11 @@ export class LaunchedCluster {
     return this.#brokers;
   }
 
+  /** The brokers and controllers. */
+  get #nodes(): ClusterMember[] {
+    return [...this.members, ...this.backing.controllers];
+  }
+
   /** Whether one member runs several brokers, so that none can be stopped alone. */
   get isOneCommand(): boolean {
     return this.#brokers.length > this.members.length;
@@ -129,19 +139,45 @@ export class LaunchedCluster {
   /** Returns how the node has ended, with the line of its output that says why; `undefined` while it runs. */
   async exitOf(id: number): Promise<string | undefined> {
     const member = this.member(id);
-    const { node, state, isIsolated, address } = member;
+    await this.#awaitExitReport(member, async () => await this.#answers(member, probeTimeoutMs));
+    await member.noteExit();
+    return await exitOf(member.node);
+  }
+
+  /** Adds to `exits` each node that has ended, even if its wait command has not said so yet. */
+  async settleExits(): Promise<void> {
+    await Promise.all(this.#nodes.map(async (member) => await this.#settleExit(member)));
+  }
+
+  /** Notes the exit of the node, if it has ended. A silent broker counts as running, to delay no fault. */
+  async #settleExit(member: ClusterMember): Promise<void> {
+    await this.#awaitExitReport(member, async () => {
+      const asking = this.#answers(member, 2 * probeTimeoutMs);
+      return !(await endsWithin(asking, probeTimeoutMs)) || (await asking);
+    });
+    await member.noteExit();
+  }
+
+  /** Gives the wait command of a broker time to report an exit, unless the broker seems to run. */
+  async #awaitExitReport(member: ClusterMember, seemsToRun: () => Promise<boolean>): Promise<void> {
+    const { node, state, isIsolated } = member;
     const shouldAnswer = state === 'running' && !isIsolated && this.members.includes(member);
-    if (node instanceof CommandedNode && shouldAnswer) {
-      const endpoint = routed({ ...address, ...this.request.login }, this.routing);
-      await node.awaitExitUnless(() => metadataAt(endpoint, probeTimeoutMs).then(Boolean, () => false));
-    }
-    return await exitOf(node);
+    if (node instanceof CommandedNode && shouldAnswer) await node.awaitExitUnless(seemsToRun);
+  }
+
+  async #answers({ address }: ClusterMember, timeoutMs: number): Promise<boolean> {
+    const endpoint = routed({ ...address, ...this.request.login }, this.routing);
+    return await metadataAt(endpoint, timeoutMs).then(Boolean, () => false);
   }
 
   async stopNode(id: number, how: 'clean' | 'kill'): Promise<{ bySignal: boolean }> {
     const member = this.member(id);
     // Brokers that one command runs share its stop. A second stop would find that the command has ended.
-    const stop = this.#stopping.get(member) ?? member.stop(how).finally(() => this.#stopping.delete(member));
+    const stop =
+      this.#stopping.get(member) ??
+      this.#settleExit(member)
+        .then(async () => await member.stop(how))
+        .finally(() => this.#stopping.delete(member));
     if (this.isOneCommand) this.#stopping.set(member, stop);
     return await stop;
   }
@@ -164,7 +200,10 @@ export class LaunchedCluster {
       this.#awaited.get(member) ??
       this.#startMember(member, config).finally(() => this.#awaited.delete(member));
     this.#awaited.set(member, start);
-    await start;
+    await start.catch(async (error: unknown) => {
+      await member.noteExit();
+      throw error;
+    });
     if (member.state === 'running') await member.syncFormat();
     return this.#brokers.find((broker) => broker.id === id) ?? member.address;
   }
@@ -239,9 +278,7 @@ export class LaunchedCluster {
   get #resettable(): CommandedNode[] {
     const { options } = this.request;
     const hasReset = 'commands' in options && options.commands.reset !== undefined;
-    return hasReset
-      ? [...this.members, ...this.backing.controllers].map(({ node }) => node as CommandedNode)
-      : [];
+    return hasReset ? this.#nodes.map(({ node }) => node as CommandedNode) : [];
   }
 
   /**
@@ -424,7 +461,7 @@ export class LaunchedCluster {
 
   /** Stops and wipes all brokers and controllers, with the reset command if there is one. */
   async #endAll(how: 'clean' | 'kill'): Promise<void> {
-    const nodes = [...this.members, ...this.backing.controllers];
+    const nodes = this.#nodes;
     const resettable = this.#resettable;
     // A node that cannot be resumed or cannot rejoin must still end.
     await Promise.allSettled(nodes.flatMap((member) => [member.resume(), member.isolate(false)]));

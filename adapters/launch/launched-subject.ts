@@ -11,6 +11,7 @@ import { basename, join } from 'node:path';
 import { boundaryFaults, type OfferedFault } from '../../conformance/driver/subject/boundary-faults.ts';
 import {
   type AdapterOptions,
+  type ExitReports,
   type NodeAddress,
   type NodeOutput,
   type Operations,
@@ -35,6 +36,7 @@ import {
 import { configFault } from './config-names.ts';
 import { limitsOfCommands } from './faults/command-limits.ts';
 import { faultHandlers, offeredFaults } from './faults/fault-table.ts';
+import { limitsOfFileEvents } from './faults/file-events.ts';
 import { whyNoTornAppend } from './faults/torn-append.ts';
 import {
   type Config,
@@ -150,6 +152,7 @@ function subjectOn(
 
   const hasPeers = hasSeveralNodes(options);
   const faults = launch.faults.filter(({ kind }) => hasPeers || boundaryFaults[kind].boundary !== 'peer');
+  const offered = first.isOneCommand ? [] : faults;
   const dependence = whyOneClusterAtATime(launch, first);
   const sharedTime =
     dependence && `The faults get less time, because clusters run one at a time: ${dependence}.`;
@@ -167,10 +170,11 @@ function subjectOn(
     reusesClusters: options.reuse === true,
     ...topologyOf(options, first.isOneCommand),
     configFault: (configuration) => configFault(options, configuration),
-    offeredFaults: first.isOneCommand ? [] : faults,
+    offeredFaults: offered,
     faultLimits: [
       ...launch.lacks,
       ...limitsOfCommands(options),
+      ...(offered.some(({ kind }) => kind === 'file-event') ? limitsOfFileEvents() : []),
       ...(sharedTime && hasPeers ? [sharedTime] : []),
     ],
     handlers: {
@@ -190,6 +194,7 @@ function subjectOn(
     },
     diagnostics: () => clusters.takeOutput(),
     outputs: (sinceMs) => clusters.outputs(sinceMs),
+    exits: exitReportsOf(() => clusters.running),
     describeNodes: () =>
       [...clusters.current.members, ...clusters.current.backing.all].map((each) => each.description),
     stop,
@@ -205,6 +210,12 @@ function subjectOn(
   );
   return options.oneAddress ? behindOneAddress(checked, () => clusters.current) : checked;
 }
+
+/** Reports the exits of the cluster that runs at the moment, if there is one. */
+export const exitReportsOf = (running: () => LaunchedCluster | undefined): ExitReports => ({
+  take: () => running()?.exits.splice(0) ?? [],
+  settle: async () => await running()?.settleExits(),
+});
 
 /** Lists the brokers, the controllers and ZooKeeper as the result of `cluster.start`. */
 function nodesOf({ brokers, backing }: LaunchedCluster): Operations['cluster.start']['ok'] {
@@ -270,6 +281,10 @@ class Clusters {
     return new Clusters(this.#launch, this.#adapterOptions, this.#sizes);
   }
 
+  get running(): LaunchedCluster | undefined {
+    return this.#cluster;
+  }
+
   get current(): LaunchedCluster {
     if (!this.#cluster) throw new Refused('NO_CLUSTER', 'no cluster is running');
     return this.#cluster;
@@ -327,6 +342,9 @@ class Clusters {
       cluster.request.controllers === controllers &&
       JSON.stringify(cluster.request.config) === JSON.stringify(config);
     if (fits && (isUnused || (options.reuse && (await cluster.heal())))) return cluster;
+
+    for (const { node, how } of cluster?.exits ?? [])
+      this.#adapterOptions.progress(`A cluster is not reused, because node ${node} ${how}.`);
     return await this.#start(config, size, controllers);
   }
 

@@ -42,6 +42,10 @@ export class NodeProcess implements OwnNode {
     return this.#group?.running ?? false;
   }
 
+  get ended(): Promise<unknown> | undefined {
+    return this.#group?.ended;
+  }
+
   /** Kills the previous process if it still runs, starts the command, and returns before it answers. */
   async start({ line, variables }: NodeContract): Promise<void> {
     const { argv, cwd, env } = this.#launch;

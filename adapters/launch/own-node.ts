@@ -18,6 +18,8 @@ export interface OwnNode {
   readonly pid?: number | undefined;
   /** Its command has returned without an error, as one does that starts a daemon. */
   readonly hasExitedWithZero?: boolean;
+  /** Resolves when the present start may have ended. Absent if nothing reports that. */
+  readonly ended: Promise<unknown> | undefined;
   /** Starts the node, and returns before it answers. */
   start(contract: NodeContract): Promise<void>;
   /** The address that it has chosen itself and printed, if it has. */

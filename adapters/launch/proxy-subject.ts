@@ -18,7 +18,7 @@ import { operationsOn } from '../tcp/tcp-adapter.ts';
 import { capabilitiesOf, emptyResultAfter, requireConfig } from './cluster-handlers.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import { type Control, type ProxyOptions, statedAddresses } from './launch-options.ts';
-import { type Launch, requireSignals, surroundingsOfNext } from './launched-subject.ts';
+import { exitReportsOf, type Launch, requireSignals, surroundingsOfNext } from './launched-subject.ts';
 import { ProxiedCluster } from './proxied-cluster.ts';
 import { openUpstream, upstreamBrokers, upstreamWaits } from './upstream.ts';
 
@@ -89,6 +89,7 @@ function subjectOn(clusters: Clusters, first: ProxiedCluster): Subject {
     },
     diagnostics: () => clusters.processes.map(({ node }) => node.takeOutput()).join(''),
     outputs: (sinceMs) => clusters.outputs(sinceMs),
+    exits: exitReportsOf(() => clusters.running?.proxy),
     describeNodes: () => clusters.processes.map(({ description }) => description),
     stop: async () => await stop().finally(upstream.stop),
     hiddenBrokers: () => clusters.current.hiddenBrokers,
@@ -139,6 +140,10 @@ class Clusters {
 
   static async open(launch: ProxyLaunch, adapterOptions: AdapterOptions): Promise<Clusters> {
     return new Clusters(launch, adapterOptions, await openUpstream(launch.options.upstream, adapterOptions));
+  }
+
+  get running(): ProxiedCluster | undefined {
+    return this.#cluster;
   }
 
   get current(): ProxiedCluster {

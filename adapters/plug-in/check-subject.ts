@@ -56,6 +56,7 @@ export const optionalProperties = Object.keys({
   survivesWipedVoter: true,
   configFault: true,
   outputs: true,
+  exits: true,
   virtualMs: true,
   describeNodes: true,
   openAnother: true,

@@ -100,7 +100,13 @@ class Control {
     const { call, diagnostics, stop } = await subject.openUpstream!();
     // With the same capabilities, each case runs in the same form. The proxy's own cluster may have stopped
     // by now.
-    const { openAnother: _, hiddenBrokers: _hidden, describeNodes: _nodes, ...facts } = subject;
+    const {
+      openAnother: _,
+      hiddenBrokers: _hidden,
+      describeNodes: _nodes,
+      exits: _exits,
+      ...facts
+    } = subject;
     const direct: Subject = { ...facts, stopsAllNodes: false, call, diagnostics, stop, outputs: () => [] };
     try {
       const { results } = await new Run({

@@ -6,9 +6,11 @@
  */
 
 import { failedChecks } from '../attempts.ts';
-import type { CaseResult } from '../result.ts';
+import type { Ending } from '../driver/endings.ts';
+import type { CaseResult, Evidence } from '../result.ts';
 import { caseName } from '../result.ts';
-import { undecided } from './changed-verdict.ts';
+import type { Trace } from './attempt.ts';
+import { undecided, withVerdict } from './changed-verdict.ts';
 
 /** A case during which the subject ended. */
 export interface Suspected {
@@ -28,7 +30,37 @@ export interface SharedEnd {
   readonly repetition: 'none' | 'needless' | 'survived' | 'ended';
 }
 
+/** The exit of a node while no case was running on its cluster. */
+export interface LaterExit {
+  readonly reason: string;
+  readonly exit: string;
+  readonly evidence: readonly Evidence[];
+}
+
 const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
+
+/** Whether the case has ended with a crash. */
+export const hasCrashed = ({ ending }: Trace): boolean => ending?.kind === 'gone' && ending.how === 'crash';
+
+/**
+ * Gives the trace the ending for the exit of a node, unless there is none or the case has found a crash
+ * itself. The exit explains any other early end.
+ */
+export function withExit(trace: Trace, ending: Ending | undefined): Trace {
+  if (ending === undefined || hasCrashed(trace)) return trace;
+  const { fault: _fault, ...seen } = trace;
+  return { ...seen, ending };
+}
+
+/** Turns the result into a crash of unknown cause. Its failed checks stay. */
+export function withLaterExit(result: CaseResult, { reason, exit, evidence }: LaterExit): CaseResult {
+  const ending = { cause: 'node-gone', trigger: 'fault', exit, suspects: [nameOf(result)] } as const;
+  // The later output of a node contains the earlier one.
+  const earlier = result.evidence.filter(
+    ({ of }) => of === undefined || !evidence.some((each) => each.of === of),
+  );
+  return withVerdict(result, 'crash', { reason, ending, evidence: [...evidence, ...earlier] });
+}
 
 /** Whether the case has ended because the cluster stopped serving. */
 export const isOutage = ({ ending }: CaseResult): boolean => ending?.cause === 'stopped-serving';

@@ -11,7 +11,7 @@ import { consequenceOfCheck, showsWrongData } from '../checks/checks.ts';
 import type { Cause } from '../driver/endings.ts';
 import type { Attempt, CaseResult } from '../result.ts';
 import { undecided } from './changed-verdict.ts';
-import { afterSharedEnd, type SharedEnd } from './crashes.ts';
+import { afterSharedEnd, type LaterExit, type SharedEnd, withLaterExit } from './crashes.ts';
 import { type CutOffFacts, resultAtCutOff } from './cut-off-attempt.ts';
 import { asUnread, type DataFacts, withData } from './data.ts';
 import { resultDuring, type Trouble } from './machine-trouble.ts';
@@ -31,6 +31,9 @@ export interface AttemptFacts {
   readonly cutOff?: CutOffFacts | undefined;
   /** The subject ended during this attempt. */
   readonly sharedEnd?: SharedEnd | undefined;
+  /** It is the last attempt on a cluster that still runs, so it gets an exit that follows. */
+  readonly awaitsClusterEnd?: boolean;
+  readonly laterExit?: LaterExit | undefined;
   /** A retry may go another way: the clock is real, and no full wait has failed these requirements before. */
   readonly mayDiffer?: boolean;
 }
@@ -42,18 +45,19 @@ const ofTheRunner: readonly (Cause | undefined)[] = ['dismissed', 'neighbour', '
 
 /**
  * Combines the facts of one attempt into its result: it marks the transient failures, and applies a cut-off,
- * a shared crash, trouble of the machine and the verdict on acknowledged data.
+ * a shared crash, a later exit, trouble of the machine and the verdict on acknowledged data.
  */
 export function resultOfAttempt(facts: AttemptFacts): CaseResult {
   const own = facts.cutOff ? resultAtCutOff(facts.own, facts.cutOff) : facts.own;
-  const { data, disturbance, hasSharedFault = false, trouble, sharedEnd } = facts;
+  const { data, disturbance, hasSharedFault = false, trouble, sharedEnd, laterExit } = facts;
   const checks = withTransient(own.checks, {
     isDisturbed: disturbance !== undefined,
     isHeldUp: hasSharedFault || trouble !== undefined,
     isLogChecked: data?.isLogChecked ?? false,
   });
   const marked = { ...own, checks, ...(disturbance && { disturbance }) };
-  return withData(resultDuring(trouble, sharedEnd ? afterSharedEnd(marked, sharedEnd) : marked), data);
+  const blamed = sharedEnd ? afterSharedEnd(marked, sharedEnd) : marked;
+  return withData(resultDuring(trouble, laterExit ? withLaterExit(blamed, laterExit) : blamed), data);
 }
 
 /** Decides the result of a case from all its attempts, which are in the order in which they ran. */

@@ -129,6 +129,25 @@ function unpublishedImage(id: number): string {
   return `${inKraft} --combined --node-id ${id} ${settings.map((each) => `--config ${each}`).join(' ')}`;
 }
 
+/** Lets a node panic as soon as any node has a partition of the case fetch/long-poll. */
+const panicBesideCase = `setInterval(() => {
+  if (require('node:fs').globSync('state/**/*long-poll*').length > 0)
+    process.stderr.write('panic: beside the case\\n', () => process.exit(2));
+}, 100).unref();`;
+
+/** The case passes while the runner stops and kills nodes, and is a crash if one of them exits by itself. */
+async function checkUnusedNodeExits(subject: SubjectFile): Promise<void> {
+  const cases = ['fetch/long-poll'];
+  await run(subject, cases, 'pass');
+
+  const image = join(cwd, 'images/node-3');
+  const sound = readFileSync(image, 'utf8');
+  writeFileSync(join(cwd, 'panic.cjs'), panicBesideCase);
+  writeFileSync(image, sound.replace('exec ', 'exec env NODE_OPTIONS=--require=./panic.cjs '));
+  assert.match(await run(subject, cases, 'crash'), /ended with code 2 \(panic: beside the case\)/);
+  writeFileSync(image, sound);
+}
+
 async function checkFilesOfInit(): Promise<void> {
   writeProject(
     unpublishedBrokers(),
@@ -145,6 +164,7 @@ async function checkFilesOfInit(): Promise<void> {
 
   checkIsolation(subject.commands!);
   assert.doesNotMatch(await run(subject, ['guarantees/empty-disk'], 'pass'), /could not check/);
+  await checkUnusedNodeExits(subject);
 
   writeScript(join(cwd, 'images/node-2'), 'echo "panic: planted"; exit 2');
   await assert.rejects(run(subject, ['guarantees/empty-disk'], 'pass'), /ended with code 2.*panic: planted/s);

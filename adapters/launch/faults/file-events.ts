@@ -10,6 +10,12 @@ import type { FileEvent, WatchOrder } from './file-watcher.ts';
 
 const watcherFile = import.meta.url.endsWith('.ts') ? './file-watcher.ts' : './file-watcher.js';
 
+/** Returns a sentence for the summary if this system reports file events too late for the fault. */
+export const limitsOfFileEvents = (): string[] =>
+  process.platform === 'darwin'
+    ? ['A kill at a file often misses its moment, because macOS reports file events up to 50 ms late.']
+    : [];
+
 /**
  * Starts a watcher that freezes the node at its next file event whose kind is not in `struckKinds`. The end
  * of the fault resumes the node and adds that kind. If no such event came, it empties the set: the signal

@@ -375,6 +375,23 @@ export interface NodeOutput {
   readonly lines: readonly OutputLine[];
 }
 
+/** The end of a node that the runner had not stopped. */
+export interface NodeExit {
+  readonly node: number;
+  /** How the process ended, with the line of its output that says why. */
+  readonly how: string;
+  /** The node had not answered since its last start. */
+  readonly isAtStart: boolean;
+}
+
+/** The nodes of the current cluster that have ended by themselves. */
+export interface ExitReports {
+  /** Returns the exits since the last call, oldest first. */
+  take(): readonly NodeExit[];
+  /** Waits until the adapter knows of every node that has ended so far. */
+  settle(): Promise<void>;
+}
+
 /** The source of output that is not told apart by node. */
 export const wholeSubject = 'the subject';
 
@@ -447,6 +464,8 @@ export interface Subject {
    * The output of the current cluster since this time of `performance.now()`, for the report of a failure.
    */
   readonly outputs?: (sinceMs: number) => readonly NodeOutput[];
+  /** With it, the exit of a node is reported as a crash even if no case asks for that node. */
+  readonly exits?: ExitReports;
   /** Reads a virtual clock without an operation, for the times in reports. */
   readonly virtualMs?: () => number;
   /** The nodes and services of the running cluster, for `--hold` and `--keep-data`. */

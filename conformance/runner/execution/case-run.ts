@@ -40,6 +40,8 @@ export interface Execution {
   readonly claims?: Claims;
   /** If it returns an ending, the case ends so at its next pause. */
   readonly loss?: () => Ending | undefined;
+  /** Is called after the last step, and returns the ending for a node that has ended by itself. */
+  readonly exitAfterSteps?: () => Ending | undefined;
   readonly cutOff?: CutOff;
   readonly waitWatcher?: WaitWatcher;
   /** Called after each failed check of a MUST, with all that the case has seen. */

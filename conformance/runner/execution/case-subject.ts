@@ -37,8 +37,8 @@ export class CaseSubject {
   #undoneStop: Ending | undefined;
 
   /**
-   * Wraps the subject. If `loss` says that another case has found the cluster gone, the next sleep ends this
-   * case, which would otherwise retry until its timeouts.
+   * Wraps the subject. If `loss` says that a node has ended, or that another case has found the cluster gone,
+   * the next sleep ends this case, which would otherwise retry until its timeouts.
    */
   constructor(subject: Subject, notStarted: readonly number[] = [], loss?: () => Ending | undefined) {
     this.#down = new Set(notStarted);

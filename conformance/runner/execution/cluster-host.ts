@@ -11,7 +11,7 @@ import type { Claims } from '../../claims.ts';
 import { deadlinesOf } from '../../driver/deadlines.ts';
 import { CaseEnded, type Ending, OperationFailed } from '../../driver/endings.ts';
 import { AdapterFault } from '../../driver/library/subject.ts';
-import { type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';
+import { type NodeExit, type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';
 import { perform } from '../../driver/subject/perform.ts';
 import {
   answersMetadata,
@@ -22,24 +22,29 @@ import {
 } from '../../driver/subject/session.ts';
 import { stallAt } from '../../driver/subject/stalls.ts';
 import { thresholds } from '../../driver/thresholds.ts';
+import { hasCrashed } from '../../verdict/crashes.ts';
 import { CaseSubject } from './case-subject.ts';
 import { withControllerFirst } from './controller-first.ts';
+import { NodeExits } from './node-exits.ts';
 import type { VersionProbe } from './version-probe.ts';
 
 type Config = Readonly<Record<string, string>>;
 
 const returnStepMs = 500;
 
-interface HostOptions {
+export interface HostOptions {
   readonly timeoutScale: number;
   readonly claims: Claims;
   readonly probe?: VersionProbe | undefined;
+  /** Is called when the use of a cluster ends, with the exit of a node that no case has reported. */
+  readonly onClusterEnd?: (host: ClusterHost, exit: NodeExit | undefined) => void;
 }
 
 /** A subject with at most one running cluster. */
 export class ClusterHost {
   readonly subject: Subject;
   readonly watch: ClusterWatch;
+  readonly exits: NodeExits;
   /** The ending of the first case that has found this cluster crashed or no longer serving. */
   loss: Ending | undefined;
   /** The number of topics that cases could not delete on this cluster. */
@@ -65,6 +70,7 @@ export class ClusterHost {
   constructor(subject: Subject, options: HostOptions) {
     this.watch = new ClusterWatch(subject);
     this.subject = this.watch.subject;
+    this.exits = new NodeExits(this.watch, (exit) => options.onClusterEnd?.(this, exit));
     this.#options = options;
   }
 
@@ -162,6 +168,7 @@ export class ClusterHost {
     await probe.runOn(this.session);
     Object.assign(this.session.learnt!, probe.learnt);
     for (const kind of probe.answered) this.answered.add(kind);
+    if (probe.failed.some(({ trace }) => hasCrashed(trace))) this.exits.noteReported();
     if (probe.loss ? !this.subject.capabilities.has('lifecycle') : this.subject.clock === 'real') return;
     await this.discard();
     await this.start(this.#config, this.#brokers);
@@ -217,7 +224,9 @@ export class ClusterHost {
 
   /** Stops the cluster of a subject that reuses its clusters, so that the next one is new. */
   async discard(): Promise<void> {
-    if (this.#hasStarted && this.subject.reusesClusters) await this.subject.call('cluster.stop', {});
+    if (!this.#hasStarted || !this.subject.reusesClusters) return;
+    if (this.subject.exits) await this.exits.endCluster();
+    await this.subject.call('cluster.stop', {});
   }
 
   /**
@@ -248,11 +257,13 @@ export class ClusterHost {
    * subject itself stops.
    */
   async stop(): Promise<void> {
-    if (!this.#session) return;
+    const wasRunning = this.#session !== undefined;
     this.#session = undefined;
     this.#isUnused = false;
     this.isPassedOn = false;
-    if (!this.subject.reusesClusters) await this.subject.call('cluster.stop', {});
+
+    if (this.subject.exits) await this.exits.endCluster();
+    if (wasRunning && !this.subject.reusesClusters) await this.subject.call('cluster.stop', {});
   }
 
   /** Whether to try another start: the last one has failed, and the host is not closed. */

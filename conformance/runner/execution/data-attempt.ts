@@ -114,8 +114,10 @@ export class DataAttempt {
     const { data } = this;
     const { ending, isAfterFault } = trace;
     const { awaitOthers, cutOff, options } = this.#surroundings;
-    const crashed = ending?.kind === 'gone' && ending.how === 'crash' ? ending.node : undefined;
-    if (crashed !== undefined) await untilEnded(this.observed.session.subject, crashed);
+    const crash = ending?.kind === 'gone' && ending.how === 'crash' ? ending : undefined;
+    const crashed = crash?.node;
+    if (crashed !== undefined && crash?.exit === undefined)
+      await untilEnded(this.observed.session.subject, crashed);
     data.permitRemovalsWithout(unmet.map(({ name }) => name));
 
     const failed = trace.observations.filter(

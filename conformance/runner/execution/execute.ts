@@ -9,6 +9,7 @@ import { describeTopics } from '../../driver/topics/leaders.ts';
 import { type Learnt, Preconditions } from '../../driver/topics/preconditions.ts';
 import type { EndedWait } from '../../driver/waits.ts';
 import type { Trace } from '../../verdict/attempt.ts';
+import { withExit } from '../../verdict/crashes.ts';
 import { withUnmetPrecondition } from '../../verdict/preconditions.ts';
 import { crashEnding, outcomeOf } from './case-outcome.ts';
 import { CaseRun, type Execution } from './case-run.ts';
@@ -72,7 +73,8 @@ export async function execute(execution: Execution): Promise<Executed> {
 async function executeOnce(execution: Execution, preconditions: Preconditions): Promise<Executed> {
   const run = new CaseRun(execution, preconditions);
   const { caseSubject, client, transcript, session } = run;
-  const seen = await withUnreadError(run, await runAndTrace(run));
+  const traced = await runAndTrace(run);
+  const seen = await withUnreadError(run, withExit(traced, execution.exitAfterSteps?.()));
   const awaited = client.waits.describeOpen?.();
   const endPosition = transcript.position;
 

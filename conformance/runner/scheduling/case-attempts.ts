@@ -7,7 +7,7 @@ import { answeredKinds } from '../../driver/subject/stalls.ts';
 import type { CaseResult } from '../../result.ts';
 import { caseName } from '../../result.ts';
 import { factsOfWait } from '../../timeline/timeline.ts';
-import { isOutage, type Suspected } from '../../verdict/crashes.ts';
+import { isOutage, type Suspected, withExit } from '../../verdict/crashes.ts';
 import { type CutOffFacts, hasSeenAnything } from '../../verdict/cut-off-attempt.ts';
 import { resultOfAttempt } from '../../verdict/result-of.ts';
 import { timeLimitOf } from '../background-work.ts';
@@ -156,13 +156,17 @@ export class CaseAttempts {
     const result = resultOfAttempt(facts);
 
     // A signal that interrupts the run may also have reached the broker.
-    if (!cutOff.isDue || record.isTimeUp || result.checks.some(showsWrongData))
+    if (!cutOff.isDue || record.isTimeUp || result.checks.some(showsWrongData)) {
       record.add(own, {
         ...facts,
         cutOff: cutOff.isDue && data.isCutOff ? this.#cutOffFacts(name, executed) : undefined,
         trouble: options.troubleBetween?.(beganMs, performance.now()),
         mayDiffer: host.subject.clock === 'real' && !isOverdue(result, given.overdue ?? {}),
       });
+      const { journal, session } = data.observed;
+      record.laterExits.noteAttempt(host, { definition, own, observed: { journal, session } });
+      if (own.verdict === 'crash') host.exits.noteReported();
+    }
     if (!cutOff.isDue) record.noteEnded(name);
 
     return {
@@ -236,6 +240,7 @@ export class CaseAttempts {
     };
 
     const run: CaseDefinition['run'] = (context) => definition.run({ ...context, openEnded });
+    host.exits.noteBegun(definition);
     const executed = await execute({
       definition: definition.isOpenEnded ? { ...definition, run } : definition,
       axis,
@@ -243,7 +248,8 @@ export class CaseAttempts {
       seed: options.seed,
       claims: options.claims,
       ...naming,
-      loss: () => host.loss,
+      loss: () => host.loss ?? host.exits.whileCaseRuns(),
+      exitAfterSteps: () => host.exits.afterSteps(),
       cutOff,
       waitWatcher,
       onViolation: definition.isOpenEnded ? data.announce : undefined,
@@ -256,7 +262,10 @@ export class CaseAttempts {
       ...(executed.scenarios ?? []),
       ...(data.hasFindings && openEnded.scenario ? [openEnded.scenario] : []),
     ];
-    return { executed: { ...executed, scenarios }, recorder, data };
+    // An attempt that is cut off and has seen nothing gets no result, and so no later exit either.
+    if (cutOff.isDue && this.#parts.record.isTimeUp) await host.subject.exits?.settle();
+    const trace = withExit(executed.trace, host.exits.afterFinalRead());
+    return { executed: { ...executed, trace, scenarios }, recorder, data };
   }
 
   /**

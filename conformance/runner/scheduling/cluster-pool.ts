@@ -8,7 +8,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Subject } from '../../driver/subject/operations.ts';
-import { ClusterHost } from '../execution/cluster-host.ts';
+import { ClusterHost, type HostOptions } from '../execution/cluster-host.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 
 /** However much room there is: nodes that all wait may all resume. */
@@ -46,7 +46,7 @@ export interface Task {
 
 export class ClusterPool {
   readonly first: ClusterHost;
-  readonly #options: RunOptions;
+  readonly #options: RunOptions & HostOptions;
   readonly #jobs: number;
   readonly #others = new Set<ClusterHost>();
   readonly #idle: ClusterHost[];
@@ -61,7 +61,7 @@ export class ClusterPool {
   #settledAtMs = 0;
   #starting = 0;
 
-  constructor(options: RunOptions, jobs: number) {
+  constructor(options: RunOptions & HostOptions, jobs: number) {
     this.#options = options;
     this.#jobs = jobs;
     this.first = new ClusterHost(options.subject, options);
@@ -114,6 +114,12 @@ export class ClusterPool {
       if (this.#running.size > 0)
         await Promise.race([...this.#running, ...(this.hasSeveralClusters ? [sleep(settleMs)] : [])]);
     }
+  }
+
+  /** Reports the exits of nodes that no case has reported, on the clusters that still run. */
+  async reportExits(): Promise<void> {
+    const hosts = [this.first, ...this.#others].filter(({ subject }) => subject.exits);
+    await Promise.all(hosts.map(async ({ exits }) => await exits.endCluster()));
   }
 
   /** Stops the cluster of the first subject, which the caller opened, and all other subjects. */
@@ -219,6 +225,9 @@ export class ClusterPool {
 
   /** Stops the subject of a host other than the first, and forgets it. */
   async #drop(host: ClusterHost): Promise<void> {
+    if (!this.#others.has(host)) return;
+    // Until then `reportExits` must find the host.
+    if (host.subject.exits && !this.#isClosed) await host.exits.endCluster();
     if (this.#others.delete(host)) await host.subject.stop();
   }
 }

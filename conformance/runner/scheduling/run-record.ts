@@ -19,6 +19,7 @@ import type { RunOptions } from '../execution/run-options.ts';
 import type { VersionProbe } from '../execution/version-probe.ts';
 import type { AxisValues, Refusal } from '../plan.ts';
 import { LateWaits } from './late-waits.ts';
+import { LaterExits } from './later-exits.ts';
 import { OverdueStates } from './overdue-states.ts';
 
 const failures: readonly CaseResult['verdict'][] = ['fail', 'crash', 'timeout', 'kit-fault', 'harness-fault'];
@@ -45,6 +46,7 @@ export class RunRecord {
   readonly leftovers = new Set<string>();
   readonly overdue: OverdueStates;
   readonly lateWaits: LateWaits;
+  readonly laterExits: LaterExits;
   /** Cuts off the cases under way: at an interruption, at the end of the budget, or with `--fail-fast`. */
   readonly signal: AbortSignal;
   readonly #afterFailure = new AbortController();
@@ -66,6 +68,7 @@ export class RunRecord {
     this.#options = options;
     this.signal = AbortSignal.any([this.#afterFailure.signal, options.signal ?? []].flat());
     this.lateWaits = new LateWaits(options);
+    this.laterExits = new LaterExits(options, this);
     this.overdue = new OverdueStates(options.subject.waits);
   }
 
@@ -124,7 +127,8 @@ export class RunRecord {
 
   /**
    * Adds the failures of the version probe as first attempts. What the probe has found counts also if the run
-   * ends before its case. A crash is left to that case.
+   * ends before its case. A crash is left to that case, unless the adapter reports exits: such a process may
+   * not end again.
    */
   addProbed(failed: VersionProbe['failed']): void {
     for (const { definition, axis, trace } of failed) {
@@ -139,7 +143,8 @@ export class RunRecord {
         counters: trace.counters,
         run: this.#options,
       });
-      if (own.verdict === 'fail') this.add(own, { own });
+      const isExit = own.verdict === 'crash' && this.#options.subject.exits !== undefined;
+      if (own.verdict === 'fail' || isExit) this.add(own, { own });
     }
   }
 
@@ -185,8 +190,8 @@ export class RunRecord {
   }
 
   /**
-   * Gives a case its final result if it is complete and awaits no restart. Until then it tells the listener
-   * about failures. With `--fail-fast` a failure does not wait for the restart.
+   * Gives a case its final result if it is complete, and awaits neither the restart nor the end of its
+   * cluster. Until then it tells the listener about failures. With `--fail-fast` a failure does not wait.
    */
   #judgeIfDue(name: string): void {
     const attempts = this.#factsOf(name);
@@ -195,7 +200,7 @@ export class RunRecord {
     const { failFast, listener, subject } = this.#options;
     const result = resultOf(attempts);
     const isComplete = this.#complete.has(name);
-    const isPending = attempts.some(({ data }) => data?.isPending);
+    const isPending = attempts.some(({ data, awaitsClusterEnd }) => data?.isPending || awaitsClusterEnd);
     if (isComplete && (!isPending || (failFast && hasFailed(result)))) {
       this.#finalize(result);
       return;
@@ -244,9 +249,14 @@ export class RunRecord {
       setTimeout(() => this.#afterFailure.abort(failedFast), afterFailureMs).unref();
   }
 
-  /** Whether the test has a result, which is a pass or a warning. */
+  /** Whether the test is complete, and has passed or warned. Its result may still await its cluster's end. */
   hasPassed(caseId: string, axis: AxisValues): boolean {
-    const { verdict } = this.results.findLast((result) => nameOf(result) === caseName(caseId, axis)) ?? {};
+    const name = caseName(caseId, axis);
+    const attempts = this.#factsOf(name);
+    const isDecided =
+      this.#complete.has(name) && attempts.length > 0 && !attempts.some(({ data }) => data?.isPending);
+    const { verdict } =
+      (isDecided ? resultOf(attempts) : this.results.findLast((result) => nameOf(result) === name)) ?? {};
     return verdict === 'pass' || verdict === 'warn';
   }
 
@@ -321,6 +331,7 @@ export class RunRecord {
    * stopped or the subject is gone, it returns how many cases did not run, and why.
    */
   close(): NotRun | undefined {
+    this.laterExits.close();
     for (const attempts of this.#attempts.values()) this.#finalizeUnfinished([...attempts.values()]);
     this.#isClosed = true;
     const decided = new Set(this.results.map(({ caseId }) => caseId));

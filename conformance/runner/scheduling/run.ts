@@ -74,7 +74,10 @@ export class Run {
     this.#options = options;
     this.#jobs = subject.clock === 'virtual' ? 1 : Math.max(1, options.jobs);
     this.#record = new RunRecord(options);
-    this.#pool = new ClusterPool(options, this.#jobs);
+    this.#pool = new ClusterPool(
+      { ...options, onClusterEnd: this.#record.laterExits.noteClusterEnd },
+      this.#jobs,
+    );
     this.#order = new GroupOrder(options, this.#pool, this.#jobs);
     // A running broker may have topics of an earlier run, so names contain time and process id. On a
     // simulated one only the seed counts.
@@ -127,6 +130,7 @@ export class Run {
 
       const openWaits = this.#record.lateWaits.open;
       if (subject.clock === 'real' && this.#record.isCutOff) await this.#underWay.end();
+      await this.#pool.reportExits();
       for (const [definition, refusal] of refused) this.#record.refuse(definition, {}, refusal);
       // An attempt that still awaits a restart or a repetition counts, but its case is not complete.
       const partly = this.#options.plan ? this.#partlyRunCases() : [];

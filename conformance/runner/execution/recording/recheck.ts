@@ -69,12 +69,15 @@ export const recheck: typeof recheckAttempt = async (recorded, ...rest) => {
 /**
  * Copies the ending of a crash, the transient marks and the disturbance from the recorded result to the new
  * one. The record of one case shows neither which case has ended the subject, nor what the run has observed
- * beside it. If a crash was blamed on another case, it returns the recorded result.
+ * beside it. If a crash was blamed on another case, or the case has not asked for the node that ended, it
+ * returns the recorded result.
  */
 function withBlameOf(recorded: CaseResult, again: CaseResult): CaseResult {
   const { ending, disturbance } = recorded;
   if (ending !== undefined && isGone(again))
     return ending.cause === 'neighbour' ? recorded : { ...again, ending };
+  if (recorded.verdict === 'crash' && ending?.exit !== undefined) return recorded;
+
   const wasTransient = ({ checkId }: CheckResult): boolean =>
     recorded.checks.some((each) => each.checkId === checkId && each.isTransient);
   const checks = again.checks.map(

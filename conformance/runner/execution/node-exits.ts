@@ -1,0 +1,118 @@
+/**
+ * Keeps the exits of nodes that the adapter has reported on one cluster, so that each one gets an entry even
+ * if no case asks for its node.
+ *
+ * Shape   an exit ends the cases that are running. If none follows, the last attempt on the cluster gets it.
+ */
+import type { ClusterWatch, ControlCall } from '../../acknowledged/state/cluster-watch.ts';
+import { type CaseDefinition, isOwnCase } from '../../case.ts';
+import type { Ending } from '../../driver/endings.ts';
+import type { Capability, NodeExit, OperationName } from '../../driver/subject/operations.ts';
+
+const damages: readonly OperationName[] = [
+  'disk.write',
+  'disk.truncate',
+  'disk.remove',
+  'disk.fail',
+  'remote.write',
+  'remote.remove',
+];
+
+/** With these a case can act as a node, or change the metadata behind the nodes' backs. */
+const ofImpersonation: readonly Capability[] = ['listen', 'zookeeper', 'migration'];
+
+/**
+ * Whether a correct node may exit after this operation, which has damaged files, changed the configuration of
+ * a node or taken a service away. The case that performs it judges the exit.
+ */
+const permitsExit = ({ operation, args }: ControlCall): boolean =>
+  damages.includes(operation) || args.config !== undefined || args.service !== undefined;
+
+/** Whether the case may end a node on purpose, and so judges an exit itself. */
+function mayEndNode({ id, destructive, mayCrash, isOpenEnded, needs = [] }: CaseDefinition): boolean {
+  if (mayCrash) return true;
+  if (!destructive || isOpenEnded) return false;
+  return isOwnCase(id) || needs.some((need) => ofImpersonation.includes(need));
+}
+
+/** Returns the ending of a case for an exit. `when` is added to its message. */
+export const endingOfExit = ({ node, how }: NodeExit, when = ''): Ending => ({
+  kind: 'gone',
+  how: 'crash',
+  node,
+  exit: how,
+  message: `node ${node} has ended by itself${when}: ${how}`,
+});
+
+/** Gets the exit that no case has reported, or `undefined`, when the use of a cluster ends. */
+export type OnClusterEnd = (exit: NodeExit | undefined) => void;
+
+export class NodeExits {
+  readonly #watch: ClusterWatch;
+  readonly #onEnd: OnClusterEnd | undefined;
+  #exits: NodeExit[] = [];
+  #isPermitted = false;
+  #isRefusalJudged = false;
+  #isReported = false;
+
+  constructor(watch: ClusterWatch, onEnd?: OnClusterEnd) {
+    this.#watch = watch;
+    this.#onEnd = onEnd;
+  }
+
+  noteBegun(definition: CaseDefinition): void {
+    this.#isPermitted ||= mayEndNode(definition);
+  }
+
+  /** Notes that a result has a crash of this cluster. Further exits need no entry of their own. */
+  noteReported(): void {
+    this.#isReported = true;
+  }
+
+  /** Returns the ending for a running case. A failed start is left out, because the case may expect it. */
+  whileCaseRuns(): Ending | undefined {
+    const exit = this.#unexpected().find(({ isAtStart }) => !isAtStart);
+    return exit && endingOfExit(exit);
+  }
+
+  /** Returns the ending for a case whose last step is done. It has judged the starts that it saw fail. */
+  afterSteps(): Ending | undefined {
+    this.#noteRefusals();
+    return this.afterFinalRead();
+  }
+
+  /** Returns the ending for a case whose data has been read back, which may have started nodes. */
+  afterFinalRead(): Ending | undefined {
+    const [exit] = this.#unexpected();
+    return exit && endingOfExit(exit);
+  }
+
+  /**
+   * Waits for exits that the adapter has not noticed yet, passes on the first one without an entry, and
+   * forgets the cluster. A start that has failed since the last case is reported by the restart with the
+   * kept data.
+   */
+  async endCluster(): Promise<void> {
+    await this.#watch.subject.exits?.settle();
+    this.#noteRefusals();
+    const [exit] = this.#unexpected();
+    this.#onEnd?.(this.#isReported ? undefined : exit);
+
+    this.#exits = [];
+    this.#isPermitted = false;
+    this.#isRefusalJudged = false;
+    this.#isReported = false;
+  }
+
+  #noteRefusals(): void {
+    this.#isRefusalJudged ||= this.#watch.calls.some(({ error }) => error === 'START_REFUSED');
+  }
+
+  /** Takes the new exits from the adapter, and returns all that no case has permitted, oldest first. */
+  #unexpected(): NodeExit[] {
+    const { subject, calls } = this.#watch;
+    this.#exits.push(...(subject.exits?.take() ?? []));
+    if (this.#exits.length === 0 || this.#isPermitted || calls.some(permitsExit)) return [];
+    return this.#exits.filter(({ isAtStart }) => !isAtStart || !this.#isRefusalJudged);
+  }
+}
