@@ -7,6 +7,7 @@
  *         later `sleep`.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Client, Connection, Reply } from '../../driver/client/client.ts';
 import { CaseEnded, OperationFailed } from '../../driver/endings.ts';
 import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
@@ -29,6 +30,8 @@ export class ConcurrentClient {
   /** The pause between two looks at a condition. */
   readonly intervalMs: number;
   onResponse: ((node: number, api: Api, response: Tree) => void) | undefined;
+  /** A new connection first asks for ApiVersions, as that of a client library does. */
+  asksForVersions = false;
   readonly #client: Client;
   readonly #idle = new Map<number, Connection[]>();
   readonly #waits = new Set<VirtualWait>();
@@ -63,11 +66,10 @@ export class ConcurrentClient {
     this.#throwIfEnded();
     const idle = this.#idle.get(node) ?? [];
     this.#idle.set(node, idle);
-    const connection = idle.pop() ?? (await this.#client.connect(node).catch(withoutConnection));
+    const connection = idle.pop() ?? (await this.#connect(node, timeoutMs));
     if (connection === undefined) return undefined;
     await connection.send(api, version, body as Tree);
-    const isReal = this.#client.clock === 'real';
-    const reply = await (isReal ? connection.receive(timeoutMs) : this.#wait(timeoutMs, connection));
+    const reply = await this.#receive(connection, timeoutMs);
     if (reply.kind === 'answer' && this.#idle.get(node) === idle) idle.push(connection);
     else await connection.close();
     this.#throwIfEnded();
@@ -100,6 +102,22 @@ export class ConcurrentClient {
     this.#end ??= { error: new CaseEnded({ kind: 'stopped' }) };
     while (this.#isTicking) await nextTurn();
     for (const node of [...this.#idle.keys()]) await this.disconnect(node);
+  }
+
+  /** Opens a connection. Returns `undefined` if that fails, or if its ApiVersions request does. */
+  async #connect(node: number, timeoutMs: number): Promise<Connection | undefined> {
+    const connection = await this.#client.connect(node).catch(withoutConnection);
+    if (connection === undefined || !this.asksForVersions) return connection;
+
+    await connection.send('ApiVersions', this.#client.version('ApiVersions', 2), {});
+    const reply = await this.#receive(connection, timeoutMs);
+    if (reply.kind === 'answer' && reply.body.errorCode === NONE) return connection;
+    await connection.close();
+    return undefined;
+  }
+
+  #receive(connection: Connection, timeoutMs: number): Promise<Reply> {
+    return this.#client.clock === 'real' ? connection.receive(timeoutMs) : this.#wait(timeoutMs, connection);
   }
 
   #throwIfEnded(): void {

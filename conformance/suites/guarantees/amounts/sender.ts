@@ -123,7 +123,10 @@ export class Sender {
   /** Runs work that stops and starts the node. Its time does not count for the open requests. */
   async whileAway(node: number, work: () => Promise<void>): Promise<void> {
     this.#isNodeAway = true;
+    // A proxy without its broker may refuse the first request of a connection, so that is ApiVersions.
+    this.tasks.asksForVersions = true;
     await work();
+    this.tasks.asksForVersions = false;
     await this.tasks.disconnect(node);
     this.#returnedAtMs = await this.#nowMs();
     this.#isNodeAway = false;
