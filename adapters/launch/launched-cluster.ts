@@ -30,12 +30,15 @@ import { type ClusterPlan, type PlanRequest, planCluster, takeFreeId } from './c
 import { CommandedNode } from './commanded-node.ts';
 import type { ActiveFault } from './faults/active-fault.ts';
 import { type Config, hasKafkaPeers, statedAddresses } from './launch-options.ts';
+import { NodeProcess } from './node-process.ts';
 import { exitOf } from './own-node.ts';
 import { type AwaitedNode, becomesHealthy, untilReady } from './readiness.ts';
 
 /** When all nodes stop at once, each may time out waiting for another one to take over. */
 const discardMs = 1_000;
 const probeTimeoutMs = 500;
+/** The time that a process which no longer listens gets to end. */
+const endingMs = 3_000;
 
 export interface ClusterRequest extends PlanRequest, Surroundings, Routing {
   readonly config: Config;
@@ -144,17 +147,29 @@ export class LaunchedCluster {
     return await exitOf(member.node);
   }
 
-  /** Adds to `exits` each node that has ended, even if its wait command has not said so yet. */
+  /** Adds to `exits` each node that has ended, even if that has not been reported yet. */
   async settleExits(): Promise<void> {
     await Promise.all(this.#nodes.map(async (member) => await this.#settleExit(member)));
   }
 
-  /** Notes the exit of the node, if it has ended. A silent broker counts as running, to delay no fault. */
+  /**
+   * Notes the exit of the node, if it has ended or is ending. A silent broker counts as running, so that no
+   * stop is delayed for long.
+   */
   async #settleExit(member: ClusterMember): Promise<void> {
-    await this.#awaitExitReport(member, async () => {
-      const asking = this.#answers(member, 2 * probeTimeoutMs);
-      return !(await endsWithin(asking, probeTimeoutMs)) || (await asking);
-    });
+    const { node, plan, state } = member;
+    const unlessRefused = async (asking: Promise<boolean>): Promise<boolean> =>
+      !(await endsWithin(asking, probeTimeoutMs)) || (await asking);
+
+    await this.#awaitExitReport(
+      member,
+      async () => await unlessRefused(this.#answers(member, 2 * probeTimeoutMs)),
+    );
+    // A process closes its ports before the system reports its end.
+    if (node instanceof NodeProcess && state === 'running' && node.isRunning) {
+      const listens = await unlessRefused(isListening(node.announced() ?? plan.listen));
+      if (!listens) await endsWithin(node.ended!, endingMs);
+    }
     await member.noteExit();
   }
 
@@ -172,12 +187,14 @@ export class LaunchedCluster {
 
   async stopNode(id: number, how: 'clean' | 'kill'): Promise<{ bySignal: boolean }> {
     const member = this.member(id);
+    const settleAndStop = async (): Promise<{ bySignal: boolean }> => {
+      // The kill of a process must meet its moment.
+      if (how === 'clean' || member.node instanceof CommandedNode) await this.#settleExit(member);
+      return await member.stop(how);
+    };
+
     // Brokers that one command runs share its stop. A second stop would find that the command has ended.
-    const stop =
-      this.#stopping.get(member) ??
-      this.#settleExit(member)
-        .then(async () => await member.stop(how))
-        .finally(() => this.#stopping.delete(member));
+    const stop = this.#stopping.get(member) ?? settleAndStop().finally(() => this.#stopping.delete(member));
     if (this.isOneCommand) this.#stopping.set(member, stop);
     return await stop;
   }

@@ -40,7 +40,7 @@ export interface LaterExit {
 const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 
 /** Whether the case has ended with a crash. */
-export const hasCrashed = ({ ending }: Trace): boolean => ending?.kind === 'gone' && ending.how === 'crash';
+const hasCrashed = ({ ending }: Trace): boolean => ending?.kind === 'gone' && ending.how === 'crash';
 
 /**
  * Gives the trace the ending for the exit of a node, unless there is none or the case has found a crash

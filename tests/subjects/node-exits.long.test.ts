@@ -10,6 +10,7 @@ import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { launchAdapter } from '../../adapters/launch/launch-adapter.ts';
 import { isListening } from '../../adapters/tcp/discover.ts';
 import { defineCase } from '../../conformance/case.ts';
+import { VersionProbe } from '../../conformance/runner/execution/version-probe.ts';
 import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
 import { simRun } from '../support/sim-run.ts';
 import { smallNode, watchedCommands } from '../support/small-node.ts';
@@ -213,4 +214,18 @@ test('a panic on a cluster that no case has used gets an entry too', async () =>
   expect(
     await run({ ...subject, exits: { ...subject.exits, settle } }, cases, { opened }, { probe }),
   ).toMatchObject([{ verdict: 'crash', reason: expect.stringContaining('on which no case was running') }]);
+});
+
+test('a panic under the version probe is a crash, although its case passes afterwards', async () => {
+  const probe = new VersionProbe();
+  const definition = passing('a');
+  probe.runOn = async () => {
+    await panic();
+    const ending = { kind: 'gone', how: 'crash', node: 1, message: 'node 1 does not listen' };
+    probe.loss = ending.message;
+    probe.failed.push({ definition, axis: {}, trace: { observations: [], counters: {}, ending } });
+  };
+  expect(await run(await open({ launch }), [definition], {}, { probe })).toMatchObject([
+    { verdict: 'crash', ending: { exit }, otherAttempts: [{ verdict: 'pass' }] },
+  ]);
 });

@@ -22,7 +22,7 @@ import {
 } from '../../driver/subject/session.ts';
 import { stallAt } from '../../driver/subject/stalls.ts';
 import { thresholds } from '../../driver/thresholds.ts';
-import { hasCrashed } from '../../verdict/crashes.ts';
+import { untilEnded } from '../../timeline/node-output.ts';
 import { CaseSubject } from './case-subject.ts';
 import { withControllerFirst } from './controller-first.ts';
 import { NodeExits } from './node-exits.ts';
@@ -168,10 +168,22 @@ export class ClusterHost {
     await probe.runOn(this.session);
     Object.assign(this.session.learnt!, probe.learnt);
     for (const kind of probe.answered) this.answered.add(kind);
-    if (probe.failed.some(({ trace }) => hasCrashed(trace))) this.exits.noteReported();
+    if (probe.loss && this.subject.exits) await this.#giveExitTo(probe);
     if (probe.loss ? !this.subject.capabilities.has('lifecycle') : this.subject.clock === 'real') return;
     await this.discard();
     await this.start(this.#config, this.#brokers);
+  }
+
+  /** Lets the probe report the exit of a node that has ended its cluster, if there is one. */
+  async #giveExitTo(probe: VersionProbe): Promise<void> {
+    const { ending } = probe.failed.at(-1)!.trace;
+    if (ending?.kind === 'gone' && ending.how === 'crash' && ending.node !== undefined)
+      await untilEnded(this.subject, ending.node);
+
+    const exit = this.exits.afterFinalRead();
+    if (exit === undefined) return;
+    probe.noteExit(exit);
+    this.exits.noteReported();
   }
 
   /** Whether its present or last cluster has this configuration. */

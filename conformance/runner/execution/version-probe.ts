@@ -7,6 +7,7 @@
 
 import type { CaseDefinition } from '../../case.ts';
 import { digest } from '../../driver/chance.ts';
+import type { Ending } from '../../driver/endings.ts';
 import { prefixOf } from '../../driver/subject/operations.ts';
 import { type UnservedVersions, usableRange } from '../../driver/subject/ranges.ts';
 import type { Session } from '../../driver/subject/session.ts';
@@ -58,6 +59,12 @@ export class VersionProbe {
 
   get isDone(): boolean {
     return this.#open.length === 0;
+  }
+
+  /** Replaces the ending under which the probe has lost its cluster by that for the exit of a node. */
+  noteExit(ending: Ending): void {
+    const last = this.failed.pop()!;
+    this.failed.push({ ...last, trace: { ...last.trace, ending } });
   }
 
   /**

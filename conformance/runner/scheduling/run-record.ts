@@ -143,8 +143,9 @@ export class RunRecord {
         counters: trace.counters,
         run: this.#options,
       });
-      const isExit = own.verdict === 'crash' && this.#options.subject.exits !== undefined;
-      if (own.verdict === 'fail' || isExit) this.add(own, { own });
+      if (own.verdict === 'fail') this.add(own, { own });
+      else if (own.ending?.exit !== undefined && this.#options.subject.exits)
+        this.add(own, { own, trouble: this.#options.troubleBetween?.(0, performance.now()) });
     }
   }
 
