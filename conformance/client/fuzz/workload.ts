@@ -181,8 +181,8 @@ export class Workload {
   }
 
   /**
-   * Sends in two calls, so that the second batch follows one that is on its way. It waits only for the sends
-   * of earlier steps.
+   * Sends one record to each partition, and returns the values. The first record has a call of its own, so
+   * that the second batch follows one that is on its way. It waits only for the sends of earlier steps.
    */
   async send(kind: Kind, partitions: readonly number[], bytes = 0): Promise<string[]> {
     const writer = await this.#writer(kind);

@@ -102,8 +102,8 @@ function errorWithoutCause(client: RunningClient, told: Told): Finding | undefin
 }
 
 /**
- * Waits until each of these members, which share a proxy, has sent its coordinator another request or
- * reported an error.
+ * Returns a finding of CLT-107 unless each of these members, which share a proxy, soon sends its coordinator
+ * another request or reports an error.
  */
 export async function silentMember(consumers: readonly RunningClient[]): Promise<Finding[]> {
   const sinceMs = performance.now();

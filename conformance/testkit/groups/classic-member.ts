@@ -332,7 +332,10 @@ export class Group {
     if (refusal !== undefined) unexpected('no-leader', `JoinGroup returned ${errorName(refusal) ?? refusal}`);
   }
 
-  /** The response to the member's last request, or `undefined` once that request is seen to wait. */
+  /**
+   * Returns the response to the member's last request, or `undefined` once that request is seen to wait. To
+   * see that, it sends further requests as an unknown member.
+   */
   async responseUnlessWaiting(member: Member, api: 'JoinGroup' | 'SyncGroup'): Promise<Tree | undefined> {
     // A broker that admits an unknown member must not add it to this group.
     const group = api === 'JoinGroup' ? new Group(this.#client, `${this.id}-other`, this.#node) : this;

@@ -47,7 +47,7 @@ function quota(key: string, type: 'client-id' | 'ip'): Entry {
   };
 }
 
-/** Defines an entry for each quota of this scope. */
+/** Lists the quotas of clients or of addresses as named values that the model can change and describe. */
 const quotasOf = (scope: 'quotaUser' | 'quotaIp', type: 'client-id' | 'ip'): [string, Entry][] =>
   [...configDefinitions(newestRelease).scopes[scope]!.keys()].map((key) => [
     `the quota ${key}`,
