@@ -5,7 +5,7 @@ import { describe, type Logs, ledBy, logsWhere } from '../workload/requests.ts';
 import { isDurable } from '../workload/state.ts';
 import { hold, mayHold } from './failover.ts';
 import { effectiveCut } from './faults.ts';
-import { writeOnce, writeUnreplicated } from './unreplicated.ts';
+import { leaveWaitingWrites, writeOnce, writeUnreplicated } from './unreplicated.ts';
 
 /** Apache Kafka looks for lagging followers twice in `replica.lag.time.max.ms`. */
 const lagsUntilShrunk = 1.5;
@@ -32,6 +32,11 @@ export async function isolate(scene: Scene): Promise<void> {
 
   await scene.lose('isolate', victim);
   const beganMs = await nowMs(scene);
+  await leaveWaitingWrites(
+    scene,
+    victim,
+    logs.filter(({ state }) => isDurable(state)),
+  );
   const { acknowledged } = await writeUnreplicated(scene, victim, logs, 'GUA-016');
 
   const isReplaced = await mayHold(scene);

@@ -34,6 +34,8 @@ const longTimeoutMs = 120_000;
 const followerFetchMs = 700;
 /** More than a small segment. */
 const weakBatches = 9;
+/** More than the entries with which a successor begins its term. */
+const waitingWrites = 4;
 
 const highest = (times: readonly bigint[]): bigint => times.reduce((a, b) => (a > b ? a : b), 0n);
 
@@ -85,6 +87,22 @@ export async function loseWithRequests(scene: Scene, how: Loss, ...nodes: number
   await judge.client.sleep(options.delayMs ?? 0);
   if (how !== 'pause') await scene.lose(how, ...nodes);
   for (const connection of connections) await connection.close();
+}
+
+/**
+ * Sends a leader that cannot replicate a few writes that wait there until the fault ends. Whatever it then
+ * acknowledges must stay.
+ */
+export async function leaveWaitingWrites(scene: Scene, leader: number, logs: Logs): Promise<void> {
+  for (let count = 0; count < waitingWrites && logs.length > 0; count++) {
+    const connection = await scene.brokers.connect(leader);
+    if (connection === undefined) return;
+
+    const batches = await scene.workload.plain.nextAll(logs, 1);
+    await sendAndCollectLater(scene, connection, produceAllRequest(batches, longTimeoutMs), (response) =>
+      noteProduced(batches, response, 'GUA-017'),
+    );
+  }
 }
 
 /**
