@@ -8,6 +8,8 @@ import type { Ending } from '../../driver/endings.ts';
 import { pollInRealTime } from '../../driver/waits.ts';
 
 const graceMs = 3_000;
+/** Enough to judge the data of an attempt, but not to wait for a disturbed cluster. */
+const shortGraceMs = 500;
 
 export const cutOffEnding: Ending = {
   kind: 'inconclusive',
@@ -66,17 +68,18 @@ export class AttemptsUnderWay {
 
   /**
    * Cuts off all attempts, and waits briefly for them to clean up and to report. No further attempt starts.
+   * With `isUrgent` they get no time to delete their topics.
    */
-  async end(): Promise<void> {
+  async end(isUrgent = false): Promise<void> {
     this.#hasEnded = true;
     for (const cutOff of this.#cutOffs) cutOff.trigger();
-    await this.#untilNone();
+    await this.#untilNone(isUrgent ? shortGraceMs : graceMs);
     for (const cutOff of this.#cutOffs) cutOff.expire();
-    await this.#untilNone();
+    await this.#untilNone(graceMs);
   }
 
-  /** Waits until no attempt is under way, for at most `graceMs`. */
-  async #untilNone(): Promise<void> {
-    await pollInRealTime(() => this.#cutOffs.size === 0, Boolean, { timeoutMs: graceMs });
+  /** Waits until no attempt is under way, for at most this time. */
+  async #untilNone(timeoutMs: number): Promise<void> {
+    await pollInRealTime(() => this.#cutOffs.size === 0, Boolean, { timeoutMs });
   }
 }

@@ -231,6 +231,11 @@ export class RunRecord {
     if (failures.includes(result.verdict) && !result.knownFault) this.#noteFailure();
   }
 
+  /** Whether `--fail-fast` has stopped the run. */
+  get hasFailedFast(): boolean {
+    return this.#stoppedEarly === failedFast;
+  }
+
   /** Tells the listener about a failure that is certain before its case has a result. */
   readonly announce = (result: CaseResult): void => {
     this.#options.listener.failing?.(result);

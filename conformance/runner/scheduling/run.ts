@@ -129,7 +129,9 @@ export class Run {
       await this.#runGroups(this.#order.ofPasses(passes));
 
       const openWaits = this.#record.lateWaits.open;
-      if (subject.clock === 'real' && this.#record.isCutOff) await this.#underWay.end();
+      const keepsTopics = !subject.discardsStorage && !subject.openAnother;
+      if (subject.clock === 'real' && this.#record.isCutOff)
+        await this.#underWay.end(this.#record.hasFailedFast && !keepsTopics);
       await this.#pool.reportExits();
       for (const [definition, refusal] of refused) this.#record.refuse(definition, {}, refusal);
       // An attempt that still awaits a restart or a repetition counts, but its case is not complete.
@@ -140,7 +142,7 @@ export class Run {
       return {
         results,
         ...(Object.values(faults).some(Boolean) && { faults, faultLimits: subject.faultLimits }),
-        leftovers: subject.discardsStorage || subject.openAnother ? [] : [...leftovers].sort(),
+        leftovers: keepsTopics ? [...leftovers].sort() : [],
         ...(stoppedEarly === undefined ? {} : { stoppedEarly }),
         ...(notRun === undefined ? {} : { notRun }),
         ...(partly.length === 0 ? {} : { partly }),
