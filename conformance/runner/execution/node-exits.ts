@@ -45,7 +45,7 @@ export const endingOfExit = ({ node, how }: NodeExit, when = ''): Ending => ({
 });
 
 /** Gets the exit that no case has reported, or `undefined`, when the use of a cluster ends. */
-export type OnClusterEnd = (exit: NodeExit | undefined) => void;
+type OnClusterEnd = (exit: NodeExit | undefined) => void;
 
 export class NodeExits {
   readonly #watch: ClusterWatch;

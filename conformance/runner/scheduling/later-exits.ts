@@ -10,10 +10,18 @@ import type { NodeExit } from '../../driver/subject/operations.ts';
 import type { CaseResult } from '../../result.ts';
 import type { Observed } from '../../timeline/timeline.ts';
 import { judge } from '../../verdict/attempt.ts';
+import type { AttemptFacts } from '../../verdict/result-of.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';
 import { endingOfExit } from '../execution/node-exits.ts';
 import type { RunOptions } from '../execution/run-options.ts';
-import type { RunRecord } from './run-record.ts';
+
+/** The part of `RunRecord` that keeps the facts of attempts. */
+interface RunRecord {
+  readonly isCutOff: boolean;
+  readonly isTimeUp: boolean;
+  mayGoOn(): boolean;
+  add(attempt: CaseResult, facts: Partial<AttemptFacts>): void;
+}
 
 interface LastAttempt {
   readonly definition: CaseDefinition;
