@@ -171,7 +171,7 @@ export class Clients implements ClientState {
     }
   }
 
-  /** Ends the phase, and lets the clients end what they keep open in the states, so that an audit can follow. */
+  /** Ends the phase, and lets the clients end what they keep open in the states, before an audit. */
   async rest(): Promise<void> {
     this.#session.phase++;
     for (const client of this.#all) await client.rest?.();
