@@ -28,8 +28,6 @@ export {
   defineCases,
   type OwnCases,
 } from './conformance/case.ts';
-/** The parts of your own cases for a client library. */
-export * as clientKit from './conformance/client/kit.ts';
 export type { Client, Connection } from './conformance/driver/client/client.ts';
 /** Sets of the error codes after which a case sends a request again. */
 export * as retriableErrors from './conformance/driver/client/retriable-errors.ts';
@@ -65,6 +63,8 @@ export {
   type PlugIn,
 } from './conformance/driver/subject/plug-in.ts';
 export { preparation, promised } from './conformance/driver/waits.ts';
+/** The parts of your own cases for a client library. */
+export * as clientKit from './conformance/other-subjects/client-cases/kit.ts';
 export { Brokers } from './conformance/testkit/cluster/brokers.ts';
 export { createDurableTopic } from './conformance/testkit/cluster/durable-topics.ts';
 export { findGroup, Member } from './conformance/testkit/groups/classic-member.ts';

@@ -8,13 +8,13 @@
  * Errors  exit code 64 for invalid flags.
  */
 
-import { checkReplication, smallBounds } from '../conformance/model/replication/model.ts';
-import { variants } from '../conformance/model/replication/variants.ts';
 import { startSimulated } from '../reference/hosts/sim/start-simulated.ts';
 import { type FaultKind, faultKinds } from '../reference/simulation/planned-fault.ts';
 import { planRun } from '../reference/simulation/run-plan.ts';
 import { simulate } from '../reference/simulation/simulation.ts';
 import { ask } from '../reference/testing/sim-client.ts';
+import { checkReplication, smallBounds } from '../spec/model-checker/replication/model.ts';
+import { variants } from '../spec/model-checker/replication/variants.ts';
 import { flagsOf } from '../tools/flags.ts';
 import { choice, conclude } from './lib/ending.ts';
 import { publish, type Section } from './lib/page.ts';

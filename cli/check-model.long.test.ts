@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { referenceLibrary } from '../adapters/reference-library/reference-library.ts';
 import { defineLibrary } from '../conformance/driver/subject/plug-in.ts';
-import { modelCases } from '../conformance/library/cases/model-cases.ts';
+import { modelCases } from '../conformance/other-subjects/library-cases/cases/model-cases.ts';
 import { checkModel } from './check-model.ts';
 
 test.each(modelCases.map(({ id }) => id.replace('properties/', '')))(

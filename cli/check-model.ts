@@ -8,13 +8,16 @@
  */
 import { randomInt } from 'node:crypto';
 import { inspect } from 'node:util';
-import { isEnforced } from '../conformance/claims.ts';
 import { chanceOf } from '../conformance/driver/chance.ts';
 import { CaseEnded } from '../conformance/driver/endings.ts';
 import type { LibrarySubject } from '../conformance/driver/library/subject.ts';
 import type { PlugIn } from '../conformance/driver/subject/plug-in.ts';
-import { modelCases, savedLibraryCase } from '../conformance/library/cases/model-cases.ts';
-import type { LibraryCase } from '../conformance/library/library-case.ts';
+import { isEnforced } from '../conformance/judging/claims.ts';
+import {
+  modelCases,
+  savedLibraryCase,
+} from '../conformance/other-subjects/library-cases/cases/model-cases.ts';
+import type { LibraryCase } from '../conformance/other-subjects/library-cases/library-case.ts';
 import type { ModelSteps } from '../conformance/properties/library/generated/step-types.ts';
 import { libraryModels } from '../conformance/properties/library/library-models.ts';
 import type { Scenario, Step } from '../conformance/properties/scenarios/model.ts';

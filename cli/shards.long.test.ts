@@ -8,7 +8,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { caseName } from '../conformance/result.ts';
+import { caseName } from '../conformance/judging/result.ts';
 import { runInProcess } from '../tests/support/in-process.ts';
 import { readReport } from './io/read-report.ts';
 

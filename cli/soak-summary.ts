@@ -1,7 +1,7 @@
 /** The last lines of `ktck soak`: the load, the faults, and the verdict with what it does not cover. */
 
-import type { SoakResult } from '../conformance/campaigns/soak/soak-types.ts';
-import { faultsText } from '../conformance/timeline/fault-counts.ts';
+import { faultsText } from '../conformance/judging/timeline/fault-counts.ts';
+import type { SoakResult } from '../conformance/soak/soak-types.ts';
 
 const shownProblems = 20;
 /** About as many as the rounds need to use every kind of fault once. */

@@ -20,8 +20,8 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { stringify } from 'yaml';
-import { collectLedger } from '../conformance/ledger/collect.ts';
-import type { Ledger } from '../conformance/ledger/model.ts';
+import { collectLedger } from '../conformance/reports/traceability/collect.ts';
+import type { Ledger } from '../conformance/reports/traceability/model.ts';
 import { flagsOf, refuse } from '../tools/flags.ts';
 import { writeScripts, writeSearchIndex } from './builder/assets.ts';
 import { crawlSite } from './builder/crawl.ts';
@@ -56,7 +56,7 @@ const help = `Builds the site in docs/site, and looks for dead links in it.
 The site includes listings of the linked source files, and the pages of the products, which are not committed.
 
   To change                              edit
-  the order of the chapters              conformance/ledger/parts.ts
+  the order of the chapters              conformance/reports/traceability/parts.ts
   the order of the guides                the table in docs/index.md
   the place of a page in the sidebar     docs/builder/pages.ts
   the redirect of a page that has moved  docs/builder/former-pages.ts

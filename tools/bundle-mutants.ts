@@ -16,7 +16,10 @@ import {
 import type { Mutant, Replacement } from '../conformance/mutants/source/format.ts';
 import { replaceOnce } from '../conformance/mutants/source/replace-when-loaded.ts';
 
-const entryPoints = ['adapters/reference/reference-adapter.ts', 'conformance/client/example/adapter.ts'];
+const entryPoints = [
+  'adapters/reference/reference-adapter.ts',
+  'conformance/other-subjects/client-cases/example/adapter.ts',
+];
 
 /** Paths are relative to the working directory, which is the clone. */
 export async function bundleMutants(ofSources: readonly Mutant[], folder: string): Promise<void> {

@@ -1,7 +1,7 @@
 /** Writes the index of conformance/runner/case-index.ts, with one line for each case. */
 import type { CaseFacts } from '../conformance/case.ts';
-import { clientCases } from '../conformance/client/client-cases.ts';
-import { libraryCases } from '../conformance/library/library-cases.ts';
+import { clientCases } from '../conformance/other-subjects/client-cases/client-cases.ts';
+import { libraryCases } from '../conformance/other-subjects/library-cases/library-cases.ts';
 import { caseDigest } from '../conformance/runner/case-result.ts';
 import { loadSuite } from '../conformance/runner/suite.ts';
 

@@ -5,8 +5,8 @@
  * Errors  throws if a chapter with code has no row, or if a row names a folder that does not exist.
  */
 import { basename } from 'node:path';
-import type { Chapter, Ledger } from '../conformance/ledger/model.ts';
-import { toursPath } from '../conformance/ledger/tours.ts';
+import type { Chapter, Ledger } from '../conformance/reports/traceability/model.ts';
+import { toursPath } from '../conformance/reports/traceability/tours.ts';
 
 const tableBody = /(?<=^\| chapter \| folder .*\n\|[-|]+\n)(\|.*\n)+/m;
 

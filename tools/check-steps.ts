@@ -5,7 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import type { Ledger } from '../conformance/ledger/model.ts';
+import type { Ledger } from '../conformance/reports/traceability/model.ts';
 import { withCompileCache } from './compile-cache.ts';
 import { renewFiles } from './generated-files.ts';
 
@@ -39,14 +39,17 @@ export function checkSteps(root: string, changed: Changed): Step[] {
 }
 
 function ownSteps(root: string, changed: Changed): Step[] {
-  const ledger: Promise<Ledger> = import('../conformance/ledger/collect.ts').then(({ collectLedger }) =>
-    collectLedger(root),
+  const ledger: Promise<Ledger> = import('../conformance/reports/traceability/collect.ts').then(
+    ({ collectLedger }) => collectLedger(root),
   );
   return [
     {
       name: 'links of requirements',
       async faults() {
-        const [collected, { audit }] = await Promise.all([ledger, import('../conformance/ledger/gates.ts')]);
+        const [collected, { audit }] = await Promise.all([
+          ledger,
+          import('../conformance/reports/traceability/gates.ts'),
+        ]);
         const { fileOfBug } = await import('../conformance/mutants/source/catalogue.ts');
         return audit(collected).map(({ gate, id, message }) =>
           gate === 'mutant' ? `${fileOfBug(id)}: mutant ${id}: ${message}` : message,

@@ -5,8 +5,8 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { withoutCommit } from '../conformance/ledger/measured-commit.ts';
-import type { CaseResult } from '../conformance/result.ts';
+import type { CaseResult } from '../conformance/judging/result.ts';
+import { withoutCommit } from '../conformance/reports/traceability/measured-commit.ts';
 import { catalogue, imageGroups } from '../conformance/testkit/corruption/catalogue.ts';
 import { columnOf, pageOf } from './crash-images.ts';
 

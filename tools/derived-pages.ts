@@ -4,14 +4,15 @@
  * Shape   `npm run update` writes them, except the pages of the products, which are built only for the site
  *         and the package.
  */
+
+import { matrixPage } from '../conformance/reports/traceability/matrix.ts';
+import type { Ledger } from '../conformance/reports/traceability/model.ts';
+import { ambiguitiesPage, type Page } from '../conformance/reports/traceability/render.ts';
 import {
   readRecordings,
   recordingsPage,
   zkRecordingsFolder,
-} from '../conformance/campaigns/recording/page.ts';
-import { matrixPage } from '../conformance/ledger/matrix.ts';
-import type { Ledger } from '../conformance/ledger/model.ts';
-import { ambiguitiesPage, type Page } from '../conformance/ledger/render.ts';
+} from '../conformance/runner/node-traffic/page.ts';
 import { clientsPage } from './clients/clients-page.ts';
 import { readFields } from './mutants/score/field-record.ts';
 import { fieldsPage } from './mutants/score/fields-page.ts';

@@ -2,7 +2,7 @@
  * `spec/features.json`, and the facts in the guide "Build a broker": each block between `<!-- stage N -->` or
  * `<!-- further features -->` and `<!-- end -->` is generated.
  */
-import type { Chapter } from '../conformance/ledger/model.ts';
+import type { Chapter } from '../conformance/reports/traceability/model.ts';
 import type { ApiVersions } from '../spec/features/define.ts';
 import { type Feature, features } from '../spec/features/index.ts';
 import { type Stage, selectFlags, stages } from '../spec/features/stages.ts';

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Ledger } from '../conformance/ledger/model.ts';
+import type { Ledger } from '../conformance/reports/traceability/model.ts';
 
 export interface Renewal {
   /** Only compares, and writes nothing. */

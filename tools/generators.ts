@@ -7,14 +7,14 @@
 
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readRecordings, withDiagrams, zkRecordingsFolder } from '../conformance/campaigns/recording/page.ts';
-import { chapterPages } from '../conformance/ledger/chapter-text.ts';
-import { collectLedger, lockPath } from '../conformance/ledger/collect.ts';
-import { renewLock } from '../conformance/ledger/lock.ts';
-import type { Ledger } from '../conformance/ledger/model.ts';
-import { chapterIndex } from '../conformance/ledger/parts.ts';
-import { toursPath } from '../conformance/ledger/tours.ts';
 import { scenarioSchema } from '../conformance/properties/scenarios/models.ts';
+import { chapterPages } from '../conformance/reports/traceability/chapter-text.ts';
+import { collectLedger, lockPath } from '../conformance/reports/traceability/collect.ts';
+import { renewLock } from '../conformance/reports/traceability/lock.ts';
+import type { Ledger } from '../conformance/reports/traceability/model.ts';
+import { chapterIndex } from '../conformance/reports/traceability/parts.ts';
+import { toursPath } from '../conformance/reports/traceability/tours.ts';
+import { readRecordings, withDiagrams, zkRecordingsFolder } from '../conformance/runner/node-traffic/page.ts';
 import { jsonLines } from '../conformance/wire/json-lines.ts';
 import { pictureFiles } from '../docs/pictures/index.ts';
 import { caseIndexFile } from './case-index.ts';

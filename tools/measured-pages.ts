@@ -4,7 +4,7 @@
  */
 import { globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { namesCommit } from '../conformance/ledger/measured-commit.ts';
+import { namesCommit } from '../conformance/reports/traceability/measured-commit.ts';
 import { catalogue } from '../conformance/testkit/corruption/catalogue.ts';
 
 /**

@@ -18,10 +18,14 @@ import {
   libraryProtocol,
 } from '../conformance/driver/library/operations.ts';
 import { bytes, inSchemaOrder, int64 } from '../conformance/driver/library/shapes.ts';
-import { freedomsOf } from '../conformance/library/decision-fields.ts';
-import { type Example, exampleRequests, logExamples } from '../conformance/library/example-requests.ts';
-import { libraryCases } from '../conformance/library/library-cases.ts';
-import { recordedExamples } from '../conformance/library/recorded-examples.ts';
+import { freedomsOf } from '../conformance/other-subjects/library-cases/decision-fields.ts';
+import {
+  type Example,
+  exampleRequests,
+  logExamples,
+} from '../conformance/other-subjects/library-cases/example-requests.ts';
+import { libraryCases } from '../conformance/other-subjects/library-cases/library-cases.ts';
+import { recordedExamples } from '../conformance/other-subjects/library-cases/recorded-examples.ts';
 import { jsonLines } from '../conformance/wire/json-lines.ts';
 import { requirements } from '../spec/requirements/index.ts';
 import { fieldTable, sampleOf } from './operations/field-table.ts';
@@ -56,7 +60,9 @@ interface Described {
 
 function librarySection(name: string, { does, args, ok }: Described, example: Example | undefined): string {
   if (example?.ok === undefined)
-    throw new Error(`Add an example of ${name} to conformance/library/example-requests.ts.`);
+    throw new Error(
+      `Add an example of ${name} to conformance/other-subjects/library-cases/example-requests.ts.`,
+    );
   const users = libraryCases.filter(({ operations, anyOperations = [] }) =>
     [...operations, ...anyOperations].includes(name as LibraryOperationName),
   );

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { checkName } from '../conformance/checks/check-names.ts';
-import { newlySkipped } from '../conformance/checks/former-wording.ts';
+import { checkName } from '../conformance/judging/diagnosis/check-names.ts';
+import { newlySkipped } from '../conformance/judging/diagnosis/former-wording.ts';
 import { retiredWordsIn } from './retired-words.ts';
 
 test.each([

@@ -20,15 +20,15 @@ import { exitCodes, exitWhenInterrupted } from '../cli/exit.ts';
 import { continuedRun, settledVerdicts } from '../cli/run/continued-run.ts';
 import { type RunRequest, runSubject } from '../cli/run/run-subject.ts';
 import type { CaseDefinition } from '../conformance/case.ts';
-import { isClaimed } from '../conformance/claims.ts';
 import { chanceOf } from '../conformance/driver/chance.ts';
 import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
+import { isClaimed } from '../conformance/judging/claims.ts';
+import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
 import {
   type CommittedVerdicts,
   committedVerdicts,
   differences,
-} from '../conformance/ledger/verdict-file.ts';
-import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
+} from '../conformance/reports/traceability/verdict-file.ts';
 import { recordedDurations } from '../conformance/runner/durations.ts';
 import { clusterKeyOf } from '../conformance/runner/plan.ts';
 import { loadSuite } from '../conformance/runner/suite.ts';

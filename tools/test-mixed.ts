@@ -9,8 +9,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exitCodes } from '../cli/exit.ts';
-import { type RepeatedSoaksResult, repeatSoak } from '../conformance/campaigns/soak/repeated-soaks.ts';
 import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
+import { type RepeatedSoaksResult, repeatSoak } from '../conformance/soak/repeated-soaks.ts';
 import { flagsOf, refuse, wholeNumber } from './flags.ts';
 import { type MixedCluster, type Mode, mixedClusters } from './mixed/clusters.ts';
 import { renewed } from './mixed/results-page.ts';

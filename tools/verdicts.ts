@@ -15,12 +15,12 @@ import { claimsOf, type RunRequest, runSubject } from '../cli/run/run-subject.ts
 import { whileInterruptible } from '../cli/run/stop-signal.ts';
 import { digest } from '../conformance/driver/chance.ts';
 import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
-import { collectLedger } from '../conformance/ledger/collect.ts';
-import { isApacheKafka } from '../conformance/ledger/matrix.ts';
-import { currentCommit } from '../conformance/ledger/measured-commit.ts';
-import { isSameProduct, staleCases } from '../conformance/ledger/renewed-verdicts.ts';
+import { withKnownFault } from '../conformance/judging/verdict/known-faults.ts';
 import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
-import { withKnownFault } from '../conformance/verdict/known-faults.ts';
+import { collectLedger } from '../conformance/reports/traceability/collect.ts';
+import { isApacheKafka } from '../conformance/reports/traceability/matrix.ts';
+import { currentCommit } from '../conformance/reports/traceability/measured-commit.ts';
+import { isSameProduct, staleCases } from '../conformance/reports/traceability/renewed-verdicts.ts';
 import { committedResults } from './derived-pages.ts';
 import { flagsOf, refuse } from './flags.ts';
 import { caseDigests, commitVerdicts } from './products/commit-verdicts.ts';

@@ -4,8 +4,8 @@
  */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { collectLedger } from '../conformance/ledger/collect.ts';
-import { productPages } from '../conformance/ledger/product-page.ts';
+import { collectLedger } from '../conformance/reports/traceability/collect.ts';
+import { productPages } from '../conformance/reports/traceability/product-page.ts';
 
 const root = join(import.meta.dirname, '..');
 const pages = productPages(await collectLedger(root));

@@ -9,4 +9,4 @@ if (mutant === undefined) {
   process.stderr.write(`There is no mutant ${process.argv[2]}.\n`);
   process.exit(1);
 }
-await changedProject(mutant).import('conformance/client/example/adapter.ts');
+await changedProject(mutant).import('conformance/other-subjects/client-cases/example/adapter.ts');

@@ -1,7 +1,7 @@
 /** Tests that the seed alone decides what concurrent clients of the simulator see. */
 import { expect, test, vi } from 'vitest';
-import { soakCluster } from '../../conformance/campaigns/soak/soak.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
+import { soakCluster } from '../../conformance/soak/soak.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { allProfiles, repeating, seed } from '../../tests/support/sim-run.ts';
 import { openSimulated } from './reference-adapter.ts';

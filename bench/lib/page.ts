@@ -6,7 +6,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { basename, isAbsolute } from 'node:path';
-import { currentCommit, withCommit } from '../../conformance/ledger/measured-commit.ts';
+import { currentCommit, withCommit } from '../../conformance/reports/traceability/measured-commit.ts';
 import { machineLine, table } from './report.ts';
 import { summaryTable } from './summary.ts';
 

@@ -1,5 +1,5 @@
 /** The first table of docs/generated/bench.md: one row for each kind of work, taken from the sections. */
-import { anchorOf } from '../../conformance/ledger/product-page.ts';
+import { anchorOf } from '../../conformance/reports/traceability/product-page.ts';
 import { table } from './report.ts';
 
 type Headline = readonly [section: string, rowStart: string, work: string, unit: string];

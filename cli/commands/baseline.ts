@@ -3,11 +3,11 @@
 import { existsSync } from 'node:fs';
 import { Command } from 'commander';
 import { isOwnCase } from '../../conformance/case.ts';
+import type { Report } from '../../conformance/judging/result.ts';
 import type { Baseline } from '../../conformance/reports/baseline/baseline.ts';
 import { changed, linesOf } from '../../conformance/reports/baseline/changed-baseline.ts';
 import { keyOf } from '../../conformance/reports/baseline/diagnoses.ts';
 import { testedAfter } from '../../conformance/reports/baseline/tested-cases.ts';
-import type { Report } from '../../conformance/result.ts';
 import { caseIndex } from '../../conformance/runner/case-index.ts';
 import { runCommand } from '../../conformance/runner/command-line.ts';
 import { isDirectoryCase } from '../../conformance/runner/execution/directory-cases.ts';

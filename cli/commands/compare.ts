@@ -5,19 +5,19 @@
 
 import { join, resolve } from 'node:path';
 import { Command, Option } from 'commander';
+import { digest } from '../../conformance/driver/chance.ts';
+import { prefixOf } from '../../conformance/driver/subject/operations.ts';
 import {
   Comparison,
   type Recorders,
   sequencesOf,
   sharedRange,
   withRecorders,
-} from '../../conformance/campaigns/compare/compare.ts';
-import type { Difference } from '../../conformance/campaigns/compare/differences.ts';
-import type { Finding } from '../../conformance/campaigns/compare/findings.ts';
-import { graceMs } from '../../conformance/campaigns/compare/recorder.ts';
-import { isKnownDifference } from '../../conformance/campaigns/compare/reference-differences.ts';
-import { digest } from '../../conformance/driver/chance.ts';
-import { prefixOf } from '../../conformance/driver/subject/operations.ts';
+} from '../../conformance/properties/compare/compare.ts';
+import type { Difference } from '../../conformance/properties/compare/differences.ts';
+import type { Finding } from '../../conformance/properties/compare/findings.ts';
+import { graceMs } from '../../conformance/properties/compare/recorder.ts';
+import { isKnownDifference } from '../../conformance/properties/compare/reference-differences.ts';
 import { requests, stepsPerSequence } from '../../conformance/properties/models/requests.ts';
 import { type Lane, lanes } from '../../conformance/properties/requests/lanes.ts';
 import type { RequestStep } from '../../conformance/properties/requests/templates.ts';

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command, InvalidArgumentError } from 'commander';
-import { withCommit } from '../../conformance/ledger/measured-commit.ts';
+import { withCommit } from '../../conformance/reports/traceability/measured-commit.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { Exchange, type ExchangeOptions } from '../exchange/exchange.ts';
 import type { Stop } from '../exchange/partner.ts';

@@ -3,9 +3,9 @@
 import { createReadStream } from 'node:fs';
 import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
 import { Command } from 'commander';
-import { type AnomalyKind, anomalies } from '../../conformance/history/anomalies.ts';
-import { HistoryChecker, type HistoryVerdict } from '../../conformance/history/check-history.ts';
-import type { Operation } from '../../conformance/history/operations.ts';
+import { type AnomalyKind, anomalies } from '../../conformance/judging/history/anomalies.ts';
+import { HistoryChecker, type HistoryVerdict } from '../../conformance/judging/history/check-history.ts';
+import type { Operation } from '../../conformance/judging/history/operations.ts';
 import { canonicalPretty } from '../../conformance/runner/canonical.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import schema from '../../spec/schemas/history.schema.json' with { type: 'json' };

@@ -3,13 +3,13 @@
  * lost record.
  */
 import { Command, InvalidArgumentError } from 'commander';
-import { checkDurability, defaultBounds } from '../../conformance/model/durability/model.ts';
-import { boundsText, logLines, stepText } from '../../conformance/model/durability/sentences.ts';
-import { type DurabilityVariant, durabilityVariants } from '../../conformance/model/durability/variants.ts';
-import type { Exploration, Step } from '../../conformance/model/explore.ts';
-import { checkReplication, smallBounds } from '../../conformance/model/replication/model.ts';
-import { sentenceOf, stateLines } from '../../conformance/model/replication/sentences.ts';
-import { type Variant, variants } from '../../conformance/model/replication/variants.ts';
+import { checkDurability, defaultBounds } from '../../spec/model-checker/durability/model.ts';
+import { boundsText, logLines, stepText } from '../../spec/model-checker/durability/sentences.ts';
+import { type DurabilityVariant, durabilityVariants } from '../../spec/model-checker/durability/variants.ts';
+import type { Exploration, Step } from '../../spec/model-checker/explore.ts';
+import { checkReplication, smallBounds } from '../../spec/model-checker/replication/model.ts';
+import { sentenceOf, stateLines } from '../../spec/model-checker/replication/sentences.ts';
+import { type Variant, variants } from '../../spec/model-checker/replication/variants.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { positiveInteger } from './run.ts';

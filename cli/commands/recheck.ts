@@ -3,10 +3,10 @@
 import { resolve } from 'node:path';
 import { Command } from 'commander';
 import { digest } from '../../conformance/driver/chance.ts';
+import type { CaseResult } from '../../conformance/judging/result.ts';
+import { caseName } from '../../conformance/judging/result.ts';
 import { recheckText } from '../../conformance/reports/recheck-text.ts';
 import { evidencePath } from '../../conformance/reports/report-folder.ts';
-import type { CaseResult } from '../../conformance/result.ts';
-import { caseName } from '../../conformance/result.ts';
 import { suiteFacts } from '../../conformance/runner/execution/header.ts';
 import { notRechecked, recheck } from '../../conformance/runner/execution/recording/recheck.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';

@@ -1,11 +1,11 @@
 /** `ktck record <subject> <scenario>`: shows what the nodes of a cluster say to each other. */
 
 import { Argument, Command } from 'commander';
-import { record } from '../../conformance/campaigns/recording/record.ts';
-import { type Scenario, scenarios } from '../../conformance/campaigns/recording/scenarios.ts';
-import { diagramOf, stepsOf } from '../../conformance/campaigns/recording/steps.ts';
-import { transcriptText } from '../../conformance/campaigns/recording/transcript-text.ts';
-import { zkScenarios } from '../../conformance/campaigns/recording/zk-scenarios.ts';
+import { record } from '../../conformance/runner/node-traffic/record.ts';
+import { type Scenario, scenarios } from '../../conformance/runner/node-traffic/scenarios.ts';
+import { diagramOf, stepsOf } from '../../conformance/runner/node-traffic/steps.ts';
+import { transcriptText } from '../../conformance/runner/node-traffic/transcript-text.ts';
+import { zkScenarios } from '../../conformance/runner/node-traffic/zk-scenarios.ts';
 import { helpText } from '../help.ts';
 import { writeOutputFile } from '../io/output-file.ts';
 import { withSubject } from '../subjects/own-subject.ts';

@@ -6,17 +6,17 @@
  */
 
 import { Command } from 'commander';
-import { traceFrame } from '../../conformance/checks/checked-field.ts';
-import { isViolation } from '../../conformance/checks/checks.ts';
 import { grouped } from '../../conformance/driver/grouped.ts';
+import { traceFrame } from '../../conformance/judging/diagnosis/checked-field.ts';
+import { isViolation } from '../../conformance/judging/diagnosis/checks.ts';
+import type { CaseResult } from '../../conformance/judging/result.ts';
+import { caseName } from '../../conformance/judging/result.ts';
 import { accountLines, frameTitle } from '../../conformance/reports/account-text.ts';
 import type { BugEntry } from '../../conformance/reports/bug-entries.ts';
 import { frameOf } from '../../conformance/reports/evidence-frames.ts';
 import { faultTitle } from '../../conformance/reports/known-faults.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 import { totalsText, verdictWords } from '../../conformance/reports/verdict-words.ts';
-import type { CaseResult } from '../../conformance/result.ts';
-import { caseName } from '../../conformance/result.ts';
 import { asTyped, repeatFolder } from '../../conformance/runner/command-line.ts';
 import { renderFrame } from '../../conformance/wire/hexdump.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';

@@ -1,18 +1,18 @@
 /** `ktck smoke`: five verdicts and the table of clients, to see within seconds what works. */
 
 import { Command } from 'commander';
-import { hasFailed } from '../../conformance/attempts.ts';
 import type { Adapter } from '../../conformance/driver/subject/operations.ts';
-import type { ClientKey } from '../../conformance/emulated-clients/clients.ts';
-import { columnCase } from '../../conformance/emulated-clients/column-case.ts';
-import { clientFeatures, columnOf, columns } from '../../conformance/emulated-clients/columns.ts';
+import { hasFailed } from '../../conformance/judging/attempts.ts';
+import type { CaseResult } from '../../conformance/judging/result.ts';
+import { caseName } from '../../conformance/judging/result.ts';
 import { cellOf } from '../../conformance/reports/client-cells.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 import { clientsText } from '../../conformance/reports/terminal-clients.ts';
 import { verdictWords } from '../../conformance/reports/verdict-words.ts';
-import type { CaseResult } from '../../conformance/result.ts';
-import { caseName } from '../../conformance/result.ts';
 import { repeatCommand } from '../../conformance/runner/command-line.ts';
+import type { ClientKey } from '../../conformance/testkit/emulated-clients/clients.ts';
+import { columnCase } from '../../conformance/testkit/emulated-clients/column-case.ts';
+import { clientFeatures, columnOf, columns } from '../../conformance/testkit/emulated-clients/columns.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { CommandError, exitCodes } from '../exit.ts';

@@ -1,7 +1,7 @@
 /** The result of `ktck compare` for a person. */
-import type { Comparison } from '../../conformance/campaigns/compare/compare.ts';
-import { harms } from '../../conformance/campaigns/compare/differences.ts';
-import type { Finding } from '../../conformance/campaigns/compare/findings.ts';
+import type { Comparison } from '../../conformance/properties/compare/compare.ts';
+import { harms } from '../../conformance/properties/compare/differences.ts';
+import type { Finding } from '../../conformance/properties/compare/findings.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { requirementsNamed } from '../run/named-requirements.ts';

@@ -5,7 +5,7 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { withoutCommit } from '../../conformance/ledger/measured-commit.ts';
+import { withoutCommit } from '../../conformance/reports/traceability/measured-commit.ts';
 import type { ParsedBatch } from '../../conformance/wire/batch.ts';
 import { Exchange } from './exchange.ts';
 import {

@@ -1,7 +1,7 @@
 /** The lines of the reference that implement a requirement, in a clone and in the installed package. */
 import { join, relative } from 'node:path';
-import type { Mark } from '../../conformance/ledger/model.ts';
-import { linesOf, readMarks } from '../../conformance/ledger/sources.ts';
+import type { Mark } from '../../conformance/reports/traceability/model.ts';
+import { linesOf, readMarks } from '../../conformance/reports/traceability/sources.ts';
 import { isClone, packageFolder } from '../tool.ts';
 
 /** A file of the package as a user can open it from here. npm runs the commands of a clone in its root. */

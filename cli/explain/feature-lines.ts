@@ -1,5 +1,5 @@
 /** Explains a feature: its APIs, prerequisites, chapters and first test. */
-import { readChapters } from '../../conformance/ledger/sources.ts';
+import { readChapters } from '../../conformance/reports/traceability/sources.ts';
 import { asTyped } from '../../conformance/runner/command-line.ts';
 import type { ApiVersions } from '../../spec/features/define.ts';
 import { type Feature, featureOf, features } from '../../spec/features/index.ts';

@@ -8,9 +8,9 @@ import {
 import { libraryMeanings } from '../../conformance/driver/library/meanings.ts';
 import { operationsOfChapter } from '../../conformance/driver/library/mechanisms.ts';
 import { type LibraryOperationName, libraryOperations } from '../../conformance/driver/library/operations.ts';
-import { plainText } from '../../conformance/ledger/glossary.ts';
-import { readChapters } from '../../conformance/ledger/sources.ts';
-import { freedomsOf } from '../../conformance/library/decision-fields.ts';
+import { freedomsOf } from '../../conformance/other-subjects/library-cases/decision-fields.ts';
+import { plainText } from '../../conformance/reports/traceability/glossary.ts';
+import { readChapters } from '../../conformance/reports/traceability/sources.ts';
 import { caseIndex } from '../../conformance/runner/case-index.ts';
 import { asTyped } from '../../conformance/runner/command-line.ts';
 import { packageFolder } from '../tool.ts';

@@ -7,11 +7,15 @@ import { join } from 'node:path';
 import type { CaseOutline } from '../../conformance/case.ts';
 import { grouped } from '../../conformance/driver/grouped.ts';
 import { operationsOfChapter } from '../../conformance/driver/library/mechanisms.ts';
-import { type GlossaryRow, glossaryRows, plainText } from '../../conformance/ledger/glossary.ts';
-import type { Chapter } from '../../conformance/ledger/model.ts';
-import { inReadingOrder } from '../../conformance/ledger/parts.ts';
-import { readChapters } from '../../conformance/ledger/sources.ts';
-import { type Tour, toursIn, toursPath } from '../../conformance/ledger/tours.ts';
+import {
+  type GlossaryRow,
+  glossaryRows,
+  plainText,
+} from '../../conformance/reports/traceability/glossary.ts';
+import type { Chapter } from '../../conformance/reports/traceability/model.ts';
+import { inReadingOrder } from '../../conformance/reports/traceability/parts.ts';
+import { readChapters } from '../../conformance/reports/traceability/sources.ts';
+import { type Tour, toursIn, toursPath } from '../../conformance/reports/traceability/tours.ts';
 import { asTyped } from '../../conformance/runner/command-line.ts';
 import { simplestCases } from '../run/named-requirements.ts';
 import { packageFolder } from '../tool.ts';

@@ -7,9 +7,9 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { Document, parseDocument } from 'yaml';
+import type { Explanation } from '../../conformance/judging/result.ts';
 import type { Baseline, BaselineRow } from '../../conformance/reports/baseline/baseline.ts';
 import { upgradedBaseline } from '../../conformance/reports/baseline/earlier-baselines.ts';
-import type { Explanation } from '../../conformance/result.ts';
 import { apis } from '../../spec/protocol/api-keys.ts';
 import { didYouMean } from '../../spec/protocol/similar-name.ts';
 import baselineSchema from '../../spec/schemas/baseline.schema.json' with { type: 'json' };

@@ -8,15 +8,25 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, extname, join } from 'node:path';
 import { defaultExportOf } from '../../adapters/plug-in/import-file.ts';
 import { type CaseDefinition, type CaseFacts, defineCase, type OwnCases } from '../../conformance/case.ts';
-import type { ClientCase } from '../../conformance/client/client-case.ts';
-import { addOwnClientCases, clientCases } from '../../conformance/client/client-cases.ts';
-import { savedClientCase } from '../../conformance/client/fuzz/mixed-faults.ts';
-import { clientScenario, type Step, scenarioModel } from '../../conformance/client/fuzz/steps.ts';
 import { capabilityNamed, nameOfCapability } from '../../conformance/driver/subject/capability-names.ts';
 import { capabilities } from '../../conformance/driver/subject/operations.ts';
-import { savedLibraryCase } from '../../conformance/library/cases/model-cases.ts';
-import type { LibraryCase } from '../../conformance/library/library-case.ts';
-import { addOwnLibraryCases, libraryCases } from '../../conformance/library/library-cases.ts';
+import type { ClientCase } from '../../conformance/other-subjects/client-cases/client-case.ts';
+import {
+  addOwnClientCases,
+  clientCases,
+} from '../../conformance/other-subjects/client-cases/client-cases.ts';
+import { savedClientCase } from '../../conformance/other-subjects/client-cases/fuzz/mixed-faults.ts';
+import {
+  clientScenario,
+  type Step,
+  scenarioModel,
+} from '../../conformance/other-subjects/client-cases/fuzz/steps.ts';
+import { savedLibraryCase } from '../../conformance/other-subjects/library-cases/cases/model-cases.ts';
+import type { LibraryCase } from '../../conformance/other-subjects/library-cases/library-case.ts';
+import {
+  addOwnLibraryCases,
+  libraryCases,
+} from '../../conformance/other-subjects/library-cases/library-cases.ts';
 import { libraryModels } from '../../conformance/properties/library/library-models.ts';
 import { requests } from '../../conformance/properties/models/requests.ts';
 import { faultOfStep } from '../../conformance/properties/requests/resolve.ts';

@@ -9,9 +9,9 @@ import {
   isViolation,
   readableResponse,
   withoutResponse,
-} from '../../conformance/checks/checks.ts';
-import type { CaseResult, CheckResult, Report } from '../../conformance/result.ts';
-import { assess } from '../../conformance/verdict/assessment.ts';
+} from '../../conformance/judging/diagnosis/checks.ts';
+import type { CaseResult, CheckResult, Report } from '../../conformance/judging/result.ts';
+import { assess } from '../../conformance/judging/verdict/assessment.ts';
 
 /**
  * Converts a report of an earlier release. The states of the requirements follow today's rule. The verdicts

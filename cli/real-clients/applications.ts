@@ -18,15 +18,15 @@
  * Errors  `Broken` if the application fails, does not end in time, or has a wrong result.
  */
 import type { Client } from '../../conformance/driver/client/client.ts';
-import type { PlayedClient } from '../../conformance/emulated-clients/clients.ts';
-import type { ClientFeature } from '../../conformance/emulated-clients/columns.ts';
-import { Broken } from '../../conformance/emulated-clients/player.ts';
+import type { PlayedClient } from '../../conformance/testkit/emulated-clients/clients.ts';
+import type { ClientFeature } from '../../conformance/testkit/emulated-clients/columns.ts';
+import { Broken } from '../../conformance/testkit/emulated-clients/player.ts';
 import {
   committedOffset,
   partitionCount,
   prepareTopic,
   storedValues,
-} from '../../conformance/emulated-clients/preparation.ts';
+} from '../../conformance/testkit/emulated-clients/preparation.ts';
 import { textBatch } from '../../conformance/testkit/records/batches.ts';
 import { aBatch } from '../../conformance/testkit/records/waiting-fetch.ts';
 import type { Command } from './libraries.ts';

@@ -10,7 +10,7 @@ import { basename, delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
-import type { ClientKey } from '../../conformance/emulated-clients/clients.ts';
+import type { ClientKey } from '../../conformance/testkit/emulated-clients/clients.ts';
 import { cached, runTool } from './tool-cache.ts';
 
 /** Feature, server and topic follow it. */

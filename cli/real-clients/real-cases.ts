@@ -11,16 +11,16 @@ import {
   type ClientKey,
   type PlayedClient,
   playedClients,
-} from '../../conformance/emulated-clients/clients.ts';
-import { columnCase, reporting } from '../../conformance/emulated-clients/column-case.ts';
+} from '../../conformance/testkit/emulated-clients/clients.ts';
+import { columnCase, reporting } from '../../conformance/testkit/emulated-clients/column-case.ts';
 import {
   type ClientFeature,
   clientFeatures,
   columns,
   realLibrary,
-} from '../../conformance/emulated-clients/columns.ts';
-import { play } from '../../conformance/emulated-clients/features.ts';
-import { Broken, Player } from '../../conformance/emulated-clients/player.ts';
+} from '../../conformance/testkit/emulated-clients/columns.ts';
+import { play } from '../../conformance/testkit/emulated-clients/features.ts';
+import { Broken, Player } from '../../conformance/testkit/emulated-clients/player.ts';
 import { runApplication } from './applications.ts';
 import { type Command, commandOf } from './libraries.ts';
 

@@ -5,12 +5,12 @@
  *         before it, or a slightly earlier one that has the error it has seen.
  */
 
-import { checkedFrames } from '../../conformance/checks/checked-field.ts';
-import { exchangeOf } from '../../conformance/checks/exchanges.ts';
 import type { Observation } from '../../conformance/driver/checks/expectations.ts';
 import type { TranscriptFrame } from '../../conformance/driver/client/transcript.ts';
 import { withoutSecrets } from '../../conformance/driver/security/secrets.ts';
-import type { CaseResult, Evidence, Exchange } from '../../conformance/result.ts';
+import { checkedFrames } from '../../conformance/judging/diagnosis/checked-field.ts';
+import { exchangeOf } from '../../conformance/judging/diagnosis/exchanges.ts';
+import type { CaseResult, Evidence, Exchange } from '../../conformance/judging/result.ts';
 import type { FrameStore } from '../../conformance/runner/execution/evidence.ts';
 import type { JudgedRun } from '../../conformance/runner/execution/run-options.ts';
 

@@ -7,6 +7,7 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { apacheKafkaWith } from '../../adapters/apache-kafka/apache-kafka-adapter.ts';
+import { faultsMatching } from '../../conformance/judging/verdict/known-faults.ts';
 import { type BugEntry, entryMarkdown, rateText } from '../../conformance/reports/bug-entries.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import {
@@ -17,7 +18,6 @@ import {
 } from '../../conformance/reports/known-faults.ts';
 import { paragraph, type Screen } from '../../conformance/reports/terminal.ts';
 import { findingsText } from '../../conformance/reports/terminal-failures.ts';
-import { faultsMatching } from '../../conformance/verdict/known-faults.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { claimReportFolder } from '../run/report-folder.ts';
 import { totalLines } from '../run/run-ending.ts';

@@ -4,12 +4,12 @@
  */
 
 import { grouped } from '../../conformance/driver/grouped.ts';
+import type { CaseResult } from '../../conformance/judging/result.ts';
+import { caseName } from '../../conformance/judging/result.ts';
+import { secondsText } from '../../conformance/judging/timeline/account.ts';
 import { accountLines } from '../../conformance/reports/account-text.ts';
 import { paint, type Screen } from '../../conformance/reports/terminal.ts';
 import { verdictWords } from '../../conformance/reports/verdict-words.ts';
-import type { CaseResult } from '../../conformance/result.ts';
-import { caseName } from '../../conformance/result.ts';
-import { secondsText } from '../../conformance/timeline/account.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { marksOfRequirement, placeOf } from '../explain/code-lines.ts';

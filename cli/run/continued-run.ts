@@ -9,13 +9,8 @@
  */
 
 import { join } from 'node:path';
-import { attemptOf, hasFailed } from '../../conformance/attempts.ts';
 import type { CaseDefinition, CaseFacts } from '../../conformance/case.ts';
-import { clientCases } from '../../conformance/client/client-cases.ts';
-import { libraryCases } from '../../conformance/library/library-cases.ts';
-import { attemptText } from '../../conformance/reports/attempts-text.ts';
-import { type Baseline, marked } from '../../conformance/reports/baseline/baseline.ts';
-import { merged, subjectDifference } from '../../conformance/reports/merge/merge.ts';
+import { attemptOf, hasFailed } from '../../conformance/judging/attempts.ts';
 import {
   type CaseResult,
   caseName,
@@ -23,11 +18,16 @@ import {
   type Summary,
   type Verdict,
   verdicts,
-} from '../../conformance/result.ts';
+} from '../../conformance/judging/result.ts';
+import { resultAcrossRuns } from '../../conformance/judging/verdict/result-of.ts';
+import { clientCases } from '../../conformance/other-subjects/client-cases/client-cases.ts';
+import { libraryCases } from '../../conformance/other-subjects/library-cases/library-cases.ts';
+import { attemptText } from '../../conformance/reports/attempts-text.ts';
+import { type Baseline, marked } from '../../conformance/reports/baseline/baseline.ts';
+import { merged, subjectDifference } from '../../conformance/reports/merge/merge.ts';
 import { caseDigest } from '../../conformance/runner/case-result.ts';
 import { mayLackValues, selectCases } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { resultAcrossRuns } from '../../conformance/verdict/result-of.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { readEvidence, readReportSoFar } from '../io/read-report.ts';
 import { outputFilesIn } from './node-outputs.ts';

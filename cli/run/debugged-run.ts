@@ -6,11 +6,11 @@
  */
 
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import { caseName } from '../../conformance/judging/result.ts';
+import { judge } from '../../conformance/judging/verdict/attempt.ts';
 import { requirementsOf } from '../../conformance/reports/baseline/baseline.ts';
-import { caseName } from '../../conformance/result.ts';
 import type { Debugging } from '../../conformance/runner/execution/case-run.ts';
 import type { RunOptions } from '../../conformance/runner/execution/run-options.ts';
-import { judge } from '../../conformance/verdict/attempt.ts';
 import { copyData, holdCluster } from './debug-flags.ts';
 import type { RunRequest } from './run-request.ts';
 import type { StopSignal } from './stop-signal.ts';

@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
-import { resultOfAttempt } from '../../conformance/verdict/result-of.ts';
+import { resultOfAttempt } from '../../conformance/judging/verdict/result-of.ts';
 import { MachineWatch, watchingMachine } from './machine-watch.ts';
 
 const late = { diag: 'no-answer' };

@@ -10,7 +10,7 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
 import { thresholds } from '../../conformance/driver/thresholds.ts';
-import { explains, type Trouble } from '../../conformance/verdict/machine-trouble.ts';
+import { explains, type Trouble } from '../../conformance/judging/verdict/machine-trouble.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 
 const sampleMs = 100;

@@ -7,8 +7,8 @@
  */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Report } from '../../conformance/judging/result.ts';
 import { openIn } from '../../conformance/reports/open-entries.ts';
-import type { Report } from '../../conformance/result.ts';
 import { repeatFolder, verifyCommandOf } from '../../conformance/runner/command-line.ts';
 import { writeOutputFile } from '../io/output-file.ts';
 import { readReports } from '../io/read-report.ts';

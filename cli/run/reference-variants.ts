@@ -10,7 +10,7 @@ import type { CaseDefinition } from '../../conformance/case.ts';
 import type { AdapterOptions } from '../../conformance/driver/subject/operations.ts';
 import { commonRange, specifiedRange } from '../../conformance/driver/subject/ranges.ts';
 import { appliesTo } from '../../conformance/driver/subject/releases.ts';
-import type { CaseResult } from '../../conformance/result.ts';
+import type { CaseResult } from '../../conformance/judging/result.ts';
 import type { RunOptions } from '../../conformance/runner/execution/run-options.ts';
 import { Run, type RunOutcome } from '../../conformance/runner/scheduling/run.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';

@@ -4,10 +4,10 @@
  * Shape   each run starts the subject anew. One report has them all, as attempts of their cases.
  */
 import { join } from 'node:path';
+import type { CaseResult } from '../../conformance/judging/result.ts';
+import { roundsBegun } from '../../conformance/judging/verdict/comparison.ts';
+import { resultAcrossRuns } from '../../conformance/judging/verdict/result-of.ts';
 import { nameOf, type Verification, verificationOf } from '../../conformance/reports/verification.ts';
-import type { CaseResult } from '../../conformance/result.ts';
-import { roundsBegun } from '../../conformance/verdict/comparison.ts';
-import { resultAcrossRuns } from '../../conformance/verdict/result-of.ts';
 import { outputFilesIn } from './node-outputs.ts';
 import { discardReport } from './report-folder.ts';
 import { reportPath, type SubjectRun, writeReport } from './run-report.ts';

@@ -4,11 +4,11 @@
  * Errors  `CommandError` 65 for a path that is no directory, or has no files of Kafka.
  */
 import { resolve } from 'node:path';
-import type { Claims } from '../../conformance/claims.ts';
 import type { Finding } from '../../conformance/inspect/finding.ts';
 import { nodeTree } from '../../conformance/inspect/node-tree.ts';
 import { type DirectoryTree, joinPath } from '../../conformance/inspect/source.ts';
-import type { Evidence } from '../../conformance/result.ts';
+import type { Claims } from '../../conformance/judging/claims.ts';
+import type { Evidence } from '../../conformance/judging/result.ts';
 import { directoryCases, directoryResult } from '../../conformance/runner/execution/directory-cases.ts';
 import { inspected, refuseInside } from '../inspect.ts';
 import { chosenCases } from './chosen-cases.ts';

@@ -1,5 +1,9 @@
 /** The results of a run on the terminal: the features, the failures, and the totals. */
 
+import { caseName, type Report, type Summary } from '../../conformance/judging/result.ts';
+import { faultsText } from '../../conformance/judging/timeline/fault-counts.ts';
+import { assess } from '../../conformance/judging/verdict/assessment.ts';
+import { faultBehind, faultsMatching } from '../../conformance/judging/verdict/known-faults.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { featureTable } from '../../conformance/reports/feature-table.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
@@ -22,11 +26,7 @@ import { paint, paragraph, type Screen } from '../../conformance/reports/termina
 import { clientsText, clientTotals } from '../../conformance/reports/terminal-clients.ts';
 import { findingsText } from '../../conformance/reports/terminal-failures.ts';
 import { outcomeOf, totalsText } from '../../conformance/reports/verdict-words.ts';
-import { caseName, type Report, type Summary } from '../../conformance/result.ts';
 import { runCommand, withoutFlags } from '../../conformance/runner/command-line.ts';
-import { faultsText } from '../../conformance/timeline/fault-counts.ts';
-import { assess } from '../../conformance/verdict/assessment.ts';
-import { faultBehind, faultsMatching } from '../../conformance/verdict/known-faults.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import type { SubjectRun } from './run-report.ts';
 

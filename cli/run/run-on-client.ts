@@ -9,10 +9,10 @@
 import { openClient } from '../../adapters/client/client-adapter.ts';
 import { embeddedCluster } from '../../adapters/client/embedded-cluster.ts';
 import { usableProcessors } from '../../adapters/common/machine-share.ts';
-import type { Claims } from '../../conformance/claims.ts';
-import { clientCases } from '../../conformance/client/client-cases.ts';
 import type { AdapterOptions } from '../../conformance/driver/subject/operations.ts';
-import { caseName } from '../../conformance/result.ts';
+import type { Claims } from '../../conformance/judging/claims.ts';
+import { caseName } from '../../conformance/judging/result.ts';
+import { clientCases } from '../../conformance/other-subjects/client-cases/client-cases.ts';
 import { recordedDurations } from '../../conformance/runner/durations.ts';
 import { prepareCluster } from '../../conformance/runner/execution/prepare-cluster.ts';
 import { endedInTime } from '../../conformance/runner/scheduling/left-out.ts';

@@ -6,8 +6,9 @@
  */
 
 import type { CaseOutline } from '../../conformance/case.ts';
-import type { Claims } from '../../conformance/claims.ts';
 import { digest } from '../../conformance/driver/chance.ts';
+import type { Claims } from '../../conformance/judging/claims.ts';
+import type { CaseResult, Header, Report, Summary } from '../../conformance/judging/result.ts';
 import type { Baseline } from '../../conformance/reports/baseline/baseline.ts';
 import { compared } from '../../conformance/reports/baseline/compared-result.ts';
 import { ofDroppedVersions } from '../../conformance/reports/baseline/dropped-versions.ts';
@@ -19,7 +20,6 @@ import { findingsOf } from '../../conformance/reports/findings.ts';
 import { renderHtml } from '../../conformance/reports/html/html.ts';
 import type { ReportFolder } from '../../conformance/reports/report-folder.ts';
 import type { Progress } from '../../conformance/reports/terminal.ts';
-import type { CaseResult, Header, Report, Summary } from '../../conformance/result.ts';
 import { canonical } from '../../conformance/runner/canonical.ts';
 import { defaultFolder } from '../../conformance/runner/command-line.ts';
 import { headerOf, type Invocation, type SubjectFacts } from '../../conformance/runner/execution/header.ts';

@@ -10,11 +10,12 @@
 
 import { parseApacheAddress } from '../../adapters/apache-kafka/address.ts';
 import type { CaseDefinition, CaseOutline } from '../../conformance/case.ts';
-import type { Claims } from '../../conformance/claims.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import type { AdapterOptions, Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Claims } from '../../conformance/judging/claims.ts';
+import { caseName } from '../../conformance/judging/result.ts';
+import { provesClaim } from '../../conformance/judging/verdict/first-tests.ts';
 import { recordingEvidence } from '../../conformance/reports/evidence-recording.ts';
-import { caseName } from '../../conformance/result.ts';
 import { withSlowWork } from '../../conformance/runner/background-work.ts';
 import { caseIndex } from '../../conformance/runner/case-index.ts';
 import { untestableFeaturesOf } from '../../conformance/runner/case-needs.ts';
@@ -30,7 +31,6 @@ import { mostRequirementsFirst, passesOf, valuesOf } from '../../conformance/run
 import { lackingFor, runLibrary } from '../../conformance/runner/scheduling/run-library.ts';
 import { parsePatterns, selectCases, wantsAxis } from '../../conformance/runner/selection.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
-import { provesClaim } from '../../conformance/verdict/first-tests.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { withPrerequisites } from '../../spec/features/index.ts';
 import { lastZooKeeperRelease, newestRelease } from '../../spec/protocol/releases.ts';
@@ -287,7 +287,7 @@ async function runOnLibrary(
   const { selection, progress, budget, failFast = false, durations = recordedDurations } = request;
   refuseBrokerFlags(request);
   requireTemporarySpace();
-  const { libraryCases } = await import('../../conformance/library/library-cases.ts');
+  const { libraryCases } = await import('../../conformance/other-subjects/library-cases/library-cases.ts');
   // A library claims the requirements of the operations that it offers.
   const claims = claimsOf({ profiles: ['protocol', 'disk', 'apache'], ...request });
   const stop = stopSignal(request.signal, budget);

@@ -6,7 +6,7 @@
  */
 import { readFileSync, statSync } from 'node:fs';
 import { digest } from '../../conformance/driver/chance.ts';
-import type { CaseResult, Header, Report } from '../../conformance/result.ts';
+import type { CaseResult, Header, Report } from '../../conformance/judging/result.ts';
 import { summarise } from '../../conformance/runner/summary.ts';
 
 interface Event {

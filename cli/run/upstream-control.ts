@@ -6,12 +6,12 @@
  *         results at the end.
  */
 
-import { hasFailed, isGone } from '../../conformance/attempts.ts';
-import { isViolation } from '../../conformance/checks/checks.ts';
 import { type Subject, SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { hasFailed, isGone } from '../../conformance/judging/attempts.ts';
+import { isViolation } from '../../conformance/judging/diagnosis/checks.ts';
+import type { CaseResult, CheckResult } from '../../conformance/judging/result.ts';
+import { caseName } from '../../conformance/judging/result.ts';
 import { someOf } from '../../conformance/reports/phrases.ts';
-import type { CaseResult, CheckResult } from '../../conformance/result.ts';
-import { caseName } from '../../conformance/result.ts';
 import type { RunListener, RunOptions } from '../../conformance/runner/execution/run-options.ts';
 import { Run, type RunOutcome } from '../../conformance/runner/scheduling/run.ts';
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';

@@ -6,11 +6,11 @@
  */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import type { CaseResult, Header, Report } from '../../conformance/judging/result.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { openIn } from '../../conformance/reports/open-entries.ts';
 import { someOf } from '../../conformance/reports/phrases.ts';
 import { otherSamplesOf, type Verifiable } from '../../conformance/reports/verification.ts';
-import type { CaseResult, Header, Report } from '../../conformance/result.ts';
 import { defaultFolder } from '../../conformance/runner/command-line.ts';
 import { parsePatterns, wantsAxis } from '../../conformance/runner/selection.ts';
 import { CommandError, exitCodes } from '../exit.ts';

@@ -6,10 +6,10 @@
  *         other ways than in the simulation, so that a violation may need several attempts.
  */
 
-import type { ScriptedFault } from '../../conformance/campaigns/soak/scripted-faults.ts';
-import { soak } from '../../conformance/campaigns/soak/soak.ts';
-import type { SoakResult } from '../../conformance/campaigns/soak/soak-types.ts';
 import type { Cluster } from '../../conformance/driver/subject/cluster.ts';
+import type { ScriptedFault } from '../../conformance/soak/scripted-faults.ts';
+import { soak } from '../../conformance/soak/soak.ts';
+import type { SoakResult } from '../../conformance/soak/soak-types.ts';
 import type { PlannedFault } from '../../reference/simulation/planned-fault.ts';
 import type { RunPlan } from '../../reference/simulation/run-plan.ts';
 import { withSubject } from '../subjects/own-subject.ts';

@@ -6,9 +6,9 @@
  */
 
 import type { CaseDefinition } from '../../conformance/case.ts';
-import { type Claims, isEnforced } from '../../conformance/claims.ts';
 import { boundaryFaults } from '../../conformance/driver/subject/boundary-faults.ts';
 import type { Capability, Subject, Waits } from '../../conformance/driver/subject/operations.ts';
+import { type Claims, isEnforced } from '../../conformance/judging/claims.ts';
 import { isAboutDurability } from '../../conformance/reports/durability.ts';
 import { refusalOf } from '../../conformance/runner/plan.ts';
 import type { Profile } from '../../spec/requirements/define.ts';

@@ -94,7 +94,10 @@ export type Ending =
       readonly kind: 'unexpected';
       readonly diagnosis: Cause<'unexpected'>;
       readonly message: string;
-      /** The requirement that this violates; by default `requirementOf` in checks/checks.ts decides. */
+      /**
+       * The requirement that this violates; by default `requirementOf` in judging/diagnosis/checks.ts
+       * decides.
+       */
       readonly requirement?: RequirementId;
       /** See `invalidRequest`. */
       readonly invalid?: { readonly requirement: RequirementId; readonly api: string };

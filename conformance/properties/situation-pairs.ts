@@ -1,6 +1,6 @@
 import { type CaseDefinition, defineCase } from '../case.ts';
-import { missingApis, type SituationName, situationNames, situations } from '../situations/situations.ts';
-import { runCells, tableFacts } from '../situations/table.ts';
+import { missingApis, type SituationName, situationNames, situations } from '../faults/situations.ts';
+import { runCells, tableFacts } from '../faults/table.ts';
 
 export const situationPairs: CaseDefinition = defineCase({
   ...tableFacts,

@@ -1,6 +1,6 @@
 /** The account of a result, and its frames' node and time, as text for every format. */
-import type { Attempt, Evidence } from '../result.ts';
-import { type Account, accountText, secondsText } from '../timeline/account.ts';
+import type { Attempt, Evidence } from '../judging/result.ts';
+import { type Account, accountText, secondsText } from '../judging/timeline/account.ts';
 import { harmless } from '../wire/harmless.ts';
 
 /** Finds the events that led to a failure of this requirement, or without one to the worst failure. */

@@ -1,8 +1,8 @@
 /** What every format says about a case that has run more than once. */
 
-import { attemptCounts, isIntermittent, isNoteworthy } from '../attempts.ts';
-import type { Attempt, CaseResult } from '../result.ts';
-import { caseName } from '../result.ts';
+import { attemptCounts, isIntermittent, isNoteworthy } from '../judging/attempts.ts';
+import type { Attempt, CaseResult } from '../judging/result.ts';
+import { caseName } from '../judging/result.ts';
 import { outcomeOf, verdictWords } from './verdict-words.ts';
 
 /** Says how often a case has failed, such as `1 of 2 attempts`, if it has also passed. */

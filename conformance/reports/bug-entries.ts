@@ -4,7 +4,7 @@
  * Source  spec/known-faults.json; spec/schemas/result.schema.json describes its fields.
  */
 import recorded from '../../spec/known-faults.json' with { type: 'json' };
-import type { KnownFault } from '../result.ts';
+import type { KnownFault } from '../judging/result.ts';
 
 /** A known bug with all that a ticket needs. Stored reports may have only the fields of `KnownFault`. */
 export interface BugEntry extends KnownFault {

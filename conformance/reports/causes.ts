@@ -6,9 +6,9 @@
 import { clausesOf } from '../../spec/requirements/clauses.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { isOwnCase } from '../case.ts';
-import { isCutShort } from '../checks/checks.ts';
 import type { Cause } from '../driver/endings.ts';
-import type { CaseResult, CheckResult, Exchange } from '../result.ts';
+import { isCutShort } from '../judging/diagnosis/checks.ts';
+import type { CaseResult, CheckResult, Exchange } from '../judging/result.ts';
 
 type Texts = readonly [title: string, remedy: string];
 

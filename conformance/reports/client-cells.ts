@@ -4,9 +4,10 @@
  * Shape   pure functions. Only clients and columns with a result are in the table.
  */
 
-import { hasFailed } from '../attempts.ts';
-import { showsWrongData } from '../checks/checks.ts';
-import { playedClients } from '../emulated-clients/clients.ts';
+import { hasFailed } from '../judging/attempts.ts';
+import { showsWrongData } from '../judging/diagnosis/checks.ts';
+import type { CaseResult, ClientCell } from '../judging/result.ts';
+import { playedClients } from '../testkit/emulated-clients/clients.ts';
 import {
   afterBasicUse,
   type ClientFeature,
@@ -15,9 +16,8 @@ import {
   columns,
   realLibrary,
   unprepared,
-} from '../emulated-clients/columns.ts';
-import { features } from '../emulated-clients/features.ts';
-import type { CaseResult, ClientCell } from '../result.ts';
+} from '../testkit/emulated-clients/columns.ts';
+import { features } from '../testkit/emulated-clients/features.ts';
 
 /** The pattern that selects the case of a cell. */
 export const patternOfCell = ({ client, feature }: Pick<ClientCell, 'client' | 'feature'>): string =>

@@ -3,7 +3,7 @@
  *
  * Shape   pure functions.
  */
-import type { ClientCell } from '../result.ts';
+import type { ClientCell } from '../judging/result.ts';
 import { causeTitle, lacksText } from './causes.ts';
 
 export interface ShownCell {

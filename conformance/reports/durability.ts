@@ -4,10 +4,10 @@
  */
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import type { RequirementId } from '../../spec/requirements/index.ts';
-import { totalReadBack } from '../attempts.ts';
-import type { ReadBack } from '../result.ts';
-import { checkedState } from '../verdict/case-outcomes.ts';
-import { isKnownFailure } from '../verdict/exit-code.ts';
+import { totalReadBack } from '../judging/attempts.ts';
+import type { ReadBack } from '../judging/result.ts';
+import { checkedState } from '../judging/verdict/case-outcomes.ts';
+import { isKnownFailure } from '../judging/verdict/exit-code.ts';
 import { type Failure, failuresOf, failuresOfCell, harmsAcknowledged, isLoss } from './failures.ts';
 import type { Findable } from './findings.ts';
 import { awaitsData } from './open-waits.ts';

@@ -2,11 +2,11 @@
 import { expect, test } from 'vitest';
 import { requirementIds, requirements } from '../../spec/requirements/index.ts';
 import { promised } from '../driver/waits.ts';
+import { assess } from '../judging/verdict/assessment.ts';
 import { endedInTime } from '../runner/scheduling/left-out.ts';
 import { timeIsUp } from '../runner/scheduling/run-record.ts';
 import { checked } from '../runner/testing/made-results.ts';
 import { make, runOutcomeOf, withSkippedSleeps } from '../runner/testing/scheduled-cases.ts';
-import { assess } from '../verdict/assessment.ts';
 import { withoutKnownWaits } from './baseline/known-waits.ts';
 import { EarlyFailures } from './early-failures.ts';
 import { findingsOf } from './findings.ts';

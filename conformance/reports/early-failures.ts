@@ -5,9 +5,9 @@
  *
  * Shape   details are results; single lines are progress. Each kind of line appears once for a requirement.
  */
-import { failedChecks } from '../attempts.ts';
-import { showsWrongData } from '../checks/checks.ts';
-import { type CaseResult, caseName, type Header, type OpenWait } from '../result.ts';
+import { failedChecks } from '../judging/attempts.ts';
+import { showsWrongData } from '../judging/diagnosis/checks.ts';
+import { type CaseResult, caseName, type Header, type OpenWait } from '../judging/result.ts';
 import { verifyCommandOf } from '../runner/command-line.ts';
 import { reasonOf } from './attempts-text.ts';
 import { failuresOf, harmsAcknowledged } from './failures.ts';

@@ -1,6 +1,6 @@
 /** Reads a frame back from the evidence of a report. */
 import type { TranscriptFrame } from '../driver/client/transcript.ts';
-import type { Evidence } from '../result.ts';
+import type { Evidence } from '../judging/result.ts';
 
 /** The frame of a piece of evidence, ready to be traced. */
 export function frameOf(

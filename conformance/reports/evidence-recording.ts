@@ -1,6 +1,6 @@
 /** Stores the record of a case, from which `ktck recheck` judges it again. */
 
-import type { Evidence } from '../result.ts';
+import type { Evidence } from '../judging/result.ts';
 import type { FrameStore } from '../runner/execution/evidence.ts';
 import type { JudgedRun } from '../runner/execution/run-options.ts';
 

@@ -1,8 +1,8 @@
 /** The cases of a report that have to run again: all for which its exit code was not 0. */
 
-import type { CaseResult, Report, Verdict } from '../result.ts';
-import { caseName } from '../result.ts';
-import { isKnownFailure } from '../verdict/exit-code.ts';
+import type { CaseResult, Report, Verdict } from '../judging/result.ts';
+import { caseName } from '../judging/result.ts';
+import { isKnownFailure } from '../judging/verdict/exit-code.ts';
 
 const failed: readonly Verdict[] = ['fail', 'crash', 'timeout', 'inconclusive', 'harness-fault', 'kit-fault'];
 

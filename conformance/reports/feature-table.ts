@@ -4,9 +4,9 @@
  */
 
 import { grouped } from '../driver/grouped.ts';
-import type { Report } from '../result.ts';
-import { assess, type FeatureResult } from '../verdict/assessment.ts';
-import { coreMechanisms } from '../verdict/core-faults.ts';
+import type { Report } from '../judging/result.ts';
+import { assess, type FeatureResult } from '../judging/verdict/assessment.ts';
+import { coreMechanisms } from '../judging/verdict/core-faults.ts';
 import { harmless } from '../wire/harmless.ts';
 import { counted, someOf } from './phrases.ts';
 import { paint, paragraph, type Screen } from './terminal.ts';

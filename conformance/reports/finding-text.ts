@@ -5,10 +5,10 @@
 
 import { featureNamed } from '../../spec/features/index.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import { topicPrefix } from '../checks/check-names.ts';
-import { type ClientCell, caseName, type Exchange } from '../result.ts';
+import { topicPrefix } from '../judging/diagnosis/check-names.ts';
+import { type ClientCell, caseName, type Exchange } from '../judging/result.ts';
+import { factNames } from '../judging/timeline/facts.ts';
 import { asTyped } from '../runner/command-line.ts';
-import { factNames } from '../timeline/facts.ts';
 import type { Finding } from './findings.ts';
 import { counted, listed, someOf } from './phrases.ts';
 

@@ -4,13 +4,13 @@
 
 import type { Feature } from '../../spec/features/index.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import { readableResponse } from '../checks/checks.ts';
 import { isHarmless } from '../driver/checks/consequences.ts';
 import { grouped } from '../driver/grouped.ts';
-import type { CaseResult, ClientCell, Header, Suggestion, Summary } from '../result.ts';
+import { readableResponse } from '../judging/diagnosis/checks.ts';
+import type { CaseResult, ClientCell, Header, Suggestion, Summary } from '../judging/result.ts';
+import { isKnownFailure } from '../judging/verdict/exit-code.ts';
+import { brokenFeatures } from '../judging/verdict/first-tests.ts';
 import { verifyCommandOf } from '../runner/command-line.ts';
-import { isKnownFailure } from '../verdict/exit-code.ts';
-import { brokenFeatures } from '../verdict/first-tests.ts';
 import { lacksText } from './causes.ts';
 import {
   type Failure,

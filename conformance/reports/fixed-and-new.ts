@@ -4,18 +4,18 @@
  */
 
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import { isViolation } from '../checks/checks.ts';
-import { isEarlyEnd } from '../checks/named-checks.ts';
 import { grouped } from '../driver/grouped.ts';
-import type { CaseResult } from '../result.ts';
-import { caseName } from '../result.ts';
+import { isViolation } from '../judging/diagnosis/checks.ts';
+import { isEarlyEnd } from '../judging/diagnosis/named-checks.ts';
+import type { CaseResult } from '../judging/result.ts';
+import { caseName } from '../judging/result.ts';
 import {
   fewestPasses,
   isRandomScenario,
   passesIn,
   type SeenFailure,
   whyUndecided,
-} from '../verdict/comparison.ts';
+} from '../judging/verdict/comparison.ts';
 import { harmless } from '../wire/harmless.ts';
 import { someOf } from './phrases.ts';
 

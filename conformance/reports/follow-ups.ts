@@ -9,10 +9,10 @@
 
 import { type Feature, type FeatureId, featureOf, withPrerequisites } from '../../spec/features/index.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import { changesNothing } from '../checks/dependence.ts';
 import { isAboutData, isHarmless } from '../driver/checks/consequences.ts';
 import { grouped } from '../driver/grouped.ts';
-import { featureOfResult } from '../verdict/first-tests.ts';
+import { changesNothing } from '../judging/diagnosis/dependence.ts';
+import { featureOfResult } from '../judging/verdict/first-tests.ts';
 import { type Failure, isLoss, isWrongData, severityOf } from './failures.ts';
 import { representativesIn } from './same-contradiction.ts';
 

@@ -2,12 +2,12 @@
  * What a failed check has found, in one line. It names a field where it can, and never a position in a tuple.
  */
 
-import { statementOfQuestion } from '../checks/check-names.ts';
-import { faultOfTheClient } from '../client/expect-none.ts';
 import type { Difference, RecordCounts } from '../driver/checks/difference.ts';
-import { theApplication } from '../emulated-clients/columns.ts';
-import type { CheckResult } from '../result.ts';
-import { isOfChecker } from '../verdict/data.ts';
+import { statementOfQuestion } from '../judging/diagnosis/check-names.ts';
+import type { CheckResult } from '../judging/result.ts';
+import { isOfChecker } from '../judging/verdict/data.ts';
+import { faultOfTheClient } from '../other-subjects/client-cases/expect-none.ts';
+import { theApplication } from '../testkit/emulated-clients/columns.ts';
 
 const shortValues = 60;
 /** A longer label, such as one with the steps of a scenario, would push the values out of sight. */

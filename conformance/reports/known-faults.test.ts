@@ -9,13 +9,17 @@ import { describe, expect, test } from 'vitest';
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import challengeSchema from '../../spec/schemas/challenge.schema.json' with { type: 'json' };
 import resultSchema from '../../spec/schemas/result.schema.json' with { type: 'json' };
-import { committedVerdicts } from '../ledger/verdict-file.ts';
+import { judge } from '../judging/verdict/attempt.ts';
+import {
+  faultBehind,
+  knownFaults,
+  recognisedFaults,
+  withKnownFault,
+} from '../judging/verdict/known-faults.ts';
 import { caseResult } from '../runner/case-result.ts';
 import { headerOf } from '../runner/execution/header.ts';
 import { loadCases } from '../runner/suite.ts';
 import { summarise } from '../runner/summary.ts';
-import { judge } from '../verdict/attempt.ts';
-import { faultBehind, knownFaults, recognisedFaults, withKnownFault } from '../verdict/known-faults.ts';
 import { marked } from './baseline/baseline.ts';
 import { changed } from './baseline/changed-baseline.ts';
 import { failedCases } from './failed-cases.ts';
@@ -23,6 +27,7 @@ import { findingsOf } from './findings.ts';
 import { formats } from './formats/formats.ts';
 import { renderHtml } from './html/html.ts';
 import { faultsIn, faultsShownBy, violatedBy } from './known-faults.ts';
+import { committedVerdicts } from './traceability/verdict-file.ts';
 import { totalsText } from './verdict-words.ts';
 
 const claims = { profiles: ['protocol', 'disk', 'apache'], release: '4.3.1' };

@@ -1,6 +1,6 @@
 /** What reports say about the recorded faults of Apache Kafka. */
-import type { CaseResult, Header, KnownFault } from '../result.ts';
-import { faultsMatching } from '../verdict/known-faults.ts';
+import type { CaseResult, Header, KnownFault } from '../judging/result.ts';
+import { faultsMatching } from '../judging/verdict/known-faults.ts';
 
 /** The requirements that the fault violates. */
 export const violatedBy = ({ failures }: KnownFault): string[] => [

@@ -2,7 +2,7 @@
  * Marks the failures that the baseline of a run has: those of emulated clients, and those beside a new
  * failure of their case.
  */
-import type { CaseResult, Explanation } from '../result.ts';
+import type { CaseResult, Explanation } from '../judging/result.ts';
 import { failuresOf } from './baseline/diagnoses.ts';
 import type { Failure } from './failures.ts';
 

@@ -3,10 +3,10 @@
  * of Kafka, so its result names no feature.
  */
 import { libraryMechanisms, operationsOf } from '../driver/library/mechanisms.ts';
-import type { CaseResult, Report } from '../result.ts';
+import type { CaseResult, Report } from '../judging/result.ts';
+import { type Assessment, assess } from '../judging/verdict/assessment.ts';
+import { isSkipped } from '../judging/verdict/first-tests.ts';
 import { caseIndex } from '../runner/case-index.ts';
-import { type Assessment, assess } from '../verdict/assessment.ts';
-import { isSkipped } from '../verdict/first-tests.ts';
 import { counted } from './phrases.ts';
 import { paint, paragraph, type Screen } from './terminal.ts';
 import { outcomeOf } from './verdict-words.ts';

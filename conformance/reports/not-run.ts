@@ -2,10 +2,10 @@
 
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import type { CaseResult, Header, Report, Summary } from '../result.ts';
+import type { CaseResult, Header, Report, Summary } from '../judging/result.ts';
+import { selectingFlags } from '../judging/verdict/assessment.ts';
+import { isSkipped } from '../judging/verdict/first-tests.ts';
 import { asTyped, quoted } from '../runner/command-line.ts';
-import { selectingFlags } from '../verdict/assessment.ts';
-import { isSkipped } from '../verdict/first-tests.ts';
 import { counted, listed, someOf } from './phrases.ts';
 
 /** A sentence, and the command that helps where there is one. */

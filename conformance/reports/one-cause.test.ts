@@ -1,7 +1,7 @@
 /** Tests what an entry shows of many failures on a young broker, and which failures it joins. */
 import { expect, test } from 'vitest';
+import { asDataChecks } from '../judging/verdict/data.ts';
 import { checked, ended } from '../runner/testing/made-results.ts';
-import { asDataChecks } from '../verdict/data.ts';
 import { linesOf } from './finding-text.ts';
 import { findingsOf } from './findings.ts';
 

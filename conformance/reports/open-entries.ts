@@ -6,8 +6,8 @@
  */
 
 import { featureOf } from '../../spec/features/index.ts';
-import type { CaseResult, ClientCell, Report } from '../result.ts';
-import { assess } from '../verdict/assessment.ts';
+import type { CaseResult, ClientCell, Report } from '../judging/result.ts';
+import { assess } from '../judging/verdict/assessment.ts';
 import {
   failsCheckOf,
   needsOtherCases,
@@ -15,9 +15,9 @@ import {
   passesNeeded,
   seenIn,
   whyUndecided,
-} from '../verdict/comparison.ts';
-import { isKnownFailure } from '../verdict/exit-code.ts';
-import { featureOfResult } from '../verdict/first-tests.ts';
+} from '../judging/verdict/comparison.ts';
+import { isKnownFailure } from '../judging/verdict/exit-code.ts';
+import { featureOfResult } from '../judging/verdict/first-tests.ts';
 import { violationsIn } from './diff/differences.ts';
 import { type Failure, failuresOf } from './failures.ts';
 import { fixesOf } from './fixed-and-new.ts';

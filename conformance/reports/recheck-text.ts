@@ -1,7 +1,7 @@
 /** What the terminal says after cases were judged again from their evidence. */
 
-import type { CaseResult } from '../result.ts';
-import { caseName } from '../result.ts';
+import type { CaseResult } from '../judging/result.ts';
+import { caseName } from '../judging/result.ts';
 
 const shownChanges = 20;
 const shownCases = 3;

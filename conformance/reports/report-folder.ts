@@ -11,7 +11,7 @@ import { createHash, type Hash } from 'node:crypto';
 import { appendFileSync, mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { digest } from '../driver/chance.ts';
-import type { CaseResult, Footer, Header, Report, Summary } from '../result.ts';
+import type { CaseResult, Footer, Header, Report, Summary } from '../judging/result.ts';
 import { canonical, canonicalPretty } from '../runner/canonical.ts';
 import { removeEvidence, removeReport, saveFile } from './own-files.ts';
 import { replaceFile } from './replace-file.ts';

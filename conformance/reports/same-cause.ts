@@ -2,10 +2,10 @@
  * A case and the checker of acknowledged data may both report one loss. Each has its verdict, and reports
  * show them as one failure.
  */
-import { isAnswerKey } from '../acknowledged/answers.ts';
-import { showsWrongData } from '../checks/checks.ts';
-import type { CaseResult, CheckResult } from '../result.ts';
-import { isOfChecker } from '../verdict/data.ts';
+import { isAnswerKey } from '../judging/acknowledged/answers.ts';
+import { showsWrongData } from '../judging/diagnosis/checks.ts';
+import type { CaseResult, CheckResult } from '../judging/result.ts';
+import { isOfChecker } from '../judging/verdict/data.ts';
 
 /** The failed check of the case itself that shows what the checker has found. */
 export const ownCheckFor = (finding: CheckResult, { checks }: CaseResult): CheckResult | undefined =>

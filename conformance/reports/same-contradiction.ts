@@ -5,11 +5,11 @@
  *         another bug in the same test keeps its own entry.
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
-import { ofLogs } from '../checks/dependence.ts';
 import { isAboutData, isHarmless } from '../driver/checks/consequences.ts';
 import { grouped } from '../driver/grouped.ts';
 import type { LogContradiction } from '../driver/responses/contradictions.ts';
-import { isOfChecker } from '../verdict/data.ts';
+import { ofLogs } from '../judging/diagnosis/dependence.ts';
+import { isOfChecker } from '../judging/verdict/data.ts';
 import { type Failure, severityOf } from './failures.ts';
 
 interface Kind {

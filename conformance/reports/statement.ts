@@ -7,17 +7,17 @@
  */
 import { featureOf } from '../../spec/features/index.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import { isGone } from '../attempts.ts';
-import { isViolation } from '../checks/checks.ts';
-import { isEnforced } from '../claims.ts';
 import { grouped } from '../driver/grouped.ts';
-import type { CaseResult, CheckResult, ClientCell, Explanation, Report } from '../result.ts';
-import { caseName } from '../result.ts';
+import { isGone } from '../judging/attempts.ts';
+import { isEnforced } from '../judging/claims.ts';
+import { isViolation } from '../judging/diagnosis/checks.ts';
+import type { CaseResult, CheckResult, ClientCell, Explanation, Report } from '../judging/result.ts';
+import { caseName } from '../judging/result.ts';
+import { type Assessment, assess, type FeatureResult, ownTitle } from '../judging/verdict/assessment.ts';
+import { losesRecords } from '../judging/verdict/comparison.ts';
+import { isKnownFailure } from '../judging/verdict/exit-code.ts';
 import { wholeRunCommand } from '../runner/command-line.ts';
 import { byRequirement } from '../runner/summary.ts';
-import { type Assessment, assess, type FeatureResult, ownTitle } from '../verdict/assessment.ts';
-import { losesRecords } from '../verdict/comparison.ts';
-import { isKnownFailure } from '../verdict/exit-code.ts';
 import { wholeRowOf } from './baseline/whole-rows.ts';
 import { durabilityOf } from './durability.ts';
 import { faultTitle } from './known-faults.ts';

@@ -6,8 +6,8 @@
  * Units   real milliseconds.
  */
 
-import type { CaseResult } from '../result.ts';
-import { caseName } from '../result.ts';
+import type { CaseResult } from '../judging/result.ts';
+import { caseName } from '../judging/result.ts';
 import { counted, someOf } from './phrases.ts';
 
 const shownCases = 2;

@@ -1,6 +1,6 @@
 /** The failures of a run on a terminal: the first five in detail, and the next ten in a line each. */
 
-import { accountText, shortened } from '../timeline/account.ts';
+import { accountText, shortened } from '../judging/timeline/account.ts';
 import { harmless } from '../wire/harmless.ts';
 import { type FindingLine, linesOf, testsText } from './finding-text.ts';
 import type { Finding } from './findings.ts';

@@ -5,8 +5,8 @@
  *         every 15 seconds.
  */
 
-import { failedChecks } from '../attempts.ts';
-import { type CaseResult, caseName, type Verdict } from '../result.ts';
+import { failedChecks } from '../judging/attempts.ts';
+import { type CaseResult, caseName, type Verdict } from '../judging/result.ts';
 import { harmlessLines } from '../wire/harmless.ts';
 import { otherAttemptLines, reasonOf } from './attempts-text.ts';
 import { Tally } from './tally.ts';

@@ -2,12 +2,13 @@
  * Verdicts and totals in the words of a test runner. A test is a case with one value for each of its
  * parameters.
  */
-import { hasFailed, isNoteworthy } from '../attempts.ts';
+
 import { isOwnCase } from '../case.ts';
-import type { CaseResult, Verdict } from '../result.ts';
-import type { FeatureResult } from '../verdict/assessment.ts';
-import { isKnownFailure } from '../verdict/exit-code.ts';
-import { isSkipped } from '../verdict/first-tests.ts';
+import { hasFailed, isNoteworthy } from '../judging/attempts.ts';
+import type { CaseResult, Verdict } from '../judging/result.ts';
+import type { FeatureResult } from '../judging/verdict/assessment.ts';
+import { isKnownFailure } from '../judging/verdict/exit-code.ts';
+import { isSkipped } from '../judging/verdict/first-tests.ts';
 
 export const verdictWords: Readonly<Record<Verdict | 'breaks', string>> = {
   pass: 'passed',

@@ -3,9 +3,9 @@
  * survived.
  */
 import { expect, test } from 'vitest';
+import { afterSharedEnd } from '../judging/verdict/crashes.ts';
 import { verifyCommandOf } from '../runner/command-line.ts';
 import { checked, ended } from '../runner/testing/made-results.ts';
-import { afterSharedEnd } from '../verdict/crashes.ts';
 import { marked } from './baseline/baseline.ts';
 import { changed } from './baseline/changed-baseline.ts';
 import { comparisonText } from './baseline/comparison-text.ts';

@@ -1,16 +1,15 @@
 /**
  * Checks the entries of a report again: which of them fit into a time, and what a new run says about each.
  *
- * Shape   pure functions. verdict/comparison.ts says when an entry is fixed.
+ * Shape   pure functions. judging/verdict/comparison.ts says when an entry is fixed.
  */
 
-import { hasFailed, isGone } from '../attempts.ts';
-import { isViolation } from '../checks/checks.ts';
-import { failedChecksOf, isEarlyEnd, progressOf, progressText } from '../checks/named-checks.ts';
 import { grouped } from '../driver/grouped.ts';
-import type { CaseResult, ClientCell } from '../result.ts';
-import { caseName } from '../result.ts';
-import { replacedCases } from '../runner/replaced-cases.ts';
+import { hasFailed, isGone } from '../judging/attempts.ts';
+import { isViolation } from '../judging/diagnosis/checks.ts';
+import { failedChecksOf, isEarlyEnd, progressOf, progressText } from '../judging/diagnosis/named-checks.ts';
+import type { CaseResult, ClientCell } from '../judging/result.ts';
+import { caseName } from '../judging/result.ts';
 import {
   failsCheckOf,
   isSeenOnce,
@@ -18,7 +17,8 @@ import {
   passesNeeded,
   seenIn,
   whyUndecided,
-} from '../verdict/comparison.ts';
+} from '../judging/verdict/comparison.ts';
+import { replacedCases } from '../runner/replaced-cases.ts';
 import { accountLines } from './account-text.ts';
 import { type Failure, failuresOf, failuresOfCell, isLoss } from './failures.ts';
 import { type Findable, type Finding, findingsOf } from './findings.ts';

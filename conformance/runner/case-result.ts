@@ -2,14 +2,14 @@
 
 import type { CaseFacts, CaseOutline } from '../case.ts';
 import { isOwnCase } from '../case.ts';
-import type { Claims } from '../claims.ts';
 import { digest } from '../driver/chance.ts';
 import { withoutSecrets } from '../driver/security/secrets.ts';
 import { addressOfKnownBugs, type Identifiable } from '../driver/subject/apache-release.ts';
-import { type CaseResult, type CheckResult, caseName, type Evidence } from '../result.ts';
-import type { Judgement } from '../verdict/attempt.ts';
-import { attributionOf } from '../verdict/changed-verdict.ts';
-import { recognisedFaults } from '../verdict/known-faults.ts';
+import type { Claims } from '../judging/claims.ts';
+import { type CaseResult, type CheckResult, caseName, type Evidence } from '../judging/result.ts';
+import type { Judgement } from '../judging/verdict/attempt.ts';
+import { attributionOf } from '../judging/verdict/changed-verdict.ts';
+import { recognisedFaults } from '../judging/verdict/known-faults.ts';
 import { originalOf } from './case-needs.ts';
 import { quoted } from './command-line.ts';
 import { type AxisValues, extentOf, type Refusal } from './plan.ts';

@@ -5,7 +5,7 @@
  * Source  spec/schemas/challenge.schema.json
  */
 import filed from '../../spec/challenges.json' with { type: 'json' };
-import type { CaseResult, Challenge, CheckResult } from '../result.ts';
+import type { CaseResult, Challenge, CheckResult } from '../judging/result.ts';
 
 /** The challenges about failed checks of these results. */
 export const challengesTo = (

@@ -6,7 +6,7 @@
  * Units   milliseconds for all axis values of a case together.
  */
 import type { CaseOutline } from '../case.ts';
-import type { CaseResult, Report } from '../result.ts';
+import type { CaseResult, Report } from '../judging/result.ts';
 import recorded from './durations.json' with { type: 'json' };
 
 export interface Durations {

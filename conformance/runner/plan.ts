@@ -9,14 +9,14 @@ import { type FeatureId, featureOfCase } from '../../spec/features/index.ts';
 import type { Profile } from '../../spec/requirements/define.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import type { Axis, CaseDefinition, CaseFacts } from '../case.ts';
-import { isClaimed } from '../claims.ts';
 import type { UntestableCause } from '../driver/endings.ts';
 import { grouped } from '../driver/grouped.ts';
 import { type Subject, securityCapabilities } from '../driver/subject/operations.ts';
 import { onlyRemovedVersions, specifiedRange, zstdApis } from '../driver/subject/ranges.ts';
 import { appliesTo } from '../driver/subject/releases.ts';
 import type { Session } from '../driver/subject/session.ts';
-import type { CaseResult } from '../result.ts';
+import { isClaimed } from '../judging/claims.ts';
+import type { CaseResult } from '../judging/result.ts';
 import { configOf } from './background-work.ts';
 import { brokersFor, formFor, lackOf, originalOf } from './case-needs.ts';
 

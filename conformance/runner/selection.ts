@@ -7,7 +7,7 @@ import { type Feature, featureNamed, featureOf, featureOfCase } from '../../spec
 import type { Level } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import type { CaseDefinition, CaseFacts, CaseOutline } from '../case.ts';
-import { type CoreFault, faultsOfFeature, playsFault } from '../verdict/core-faults.ts';
+import { type CoreFault, faultsOfFeature, playsFault } from '../judging/verdict/core-faults.ts';
 import { originalOf } from './case-needs.ts';
 import type { AxisValues } from './plan.ts';
 import { formerAxes, replacedCases } from './replaced-cases.ts';

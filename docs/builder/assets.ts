@@ -8,7 +8,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import * as pagefind from 'pagefind';
-import type { Ledger } from '../../conformance/ledger/model.ts';
+import type { Ledger } from '../../conformance/reports/traceability/model.ts';
 import { workerScript } from '../simulator/bundle.ts';
 import { scenarios } from '../simulator/scenarios/index.ts';
 import type { NamedPage } from './page-names.ts';

@@ -5,8 +5,8 @@
  * Shape   a scenario stands before the section that has the first requirement.
  */
 import { basename } from 'node:path';
-import type { Ledger } from '../../conformance/ledger/model.ts';
-import { inReadingOrder } from '../../conformance/ledger/parts.ts';
+import type { Ledger } from '../../conformance/reports/traceability/model.ts';
+import { inReadingOrder } from '../../conformance/reports/traceability/parts.ts';
 import { scenarios } from '../simulator/scenarios/index.ts';
 import { chapterSlug } from './links.ts';
 import { requirementPath, type SitePage } from './site-page.ts';

@@ -11,6 +11,10 @@ const movedTo: Readonly<Record<string, string>> = {
   'bench-storage': 'bench.html#storage',
   'bench-zookeeper': 'bench.html#elections-in-zookeeper-mode',
   'crash-points': 'architecture.html#tools-for-data-directories',
+  'folders/conformance-campaigns-compare': 'folders/conformance-properties-compare.html',
+  'folders/conformance-campaigns-soak': 'folders/conformance-soak.html',
+  'folders/conformance-client': 'folders/conformance-other-subjects-client-cases.html',
+  'folders/conformance-verdict': 'folders/conformance-judging-verdict.html',
   'group-clients': 'clients.html',
   'guides/change-the-voters': 'guides/operate-the-reference.html#add-and-remove-controllers',
   'guides/damage-a-directory': 'guides/inspect-a-directory.html#damage-a-directory',
@@ -32,45 +36,66 @@ const movedTo: Readonly<Record<string, string>> = {
   'source/conformance/reports/triggers.ts': 'guides/read-a-report.html#failures',
 };
 
+/** Folders and modules that have moved into a group, with everything in them. */
+const movedIntoGroups: Readonly<Record<string, string>> = {
+  'conformance/emulated-clients': 'conformance/testkit/emulated-clients',
+  'conformance/situations': 'conformance/faults',
+  'conformance/campaigns/compare': 'conformance/properties/compare',
+  'conformance/history': 'conformance/judging/history',
+  'conformance/acknowledged': 'conformance/judging/acknowledged',
+  'conformance/timeline': 'conformance/judging/timeline',
+  'conformance/claims': 'conformance/judging/claims',
+  'conformance/result': 'conformance/judging/result',
+  'conformance/attempts': 'conformance/judging/attempts',
+  'conformance/checks': 'conformance/judging/diagnosis',
+  'conformance/verdict': 'conformance/judging/verdict',
+  'conformance/library': 'conformance/other-subjects/library-cases',
+  'conformance/client': 'conformance/other-subjects/client-cases',
+  'conformance/campaigns/recording': 'conformance/runner/node-traffic',
+  'conformance/ledger': 'conformance/reports/traceability',
+  'conformance/campaigns/soak': 'conformance/soak',
+  'conformance/model': 'spec/model-checker',
+};
+
 const movedModules: Readonly<Record<string, string>> = {
   'conformance/driver/pauses': 'conformance/driver/waits',
-  'conformance/runner/result': 'conformance/result',
-  'conformance/runner/claims': 'conformance/claims',
+  'conformance/runner/result': 'conformance/judging/result',
+  'conformance/runner/claims': 'conformance/judging/claims',
   'conformance/runner/grouped': 'conformance/driver/grouped',
-  'conformance/runner/check-names': 'conformance/checks/check-names',
+  'conformance/runner/check-names': 'conformance/judging/diagnosis/check-names',
   'conformance/runner/execution/circumstances': 'conformance/runner/execution/unmet-preconditions',
-  'conformance/runner/execution/disturbance': 'conformance/verdict/rule',
+  'conformance/runner/execution/disturbance': 'conformance/judging/verdict/rule',
   'conformance/runner/execution/history/recheck': 'conformance/runner/execution/recording/recheck',
   'conformance/runner/execution/history/recorder': 'conformance/runner/execution/recording/recorder',
   'conformance/runner/execution/history/replay': 'conformance/runner/execution/recording/replay',
-  'conformance/runner/judging/attempts': 'conformance/verdict/result-of',
-  'conformance/runner/judging/crashes': 'conformance/verdict/crashes',
-  'conformance/runner/judging/excuses': 'conformance/verdict/preconditions',
-  'conformance/runner/judging/repetitions': 'conformance/verdict/result-of',
-  'conformance/runner/judging/verdicts': 'conformance/verdict/attempt',
-  'conformance/runner/judging/checks': 'conformance/checks/checks',
-  'conformance/runner/judging/dependence': 'conformance/checks/dependence',
-  'conformance/runner/judging/exchanges': 'conformance/checks/exchanges',
+  'conformance/runner/judging/attempts': 'conformance/judging/verdict/result-of',
+  'conformance/runner/judging/crashes': 'conformance/judging/verdict/crashes',
+  'conformance/runner/judging/excuses': 'conformance/judging/verdict/preconditions',
+  'conformance/runner/judging/repetitions': 'conformance/judging/verdict/result-of',
+  'conformance/runner/judging/verdicts': 'conformance/judging/verdict/attempt',
+  'conformance/runner/judging/checks': 'conformance/judging/diagnosis/checks',
+  'conformance/runner/judging/dependence': 'conformance/judging/diagnosis/dependence',
+  'conformance/runner/judging/exchanges': 'conformance/judging/diagnosis/exchanges',
   'conformance/runner/judging/challenges': 'conformance/runner/challenges',
   'conformance/runner/judging/summary': 'conformance/runner/summary',
   'conformance/runner/judging/case-result': 'conformance/runner/case-result',
-  'conformance/runner/judging/checked-field': 'conformance/checks/checked-field',
-  'conformance/runner/judging/data-outcome': 'conformance/verdict/data',
-  'conformance/runner/judging/first-cause': 'conformance/checks/first-cause',
-  'conformance/runner/judging/known-faults': 'conformance/verdict/known-faults',
-  'conformance/runner/judging/machine-trouble': 'conformance/verdict/machine-trouble',
+  'conformance/runner/judging/checked-field': 'conformance/judging/diagnosis/checked-field',
+  'conformance/runner/judging/data-outcome': 'conformance/judging/verdict/data',
+  'conformance/runner/judging/first-cause': 'conformance/judging/diagnosis/first-cause',
+  'conformance/runner/judging/known-faults': 'conformance/judging/verdict/known-faults',
+  'conformance/runner/judging/machine-trouble': 'conformance/judging/verdict/machine-trouble',
   'conformance/runner/judging/missing-entries': 'conformance/driver/responses/entries',
-  'conformance/runner/judging/result-of': 'conformance/verdict/result-of',
-  'conformance/runner/judging/unserved-versions': 'conformance/checks/checks',
-  'conformance/runner/acknowledged/data-checks': 'conformance/verdict/data',
-  'conformance/runner/judging/data-checks': 'conformance/verdict/data',
+  'conformance/runner/judging/result-of': 'conformance/judging/verdict/result-of',
+  'conformance/runner/judging/unserved-versions': 'conformance/judging/diagnosis/checks',
+  'conformance/runner/acknowledged/data-checks': 'conformance/judging/verdict/data',
+  'conformance/runner/judging/data-checks': 'conformance/judging/verdict/data',
   'conformance/runner/execution/acknowledged/restarts': 'conformance/runner/execution/restarts',
   'conformance/runner/acknowledged/kept-attempts': 'conformance/runner/scheduling/kept-attempts',
   'conformance/runner/scheduling/fault-rounds': 'conformance/runner/scheduling/run-cohorts',
   'conformance/runner/rounds': 'conformance/runner/scheduling/passes',
   'conformance/runner/chance': 'conformance/driver/chance',
-  'conformance/runner/crowded': 'conformance/verdict/result-of',
-  'conformance/runner/deadline-failures': 'conformance/verdict/result-of',
+  'conformance/runner/crowded': 'conformance/judging/verdict/result-of',
+  'conformance/runner/deadline-failures': 'conformance/judging/verdict/result-of',
   'conformance/runner/failed-run': 'conformance/runner/scheduling/run-record',
   'reference/hosts/node/ports/accepted-socket': 'reference/hosts/node/ports/socket-io',
   'reference/storage/compaction/round-tools': 'reference/storage/compaction/cleaning-tools',
@@ -88,7 +113,7 @@ const formerDeclarations: Readonly<Record<string, readonly string[]>> = {
   'conformance/driver/security/restrictions': ['throttled'],
   'conformance/driver/subject/session': ['stoppedServing'],
   'conformance/driver/waits': ['hurriedText'],
-  'conformance/ledger/collect': ['marksOf', 'readMarks'],
+  'conformance/reports/traceability/collect': ['marksOf', 'readMarks'],
   'conformance/runner/acknowledged/data-checks': ['withUnreadData'],
   'conformance/runner/attempts': ['notRepeatedInTime'],
   'conformance/runner/background-work': ['statedWaitMsOf'],
@@ -112,9 +137,9 @@ const formerDeclarations: Readonly<Record<string, readonly string[]>> = {
   'conformance/runner/scheduling/shared-faults': ['FaultRound'],
   'conformance/runner/suite': ['caseFiles'],
   'conformance/runner/verdicts': ['Claims', 'isClaimed', 'isEnforced', 'specUrlOf', 'tooLittleEvidence'],
-  'conformance/verdict/comparison': ['isRandomHistory'],
-  'conformance/verdict/preconditions': ['without'],
-  'conformance/verdict/rule': ['Answer', 'answerOf', 'isPassingError'],
+  'conformance/judging/verdict/comparison': ['isRandomHistory'],
+  'conformance/judging/verdict/preconditions': ['without'],
+  'conformance/judging/verdict/rule': ['Answer', 'answerOf', 'isPassingError'],
   'reference/cluster/controller/partition-changes': ['electedAgain'],
   'reference/cluster/election/change-partition': ['Wanted'],
   'reference/cluster/election/elect-leader': ['IsFit'],
@@ -144,9 +169,18 @@ const formerDeclarations: Readonly<Record<string, readonly string[]>> = {
 
 export type Redirect = readonly [slug: string, target: string];
 
+/** Returns the path or address as it was before `conformance/` had groups. */
+function ungrouped(path: string): string {
+  for (const [from, to] of Object.entries(movedIntoGroups)) {
+    const former = path.replace(new RegExp(`${to}(?=[/.]|$)`), from);
+    if (former !== path) return former;
+  }
+  return path;
+}
+
 /** The runner and the driver once had no subfolders, and the emulated clients had another name. */
 const formerPath = (path: string): string =>
-  path
+  ungrouped(path)
     .replace('/emulated-clients/', '/played-clients/')
     .replace(/(?<=conformance\/runner\/)(judging|execution|scheduling)\//, '')
     .replace(/(?<=conformance\/driver\/)(checks|client|security|subject|topics)\//, '');
@@ -158,6 +192,7 @@ const moves: readonly Redirect[] = Object.entries(movedModules).flatMap(([from, 
 );
 
 const codeRedirects: readonly Redirect[] = [
+  ['source/conformance/client/cases/index', 'source/conformance/other-subjects/client-cases/index.html'],
   ...moves.flatMap(([from, to]): Redirect[] => [
     [`code/${from}`, `code/${to}.html`],
     [`source/${from}.ts`, `source/${to}.ts.html`],
@@ -191,7 +226,8 @@ function withoutMoves(url: string): string[] {
   const ofModules = moves.flatMap(([from, to]) =>
     url.startsWith(`code/${to}/`) ? [url.replace(to, from)] : [],
   );
-  return formerPath(url) === url ? ofModules : [...ofModules, formerPath(url)];
+  const former = [...ofModules, ...ofModules.map(ungrouped), ungrouped(url), formerPath(url)];
+  return [...new Set(former)].filter((each) => each !== url);
 }
 
 /** HTML by address. `urls` are the pages of the code and the listings, `others` further moves. */

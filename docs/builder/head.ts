@@ -3,7 +3,7 @@
  * all pages share.
  */
 import { dirname, relative } from 'node:path';
-import { plainText } from '../../conformance/ledger/glossary.ts';
+import { plainText } from '../../conformance/reports/traceability/glossary.ts';
 import { escaped } from './listing.ts';
 import { codeFolder } from './navigation.ts';
 import { apiHeading, isApiUrl } from './package-api.ts';

@@ -10,9 +10,9 @@ import {
   legend,
   matrixOverview,
   requirementTable,
-} from '../../conformance/ledger/matrix.ts';
-import type { Ledger } from '../../conformance/ledger/model.ts';
-import { brokerFeatures, productPath } from '../../conformance/ledger/product-page.ts';
+} from '../../conformance/reports/traceability/matrix.ts';
+import type { Ledger } from '../../conformance/reports/traceability/model.ts';
+import { brokerFeatures, productPath } from '../../conformance/reports/traceability/product-page.ts';
 import { type Feature, featureNamed } from '../../spec/features/index.ts';
 import type { Redirect } from './former-pages.ts';
 import type { SitePage } from './site-page.ts';

@@ -7,7 +7,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { cell } from '../../conformance/ledger/render.ts';
+import { cell } from '../../conformance/reports/traceability/render.ts';
 import { range } from '../../conformance/wire/schema.ts';
 
 /** As in spec/protocol/messages. */

@@ -7,12 +7,12 @@
  */
 import { globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { isApacheKafka, isReference } from '../../conformance/ledger/matrix.ts';
-import type { Ledger } from '../../conformance/ledger/model.ts';
-import { productPages } from '../../conformance/ledger/product-page.ts';
-import { type Setup, setupOf } from '../../conformance/ledger/product-setups.ts';
-import { ledgerPages, type Page } from '../../conformance/ledger/render.ts';
-import { toursPath } from '../../conformance/ledger/tours.ts';
+import { isApacheKafka, isReference } from '../../conformance/reports/traceability/matrix.ts';
+import type { Ledger } from '../../conformance/reports/traceability/model.ts';
+import { productPages } from '../../conformance/reports/traceability/product-page.ts';
+import { type Setup, setupOf } from '../../conformance/reports/traceability/product-setups.ts';
+import { ledgerPages, type Page } from '../../conformance/reports/traceability/render.ts';
+import { toursPath } from '../../conformance/reports/traceability/tours.ts';
 import { derivedPages } from '../../tools/derived-pages.ts';
 import { currentFaults, faultsPage, olderFaults } from '../../tools/products/faults-page.ts';
 import { chapterPages, withCounterexamples } from './chapters.ts';

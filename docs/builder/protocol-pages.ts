@@ -8,8 +8,8 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import type { Ledger } from '../../conformance/ledger/model.ts';
-import { cell, flowed } from '../../conformance/ledger/render.ts';
+import type { Ledger } from '../../conformance/reports/traceability/model.ts';
+import { cell, flowed } from '../../conformance/reports/traceability/render.ts';
 import { type ApiRow, apis } from '../../spec/protocol/api-keys.ts';
 import { type ErrorRow, errorCodes, errorRow, isErrorName } from '../../spec/protocol/errors.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';

@@ -1,8 +1,9 @@
 /** Collects the names that the search knows, in the order in which it lists pages of the same name. */
-import { glossaryRows } from '../../conformance/ledger/glossary.ts';
-import { anchorOf } from '../../conformance/ledger/product-page.ts';
+
 import { bugEntries } from '../../conformance/reports/bug-entries.ts';
 import { faultTitle } from '../../conformance/reports/known-faults.ts';
+import { glossaryRows } from '../../conformance/reports/traceability/glossary.ts';
+import { anchorOf } from '../../conformance/reports/traceability/product-page.ts';
 import { descriptionOf } from './head.ts';
 import type { NamedPage } from './page-names.ts';
 import type { SitePage } from './site-page.ts';

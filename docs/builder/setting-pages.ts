@@ -8,8 +8,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import type { Ledger } from '../../conformance/ledger/model.ts';
-import { cell, flowed } from '../../conformance/ledger/render.ts';
+import type { Ledger } from '../../conformance/reports/traceability/model.ts';
+import { cell, flowed } from '../../conformance/reports/traceability/render.ts';
 import { type ConfigDefinition, configDefinition } from '../../spec/protocol/configs.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { indexPage, protocolPage, type SitePage } from './site-page.ts';

@@ -5,8 +5,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { collectLedger } from '../../conformance/ledger/collect.ts';
-import { namesCommit } from '../../conformance/ledger/measured-commit.ts';
+import { collectLedger } from '../../conformance/reports/traceability/collect.ts';
+import { namesCommit } from '../../conformance/reports/traceability/measured-commit.ts';
 import { apis } from '../../spec/protocol/api-keys.ts';
 import usage from '../../spec/protocol/client-usage.json' with { type: 'json' };
 import { crawlSite } from './crawl.ts';
@@ -105,11 +105,16 @@ describe('HTML', () => {
 });
 
 it('redirects the addresses that the runner had before its folders', () => {
-  const pages = formerPages(true, ['code/conformance/verdict/attempt/judge.html']);
+  const pages = formerPages(true, ['code/conformance/judging/verdict/attempt/judge.html']);
   for (const former of ['verdicts', 'judging/verdicts'])
     expect(pages.get(`code/conformance/runner/${former}/judge.html`)).toContain(
-      '../verdict/attempt/judge.html',
+      '/verdict/attempt/judge.html',
     );
+});
+
+it('redirects the addresses that the runner had before its groups', () => {
+  const pages = formerPages(true, ['code/conformance/judging/diagnosis/checks.html']);
+  expect(pages.get('code/conformance/checks/checks.html')).toContain('../judging/diagnosis/checks.html');
 });
 
 it('redirects an export from the address that its module had before the subfolders', () => {

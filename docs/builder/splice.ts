@@ -6,9 +6,9 @@
  *         links.ts).
  */
 import { dirname, relative } from 'node:path';
-import { fillMarkers } from '../../conformance/ledger/chapter-text.ts';
-import type { Ledger } from '../../conformance/ledger/model.ts';
-import { flowed } from '../../conformance/ledger/render.ts';
+import { fillMarkers } from '../../conformance/reports/traceability/chapter-text.ts';
+import type { Ledger } from '../../conformance/reports/traceability/model.ts';
+import { flowed } from '../../conformance/reports/traceability/render.ts';
 import type { Requirement } from '../../spec/requirements/define.ts';
 import { impactOf } from '../../spec/requirements/impact.ts';
 import { stateText } from './requirement-page.ts';

@@ -8,7 +8,7 @@ import { clone, exampleProject } from '../../tests/support/example-project.ts';
 const folder = exampleProject(join(import.meta.dirname, 'test-your-client.md'), []);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const example = `client:${process.execPath} ${join(clone, 'conformance/client/example/adapter.ts')}`;
+const example = `client:${process.execPath} ${join(clone, 'conformance/other-subjects/client-cases/example/adapter.ts')}`;
 const run = (subject) =>
   spawnSync(
     process.execPath,

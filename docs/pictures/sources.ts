@@ -5,8 +5,8 @@
  */
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import type { Recorded } from '../../conformance/campaigns/recording/compare.ts';
-import { recordingsFolder } from '../../conformance/campaigns/recording/page.ts';
+import type { Recorded } from '../../conformance/runner/node-traffic/compare.ts';
+import { recordingsFolder } from '../../conformance/runner/node-traffic/page.ts';
 import { type SequenceRow, sequence } from './drawing/sequence.ts';
 import type { Drawing } from './drawing/svg.ts';
 

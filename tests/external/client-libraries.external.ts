@@ -13,14 +13,14 @@ import { parseArgs } from 'node:util';
 import { continuedRun, settledVerdicts } from '../../cli/run/continued-run.ts';
 import { endingText } from '../../cli/run/run-ending.ts';
 import { type RunRequest, runSubject } from '../../cli/run/run-subject.ts';
-import { clientVerdictsPath } from '../../conformance/ledger/collect.ts';
-import { currentCommit } from '../../conformance/ledger/measured-commit.ts';
+import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
+import { clientVerdictsPath } from '../../conformance/reports/traceability/collect.ts';
+import { currentCommit } from '../../conformance/reports/traceability/measured-commit.ts';
 import {
   type CommittedVerdicts,
   committedVerdicts,
   differences,
-} from '../../conformance/ledger/verdict-file.ts';
-import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
+} from '../../conformance/reports/traceability/verdict-file.ts';
 import { quoted } from '../../conformance/runner/command-line.ts';
 import { isDecided, renewedVerdicts } from '../../tools/clients/renewed-verdicts.ts';
 import { readVerdicts, writeVerdicts } from '../../tools/products/verdict-files.ts';

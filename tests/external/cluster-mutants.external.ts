@@ -13,8 +13,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Report } from '../../conformance/judging/result.ts';
 import { readMutants } from '../../conformance/mutants/source/catalogue.ts';
-import type { Report } from '../../conformance/result.ts';
 import { mutantEnvironment } from '../support/mutant-processes.ts';
 
 const root = join(import.meta.dirname, '../..');

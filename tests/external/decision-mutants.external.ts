@@ -5,7 +5,7 @@
  * Errors  exit 1 if a mutant passes that is not listed here, or a listed one fails.
  */
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
-import { decisionCases } from '../../conformance/library/cases/decision-cases.ts';
+import { decisionCases } from '../../conformance/other-subjects/library-cases/cases/decision-cases.ts';
 import { violatedBy } from '../vectors/play-decisions.ts';
 
 /** Mutants whose change no operation can show, with the reason. */

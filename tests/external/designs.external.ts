@@ -6,10 +6,10 @@
  */
 import { withLimitedListeners } from '../../adapters/reference/limited-listeners.ts';
 import type { NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';
-import { playedClients } from '../../conformance/emulated-clients/clients.ts';
 import { designs } from '../../conformance/mutants/messages/designs.ts';
 import { type Limitation, withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
+import { playedClients } from '../../conformance/testkit/emulated-clients/clients.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { at } from '../real-clients/features/generated-brokers.ts';

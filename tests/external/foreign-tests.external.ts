@@ -12,7 +12,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { withCommit, withoutCommit } from '../../conformance/ledger/measured-commit.ts';
+import { withCommit, withoutCommit } from '../../conformance/reports/traceability/measured-commit.ts';
 import { prepareFranzGo, runFranzGo } from '../foreign-tests/franz-go.ts';
 import { prepareJavaClients, runJavaClients } from '../foreign-tests/java-clients.ts';
 import type { Outcome } from '../foreign-tests/outcome.ts';

@@ -7,18 +7,22 @@
  *         them. The real applications run on those that pass, or with `--all` on each one.
  */
 import { parseArgs } from 'node:util';
-import { hasFailed } from '../../conformance/attempts.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { Permits } from '../../conformance/driver/permits.ts';
 import type { Session } from '../../conformance/driver/subject/session.ts';
-import { playedClients } from '../../conformance/emulated-clients/clients.ts';
-import { columnCase } from '../../conformance/emulated-clients/column-case.ts';
-import type { ClientFeature } from '../../conformance/emulated-clients/columns.ts';
-import { formsOf } from '../../conformance/emulated-clients/forms.ts';
-import { decoded, type RecordedRequest, recordings } from '../../conformance/emulated-clients/recorded.ts';
-import { recordedCase } from '../../conformance/emulated-clients/recorded-case.ts';
+import { hasFailed } from '../../conformance/judging/attempts.ts';
 import type { StructChange } from '../../conformance/mutants/messages/struct-changes.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
+import { playedClients } from '../../conformance/testkit/emulated-clients/clients.ts';
+import { columnCase } from '../../conformance/testkit/emulated-clients/column-case.ts';
+import type { ClientFeature } from '../../conformance/testkit/emulated-clients/columns.ts';
+import { formsOf } from '../../conformance/testkit/emulated-clients/forms.ts';
+import {
+  decoded,
+  type RecordedRequest,
+  recordings,
+} from '../../conformance/testkit/emulated-clients/recorded.ts';
+import { recordedCase } from '../../conformance/testkit/emulated-clients/recorded-case.ts';
 import { buildBatch, parseBatches, specOf } from '../../conformance/wire/batch.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { errorCodes } from '../../spec/protocol/errors.ts';

@@ -1,5 +1,5 @@
 /** The page with the results of `real-bugs.external.ts`. */
-import { withCommit } from '../../conformance/ledger/measured-commit.ts';
+import { withCommit } from '../../conformance/reports/traceability/measured-commit.ts';
 import { type RealBug, realBugs } from './real-bugs.ts';
 import { unseenBugs } from './unseen-bugs.ts';
 

@@ -8,8 +8,8 @@
 
 import { exitCodes } from '../../cli/exit.ts';
 import { withSubject } from '../../cli/subjects/own-subject.ts';
-import { soak } from '../../conformance/campaigns/soak/soak.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { soak } from '../../conformance/soak/soak.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 
 const runs = [

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { Permits } from '../../conformance/driver/permits.ts';
+import type { Report } from '../../conformance/judging/result.ts';
 import { readMutants } from '../../conformance/mutants/source/catalogue.ts';
 import { accountLines } from '../../conformance/reports/account-text.ts';
-import type { Report } from '../../conformance/result.ts';
 import { mutantEnvironment } from '../support/mutant-processes.ts';
 import { everyNth } from '../support/sim-run.ts';
 

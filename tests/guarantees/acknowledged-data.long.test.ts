@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { CaseEnded } from '../../conformance/driver/endings.ts';
+import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
@@ -14,7 +15,6 @@ import { deleteRecords } from '../../conformance/testkit/admin/delete-records.ts
 import { storeOffsets } from '../../conformance/testkit/groups/committed-offsets.ts';
 import { wallClock } from '../../conformance/testkit/records/appends.ts';
 import { batch, records } from '../../conformance/testkit/records/batches.ts';
-import { assess } from '../../conformance/verdict/assessment.ts';
 import { openEqualNodes } from '../support/equal-nodes.ts';
 import { allProfiles, simRun } from '../support/sim-run.ts';
 

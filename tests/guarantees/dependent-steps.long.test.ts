@@ -6,20 +6,20 @@
 
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { ClusterWatch } from '../../conformance/acknowledged/state/cluster-watch.ts';
-import { refusal } from '../../conformance/client/proxy/answers.ts';
+import { ClusterWatch } from '../../conformance/judging/acknowledged/state/cluster-watch.ts';
+import { faultsByKind } from '../../conformance/judging/timeline/fault-counts.ts';
+import { assess } from '../../conformance/judging/verdict/assessment.ts';
+import { decidingCases } from '../../conformance/judging/verdict/deciding-cases.ts';
 import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
 import { changesRecords, oneOffsetForEachBatch } from '../../conformance/mutants/messages/defects.ts';
 import { asReal } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { withNumbers } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
+import { refusal } from '../../conformance/other-subjects/client-cases/proxy/answers.ts';
 import { cellsOf } from '../../conformance/reports/client-cells.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
-import { faultsByKind } from '../../conformance/timeline/fault-counts.ts';
-import { assess } from '../../conformance/verdict/assessment.ts';
-import { decidingCases } from '../../conformance/verdict/deciding-cases.ts';
 import { parseBatches } from '../../conformance/wire/batch.ts';
 import * as code from '../../spec/protocol/generated/error-codes.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';

@@ -7,18 +7,18 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { attemptsOf } from '../../conformance/attempts.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
+import { attemptsOf } from '../../conformance/judging/attempts.ts';
+import { caseName } from '../../conformance/judging/result.ts';
+import { assess } from '../../conformance/judging/verdict/assessment.ts';
+import { resultAcrossRuns } from '../../conformance/judging/verdict/result-of.ts';
 import {
   asReal,
   onThreeBrokers,
   withLatency,
   withStall,
 } from '../../conformance/mutants/messages/disturbed-subject.ts';
-import { caseName } from '../../conformance/result.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { assess } from '../../conformance/verdict/assessment.ts';
-import { resultAcrossRuns } from '../../conformance/verdict/result-of.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { loadInThread } from '../support/mutant-in-thread.ts';
 import {

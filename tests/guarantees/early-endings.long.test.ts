@@ -6,10 +6,10 @@ import { expect, test } from 'vitest';
 import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { makeExpect } from '../../conformance/driver/checks/expectations.ts';
+import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
-import { assess } from '../../conformance/verdict/assessment.ts';
 import { allProfiles, isThorough, repeating, seed, simRun } from '../support/sim-run.ts';
 import { Witness } from './witness.ts';
 

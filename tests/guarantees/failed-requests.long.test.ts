@@ -6,13 +6,13 @@
  */
 import { describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { columnOf } from '../../conformance/emulated-clients/columns.ts';
+import { assess } from '../../conformance/judging/verdict/assessment.ts';
+import { checkedState } from '../../conformance/judging/verdict/case-outcomes.ts';
 import { withNumbers, withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
+import { columnOf } from '../../conformance/testkit/emulated-clients/columns.ts';
 import { batch } from '../../conformance/testkit/records/batches.ts';
-import { assess } from '../../conformance/verdict/assessment.ts';
-import { checkedState } from '../../conformance/verdict/case-outcomes.ts';
 import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts';
 import { joinBytes } from '../../conformance/wire/bytes.ts';
 import { errorCodes } from '../../spec/protocol/errors.ts';

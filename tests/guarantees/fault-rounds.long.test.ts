@@ -3,14 +3,14 @@ import { expect, test } from 'vitest';
 import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
+import { drawRoundGroups, outdatedVoter, roundValues } from '../../conformance/faults/rounds/round.ts';
+import { faultsText } from '../../conformance/judging/timeline/fault-counts.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { faultRounds, majorities } from '../../conformance/properties/models/fault-rounds.ts';
 import { roundsCase, savedCase } from '../../conformance/properties/scenarios/model-case.ts';
 import { selectCases } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { drawRoundGroups, outdatedVoter, roundValues } from '../../conformance/situations/rounds/round.ts';
-import { faultsText } from '../../conformance/timeline/fault-counts.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import { seed, simRun } from '../support/sim-run.ts';
 

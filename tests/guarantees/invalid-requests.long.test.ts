@@ -4,8 +4,8 @@
 
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { isCutShort, isViolation, triggerIn } from '../../conformance/checks/checks.ts';
-import { errorsIn } from '../../conformance/checks/exchanges.ts';
+import { isCutShort, isViolation, triggerIn } from '../../conformance/judging/diagnosis/checks.ts';
+import { errorsIn } from '../../conformance/judging/diagnosis/exchanges.ts';
 import { unlessInvalid } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { decodeResponse } from '../../conformance/wire/request.ts';

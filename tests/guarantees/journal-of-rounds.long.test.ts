@@ -1,12 +1,12 @@
 /** Tests what the journal finds in rounds of faults, and that a report can be judged again from it. */
 import { expect, test } from 'vitest';
+import { simplestRound } from '../../conformance/faults/rounds/round.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { faultRounds } from '../../conformance/properties/models/fault-rounds.ts';
 import { savedCase } from '../../conformance/properties/scenarios/model-case.ts';
 import { recordingEvidence } from '../../conformance/reports/evidence-recording.ts';
 import { recheck } from '../../conformance/runner/execution/recording/recheck.ts';
-import { simplestRound } from '../../conformance/situations/rounds/round.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import { simRun } from '../support/sim-run.ts';
 

@@ -5,8 +5,8 @@
  */
 import { describe, expect, test } from 'vitest';
 import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
+import { knownFaults } from '../../conformance/judging/verdict/known-faults.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
-import { knownFaults } from '../../conformance/verdict/known-faults.ts';
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import { everyNth, repeating, seed, simRun } from '../support/sim-run.ts';
 

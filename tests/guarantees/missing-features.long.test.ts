@@ -6,14 +6,14 @@
 
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { isEnforced } from '../../conformance/claims.ts';
+import { isEnforced } from '../../conformance/judging/claims.ts';
+import { assess } from '../../conformance/judging/verdict/assessment.ts';
+import { decidingCases } from '../../conformance/judging/verdict/deciding-cases.ts';
 import { drawableLimitations, limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
 import { smallFaults } from '../../conformance/mutants/messages/faults.ts';
 import { withNumbers } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { assess } from '../../conformance/verdict/assessment.ts';
-import { decidingCases } from '../../conformance/verdict/deciding-cases.ts';
 import { requirementIds, requirements } from '../../spec/requirements/index.ts';
 import { briefly } from '../../tools/mutants/limited/limited-run.ts';
 import { isrClaims } from '../support/equal-nodes.ts';

@@ -6,10 +6,11 @@
 
 import { describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { attemptsOf } from '../../conformance/attempts.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { promised } from '../../conformance/driver/waits.ts';
+import { attemptsOf } from '../../conformance/judging/attempts.ts';
+import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import {
   asReal,
   withOneError,
@@ -17,7 +18,6 @@ import {
 } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { partitionsOf } from '../../conformance/testkit/cluster/internal-topics.ts';
-import { assess } from '../../conformance/verdict/assessment.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import {
   allProfiles,

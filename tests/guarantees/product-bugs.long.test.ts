@@ -7,7 +7,7 @@
 import { describe, expect, test } from 'vitest';
 import { withLimits } from '../../adapters/common/limits.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { failedChecks } from '../../conformance/attempts.ts';
+import { failedChecks } from '../../conformance/judging/attempts.ts';
 import { asReal, nameOfCall } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { compare } from '../../conformance/reports/baseline/baseline.ts';

@@ -1,5 +1,5 @@
 /** Bugs that other brokers have had, as layers before the simulated reference. */
-import { refusal } from '../../conformance/client/proxy/answers.ts';
+
 import { rowsOf } from '../../conformance/driver/client/destinations.ts';
 import type { Sent } from '../../conformance/driver/security/refusals.ts';
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
@@ -7,6 +7,7 @@ import { withChangedMessages } from '../../conformance/mutants/messages/changed-
 import { nameOfCall } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { type Limitation, withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { storedRetry } from '../../conformance/mutants/messages/wrong-data.ts';
+import { refusal } from '../../conformance/other-subjects/client-cases/proxy/answers.ts';
 import { readBatches } from '../../conformance/wire/batch.ts';
 import { decodeRequest } from '../../conformance/wire/request.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';

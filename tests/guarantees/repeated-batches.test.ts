@@ -1,8 +1,8 @@
 /** Tests which requirement the workload names when a broker stores a repeated batch again. */
 import { expect, test } from 'vitest';
-import { plainState } from '../../conformance/situations/states.ts';
-import { KnownLog } from '../../conformance/situations/workload/known-log.ts';
-import { afterLoss, afterRestart } from '../../conformance/situations/workload/rules.ts';
+import { plainState } from '../../conformance/faults/states.ts';
+import { KnownLog } from '../../conformance/faults/workload/known-log.ts';
+import { afterLoss, afterRestart } from '../../conformance/faults/workload/rules.ts';
 
 test.each([
   [undefined, 'IDM-007', afterRestart('RCV-001')],

@@ -4,12 +4,12 @@
  */
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { refusal } from '../../conformance/client/proxy/answers.ts';
+import { needsRetry } from '../../conformance/judging/verdict/result-of.ts';
 import { asReal } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { withNumbers } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
+import { refusal } from '../../conformance/other-subjects/client-cases/proxy/answers.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
-import { needsRetry } from '../../conformance/verdict/result-of.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { runCase } from '../support/one-case.ts';
 import {

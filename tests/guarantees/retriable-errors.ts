@@ -4,13 +4,17 @@
  */
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
-import type { Claims } from '../../conformance/claims.ts';
-import { type ErrorName, errorsIn, refusal } from '../../conformance/client/proxy/answers.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
+import type { Claims } from '../../conformance/judging/claims.ts';
+import type { CaseResult } from '../../conformance/judging/result.ts';
 import { withChangedMessages } from '../../conformance/mutants/messages/changed-messages.ts';
 import { retriableErrors } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import type { Limitation } from '../../conformance/mutants/messages/limitation.ts';
-import type { CaseResult } from '../../conformance/result.ts';
+import {
+  type ErrorName,
+  errorsIn,
+  refusal,
+} from '../../conformance/other-subjects/client-cases/proxy/answers.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { seed, simRun } from '../support/sim-run.ts';
 

@@ -7,15 +7,15 @@
 import { describe, expect, test } from 'vitest';
 import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { attemptsOf, failedChecks, hasFailed } from '../../conformance/attempts.ts';
+import { attemptsOf, failedChecks, hasFailed } from '../../conformance/judging/attempts.ts';
+import { checkedState } from '../../conformance/judging/verdict/case-outcomes.ts';
+import { resultAcrossRuns } from '../../conformance/judging/verdict/result-of.ts';
 import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
 import { asReal, withLateRequests, withStall } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { withNumbers, withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { acknowledgedFencedWrite, lostCommit } from '../../conformance/mutants/messages/wrong-data.ts';
 import { compare } from '../../conformance/reports/baseline/baseline.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
-import { checkedState } from '../../conformance/verdict/case-outcomes.ts';
-import { resultAcrossRuns } from '../../conformance/verdict/result-of.ts';
 import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts';
 import { joinBytes } from '../../conformance/wire/bytes.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';

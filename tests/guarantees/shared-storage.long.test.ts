@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { withLimits } from '../../adapters/common/limits.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { isViolation } from '../../conformance/checks/checks.ts';
+import { isViolation } from '../../conformance/judging/diagnosis/checks.ts';
 import { withChangedMessages } from '../../conformance/mutants/messages/changed-messages.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';

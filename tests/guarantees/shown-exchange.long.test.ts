@@ -3,7 +3,7 @@
  */
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { failedChecks } from '../../conformance/attempts.ts';
+import { failedChecks } from '../../conformance/judging/attempts.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { openEqualNodes } from '../support/equal-nodes.ts';
 import { runCase } from '../support/one-case.ts';

@@ -6,13 +6,13 @@
 import { expect, test } from 'vitest';
 import { openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { isViolation } from '../../conformance/checks/checks.ts';
+import { situationNames, situations } from '../../conformance/faults/situations.ts';
+import { isViolation } from '../../conformance/judging/diagnosis/checks.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { readMutants } from '../../conformance/mutants/source/catalogue.ts';
 import { selectCases } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { situationNames, situations } from '../../conformance/situations/situations.ts';
 import { PREFERRED_LEADER_NOT_AVAILABLE } from '../../spec/protocol/generated/error-codes.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import {

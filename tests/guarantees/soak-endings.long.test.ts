@@ -5,10 +5,10 @@
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { soakSummary } from '../../cli/soak-summary.ts';
-import { soakCluster } from '../../conformance/campaigns/soak/soak.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
+import { soakCluster } from '../../conformance/soak/soak.ts';
 import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts';
 import { joinBytes } from '../../conformance/wire/bytes.ts';
 import { errorCodes } from '../../spec/protocol/errors.ts';

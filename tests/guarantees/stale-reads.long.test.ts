@@ -1,7 +1,7 @@
 /** Tests that a replaced record is called a loss only if the partition lacks it. */
 import { expect, test } from 'vitest';
 import { openMutant } from '../../adapters/reference/mutant-adapter.ts';
-import { isViolation } from '../../conformance/checks/checks.ts';
+import { isViolation } from '../../conformance/judging/diagnosis/checks.ts';
 import { readMutants } from '../../conformance/mutants/source/catalogue.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import pause from '../../conformance/suites/situations/pause.case.ts';

@@ -3,10 +3,10 @@
  * fault.
  */
 import { describe, expect, test, vi } from 'vitest';
-import { isViolation } from '../../conformance/checks/checks.ts';
+import { questions } from '../../conformance/faults/questions.ts';
+import { isViolation } from '../../conformance/judging/diagnosis/checks.ts';
 import { withNumbers, withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
-import { questions } from '../../conformance/situations/questions.ts';
 import kill from '../../conformance/suites/situations/kill.case.ts';
 import { REQUEST_TIMED_OUT } from '../../spec/protocol/generated/error-codes.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';

@@ -6,9 +6,9 @@
 
 import { describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { attemptsOf } from '../../conformance/attempts.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { promised } from '../../conformance/driver/waits.ts';
+import { attemptsOf } from '../../conformance/judging/attempts.ts';
 import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
 import { nameOfCall } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { withNumbers } from '../../conformance/mutants/messages/limitation.ts';

@@ -5,6 +5,7 @@
 
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { passesNeeded } from '../../conformance/judging/verdict/comparison.ts';
 import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
 import { asReal } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { withNumbers, withRows } from '../../conformance/mutants/messages/limitation.ts';
@@ -16,7 +17,6 @@ import {
   skippedFirstBatch,
   storedRetry,
 } from '../../conformance/mutants/messages/wrong-data.ts';
-import { passesNeeded } from '../../conformance/verdict/comparison.ts';
 import { INVALID_REPLICATION_FACTOR } from '../../spec/protocol/generated/error-codes.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import { runCase } from '../support/one-case.ts';

@@ -9,13 +9,13 @@
  */
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseContext, CaseDefinition } from '../../conformance/case.ts';
-import { changesNothing } from '../../conformance/checks/dependence.ts';
-import { errorsIn } from '../../conformance/checks/exchanges.ts';
-import type { Claims } from '../../conformance/claims.ts';
 import type { Outcome } from '../../conformance/driver/checks/expect.ts';
 import { show } from '../../conformance/driver/checks/values.ts';
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
 import { framed } from '../../conformance/driver/subject/session.ts';
+import type { Claims } from '../../conformance/judging/claims.ts';
+import { changesNothing } from '../../conformance/judging/diagnosis/dependence.ts';
+import { errorsIn } from '../../conformance/judging/diagnosis/exchanges.ts';
 import {
   unlessInvalid,
   withBody,

@@ -7,13 +7,13 @@
  * Errors  exit code 1 if the bug loses no record.
  */
 import { fileURLToPath } from 'node:url';
-import type { Step } from '../../conformance/model/explore.ts';
-import { checkReplication, smallBounds } from '../../conformance/model/replication/model.ts';
-import { sentenceOf, stateLines } from '../../conformance/model/replication/sentences.ts';
-import { invariants, type State } from '../../conformance/model/replication/state.ts';
-import { type VariantName, variants } from '../../conformance/model/replication/variants.ts';
 import { readBugs } from '../../conformance/mutants/source/catalogue.ts';
 import { replaceWhenLoaded } from '../../conformance/mutants/source/replace-when-loaded.ts';
+import type { Step } from '../../spec/model-checker/explore.ts';
+import { checkReplication, smallBounds } from '../../spec/model-checker/replication/model.ts';
+import { sentenceOf, stateLines } from '../../spec/model-checker/replication/sentences.ts';
+import { invariants, type State } from '../../spec/model-checker/replication/state.ts';
+import { type VariantName, variants } from '../../spec/model-checker/replication/variants.ts';
 
 /** The shortest way of these rules to lose a record. */
 export function counterexampleOf(name: VariantName): readonly Step<State>[] {

@@ -11,17 +11,7 @@
  *         model.
  * Errors  none: what a replica refuses has no effect.
  */
-import type { Step } from '../../conformance/model/explore.ts';
-import {
-  type Bounds,
-  type Entry,
-  initialState,
-  members,
-  none,
-  type Replica,
-  type State,
-  setOf,
-} from '../../conformance/model/replication/state.ts';
+
 import { MetadataDelta } from '../../reference/cluster/metadata/delta.ts';
 import type { Messages } from '../../reference/core/protocol/codec.ts';
 import { partitionLeaderEpoch, sizeInBytes } from '../../reference/core/records/batch-header.ts';
@@ -31,6 +21,17 @@ import { Partition } from '../../reference/partitions/replication/partition.ts';
 import { batchesIn } from '../../reference/simulation/checks/replica-checks.ts';
 import { compression } from '../../reference/testing/disk-log.ts';
 import { batchOf, ReplicaRig } from '../../reference/testing/replica-rig.ts';
+import type { Step } from '../../spec/model-checker/explore.ts';
+import {
+  type Bounds,
+  type Entry,
+  initialState,
+  members,
+  none,
+  type Replica,
+  type State,
+  setOf,
+} from '../../spec/model-checker/replication/state.ts';
 
 const TOPIC = { name: 'orders', id: '0000000000000000000000000000000a' };
 const CONFIG = {

@@ -3,8 +3,8 @@
  * on the simulated reference, in the mode and release that the test needs.
  */
 import { test } from 'vitest';
+import { coreMechanisms } from '../../conformance/judging/verdict/core-faults.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
-import { coreMechanisms } from '../../conformance/verdict/core-faults.ts';
 import { batchesOf } from '../../tools/start/batches.ts';
 import tests from '../../tools/start/generated/tests.json' with { type: 'json' };
 import { expectPasses } from './expect-passes.ts';

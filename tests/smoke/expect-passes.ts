@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import type { CaseResult } from '../../conformance/result.ts';
+import type { CaseResult } from '../../conformance/judging/result.ts';
 import type { Batch } from '../../tools/start/batches.ts';
 import { runBatch } from '../../tools/start/run-batch.ts';
 import { lineOf } from '../support/sim-run.ts';

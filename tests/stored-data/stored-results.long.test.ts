@@ -11,12 +11,12 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import { afterAll, expect, test } from 'vitest';
 import { emptyBaseline, readBaseline } from '../../cli/io/baseline-file.ts';
 import { readReport } from '../../cli/io/read-report.ts';
+import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { scenarioSchema } from '../../conformance/properties/scenarios/models.ts';
 import { compare, marked } from '../../conformance/reports/baseline/baseline.ts';
 import { changed } from '../../conformance/reports/baseline/changed-baseline.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { ended } from '../../conformance/runner/testing/made-results.ts';
-import { assess } from '../../conformance/verdict/assessment.ts';
 import { start } from '../support/children.ts';
 
 const here = import.meta.dirname;

@@ -3,8 +3,8 @@
  * Method  written exchanges, one each millisecond.
  */
 import { expect, test } from 'vitest';
-import { brokenInvariants } from '../../conformance/client/invariants/invariants.ts';
-import { refusal } from '../../conformance/client/proxy/answers.ts';
+import { brokenInvariants } from '../../conformance/other-subjects/client-cases/invariants/invariants.ts';
+import { refusal } from '../../conformance/other-subjects/client-cases/proxy/answers.ts';
 import { buildBatch } from '../../conformance/wire/batch.ts';
 
 const ofPartition = (row, list = 'topics') => ({

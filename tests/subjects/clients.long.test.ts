@@ -5,12 +5,16 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runSubject } from '../../cli/run/run-subject.ts';
-import { clientCases } from '../../conformance/client/client-cases.ts';
-import { distinctFaults, faultTable, isErrorOrOutage } from '../../conformance/client/fuzz/fault-table.ts';
 import { clientFeatures } from '../../conformance/driver/subject/client-adapter.ts';
+import { shortened } from '../../conformance/judging/timeline/account.ts';
+import { clientCases } from '../../conformance/other-subjects/client-cases/client-cases.ts';
+import {
+  distinctFaults,
+  faultTable,
+  isErrorOrOutage,
+} from '../../conformance/other-subjects/client-cases/fuzz/fault-table.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
-import { shortened } from '../../conformance/timeline/account.ts';
 import { decodeResponse } from '../../conformance/wire/request.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { everyNth, isThorough, limits, lineOf, lotOf } from '../support/sim-run.ts';
@@ -125,7 +129,7 @@ test.each([
   expect(exitCode).toBe(2);
 });
 
-const example = join(root, 'conformance/client/example/adapter.ts');
+const example = join(root, 'conformance/other-subjects/client-cases/example/adapter.ts');
 // A run kills its adapters, and Node.js writes its compile cache only at a normal exit.
 beforeAll(() => void spawnSync(process.execPath, [example]));
 

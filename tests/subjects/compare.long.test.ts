@@ -6,12 +6,12 @@
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { requirementsAbout } from '../../cli/compare/comparison-text.ts';
-import { Comparison, sequencesOf, withRecorders } from '../../conformance/campaigns/compare/compare.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
 import { Transcript } from '../../conformance/driver/client/transcript.ts';
 import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
 import { withChangedMessages } from '../../conformance/mutants/messages/changed-messages.ts';
+import { Comparison, sequencesOf, withRecorders } from '../../conformance/properties/compare/compare.ts';
 import { generatedApis, lanes } from '../../conformance/properties/requests/lanes.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { whyFree } from '../../spec/free-fields.ts';

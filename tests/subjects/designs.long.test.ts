@@ -5,7 +5,7 @@
  */
 import { expect, test } from 'vitest';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
-import { isViolation } from '../../conformance/checks/checks.ts';
+import { isViolation } from '../../conformance/judging/diagnosis/checks.ts';
 import { designs } from '../../conformance/mutants/messages/designs.ts';
 import { loadCases, loadSuite } from '../../conformance/runner/suite.ts';
 import { NOT_COORDINATOR, REQUEST_TIMED_OUT } from '../../spec/protocol/generated/error-codes.ts';

@@ -11,6 +11,8 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { endingText } from '../../cli/run/run-ending.ts';
 import { type RunRequest, runSubject } from '../../cli/run/run-subject.ts';
+import { assess } from '../../conformance/judging/verdict/assessment.ts';
+import { featureOfResult, isFirstTest } from '../../conformance/judging/verdict/first-tests.ts';
 import { ignoredFeatures } from '../../conformance/mutants/messages/features.ts';
 import { featureLine, featureTable } from '../../conformance/reports/feature-table.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
@@ -20,8 +22,6 @@ import { countsOf, statementOf } from '../../conformance/reports/statement.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
 import { selectCases } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { assess } from '../../conformance/verdict/assessment.ts';
-import { featureOfResult, isFirstTest } from '../../conformance/verdict/first-tests.ts';
 import { featureOf } from '../../spec/features/index.ts';
 import { everyNth, isThorough, lotOf, repeating } from '../support/sim-run.ts';
 

@@ -5,7 +5,8 @@
  */
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { isViolation } from '../../conformance/checks/checks.ts';
+import { isViolation } from '../../conformance/judging/diagnosis/checks.ts';
+import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { withChangedMessages } from '../../conformance/mutants/messages/changed-messages.ts';
 import type { Limitation } from '../../conformance/mutants/messages/limitation.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
@@ -17,7 +18,6 @@ import {
   variedFields,
   wholeRequestFields,
 } from '../../conformance/testkit/requests/request-fields.ts';
-import { assess } from '../../conformance/verdict/assessment.ts';
 import { defaultOf } from '../../conformance/wire/schema.ts';
 import { allProfiles, everyNth, limits, lineOf, simRun } from '../support/sim-run.ts';
 

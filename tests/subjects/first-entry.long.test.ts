@@ -8,11 +8,11 @@
 
 import { expect, test } from 'vitest';
 import { chanceOf } from '../../conformance/driver/chance.ts';
-import { columnCase } from '../../conformance/emulated-clients/column-case.ts';
-import { clientFeatures, columnOf } from '../../conformance/emulated-clients/columns.ts';
 import { cellsOf } from '../../conformance/reports/client-cells.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
+import { columnCase } from '../../conformance/testkit/emulated-clients/column-case.ts';
+import { clientFeatures, columnOf } from '../../conformance/testkit/emulated-clients/columns.ts';
 import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts';
 import { joinBytes } from '../../conformance/wire/bytes.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';

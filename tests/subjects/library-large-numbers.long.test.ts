@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { checkedState } from '../../conformance/verdict/case-outcomes.ts';
+import { checkedState } from '../../conformance/judging/verdict/case-outcomes.ts';
 import { buildBatch, parseBatches, specOf } from '../../conformance/wire/batch.ts';
 import { toBase64 } from '../../conformance/wire/bytes.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';

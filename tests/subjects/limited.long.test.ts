@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { defineCase } from '../../conformance/case.ts';
-import { isViolation } from '../../conformance/checks/checks.ts';
+import { isViolation } from '../../conformance/judging/diagnosis/checks.ts';
 import { drawableLimitations, drawLimitations } from '../../conformance/mutants/messages/catalogue.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { loadCases, loadSuite } from '../../conformance/runner/suite.ts';

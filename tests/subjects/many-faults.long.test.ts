@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { limitationsOf } from '../../adapters/reference/limited-adapter.ts';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { isViolation } from '../../conformance/checks/checks.ts';
+import { isViolation } from '../../conformance/judging/diagnosis/checks.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { VersionProbe } from '../../conformance/runner/execution/version-probe.ts';

@@ -7,6 +7,7 @@
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { defineCase } from '../../conformance/case.ts';
+import { brokenFeatures } from '../../conformance/judging/verdict/first-tests.ts';
 import { asReal } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { withNumbers, withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
@@ -14,7 +15,6 @@ import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { sendFetch } from '../../conformance/testkit/records/waiting-fetch.ts';
-import { brokenFeatures } from '../../conformance/verdict/first-tests.ts';
 import { buildBatch, parseBatches, specOf } from '../../conformance/wire/batch.ts';
 import { decodeRequest } from '../../conformance/wire/request.ts';
 import { GROUP_ID_NOT_FOUND, REBALANCE_IN_PROGRESS } from '../../spec/protocol/generated/error-codes.ts';

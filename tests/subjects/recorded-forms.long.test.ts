@@ -1,10 +1,10 @@
 /** Each form that a real client has sent is also sent by a case of the profile `protocol`. */
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { clientFeatures } from '../../conformance/emulated-clients/columns.ts';
-import { formsOf } from '../../conformance/emulated-clients/forms.ts';
-import { decoded, recordings } from '../../conformance/emulated-clients/recorded.ts';
-import { recordedCase } from '../../conformance/emulated-clients/recorded-case.ts';
+import { clientFeatures } from '../../conformance/testkit/emulated-clients/columns.ts';
+import { formsOf } from '../../conformance/testkit/emulated-clients/forms.ts';
+import { decoded, recordings } from '../../conformance/testkit/emulated-clients/recorded.ts';
+import { recordedCase } from '../../conformance/testkit/emulated-clients/recorded-case.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { simRun } from '../support/sim-run.ts';
 import { tapped } from '../support/tapped.ts';

@@ -3,10 +3,10 @@ import { globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { stdioAdapter } from '../../adapters/stdio/stdio-adapter.ts';
-import { defineLibraryCase } from '../../conformance/library/library-case.ts';
-import type { RecordedExample } from '../../conformance/library/recorded-examples.ts';
+import { judge } from '../../conformance/judging/verdict/attempt.ts';
+import { defineLibraryCase } from '../../conformance/other-subjects/library-cases/library-case.ts';
+import type { RecordedExample } from '../../conformance/other-subjects/library-cases/recorded-examples.ts';
 import { performCase } from '../../conformance/runner/execution/perform-case.ts';
-import { judge } from '../../conformance/verdict/attempt.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 
 interface RunnerCheck {

@@ -11,10 +11,10 @@ import { endingText } from '../../cli/run/run-ending.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { described } from '../../cli/subjects/stated-facts.ts';
 import { anyAdapterFor } from '../../cli/subjects/subjects.ts';
+import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { formats } from '../../conformance/reports/formats/formats.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
-import { assess } from '../../conformance/verdict/assessment.ts';
 import { advertisedVersions } from '../../spec/protocol/api-keys.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ktck-running-'));

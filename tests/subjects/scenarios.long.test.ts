@@ -11,6 +11,8 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { CaseEnded, unexpected } from '../../conformance/driver/endings.ts';
+import { afterRestart } from '../../conformance/faults/rounds/requirements.ts';
+import { faultChecks, workloadChecks } from '../../conformance/faults/table.ts';
 import { faultRounds } from '../../conformance/properties/models/fault-rounds.ts';
 import { drawSteps, shrinkSteps } from '../../conformance/properties/scenarios/draw.ts';
 import { between, listOf } from '../../conformance/properties/scenarios/fields.ts';
@@ -18,8 +20,6 @@ import { hasFaults, kindsOf, scenarioOf, stepKind } from '../../conformance/prop
 import { drawnCase, savedCase } from '../../conformance/properties/scenarios/model-case.ts';
 import { models, scenarioSchema } from '../../conformance/properties/scenarios/models.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
-import { afterRestart } from '../../conformance/situations/rounds/requirements.ts';
-import { faultChecks, workloadChecks } from '../../conformance/situations/table.ts';
 import { allProfiles, lineOf, simRun } from '../support/sim-run.ts';
 
 const isScenario = new Ajv2020().compile(scenarioSchema());
@@ -56,9 +56,9 @@ const isMixed = ({ name }) => name.startsWith('mixed');
 
 test('the mixed models declare every requirement that a rare step may check', () => {
   const cwd = join(import.meta.dirname, '../../conformance');
-  const files = globSync('{situations,properties/models/mixed}/**/*.ts', {
+  const files = globSync('{faults,properties/models/mixed}/**/*.ts', {
     cwd,
-    exclude: ['situations/rounds/**'],
+    exclude: ['faults/rounds/**'],
   });
   const source = files.map((file) => readFileSync(join(cwd, file), 'utf8')).join();
   // The runner takes the requirement of a wait without its declaration.
@@ -72,7 +72,7 @@ test('the mixed models declare every requirement that a rare step may check', ()
 });
 
 test('the rounds of faults declare every requirement that they compare', () => {
-  const cwd = join(import.meta.dirname, '../../conformance/situations/rounds');
+  const cwd = join(import.meta.dirname, '../../conformance/faults/rounds');
   const files = globSync('**/*.ts', { cwd, exclude: ['requirements.ts', '*.test.ts'] });
   const source = files.map((file) => readFileSync(join(cwd, file), 'utf8')).join();
   const compared = [...source.matchAll(/'((?!ACK)[A-Z]+-\d{3})'/g)].map(([, id]) => id);

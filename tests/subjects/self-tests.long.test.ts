@@ -5,8 +5,8 @@
 import { describe, expect, test } from 'vitest';
 import { selfTestAdapter } from '../../adapters/reference/limited-adapter.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
-import type { CaseResult } from '../../conformance/result.ts';
-import { assess } from '../../conformance/verdict/assessment.ts';
+import type { CaseResult } from '../../conformance/judging/result.ts';
+import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { briefSuite, lineOf, simRun } from '../support/sim-run.ts';
 

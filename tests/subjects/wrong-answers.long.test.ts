@@ -8,10 +8,10 @@ import { describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { defineCase } from '../../conformance/case.ts';
 import { noTopic } from '../../conformance/driver/topics/topics.ts';
+import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { withChangedMessages } from '../../conformance/mutants/messages/changed-messages.ts';
 import { WrongAnswers } from '../../conformance/mutants/messages/wrong-answers.ts';
 import { unusableAnswers } from '../../conformance/runner/execution/unusable-answers.ts';
-import { assess } from '../../conformance/verdict/assessment.ts';
 import {
   allProfiles,
   briefSuite,

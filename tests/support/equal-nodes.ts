@@ -3,8 +3,8 @@
  * and power loss.
  */
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import type { Claims } from '../../conformance/claims.ts';
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Claims } from '../../conformance/judging/claims.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 
 export const isrClaims: Claims = { profiles: ['protocol', 'isr'], release: newestRelease };

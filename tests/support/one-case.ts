@@ -1,13 +1,13 @@
 /** Runs one case on a simulated subject, which the runner takes for real processes. */
 
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { CaseResult } from '../../conformance/judging/result.ts';
+import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { asReal, nameOfCall } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import type { Limitation } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
-import type { CaseResult } from '../../conformance/result.ts';
 import type { RunOptions } from '../../conformance/runner/execution/run-options.ts';
-import { assess } from '../../conformance/verdict/assessment.ts';
 import { isrClaims } from './equal-nodes.ts';
 import { briefSuite, simRun } from './sim-run.ts';
 

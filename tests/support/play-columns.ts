@@ -1,10 +1,10 @@
 /** Runs the cases of some columns of the table of clients. */
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
-import { columnCase } from '../../conformance/emulated-clients/column-case.ts';
-import type { ClientFeature } from '../../conformance/emulated-clients/columns.ts';
+import type { ClientCell } from '../../conformance/judging/result.ts';
 import { cellOf } from '../../conformance/reports/client-cells.ts';
-import type { ClientCell } from '../../conformance/result.ts';
 import type { RunOptions } from '../../conformance/runner/execution/run-options.ts';
+import { columnCase } from '../../conformance/testkit/emulated-clients/column-case.ts';
+import type { ClientFeature } from '../../conformance/testkit/emulated-clients/columns.ts';
 import { simRun } from './sim-run.ts';
 
 export async function playColumns(

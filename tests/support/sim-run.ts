@@ -2,10 +2,10 @@
 
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
-import type { Claims } from '../../conformance/claims.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
-import type { CaseResult } from '../../conformance/result.ts';
+import type { Claims } from '../../conformance/judging/claims.ts';
+import type { CaseResult } from '../../conformance/judging/result.ts';
 import type { RunListener, RunOptions } from '../../conformance/runner/execution/run-options.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import { Run, type RunOutcome } from '../../conformance/runner/scheduling/run.ts';

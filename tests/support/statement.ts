@@ -3,12 +3,12 @@
  * compatibility statement.
  */
 
-import type { Claims } from '../../conformance/claims.ts';
+import type { Claims } from '../../conformance/judging/claims.ts';
+import type { CaseResult, Report } from '../../conformance/judging/result.ts';
+import { decidingCases } from '../../conformance/judging/verdict/deciding-cases.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { type Standing, statementOf } from '../../conformance/reports/statement.ts';
-import type { CaseResult, Report } from '../../conformance/result.ts';
 import { summarise } from '../../conformance/runner/summary.ts';
-import { decidingCases } from '../../conformance/verdict/deciding-cases.ts';
 
 interface Stated {
   readonly exitCode: number;

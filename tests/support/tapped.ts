@@ -1,6 +1,6 @@
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
 import { fromBase64 } from '../../conformance/driver/subject/perform.ts';
-import type { DecodedRequest } from '../../conformance/emulated-clients/forms.ts';
+import type { DecodedRequest } from '../../conformance/testkit/emulated-clients/forms.ts';
 import { decodeRequest } from '../../conformance/wire/request.ts';
 import { WireError } from '../../conformance/wire/wire-error.ts';
 

@@ -1,9 +1,9 @@
 /** The rules for a round of the cleaner accept every round that Apache Kafka's cleaner has made. */
 import { expect, test } from 'vitest';
-import { argsOf } from '../../conformance/library/cases/compaction-cases.ts';
+import { comparisonsOf } from '../../conformance/faults/workload/comparisons.ts';
+import { argsOf } from '../../conformance/other-subjects/library-cases/cases/compaction-cases.ts';
 import { expectRound, roundOf } from '../../conformance/properties/library/cleaning-rules.ts';
 import { comparing } from '../../conformance/properties/scenarios/play-steps.ts';
-import { comparisonsOf } from '../../conformance/situations/workload/comparisons.ts';
 import { specJson } from '../../conformance/wire/fixtures.ts';
 
 const rows = ['compaction', 'compaction-drawn'].flatMap(

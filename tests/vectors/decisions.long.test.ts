@@ -7,8 +7,11 @@ import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import { makeExpect } from '../../conformance/driver/checks/expectations.ts';
-import { decisionCases } from '../../conformance/library/cases/decision-cases.ts';
-import { decisionVectors, expectDecision } from '../../conformance/library/decision-vectors.ts';
+import { decisionCases } from '../../conformance/other-subjects/library-cases/cases/decision-cases.ts';
+import {
+  decisionVectors,
+  expectDecision,
+} from '../../conformance/other-subjects/library-cases/decision-vectors.ts';
 import { violatedBy } from './play-decisions.ts';
 
 const vectors = readdirSync(join(import.meta.dirname, '../../spec/vectors/decisions')).flatMap((file) =>

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { referenceLibrary } from '../../adapters/reference-library/reference-library.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { libraryFeatures, libraryOperations } from '../../conformance/driver/library/operations.ts';
-import { libraryCases } from '../../conformance/library/library-cases.ts';
+import { libraryCases } from '../../conformance/other-subjects/library-cases/library-cases.ts';
 import { performCase } from '../../conformance/runner/execution/perform-case.ts';
 import { lastOffset, parseBatches, readBatches } from '../../conformance/wire/batch.ts';
 

@@ -12,11 +12,18 @@ import { libraryMeanings } from '../../conformance/driver/library/meanings.ts';
 import { libraryMechanisms, operationsOf } from '../../conformance/driver/library/mechanisms.ts';
 import { type LibraryOperationName, libraryOperations } from '../../conformance/driver/library/operations.ts';
 import { bytes, int64, uuid } from '../../conformance/driver/library/shapes.ts';
-import { freeDecisionFields } from '../../conformance/library/decision-fields.ts';
-import { argsOf, decisionVectors, expectDecision } from '../../conformance/library/decision-vectors.ts';
-import type { LibraryCase, ModelContext } from '../../conformance/library/library-case.ts';
-import { libraryCases } from '../../conformance/library/library-cases.ts';
-import { recordedExamples } from '../../conformance/library/recorded-examples.ts';
+import { freeDecisionFields } from '../../conformance/other-subjects/library-cases/decision-fields.ts';
+import {
+  argsOf,
+  decisionVectors,
+  expectDecision,
+} from '../../conformance/other-subjects/library-cases/decision-vectors.ts';
+import type {
+  LibraryCase,
+  ModelContext,
+} from '../../conformance/other-subjects/library-cases/library-case.ts';
+import { libraryCases } from '../../conformance/other-subjects/library-cases/library-cases.ts';
+import { recordedExamples } from '../../conformance/other-subjects/library-cases/recorded-examples.ts';
 import { performCase } from '../../conformance/runner/execution/perform-case.ts';
 import { axesOf } from '../../conformance/runner/scheduling/run-each.ts';
 import { libraryRuns } from '../support/library-runs.ts';

@@ -3,9 +3,12 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { makeExpect } from '../../conformance/driver/checks/expectations.ts';
 import type { LibraryFunctions } from '../../conformance/driver/subject/plug-in.ts';
-import { decisionCases } from '../../conformance/library/cases/decision-cases.ts';
-import type { LibraryContext, ModelContext } from '../../conformance/library/library-case.ts';
 import type { Replacement } from '../../conformance/mutants/source/format.ts';
+import { decisionCases } from '../../conformance/other-subjects/library-cases/cases/decision-cases.ts';
+import type {
+  LibraryContext,
+  ModelContext,
+} from '../../conformance/other-subjects/library-cases/library-case.ts';
 
 /**
  * The requirements that these answers violate. An exception, such as that of a broken invariant, is listed by

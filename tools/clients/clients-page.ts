@@ -5,11 +5,11 @@
  * Errors  a violated MUST without an entry in causes.ts throws, so that none is published before its cause
  *         was read.
  */
-import { symbolOf } from '../../conformance/ledger/matrix.ts';
-import type { Ledger, Product } from '../../conformance/ledger/model.ts';
-import { exampleText, productName, stateTable } from '../../conformance/ledger/product-page.ts';
-import { cell, requirementLink } from '../../conformance/ledger/render.ts';
-import type { CommittedFailure } from '../../conformance/ledger/verdict-file.ts';
+import { symbolOf } from '../../conformance/reports/traceability/matrix.ts';
+import type { Ledger, Product } from '../../conformance/reports/traceability/model.ts';
+import { exampleText, productName, stateTable } from '../../conformance/reports/traceability/product-page.ts';
+import { cell, requirementLink } from '../../conformance/reports/traceability/render.ts';
+import type { CommittedFailure } from '../../conformance/reports/traceability/verdict-file.ts';
 import { causes } from './causes.ts';
 
 export function clientsPage(ledger: Ledger): string {

@@ -6,12 +6,15 @@
  *         verdict.
  */
 import { readReportSoFar } from '../../cli/io/read-report.ts';
-import { clientCases } from '../../conformance/client/client-cases.ts';
-import { type CommittedVerdicts, committedVerdicts } from '../../conformance/ledger/verdict-file.ts';
-import type { CaseResult, Report } from '../../conformance/result.ts';
-import { caseName } from '../../conformance/result.ts';
+import type { CaseResult, Report } from '../../conformance/judging/result.ts';
+import { caseName } from '../../conformance/judging/result.ts';
+import { assess } from '../../conformance/judging/verdict/assessment.ts';
+import { clientCases } from '../../conformance/other-subjects/client-cases/client-cases.ts';
+import {
+  type CommittedVerdicts,
+  committedVerdicts,
+} from '../../conformance/reports/traceability/verdict-file.ts';
 import { axesOf } from '../../conformance/runner/scheduling/run-each.ts';
-import { assess } from '../../conformance/verdict/assessment.ts';
 
 const isViolated = (state: string | undefined): boolean =>
   state === 'covered-fail' || state === 'covered-warn';

@@ -4,8 +4,8 @@
  * Shape   a run of one mode renews its table and keeps the other.
  */
 
-import type { RepeatedSoaksResult } from '../../conformance/campaigns/soak/repeated-soaks.ts';
-import { withCommit } from '../../conformance/ledger/measured-commit.ts';
+import { withCommit } from '../../conformance/reports/traceability/measured-commit.ts';
+import type { RepeatedSoaksResult } from '../../conformance/soak/repeated-soaks.ts';
 import { type MixedCluster, type Mode, zkRelease } from './clusters.ts';
 import { kraftRelease } from './kraft-subject.ts';
 

@@ -1,7 +1,10 @@
-/** Writes the table of the cases that can meet each requirement (conformance/verdict/deciding-cases.ts). */
+/**
+ * Writes the table of the cases that can meet each requirement
+ * (conformance/judging/verdict/deciding-cases.ts).
+ */
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
-import { clientCases } from '../../conformance/client/client-cases.ts';
 import { casesWithoutMutant } from '../../conformance/mutants/source/named-cases.ts';
+import { clientCases } from '../../conformance/other-subjects/client-cases/client-cases.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { featureOfCase } from '../../spec/features/index.ts';
 import { type RequirementId, requirementIds } from '../../spec/requirements/index.ts';
@@ -37,5 +40,5 @@ export async function decidingCasesFile(): Promise<ReadonlyMap<string, string>> 
   });
   const features = cases.map(({ id, checks }) => [id, featureOfCase(checks)?.id ?? 'none'] as const);
   const text = `{\n  "requirements": {\n${linesOf(deciding)}\n  },\n  "features": {\n${linesOf(features)}\n  }\n}\n`;
-  return new Map([['conformance/verdict/deciding-cases.json', text]]);
+  return new Map([['conformance/judging/verdict/deciding-cases.json', text]]);
 }

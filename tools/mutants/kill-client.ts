@@ -5,16 +5,16 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runSubject } from '../../cli/run/run-subject.ts';
+import { type CaseResult, caseName } from '../../conformance/judging/result.ts';
 import type { Mutant } from '../../conformance/mutants/source/format.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
-import { type CaseResult, caseName } from '../../conformance/result.ts';
 import { quoted } from '../../conformance/runner/command-line.ts';
 import { lineOf } from '../../tests/support/sim-run.ts';
 import type { Kill } from './kill-result.ts';
 
 export const isOfClient = ({ killedBy }: Mutant): boolean => killedBy.startsWith('clients/');
 
-const example = join(import.meta.dirname, '../../conformance/client/example/adapter.ts');
+const example = join(import.meta.dirname, '../../conformance/other-subjects/client-cases/example/adapter.ts');
 const unchangedClient = `client:${quoted(process.execPath)} ${quoted(example)}`;
 
 async function resultsOf(address: string, test: string): Promise<readonly CaseResult[]> {

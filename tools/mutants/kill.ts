@@ -9,9 +9,9 @@
 
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
-import { isViolation, readableResponse } from '../../conformance/checks/checks.ts';
+import { isViolation, readableResponse } from '../../conformance/judging/diagnosis/checks.ts';
+import { type CaseResult, caseName } from '../../conformance/judging/result.ts';
 import type { Mutant } from '../../conformance/mutants/source/format.ts';
-import { type CaseResult, caseName } from '../../conformance/result.ts';
 import type { RunOptions } from '../../conformance/runner/execution/run-options.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';

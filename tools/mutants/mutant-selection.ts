@@ -3,8 +3,8 @@
  * requirements has changed, then a sample of the others. The seed decides the order within each group.
  */
 import { digest } from '../../conformance/driver/chance.ts';
-import { currentCommit } from '../../conformance/ledger/measured-commit.ts';
 import type { Mutant } from '../../conformance/mutants/source/format.ts';
+import { currentCommit } from '../../conformance/reports/traceability/measured-commit.ts';
 import { caseFile, sourceText } from '../case-sources.ts';
 import type { Changes } from '../changed-files.ts';
 import { isKilledByVectors } from './kill-by-vectors.ts';
@@ -22,7 +22,7 @@ export interface Selection {
 /** Returns the files or folders of the tests that must fail on the mutant. */
 function killersOf(mutant: Mutant): string[] {
   if (isKilledByVectors(mutant)) return [mutant.killedBy];
-  if (isOfClient(mutant)) return ['conformance/client/'];
+  if (isOfClient(mutant)) return ['conformance/other-subjects/client-cases/'];
   return [mutant.killedBy, mutant.secondCase ?? []].flat().map(caseFile);
 }
 

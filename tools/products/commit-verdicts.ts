@@ -8,10 +8,10 @@
 import { join } from 'node:path';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import { digest } from '../../conformance/driver/chance.ts';
-import { type CaseOrigin, noDigest } from '../../conformance/ledger/case-line.ts';
-import { isSameProduct, renewedVerdicts } from '../../conformance/ledger/renewed-verdicts.ts';
-import { committedVerdicts } from '../../conformance/ledger/verdict-file.ts';
-import type { CaseResult, Report, Verdict } from '../../conformance/result.ts';
+import type { CaseResult, Report, Verdict } from '../../conformance/judging/result.ts';
+import { type CaseOrigin, noDigest } from '../../conformance/reports/traceability/case-line.ts';
+import { isSameProduct, renewedVerdicts } from '../../conformance/reports/traceability/renewed-verdicts.ts';
+import { committedVerdicts } from '../../conformance/reports/traceability/verdict-file.ts';
 import { canonical } from '../../conformance/runner/canonical.ts';
 import { caseDigest } from '../../conformance/runner/case-result.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';

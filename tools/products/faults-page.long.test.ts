@@ -4,7 +4,7 @@
  */
 import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { knownFaults } from '../../conformance/verdict/known-faults.ts';
+import { knownFaults } from '../../conformance/judging/verdict/known-faults.ts';
 import { faultCounts } from './faults-page.ts';
 
 const read = (path) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');

@@ -5,11 +5,6 @@
  * Source  spec/known-faults.json and the committed verdicts.
  */
 import { appliesTo } from '../../conformance/driver/subject/releases.ts';
-import { isApacheKafka, isReference } from '../../conformance/ledger/matrix.ts';
-import type { Ledger, Product } from '../../conformance/ledger/model.ts';
-import { anchorOf, productName, productPath } from '../../conformance/ledger/product-page.ts';
-import { setupOf } from '../../conformance/ledger/product-setups.ts';
-import { requirementLink } from '../../conformance/ledger/render.ts';
 import {
   type BugEntry,
   bugEntries,
@@ -17,6 +12,11 @@ import {
   statusText,
 } from '../../conformance/reports/bug-entries.ts';
 import { faultTitle, violatedBy } from '../../conformance/reports/known-faults.ts';
+import { isApacheKafka, isReference } from '../../conformance/reports/traceability/matrix.ts';
+import type { Ledger, Product } from '../../conformance/reports/traceability/model.ts';
+import { anchorOf, productName, productPath } from '../../conformance/reports/traceability/product-page.ts';
+import { setupOf } from '../../conformance/reports/traceability/product-setups.ts';
+import { requirementLink } from '../../conformance/reports/traceability/render.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 
 /** The headings for current releases by the harm of their bugs, the worst first. */

@@ -14,7 +14,7 @@ import { Transcript } from '../../conformance/driver/client/transcript.ts';
 import { CaseEnded, OperationFailed } from '../../conformance/driver/endings.ts';
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
 import { probeAll, type Session } from '../../conformance/driver/subject/session.ts';
-import type { ApiFacts } from '../../conformance/ledger/verdict-file.ts';
+import type { ApiFacts } from '../../conformance/reports/traceability/verdict-file.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { plainBody } from '../../conformance/testkit/cluster/raw-requests.ts';
 import { decodeResponse, encodeRequest } from '../../conformance/wire/request.ts';

@@ -2,8 +2,11 @@
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fromStored, toStored } from '../../conformance/ledger/stored-verdicts.ts';
-import { type CommittedVerdicts, withKnownFacts } from '../../conformance/ledger/verdict-file.ts';
+import { fromStored, toStored } from '../../conformance/reports/traceability/stored-verdicts.ts';
+import {
+  type CommittedVerdicts,
+  withKnownFacts,
+} from '../../conformance/reports/traceability/verdict-file.ts';
 import { canonical } from '../../conformance/runner/canonical.ts';
 import { jsonLines } from '../../conformance/wire/json-lines.ts';
 

@@ -1,9 +1,9 @@
 /** The schema of the files in conformance/mutants/source, where format.ts explains each field. */
 import { flag, list, oneOf, orNull, text, whole } from '../../conformance/driver/library/shapes.ts';
-import { variants } from '../../conformance/model/replication/variants.ts';
 import { clusters, origins } from '../../conformance/mutants/source/format.ts';
 import { clientNames } from '../../reference/simulation/clients/client-node.ts';
 import { tieredFaultKinds } from '../../reference/simulation/planned-fault.ts';
+import { variants } from '../../spec/model-checker/replication/variants.ts';
 import {
   fields,
   having,

@@ -6,9 +6,9 @@
  */
 import type { CaseDefinition, CaseOutline } from '../../conformance/case.ts';
 import { grouped } from '../../conformance/driver/grouped.ts';
-import type { QuickRun } from '../../conformance/result.ts';
+import type { QuickRun } from '../../conformance/judging/result.ts';
+import { coreMechanisms } from '../../conformance/judging/verdict/core-faults.ts';
 import { clusterKeyOf } from '../../conformance/runner/plan.ts';
-import { coreMechanisms } from '../../conformance/verdict/core-faults.ts';
 import { type FeatureId, featureOf, featureOfCase, features } from '../../spec/features/index.ts';
 
 export interface Batch {

@@ -9,13 +9,13 @@
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import { grouped } from '../../conformance/driver/grouped.ts';
+import type { QuickRun } from '../../conformance/judging/result.ts';
+import { decidingCases } from '../../conformance/judging/verdict/deciding-cases.ts';
 import type { Mutant } from '../../conformance/mutants/source/format.ts';
-import type { QuickRun } from '../../conformance/result.ts';
 import { recordedDurations } from '../../conformance/runner/durations.ts';
 import { valuesOf } from '../../conformance/runner/scheduling/passes.ts';
 import { parsePattern } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { decidingCases } from '../../conformance/verdict/deciding-cases.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { type KillingTests, readKillingTests } from '../mutants/killing-tests.ts';
 

@@ -2,8 +2,8 @@
  * What the main thread of `npm start` and its other threads share: the subject, and the messages between
  * them.
  */
-import type { Claims } from '../../conformance/claims.ts';
-import type { CaseResult } from '../../conformance/result.ts';
+import type { Claims } from '../../conformance/judging/claims.ts';
+import type { CaseResult } from '../../conformance/judging/result.ts';
 import type { SubjectFacts } from '../../conformance/runner/execution/header.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import type { Batch } from './batches.ts';

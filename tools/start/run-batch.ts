@@ -3,9 +3,9 @@ import { referenceAdapter } from '../../adapters/reference/reference-adapter.ts'
 import { runInVariants } from '../../cli/run/reference-variants.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import { digest } from '../../conformance/driver/chance.ts';
+import { caseName } from '../../conformance/judging/result.ts';
 import { recordingEvidence } from '../../conformance/reports/evidence-recording.ts';
 import { evidencePath } from '../../conformance/reports/report-folder.ts';
-import { caseName } from '../../conformance/result.ts';
 import { recordedDurations } from '../../conformance/runner/durations.ts';
 import { evidenceOf, type FrameStore } from '../../conformance/runner/execution/evidence.ts';
 import { brokerFacts } from '../../conformance/runner/execution/header.ts';

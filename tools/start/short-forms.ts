@@ -15,7 +15,7 @@ import { findingsOf } from '../../cli/exchange/report.ts';
 import { imageFiles, imageReleases, images } from '../../conformance/inspect/archive.ts';
 import { inspectDirectory } from '../../conformance/inspect/check-directory.ts';
 import { memoryTree } from '../../conformance/inspect/source.ts';
-import { libraryCases } from '../../conformance/library/library-cases.ts';
+import { libraryCases } from '../../conformance/other-subjects/library-cases/library-cases.ts';
 import { runLibrary } from '../../conformance/runner/scheduling/run-library.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';

@@ -4,7 +4,7 @@
  *
  * Shape   responses are compared only until the first fault, or the first request that changes the cluster in
  *         another way than clients do. From then on, the checker of acknowledged data applies.
- *         checks/first-cause.ts decides which findings count.
+ *         judging/diagnosis/first-cause.ts decides which findings count.
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';

@@ -2,8 +2,8 @@
 
 import { apiName } from '../../../spec/protocol/api-keys.ts';
 import * as code from '../../../spec/protocol/generated/error-codes.ts';
-import { refusal } from '../../client/proxy/answers.ts';
 import type { Subject } from '../../driver/subject/operations.ts';
+import { refusal } from '../../other-subjects/client-cases/proxy/answers.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { withRows } from './limitation.ts';
 import { withLimitations } from './limited-subject.ts';

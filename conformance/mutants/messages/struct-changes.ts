@@ -1,5 +1,5 @@
 /** Builds a limitation from changes that apply to every struct of a message, in whichever version. */
-import type { DecodedRequest } from '../../emulated-clients/forms.ts';
+import type { DecodedRequest } from '../../testkit/emulated-clients/forms.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import { type Limitation, unlessInvalid, withBody } from './limitation.ts';
 

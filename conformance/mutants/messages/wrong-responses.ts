@@ -6,12 +6,12 @@
  *         error. `header:API` has the other version of the response header.
  */
 import { errorCodes, isErrorName } from '../../../spec/protocol/errors.ts';
-import { errorsIn } from '../../checks/exchanges.ts';
-import { type ErrorName, refusal } from '../../client/proxy/answers.ts';
 import { rowsOf } from '../../driver/client/destinations.ts';
 import type { Sent } from '../../driver/security/refusals.ts';
 import { specifiedRange } from '../../driver/subject/ranges.ts';
 import { zeroTopicId } from '../../driver/topics/topics.ts';
+import { errorsIn } from '../../judging/diagnosis/exchanges.ts';
+import { type ErrorName, refusal } from '../../other-subjects/client-cases/proxy/answers.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 import { headerVersion } from '../../wire/request.ts';
 import { type Field, messageOf } from '../../wire/schema.ts';

@@ -2,7 +2,7 @@
  * The format of a faulty broker with changed source. `spec/schemas/mutants.schema.json` describes the same
  * for the files.
  */
-import type { VariantName } from '../../model/replication/variants.ts';
+import type { VariantName } from '../../../spec/model-checker/replication/variants.ts';
 
 /** The text `from`, which occurs exactly once in `file`, becomes `to`. */
 export interface Replacement {

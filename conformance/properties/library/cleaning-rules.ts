@@ -7,7 +7,7 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { type Compared, type Meaning, meaningOf } from '../../driver/checks/meaning.ts';
 import type { LibraryArgs, LibraryOk } from '../../driver/library/operations.ts';
-import type { Comparisons } from '../../situations/workload/comparisons.ts';
+import type { Comparisons } from '../../faults/workload/comparisons.ts';
 import {
   deleteHorizonMs,
   lastOffset,

@@ -3,7 +3,7 @@ import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext, CaseFacts } from '../../case.ts';
 import type { LibraryArgs, LibraryOk, LibraryOperationName } from '../../driver/library/operations.ts';
 import type { LibraryCalls } from '../../driver/library/subject.ts';
-import type { Comparisons } from '../../situations/workload/comparisons.ts';
+import type { Comparisons } from '../../faults/workload/comparisons.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { between, type Field, oneOf } from '../scenarios/fields.ts';
 import { type AnyModel, type Step, type StepKind, stepKind } from '../scenarios/model.ts';

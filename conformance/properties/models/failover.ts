@@ -4,7 +4,7 @@
  *
  * Shape   one broker at most is lost at a time, and all replicas are in sync before.
  */
-import { electPreferred, moveMs, reassign } from '../../situations/steps/moves.ts';
+import { electPreferred, moveMs, reassign } from '../../faults/steps/moves.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { isInSync, untilInSync, viewOf } from '../../testkit/cluster/durable-topics.ts';
 import type { Partition } from '../../testkit/cluster/partition-requests.ts';

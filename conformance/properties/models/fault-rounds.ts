@@ -4,12 +4,12 @@
  */
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { boundaryNames } from '../../situations/rounds/boundary-table.ts';
-import { afterFailover, afterRestart } from '../../situations/rounds/requirements.ts';
-import { possibleValues, type Round, simplestRound } from '../../situations/rounds/round.ts';
-import type { Rounds } from '../../situations/rounds/rounds.ts';
-import { boundaryChoices, boundaryRoles, roundSituations } from '../../situations/rounds/sequence.ts';
-import { faultChecks, workloadChecks } from '../../situations/table.ts';
+import { boundaryNames } from '../../faults/rounds/boundary-table.ts';
+import { afterFailover, afterRestart } from '../../faults/rounds/requirements.ts';
+import { possibleValues, type Round, simplestRound } from '../../faults/rounds/round.ts';
+import type { Rounds } from '../../faults/rounds/rounds.ts';
+import { boundaryChoices, boundaryRoles, roundSituations } from '../../faults/rounds/sequence.ts';
+import { faultChecks, workloadChecks } from '../../faults/table.ts';
 import { partitionApis } from '../../testkit/cluster/partition-requests.ts';
 import { between, type Field, type Fields, oneOf, type ValuesOf } from '../scenarios/fields.ts';
 import { type Model, type StepKind, type StepKinds, stepKind } from '../scenarios/model.ts';

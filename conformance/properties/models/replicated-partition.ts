@@ -9,14 +9,14 @@
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { Connection } from '../../driver/client/client.ts';
-import { awaitStalled } from '../../situations/play.ts';
-import { auditLog } from '../../situations/questions/audit.ts';
-import { plainState } from '../../situations/states.ts';
-import type { KnownLog, SentBatch } from '../../situations/workload/known-log.ts';
-import { type ByLog, produceAllRequest } from '../../situations/workload/requests.ts';
-import { afterLoss, afterMove } from '../../situations/workload/rules.ts';
-import { Workload } from '../../situations/workload/workload.ts';
-import { noteProduced, Writer } from '../../situations/workload/writers.ts';
+import { awaitStalled } from '../../faults/play.ts';
+import { auditLog } from '../../faults/questions/audit.ts';
+import { plainState } from '../../faults/states.ts';
+import type { KnownLog, SentBatch } from '../../faults/workload/known-log.ts';
+import { type ByLog, produceAllRequest } from '../../faults/workload/requests.ts';
+import { afterLoss, afterMove } from '../../faults/workload/rules.ts';
+import { Workload } from '../../faults/workload/workload.ts';
+import { noteProduced, Writer } from '../../faults/workload/writers.ts';
 import { untilInSync } from '../../testkit/cluster/durable-topics.ts';
 import { partitionApis, produceTimeoutMs, succeeded } from '../../testkit/cluster/partition-requests.ts';
 import { producerIdFrom } from '../../testkit/producers/producer-ids.ts';

@@ -6,7 +6,7 @@
  */
 import { CaseEnded } from '../../driver/endings.ts';
 import { thresholds } from '../../driver/thresholds.ts';
-import { Rounds } from '../../situations/rounds/rounds.ts';
+import { Rounds } from '../../faults/rounds/rounds.ts';
 import type { Stage } from '../scenarios/model.ts';
 import { Violation } from '../scenarios/play-steps.ts';
 

@@ -10,7 +10,7 @@
 import { splitClause } from '../../../spec/requirements/clauses.ts';
 import type { CaseContext, CaseDefinition } from '../../case.ts';
 import type { Expect } from '../../driver/checks/expect.ts';
-import { drawSequence } from '../../situations/rounds/sequence.ts';
+import { drawSequence } from '../../faults/rounds/sequence.ts';
 import { flushesOnRequest } from '../../testkit/records/flushing.ts';
 import { drawSteps } from './draw.ts';
 import { hasFaults, isKill, type Model, type Step, scenarioOf, stepsText, withCleanStop } from './model.ts';

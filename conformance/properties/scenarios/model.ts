@@ -10,8 +10,8 @@ import type { WithClause } from '../../../spec/requirements/clauses.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext, CaseDefinition } from '../../case.ts';
 import type { Compared, Meaning } from '../../driver/checks/meaning.ts';
-import type { Comparisons } from '../../situations/workload/comparisons.ts';
-import type { Judge } from '../../situations/workload/judge.ts';
+import type { Comparisons } from '../../faults/workload/comparisons.ts';
+import type { Judge } from '../../faults/workload/judge.ts';
 import { type Field, type Fields, oneOf, recordOf, type ValuesOf } from './fields.ts';
 
 /** The context of one play on a broker. A model uses its steps in place of `random`. */

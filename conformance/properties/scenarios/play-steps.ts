@@ -16,8 +16,8 @@ import { type Difference, differenceOf } from '../../driver/checks/difference.ts
 import { type Consequence, type Meaning, meaningOf } from '../../driver/checks/meaning.ts';
 import type { RecentExchanges } from '../../driver/client/transcript.ts';
 import { CaseEnded } from '../../driver/endings.ts';
-import { comparisonsOf } from '../../situations/workload/comparisons.ts';
-import type { Check, Checks } from '../../situations/workload/judge.ts';
+import { comparisonsOf } from '../../faults/workload/comparisons.ts';
+import type { Check, Checks } from '../../faults/workload/judge.ts';
 import { type AnyModel, hasFaults, isKill, kindsOf, type Model, type Stage, type Step } from './model.ts';
 import { ShownSteps } from './shown-steps.ts';
 

@@ -5,11 +5,11 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import type { CaseResult, Verdict } from '../../result.ts';
+import type { CaseResult, Verdict } from '../../judging/result.ts';
+import { assess } from '../../judging/verdict/assessment.ts';
+import { undecided } from '../../judging/verdict/changed-verdict.ts';
+import { resultOf } from '../../judging/verdict/result-of.ts';
 import { checked, ended } from '../../runner/testing/made-results.ts';
-import { assess } from '../../verdict/assessment.ts';
-import { undecided } from '../../verdict/changed-verdict.ts';
-import { resultOf } from '../../verdict/result-of.ts';
 import { type Baseline, compare, marked } from './baseline.ts';
 import { changed, linesOf } from './changed-baseline.ts';
 import { comparisonText } from './comparison-text.ts';

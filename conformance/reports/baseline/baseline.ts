@@ -7,8 +7,8 @@
  */
 
 import { type RequirementId, requirementIds, requirements } from '../../../spec/requirements/index.ts';
-import { failedChecks, hasFailed } from '../../attempts.ts';
-import { showsWrongData } from '../../checks/checks.ts';
+import { failedChecks, hasFailed } from '../../judging/attempts.ts';
+import { showsWrongData } from '../../judging/diagnosis/checks.ts';
 import {
   type CheckProgress,
   type FailedChecks,
@@ -18,18 +18,18 @@ import {
   isPartOfFix,
   ofRequirement,
   progressOf,
-} from '../../checks/named-checks.ts';
-import type { CaseResult, Explanation } from '../../result.ts';
-import { caseName } from '../../result.ts';
-import { caseIndex } from '../../runner/case-index.ts';
+} from '../../judging/diagnosis/named-checks.ts';
+import type { CaseResult, Explanation } from '../../judging/result.ts';
+import { caseName } from '../../judging/result.ts';
 import {
   type Conditions,
   isRandomScenario,
   type SeenFailure,
   whyNotRepeated,
-} from '../../verdict/comparison.ts';
-import { isOfChecker } from '../../verdict/data.ts';
-import { isSkipped } from '../../verdict/first-tests.ts';
+} from '../../judging/verdict/comparison.ts';
+import { isOfChecker } from '../../judging/verdict/data.ts';
+import { isSkipped } from '../../judging/verdict/first-tests.ts';
+import { caseIndex } from '../../runner/case-index.ts';
 import { ownCheckFor } from '../same-cause.ts';
 import {
   causeOfVerdict,

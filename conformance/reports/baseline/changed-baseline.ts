@@ -1,14 +1,14 @@
 /** Changes a baseline to the results of a run. */
 
-import { isIntermittent } from '../../attempts.ts';
+import { isIntermittent } from '../../judging/attempts.ts';
 import {
   changedChecks,
   type FailedChecks,
   failedChecksOf,
   ofRequirement,
-} from '../../checks/named-checks.ts';
-import { type CaseResult, caseName } from '../../result.ts';
-import { type Conditions, conditionsOf, needsOtherCases } from '../../verdict/comparison.ts';
+} from '../../judging/diagnosis/named-checks.ts';
+import { type CaseResult, caseName } from '../../judging/result.ts';
+import { type Conditions, conditionsOf, needsOtherCases } from '../../judging/verdict/comparison.ts';
 import {
   type Baseline,
   type BaselineRow,

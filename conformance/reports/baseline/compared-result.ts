@@ -2,9 +2,9 @@
  * Marks a result with what the claims and the baseline have expected. `assess` derives the exit code from
  * these marks.
  */
-import type { Claims } from '../../claims.ts';
-import type { CaseResult } from '../../result.ts';
-import { isSkipped, provesClaim } from '../../verdict/first-tests.ts';
+import type { Claims } from '../../judging/claims.ts';
+import type { CaseResult } from '../../judging/result.ts';
+import { isSkipped, provesClaim } from '../../judging/verdict/first-tests.ts';
 import { type Baseline, compare, marked } from './baseline.ts';
 import { markedIfUntested } from './tested-cases.ts';
 

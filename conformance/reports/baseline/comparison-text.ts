@@ -1,10 +1,15 @@
 /** What the terminal says about a run with a baseline: what is new, what changed and what went away. */
 
 import { requirements } from '../../../spec/requirements/index.ts';
-import { ofRequirement, progressLines, progressText, totalProgress } from '../../checks/named-checks.ts';
-import type { CaseResult } from '../../result.ts';
-import { caseName } from '../../result.ts';
-import { isRandomScenario } from '../../verdict/comparison.ts';
+import {
+  ofRequirement,
+  progressLines,
+  progressText,
+  totalProgress,
+} from '../../judging/diagnosis/named-checks.ts';
+import type { CaseResult } from '../../judging/result.ts';
+import { caseName } from '../../judging/result.ts';
+import { isRandomScenario } from '../../judging/verdict/comparison.ts';
 import { harmless } from '../../wire/harmless.ts';
 import { fixedAndNewLines, fixesOf } from '../fixed-and-new.ts';
 import { someOf } from '../phrases.ts';

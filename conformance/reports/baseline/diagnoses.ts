@@ -6,15 +6,15 @@
  *         other values, because these may differ in every run.
  */
 import { errorCodes, isErrorName } from '../../../spec/protocol/errors.ts';
-import { unreadableKey } from '../../acknowledged/unreadable.ts';
-import { topicPrefix } from '../../checks/check-names.ts';
-import { isCutShort } from '../../checks/checks.ts';
-import { type FailedChecks, failedChecksOf, isEarlyEnd } from '../../checks/named-checks.ts';
 import { isAboutData } from '../../driver/checks/consequences.ts';
 import { endingCauses } from '../../driver/endings.ts';
 import { grouped } from '../../driver/grouped.ts';
-import type { CaseResult, CheckResult, Exchange, Verdict } from '../../result.ts';
-import { classifyResponse } from '../../verdict/rule.ts';
+import { unreadableKey } from '../../judging/acknowledged/unreadable.ts';
+import { topicPrefix } from '../../judging/diagnosis/check-names.ts';
+import { isCutShort } from '../../judging/diagnosis/checks.ts';
+import { type FailedChecks, failedChecksOf, isEarlyEnd } from '../../judging/diagnosis/named-checks.ts';
+import type { CaseResult, CheckResult, Exchange, Verdict } from '../../judging/result.ts';
+import { classifyResponse } from '../../judging/verdict/rule.ts';
 import { causeTitle } from '../causes.ts';
 
 export interface Failure {

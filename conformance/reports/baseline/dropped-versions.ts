@@ -6,7 +6,7 @@
  */
 import type { CaseDefinition } from '../../case.ts';
 import { commonRange, specifiedRange, type VersionRange } from '../../driver/subject/ranges.ts';
-import type { CaseResult } from '../../result.ts';
+import type { CaseResult } from '../../judging/result.ts';
 
 /** As in the header of a report: `{ Produce: '3-9' }`. */
 export type ApiVersions = Readonly<Record<string, string>>;

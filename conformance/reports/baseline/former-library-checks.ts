@@ -2,7 +2,7 @@
  * Keeps the rows of an earlier release valid where a case for libraries now counts the same answer against
  * another requirement.
  */
-import { type FailedChecks, harmsRecordsAnew, ofRequirement } from '../../checks/named-checks.ts';
+import { type FailedChecks, harmsRecordsAnew, ofRequirement } from '../../judging/diagnosis/named-checks.ts';
 import { type Failure, type FoundFailure, isCause } from './diagnoses.ts';
 
 /**

@@ -2,7 +2,7 @@
  * A late wait whose timeout is a known failure would not fail the run, so it does not leave the run undecided
  * either.
  */
-import type { LeftOut, OpenWait } from '../../result.ts';
+import type { LeftOut, OpenWait } from '../../judging/result.ts';
 import type { Baseline } from './baseline.ts';
 import { isOfWait } from './diagnoses.ts';
 import { wholeRowOf } from './whole-rows.ts';

@@ -4,10 +4,10 @@
  * Shape   pure functions. An id stands for all values of the case's axes.
  */
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import { type Claims, isEnforced } from '../../claims.ts';
 import { grouped } from '../../driver/grouped.ts';
-import type { CaseResult } from '../../result.ts';
-import { caseName } from '../../result.ts';
+import { type Claims, isEnforced } from '../../judging/claims.ts';
+import type { CaseResult } from '../../judging/result.ts';
+import { caseName } from '../../judging/result.ts';
 import { type Baseline, type BaselineRow, idOf, standsFor } from './baseline.ts';
 
 const testNameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);

@@ -7,7 +7,7 @@
  */
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import type { Explanation } from '../../result.ts';
+import type { Explanation } from '../../judging/result.ts';
 import { type FoundFailure, isOfVerdict } from './diagnoses.ts';
 
 /** Whether the title of the requirement names the API. Its text may name many APIs that it is not about. */

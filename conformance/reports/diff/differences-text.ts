@@ -1,7 +1,7 @@
 /** The differences between two reports for the terminal, grouped by requirement. */
 import { type RequirementId, requirementIds, requirements } from '../../../spec/requirements/index.ts';
-import { progressLines, progressText } from '../../checks/named-checks.ts';
 import { grouped } from '../../driver/grouped.ts';
+import { progressLines, progressText } from '../../judging/diagnosis/named-checks.ts';
 import { runCommand } from '../../runner/command-line.ts';
 import { harmless } from '../../wire/harmless.ts';
 import { fixedAndNewLines } from '../fixed-and-new.ts';

@@ -4,7 +4,7 @@
  * Method  results made here.
  */
 import { expect, test } from 'vitest';
-import type { CaseResult, Report, Verdict } from '../../result.ts';
+import type { CaseResult, Report, Verdict } from '../../judging/result.ts';
 import { differencesOf, exitCodeOfDifferences } from './differences.ts';
 import { differencesText } from './differences-text.ts';
 

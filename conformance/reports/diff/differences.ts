@@ -7,7 +7,7 @@
  *         never gives exit code 0.
  */
 
-import { isGone } from '../../attempts.ts';
+import { isGone } from '../../judging/attempts.ts';
 import {
   type CheckProgress,
   type FailedChecks,
@@ -17,9 +17,9 @@ import {
   ofRequirement,
   progressOf,
   totalProgress,
-} from '../../checks/named-checks.ts';
-import type { CaseResult, Report } from '../../result.ts';
-import { caseName } from '../../result.ts';
+} from '../../judging/diagnosis/named-checks.ts';
+import type { CaseResult, Report } from '../../judging/result.ts';
+import { caseName } from '../../judging/result.ts';
 import {
   dependsOnChance,
   isRandomScenario,
@@ -29,7 +29,7 @@ import {
   passesNeeded,
   seenIn,
   whyUndecided,
-} from '../../verdict/comparison.ts';
+} from '../../judging/verdict/comparison.ts';
 import { frequencyText } from '../attempts-text.ts';
 import { type Baseline, compare, coveringRow } from '../baseline/baseline.ts';
 import { changed } from '../baseline/changed-baseline.ts';

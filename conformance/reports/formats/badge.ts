@@ -5,9 +5,9 @@
  *         nothing about the whole.
  */
 
-import type { Report } from '../../result.ts';
+import type { Report } from '../../judging/result.ts';
+import { assess } from '../../judging/verdict/assessment.ts';
 import { canonicalPretty } from '../../runner/canonical.ts';
-import { assess } from '../../verdict/assessment.ts';
 import { isViolatedByKnownFaults } from '../known-faults.ts';
 
 /** The badge as one JSON document. */

@@ -6,12 +6,12 @@
  */
 
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import type { CaseResult, Challenge, Report, Summary, Verdict } from '../../result.ts';
-import { caseName } from '../../result.ts';
+import type { CaseResult, Challenge, Report, Summary, Verdict } from '../../judging/result.ts';
+import { caseName } from '../../judging/result.ts';
+import { isKnownFailure } from '../../judging/verdict/exit-code.ts';
 import { challengeText, isAbout } from '../../runner/challenges.ts';
 import { repeatCommand } from '../../runner/command-line.ts';
 import { mechanismOf } from '../../runner/mechanisms.ts';
-import { isKnownFailure } from '../../verdict/exit-code.ts';
 import { accountLines } from '../account-text.ts';
 import { otherAttemptLines } from '../attempts-text.ts';
 import { evidenceLines, faultTitle, signatureLines } from '../known-faults.ts';

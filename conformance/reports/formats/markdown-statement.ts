@@ -3,7 +3,7 @@
  * summary.
  */
 
-import type { Report } from '../../result.ts';
+import type { Report } from '../../judging/result.ts';
 import {
   clientHeads,
   countsOf,

@@ -6,8 +6,8 @@
  *         HTML and mentions do not work. GitHub refuses a summary of more than 1 MiB.
  */
 
-import type { Report } from '../../result.ts';
-import { isKnownFailure } from '../../verdict/exit-code.ts';
+import type { Report } from '../../judging/result.ts';
+import { isKnownFailure } from '../../judging/verdict/exit-code.ts';
 import { repeatedPasses, repeatedTitle } from '../attempts-text.ts';
 import { clientTable, clientTableTitle } from '../client-table.ts';
 import { durabilityOf } from '../durability.ts';

@@ -2,11 +2,11 @@
 
 import type { VNode } from 'preact';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import type { Attempt, CaseResult, Challenge, CheckResult, Report } from '../../result.ts';
-import { caseName } from '../../result.ts';
+import type { Attempt, CaseResult, Challenge, CheckResult, Report } from '../../judging/result.ts';
+import { caseName } from '../../judging/result.ts';
+import { featureOfResult } from '../../judging/verdict/first-tests.ts';
 import { challengeText, isAbout } from '../../runner/challenges.ts';
 import { repeatCommand } from '../../runner/command-line.ts';
-import { featureOfResult } from '../../verdict/first-tests.ts';
 import { frequencyText } from '../attempts-text.ts';
 import { findingsOf } from '../findings.ts';
 import { faultsIn } from '../known-faults.ts';

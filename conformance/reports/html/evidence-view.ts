@@ -1,8 +1,8 @@
 /** Frames of a failure: the field tree beside the bytes, with the unexpected field marked in both. */
 
 import type { ComponentChild, VNode } from 'preact';
-import { traceFrame } from '../../checks/checked-field.ts';
-import type { CaseResult, Evidence } from '../../result.ts';
+import { traceFrame } from '../../judging/diagnosis/checked-field.ts';
+import type { CaseResult, Evidence } from '../../judging/result.ts';
 import { isOfTimeline } from '../../runner/execution/timeline-evidence.ts';
 import type { Trace, TraceNode } from '../../wire/trace.ts';
 import type { Value } from '../../wire/tree.ts';

@@ -1,6 +1,6 @@
 /** A known bug of the tested release, with its evidence. */
 import type { VNode } from 'preact';
-import type { KnownFault } from '../../result.ts';
+import type { KnownFault } from '../../judging/result.ts';
 import { evidenceLines, faultTitle, violatedBy } from '../known-faults.ts';
 import { h } from './element.ts';
 import { caseLink, requirementLink } from './parts.ts';

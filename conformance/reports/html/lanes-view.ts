@@ -7,8 +7,8 @@
  * Units   those of the view box.
  */
 import type { VNode } from 'preact';
-import { secondsText } from '../../timeline/account.ts';
-import type { Band, Picture, Point, Step } from '../../timeline/picture.ts';
+import { secondsText } from '../../judging/timeline/account.ts';
+import type { Band, Picture, Point, Step } from '../../judging/timeline/picture.ts';
 import { h } from './element.ts';
 
 type Scale = (atMs: number) => number;

@@ -1,6 +1,6 @@
 /** The report arranged for reading: cases with their runs and the worst verdict of each, and the headline. */
 
-import type { CaseResult, Report, Verdict } from '../../result.ts';
+import type { CaseResult, Report, Verdict } from '../../judging/result.ts';
 import { durabilityOf } from '../durability.ts';
 import { faultsIn, isViolatedByKnownFaults } from '../known-faults.ts';
 import { counted, someOf } from '../phrases.ts';

@@ -5,8 +5,8 @@
 
 import type { VNode } from 'preact';
 import { grouped } from '../../driver/grouped.ts';
-import type { Report } from '../../result.ts';
-import { isSkipped } from '../../verdict/first-tests.ts';
+import type { Report } from '../../judging/result.ts';
+import { isSkipped } from '../../judging/verdict/first-tests.ts';
 import { repeatedPasses, repeatedTitle } from '../attempts-text.ts';
 import { clientTable, clientTableTitle } from '../client-table.ts';
 import { durabilityOf } from '../durability.ts';

@@ -1,8 +1,8 @@
 /** Small pieces of the page that everything else is made of. */
 
 import type { ComponentChild, VNode } from 'preact';
-import type { CaseResult, RequirementState, Verdict } from '../../result.ts';
-import { caseName } from '../../result.ts';
+import type { CaseResult, RequirementState, Verdict } from '../../judging/result.ts';
+import { caseName } from '../../judging/result.ts';
 import { verdictWords } from '../verdict-words.ts';
 import { h } from './element.ts';
 

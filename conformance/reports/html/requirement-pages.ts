@@ -4,7 +4,7 @@ import type { VNode } from 'preact';
 import { type Feature, featureOf } from '../../../spec/features/index.ts';
 import type { Requirement } from '../../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import type { Challenge, Report, RequirementState } from '../../result.ts';
+import type { Challenge, Report, RequirementState } from '../../judging/result.ts';
 import { challengeText } from '../../runner/challenges.ts';
 import { byRequirement } from '../../runner/summary.ts';
 import { faultsIn, violatedBy } from '../known-faults.ts';

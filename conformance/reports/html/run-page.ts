@@ -4,7 +4,7 @@
  */
 import type { VNode } from 'preact';
 import { nameOfCapability } from '../../driver/subject/capability-names.ts';
-import type { Report } from '../../result.ts';
+import type { Report } from '../../judging/result.ts';
 import { wholeRunCommand } from '../../runner/command-line.ts';
 import { h } from './element.ts';
 import { command, page, row, table } from './parts.ts';

@@ -1,9 +1,9 @@
 /** The page of a failed soak: its problems, what happened, and the output of the nodes. */
 import { digest } from '../../driver/chance.ts';
 import { withoutSecrets } from '../../driver/security/secrets.ts';
+import type { Timeline } from '../../judging/timeline/timeline.ts';
 import type { FrameStore } from '../../runner/execution/evidence.ts';
 import { storedTimeline } from '../../runner/execution/timeline-evidence.ts';
-import type { Timeline } from '../../timeline/timeline.ts';
 import { h } from './element.ts';
 import { documentOf } from './html.ts';
 import { timelineScript } from './timeline-assets.ts';

@@ -4,10 +4,10 @@
  */
 import type { VNode } from 'preact';
 import { fromBase64 } from '../../driver/subject/perform.ts';
-import type { Evidence } from '../../result.ts';
+import type { Evidence } from '../../judging/result.ts';
+import { type Account, accountText, markTexts, secondsText } from '../../judging/timeline/account.ts';
+import type { Cell, Picture, Step } from '../../judging/timeline/picture.ts';
 import { labelOf } from '../../runner/execution/evidence.ts';
-import { type Account, accountText, markTexts, secondsText } from '../../timeline/account.ts';
-import type { Cell, Picture, Step } from '../../timeline/picture.ts';
 import { h } from './element.ts';
 import { frameView } from './evidence-view.ts';
 import { lanesView, overviewView } from './lanes-view.ts';

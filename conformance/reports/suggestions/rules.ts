@@ -4,7 +4,7 @@
  * Shape   the first rule that fits decides. Facts that point to one mechanism come first, then requirements
  *         that belong to one, and last the guarantees that several mechanisms can break.
  */
-import type { FactName } from '../../timeline/facts.ts';
+import type { FactName } from '../../judging/timeline/facts.ts';
 import type { PartName } from './parts.ts';
 
 export interface Rule {

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { requirementIds } from '../../../spec/requirements/index.ts';
-import { ScriptedCluster } from '../../acknowledged/scripted-cluster.ts';
 import type { Subject } from '../../driver/subject/operations.ts';
-import type { Suspicion } from '../../timeline/focus.ts';
-import { factsOfWait, timelineOf } from '../../timeline/timeline.ts';
+import { ScriptedCluster } from '../../judging/acknowledged/scripted-cluster.ts';
+import type { Suspicion } from '../../judging/timeline/focus.ts';
+import { factsOfWait, timelineOf } from '../../judging/timeline/timeline.ts';
 import { parts } from './parts.ts';
 import { lastRules, rules } from './rules.ts';
 import { diagnose } from './suggestion.ts';

@@ -1,7 +1,8 @@
 /** Suggests the core mechanism to check for a failure. No verdict depends on a suggestion. */
-import { type Claims, isClaimed } from '../../claims.ts';
+
 import { isAboutData } from '../../driver/checks/consequences.ts';
-import type { Suggestion } from '../../result.ts';
+import { type Claims, isClaimed } from '../../judging/claims.ts';
+import type { Suggestion } from '../../judging/result.ts';
 import type { Failure } from '../failures.ts';
 import { type PartName, parts, withoutIsr, withZooKeeper } from './parts.ts';
 import { lastRules, type Rule, rules } from './rules.ts';

@@ -11,7 +11,7 @@ import { CaseEnded, type Ending, endingOf, OperationFailed } from '../../driver/
 import { AdapterFault } from '../../driver/library/subject.ts';
 import { SubjectUnavailable } from '../../driver/subject/operations.ts';
 import { absence, goneEnding, probeAll } from '../../driver/subject/session.ts';
-import type { Trace } from '../../verdict/attempt.ts';
+import type { Trace } from '../../judging/verdict/attempt.ts';
 import type { CaseRun } from './case-run.ts';
 import { cutOffEnding } from './cut-off.ts';
 

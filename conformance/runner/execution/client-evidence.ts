@@ -3,17 +3,22 @@
  * for each symptom.
  */
 
-import { isViolation } from '../../checks/checks.ts';
-import { exchangeOf } from '../../checks/exchanges.ts';
-import type { Exchange } from '../../client/proxy/proxy-connection.ts';
-import type { Focus, RunningClient } from '../../client/running-client.ts';
-import type { TestBed } from '../../client/test-bed.ts';
-import { isUnanswered, shownExchanges, type TimelineLine, timelineOf } from '../../client/timeline.ts';
 import type { Consequence } from '../../driver/checks/meaning.ts';
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
 import { grouped } from '../../driver/grouped.ts';
-import type { CheckResult, Evidence } from '../../result.ts';
-import { type AccountLine, accountText } from '../../timeline/account.ts';
+import { isViolation } from '../../judging/diagnosis/checks.ts';
+import { exchangeOf } from '../../judging/diagnosis/exchanges.ts';
+import type { CheckResult, Evidence } from '../../judging/result.ts';
+import { type AccountLine, accountText } from '../../judging/timeline/account.ts';
+import type { Exchange } from '../../other-subjects/client-cases/proxy/proxy-connection.ts';
+import type { Focus, RunningClient } from '../../other-subjects/client-cases/running-client.ts';
+import type { TestBed } from '../../other-subjects/client-cases/test-bed.ts';
+import {
+  isUnanswered,
+  shownExchanges,
+  type TimelineLine,
+  timelineOf,
+} from '../../other-subjects/client-cases/timeline.ts';
 import { type FrameStore, frameEvidence } from './evidence.ts';
 
 const framedExchanges = 3;

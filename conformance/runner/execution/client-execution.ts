@@ -7,16 +7,16 @@
  */
 
 import type { CaseContext } from '../../case.ts';
-import type { CheckedId, ClientCase } from '../../client/client-case.ts';
-import { runWithInvariants } from '../../client/invariants/invariants.ts';
-import type { RunningClient } from '../../client/running-client.ts';
-import { TestBed } from '../../client/test-bed.ts';
 import { consequenceOfObservation, isAboutData } from '../../driver/checks/consequences.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
 import type { ClientSubject } from '../../driver/subject/client-adapter.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import { thresholds } from '../../driver/thresholds.ts';
-import type { Trace } from '../../verdict/attempt.ts';
+import type { Trace } from '../../judging/verdict/attempt.ts';
+import type { CheckedId, ClientCase } from '../../other-subjects/client-cases/client-case.ts';
+import { runWithInvariants } from '../../other-subjects/client-cases/invariants/invariants.ts';
+import type { RunningClient } from '../../other-subjects/client-cases/running-client.ts';
+import { TestBed } from '../../other-subjects/client-cases/test-bed.ts';
 import type { AxisValues } from '../plan.ts';
 import { type Executed, execute } from './execute.ts';
 import type { RunOptions } from './run-options.ts';

@@ -6,8 +6,6 @@
  * Errors  a cluster that does not start, or does not answer, is `SubjectUnavailable`.
  */
 
-import { ClusterWatch } from '../../acknowledged/state/cluster-watch.ts';
-import type { Claims } from '../../claims.ts';
 import { deadlinesOf } from '../../driver/deadlines.ts';
 import { CaseEnded, type Ending, OperationFailed } from '../../driver/endings.ts';
 import { AdapterFault } from '../../driver/library/subject.ts';
@@ -22,7 +20,9 @@ import {
 } from '../../driver/subject/session.ts';
 import { stallAt } from '../../driver/subject/stalls.ts';
 import { thresholds } from '../../driver/thresholds.ts';
-import { untilEnded } from '../../timeline/node-output.ts';
+import { ClusterWatch } from '../../judging/acknowledged/state/cluster-watch.ts';
+import type { Claims } from '../../judging/claims.ts';
+import { untilEnded } from '../../judging/timeline/node-output.ts';
 import { CaseSubject } from './case-subject.ts';
 import { withControllerFirst } from './controller-first.ts';
 import { NodeExits } from './node-exits.ts';

@@ -5,24 +5,29 @@
 
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import { requirements } from '../../../spec/requirements/index.ts';
-import { CaseData } from '../../acknowledged/case-data.ts';
-import { faultKinds, faultWithoutEffect, incompleteFaults, kindOf } from '../../acknowledged/state/faults.ts';
-import { FrameArchive } from '../../acknowledged/state/frame-archive.ts';
-import { Journal } from '../../acknowledged/state/journal.ts';
-import { journalToBytes } from '../../acknowledged/stored-journal.ts';
-import { type DataVerdict, dataVerdict } from '../../acknowledged/verdict.ts';
-import { failedChecks, hasFailed } from '../../attempts.ts';
-import { heldNames, isViolation, showsWrongData } from '../../checks/checks.ts';
-import { isEnforced } from '../../claims.ts';
 import { consequenceOfObservation, isAboutData } from '../../driver/checks/consequences.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
 import type { Subject } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import type { WaitWatcher } from '../../driver/waits.ts';
-import { untilEnded } from '../../timeline/node-output.ts';
-import { judge, type Trace } from '../../verdict/attempt.ts';
-import { asDataChecks, type DataFacts, withData } from '../../verdict/data.ts';
-import { classifyResponse, silences } from '../../verdict/rule.ts';
+import { CaseData } from '../../judging/acknowledged/case-data.ts';
+import {
+  faultKinds,
+  faultWithoutEffect,
+  incompleteFaults,
+  kindOf,
+} from '../../judging/acknowledged/state/faults.ts';
+import { FrameArchive } from '../../judging/acknowledged/state/frame-archive.ts';
+import { Journal } from '../../judging/acknowledged/state/journal.ts';
+import { journalToBytes } from '../../judging/acknowledged/stored-journal.ts';
+import { type DataVerdict, dataVerdict } from '../../judging/acknowledged/verdict.ts';
+import { failedChecks, hasFailed } from '../../judging/attempts.ts';
+import { isEnforced } from '../../judging/claims.ts';
+import { heldNames, isViolation, showsWrongData } from '../../judging/diagnosis/checks.ts';
+import { untilEnded } from '../../judging/timeline/node-output.ts';
+import { judge, type Trace } from '../../judging/verdict/attempt.ts';
+import { asDataChecks, type DataFacts, withData } from '../../judging/verdict/data.ts';
+import { classifyResponse, silences } from '../../judging/verdict/rule.ts';
 import { caseResult, checkWithoutSecrets } from '../case-result.ts';
 import { type Execution, topicStemOf } from './case-run.ts';
 import type { ClusterHost } from './cluster-host.ts';

@@ -8,12 +8,12 @@
 
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import type { CaseFacts } from '../../case.ts';
-import { specUrlOf } from '../../checks/checks.ts';
-import { isEnforced } from '../../claims.ts';
 import type { Inspection } from '../../inspect/check-directory.ts';
 import type { Finding } from '../../inspect/finding.ts';
-import type { CaseResult, CheckResult, Evidence } from '../../result.ts';
-import type { Judgement } from '../../verdict/attempt.ts';
+import { isEnforced } from '../../judging/claims.ts';
+import { specUrlOf } from '../../judging/diagnosis/checks.ts';
+import type { CaseResult, CheckResult, Evidence } from '../../judging/result.ts';
+import type { Judgement } from '../../judging/verdict/attempt.ts';
 import { caseResult, type RunFacts } from '../case-result.ts';
 import { mechanismOfRequirement } from '../mechanisms.ts';
 

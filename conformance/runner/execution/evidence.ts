@@ -6,13 +6,13 @@
  * Units   ranges count from the start of the payload, without the four bytes of length.
  */
 
-import { checkedField, checkedFrames } from '../../checks/checked-field.ts';
-import { framesOfEnding } from '../../checks/exchanges.ts';
-import { failedObservations } from '../../checks/first-cause.ts';
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
 import { withoutCredentials } from '../../driver/security/credentials.ts';
-import type { Evidence } from '../../result.ts';
-import type { Judgement } from '../../verdict/attempt.ts';
+import { checkedField, checkedFrames } from '../../judging/diagnosis/checked-field.ts';
+import { framesOfEnding } from '../../judging/diagnosis/exchanges.ts';
+import { failedObservations } from '../../judging/diagnosis/first-cause.ts';
+import type { Evidence } from '../../judging/result.ts';
+import type { Judgement } from '../../judging/verdict/attempt.ts';
 import type { TraceNode } from '../../wire/trace.ts';
 import type { Executed } from './execute.ts';
 

@@ -7,9 +7,6 @@
  */
 
 import type { CaseContext, CaseFacts } from '../../case.ts';
-import { requirementOf } from '../../checks/checks.ts';
-import { changesNothing } from '../../checks/dependence.ts';
-import { exchangeOf, framesOfEnding } from '../../checks/exchanges.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
 import type { KafkaClient } from '../../driver/client/kafka-client.ts';
 import type { MissingResponses, Timeout } from '../../driver/client/missing-responses.ts';
@@ -23,6 +20,9 @@ import {
 } from '../../driver/endings.ts';
 import { grouped } from '../../driver/grouped.ts';
 import { thresholds } from '../../driver/thresholds.ts';
+import { requirementOf } from '../../judging/diagnosis/checks.ts';
+import { changesNothing } from '../../judging/diagnosis/dependence.ts';
+import { exchangeOf, framesOfEnding } from '../../judging/diagnosis/exchanges.ts';
 
 interface Surroundings extends Pick<CaseContext, 'enforces' | 'leaveOut' | 'recentExchanges'> {
   readonly definition: CaseFacts;

@@ -7,7 +7,7 @@ import { type CaseDefinition, defineCase } from '../../case.ts';
 import { deadlinesOf } from '../../driver/deadlines.ts';
 import { type Answer, type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
-import { judge, type Trace } from '../../verdict/attempt.ts';
+import { judge, type Trace } from '../../judging/verdict/attempt.ts';
 import { execute } from './execute.ts';
 
 type Reply = () => Promise<Answer<'node.start'>>;

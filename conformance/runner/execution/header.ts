@@ -7,11 +7,11 @@ import { arch, cpus, platform } from 'node:os';
 import { requirements } from '../../../spec/requirements/index.ts';
 import { ownRequirements } from '../../../spec/requirements/own.ts';
 import type { CaseOutline } from '../../case.ts';
-import type { Claims } from '../../claims.ts';
 import { digest } from '../../driver/chance.ts';
 import { type Derivation, derivationOf } from '../../driver/subject/apache-release.ts';
 import type { Session } from '../../driver/subject/session.ts';
-import type { Header } from '../../result.ts';
+import type { Claims } from '../../judging/claims.ts';
+import type { Header } from '../../judging/result.ts';
 import { canonical } from '../canonical.ts';
 import { caseDigest } from '../case-result.ts';
 

@@ -1,9 +1,9 @@
 /** Tells a broker that refuses valid requests, at once or until a deadline, from one that is only slow. */
 
-import { exchangeOf } from '../../checks/exchanges.ts';
 import { isRetriableName } from '../../driver/client/retriable-errors.ts';
 import type { Cause, Ending } from '../../driver/endings.ts';
 import { thresholds } from '../../driver/thresholds.ts';
+import { exchangeOf } from '../../judging/diagnosis/exchanges.ts';
 import type { CaseRun } from './case-run.ts';
 
 const afterDeadlines: readonly Cause[] = ['time-limit', 'not-reached', 'refused', 'declined'];

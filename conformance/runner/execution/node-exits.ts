@@ -4,10 +4,11 @@
  *
  * Shape   an exit ends the cases that are running. If none follows, the last attempt on the cluster gets it.
  */
-import type { ClusterWatch, ControlCall } from '../../acknowledged/state/cluster-watch.ts';
+
 import { type CaseDefinition, isOwnCase } from '../../case.ts';
 import type { Ending } from '../../driver/endings.ts';
 import type { Capability, NodeExit, OperationName } from '../../driver/subject/operations.ts';
+import type { ClusterWatch, ControlCall } from '../../judging/acknowledged/state/cluster-watch.ts';
 
 const damages: readonly OperationName[] = [
   'disk.write',

@@ -17,9 +17,13 @@ import type {
   LibraryOutcome,
 } from '../../driver/library/operations.ts';
 import { AdapterFault, type LibrarySubject } from '../../driver/library/subject.ts';
-import type { FailureFacts, LibraryCase, ModelContext } from '../../library/library-case.ts';
+import type { Trace } from '../../judging/verdict/attempt.ts';
+import type {
+  FailureFacts,
+  LibraryCase,
+  ModelContext,
+} from '../../other-subjects/library-cases/library-case.ts';
 import { withReadableRecords } from '../../properties/library/record-text.ts';
-import type { Trace } from '../../verdict/attempt.ts';
 import { WireError } from '../../wire/wire-error.ts';
 
 /** One request with its answer. */

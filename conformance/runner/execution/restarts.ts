@@ -6,14 +6,14 @@
  *         fails the case that has made the state, and a run of this case alone repeats it.
  */
 
-import type { AcknowledgedData } from '../../acknowledged/acknowledged-data.ts';
-import type { CaseData } from '../../acknowledged/case-data.ts';
-import { endFaults } from '../../acknowledged/end-faults.ts';
-import { withoutResult } from '../../acknowledged/reader.ts';
 import type { CaseDefinition } from '../../case.ts';
 import { Permits } from '../../driver/permits.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import { thresholds } from '../../driver/thresholds.ts';
+import type { AcknowledgedData } from '../../judging/acknowledged/acknowledged-data.ts';
+import type { CaseData } from '../../judging/acknowledged/case-data.ts';
+import { endFaults } from '../../judging/acknowledged/end-faults.ts';
+import { withoutResult } from '../../judging/acknowledged/reader.ts';
 import { isSecured } from '../plan.ts';
 import type { ClusterHost } from './cluster-host.ts';
 

@@ -5,13 +5,13 @@
  */
 
 import type { CaseDefinition } from '../../case.ts';
-import type { Claims } from '../../claims.ts';
 import type { Subject } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
-import type { CaseResult, Evidence, OpenWait } from '../../result.ts';
-import type { Observed } from '../../timeline/timeline.ts';
-import type { Judgement } from '../../verdict/attempt.ts';
-import type { Trouble } from '../../verdict/machine-trouble.ts';
+import type { Claims } from '../../judging/claims.ts';
+import type { CaseResult, Evidence, OpenWait } from '../../judging/result.ts';
+import type { Observed } from '../../judging/timeline/timeline.ts';
+import type { Judgement } from '../../judging/verdict/attempt.ts';
+import type { Trouble } from '../../judging/verdict/machine-trouble.ts';
 import type { Durations } from '../durations.ts';
 import type { AxisValues } from '../plan.ts';
 import type { Debugging } from './case-run.ts';

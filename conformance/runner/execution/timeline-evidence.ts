@@ -1,15 +1,15 @@
 /** The timeline of a case as evidence: its accounts with their pictures, and the output of the nodes. */
 
-import { checkedFrames } from '../../checks/checked-field.ts';
-import { isCutShort } from '../../checks/checks.ts';
-import { failedObservations, wrongResponse } from '../../checks/first-cause.ts';
 import { consequenceOfObservation } from '../../driver/checks/consequences.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
 import { consequences } from '../../driver/checks/meaning.ts';
 import { grouped } from '../../driver/grouped.ts';
-import type { Evidence, Verdict } from '../../result.ts';
-import type { Suspicion } from '../../timeline/focus.ts';
-import { type Timeline, timelineOf } from '../../timeline/timeline.ts';
+import { checkedFrames } from '../../judging/diagnosis/checked-field.ts';
+import { isCutShort } from '../../judging/diagnosis/checks.ts';
+import { failedObservations, wrongResponse } from '../../judging/diagnosis/first-cause.ts';
+import type { Evidence, Verdict } from '../../judging/result.ts';
+import type { Suspicion } from '../../judging/timeline/focus.ts';
+import { type Timeline, timelineOf } from '../../judging/timeline/timeline.ts';
 import type { FrameStore } from './evidence.ts';
 import type { JudgedRun } from './run-options.ts';
 

@@ -1,23 +1,23 @@
 /**
- * Finds out which assumptions of a case were not true. verdict/preconditions.ts decides which checks depend
- * on them.
+ * Finds out which assumptions of a case were not true. judging/verdict/preconditions.ts decides which checks
+ * depend on them.
  *
  * Shape   the subject is only asked after a case has gone wrong.
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { checksOf } from '../../checks/checks.ts';
 import { consequenceOfObservation } from '../../driver/checks/consequences.ts';
 import type { Ending } from '../../driver/endings.ts';
 import { outage } from '../../driver/subject/session.ts';
 import { stallOf } from '../../driver/subject/stalls.ts';
 import type { UnmetSetting } from '../../driver/topics/preconditions.ts';
 import { auxiliarySettings } from '../../driver/topics/topic-settings.ts';
+import { checksOf } from '../../judging/diagnosis/checks.ts';
+import type { Trace } from '../../judging/verdict/attempt.ts';
+import { isFirstTest } from '../../judging/verdict/first-tests.ts';
+import { isAboutSetting, type UnmetPrecondition } from '../../judging/verdict/preconditions.ts';
+import { areLateOrExpired } from '../../judging/verdict/rule.ts';
 import { requireWork } from '../../testkit/records/control-topics.ts';
-import type { Trace } from '../../verdict/attempt.ts';
-import { isFirstTest } from '../../verdict/first-tests.ts';
-import { isAboutSetting, type UnmetPrecondition } from '../../verdict/preconditions.ts';
-import { areLateOrExpired } from '../../verdict/rule.ts';
 import { mechanismOfRequirement } from '../mechanisms.ts';
 import { outcomeOf } from './case-outcome.ts';
 import type { CaseRun } from './case-run.ts';

@@ -8,11 +8,11 @@
  */
 
 import type { CaseDefinition } from '../../case.ts';
-import type { Claims } from '../../claims.ts';
 import type { Ending } from '../../driver/endings.ts';
 import { type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';
 import { thresholds } from '../../driver/thresholds.ts';
-import { type Judgement, judge } from '../../verdict/attempt.ts';
+import type { Claims } from '../../judging/claims.ts';
+import { type Judgement, judge } from '../../judging/verdict/attempt.ts';
 import { configOf } from '../background-work.ts';
 import { type AxisValues, isSecured } from '../plan.ts';
 import { ClusterHost } from './cluster-host.ts';

@@ -1,15 +1,15 @@
 /** Runs one attempt of a case on a cluster, and gives the record all that is known about it. */
 import type { CaseDefinition, OpenEnded } from '../../case.ts';
-import { showsWrongData } from '../../checks/checks.ts';
 import type { Ending } from '../../driver/endings.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import { answeredKinds } from '../../driver/subject/stalls.ts';
-import type { CaseResult } from '../../result.ts';
-import { caseName } from '../../result.ts';
-import { factsOfWait } from '../../timeline/timeline.ts';
-import { isOutage, type Suspected, withExit } from '../../verdict/crashes.ts';
-import { type CutOffFacts, hasSeenAnything } from '../../verdict/cut-off-attempt.ts';
-import { resultOfAttempt } from '../../verdict/result-of.ts';
+import { showsWrongData } from '../../judging/diagnosis/checks.ts';
+import type { CaseResult } from '../../judging/result.ts';
+import { caseName } from '../../judging/result.ts';
+import { factsOfWait } from '../../judging/timeline/timeline.ts';
+import { isOutage, type Suspected, withExit } from '../../judging/verdict/crashes.ts';
+import { type CutOffFacts, hasSeenAnything } from '../../judging/verdict/cut-off-attempt.ts';
+import { resultOfAttempt } from '../../judging/verdict/result-of.ts';
 import { timeLimitOf } from '../background-work.ts';
 import { caseResult } from '../case-result.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';

@@ -5,8 +5,8 @@
  */
 
 import type { CaseDefinition } from '../../case.ts';
-import { isClaimed } from '../../claims.ts';
 import { grouped } from '../../driver/grouped.ts';
+import { isClaimed } from '../../judging/claims.ts';
 import { recordedDurations } from '../durations.ts';
 import type { Pass, RunOptions } from '../execution/run-options.ts';
 import { type Group, groupCases, sizeOf } from '../plan.ts';

@@ -4,9 +4,10 @@
  *
  * Shape   pure functions.
  */
-import { failedChecks } from '../../attempts.ts';
+
 import { grouped } from '../../driver/grouped.ts';
-import type { CaseResult } from '../../result.ts';
+import { failedChecks } from '../../judging/attempts.ts';
+import type { CaseResult } from '../../judging/result.ts';
 
 /** Whether the attempt has failed at a request that got neither a response nor a closed connection. */
 export const hasHungRequest = (result: CaseResult): boolean =>

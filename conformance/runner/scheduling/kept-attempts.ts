@@ -3,10 +3,10 @@
  * outcome of their reads.
  */
 
-import type { CaseData } from '../../acknowledged/case-data.ts';
-import { Reader, withoutResult } from '../../acknowledged/reader.ts';
 import { Permits } from '../../driver/permits.ts';
-import { caseName } from '../../result.ts';
+import type { CaseData } from '../../judging/acknowledged/case-data.ts';
+import { Reader, withoutResult } from '../../judging/acknowledged/reader.ts';
+import { caseName } from '../../judging/result.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';
 import { tidyUp } from '../execution/execute.ts';
 import { restartWith } from '../execution/restarts.ts';

@@ -8,9 +8,9 @@
  */
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import type { CaseDefinition } from '../../case.ts';
-import { isEnforced } from '../../claims.ts';
 import type { WaitWatcher } from '../../driver/waits.ts';
-import type { OpenWait } from '../../result.ts';
+import { isEnforced } from '../../judging/claims.ts';
+import type { OpenWait } from '../../judging/result.ts';
 import { usualWaitMsOf } from '../background-work.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 

@@ -7,10 +7,10 @@
 import type { CaseDefinition } from '../../case.ts';
 import { withoutSecrets } from '../../driver/security/secrets.ts';
 import type { NodeExit } from '../../driver/subject/operations.ts';
-import type { CaseResult } from '../../result.ts';
-import type { Observed } from '../../timeline/timeline.ts';
-import { judge } from '../../verdict/attempt.ts';
-import type { AttemptFacts } from '../../verdict/result-of.ts';
+import type { CaseResult } from '../../judging/result.ts';
+import type { Observed } from '../../judging/timeline/timeline.ts';
+import { judge } from '../../judging/verdict/attempt.ts';
+import type { AttemptFacts } from '../../judging/verdict/result-of.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';
 import { endingOfExit } from '../execution/node-exits.ts';
 import type { RunOptions } from '../execution/run-options.ts';

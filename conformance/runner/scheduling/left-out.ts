@@ -1,6 +1,6 @@
 /** A run with a time limit: what it left out. */
 import type { CaseFacts } from '../../case.ts';
-import type { CaseResult, LeftOut, Verdict } from '../../result.ts';
+import type { CaseResult, LeftOut, Verdict } from '../../judging/result.ts';
 import type { RunOutcome } from './run.ts';
 import { timeIsUp } from './run-record.ts';
 

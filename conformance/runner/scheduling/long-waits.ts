@@ -7,7 +7,7 @@
  */
 import type { CaseDefinition } from '../../case.ts';
 import type { Session } from '../../driver/subject/session.ts';
-import type { CaseResult, Verdict } from '../../result.ts';
+import type { CaseResult, Verdict } from '../../judging/result.ts';
 import type { AxisValues } from '../plan.ts';
 
 /** A case that shares a cluster and gets its answers takes a fraction of this. */

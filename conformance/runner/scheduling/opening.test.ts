@@ -2,7 +2,7 @@
  * Tests the beginning of a run, and its end with --fail-fast, on a subject that only notes its operations.
  */
 import { expect, test } from 'vitest';
-import { coreFaults, coreMechanisms } from '../../verdict/core-faults.ts';
+import { coreFaults, coreMechanisms } from '../../judging/verdict/core-faults.ts';
 import { outlineSuite } from '../suite.ts';
 import { make, noting, runOutcomeOf } from '../testing/scheduled-cases.ts';
 import { openingOrder } from './opening.ts';

@@ -1,13 +1,13 @@
 /**
- * The beginning of a run: the fixed sequence of the faults in `verdict/core-faults.ts`.
+ * The beginning of a run: the fixed sequence of the faults in `judging/verdict/core-faults.ts`.
  *
  * Shape   pure functions. Each fault is a group of its own, so that it can run on any cluster that has become
  *         free.
  */
 import type { CaseDefinition } from '../../case.ts';
 import { grouped } from '../../driver/grouped.ts';
-import { type CoreFault, coreFaults, playsFault } from '../../verdict/core-faults.ts';
-import { isFirstTest } from '../../verdict/first-tests.ts';
+import { type CoreFault, coreFaults, playsFault } from '../../judging/verdict/core-faults.ts';
+import { isFirstTest } from '../../judging/verdict/first-tests.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 import { type AxisValues, type Group, groupCases } from '../plan.ts';
 import { parsePatterns, selectedAxes, wantsAxis } from '../selection.ts';

@@ -9,9 +9,9 @@
 import { featureOfCase } from '../../../spec/features/index.ts';
 import type { CaseDefinition, CaseFacts } from '../../case.ts';
 import { grouped } from '../../driver/grouped.ts';
-import { columnOf } from '../../emulated-clients/columns.ts';
-import { coreMechanisms } from '../../verdict/core-faults.ts';
-import { isFirstTest } from '../../verdict/first-tests.ts';
+import { coreMechanisms } from '../../judging/verdict/core-faults.ts';
+import { isFirstTest } from '../../judging/verdict/first-tests.ts';
+import { columnOf } from '../../testkit/emulated-clients/columns.ts';
 import { type AxisValues, type Group, sizeOf } from '../plan.ts';
 import { parsePatterns, wantsAxis } from '../selection.ts';
 import finds from './finds.json' with { type: 'json' };

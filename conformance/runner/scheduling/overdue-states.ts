@@ -8,12 +8,12 @@
  */
 
 import type { CaseDefinition } from '../../case.ts';
-import { isViolation } from '../../checks/checks.ts';
 import type { Waits } from '../../driver/subject/operations.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import type { EndedWait, Overdue } from '../../driver/waits.ts';
-import type { CaseResult } from '../../result.ts';
-import { caseName } from '../../result.ts';
+import { isViolation } from '../../judging/diagnosis/checks.ts';
+import type { CaseResult } from '../../judging/result.ts';
+import { caseName } from '../../judging/result.ts';
 
 /** The waits of one run. */
 export class OverdueStates {

@@ -10,7 +10,7 @@
 import { featureOfCase } from '../../../spec/features/index.ts';
 import type { Axis, CaseDefinition, CaseFacts } from '../../case.ts';
 import { specifiedRange } from '../../driver/subject/ranges.ts';
-import { isFirstTest } from '../../verdict/first-tests.ts';
+import { isFirstTest } from '../../judging/verdict/first-tests.ts';
 import type { Durations } from '../durations.ts';
 import type { Pass } from '../execution/run-options.ts';
 import { hasOnlyLowest } from '../plan.ts';

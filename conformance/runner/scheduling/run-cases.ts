@@ -10,11 +10,11 @@
  *         the subject has several clusters, the cases that have not begun do not wait for any of this.
  */
 
-import { isGone } from '../../attempts.ts';
 import type { Session } from '../../driver/subject/session.ts';
-import type { CaseResult } from '../../result.ts';
-import { caseName } from '../../result.ts';
-import { mostLikely, suspicionOf } from '../../verdict/crashes.ts';
+import { isGone } from '../../judging/attempts.ts';
+import type { CaseResult } from '../../judging/result.ts';
+import { caseName } from '../../judging/result.ts';
+import { mostLikely, suspicionOf } from '../../judging/verdict/crashes.ts';
 import { waitsForSlowWork } from '../background-work.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';
 import { isWorkload } from '../execution/restarts.ts';

@@ -2,20 +2,20 @@
  * Runs the selected cases on a client library, several at a time on one cluster.
  *
  * Shape   a case whose operations or features the adapter does not offer is inapplicable. A result that a
- *         busy machine may have caused is retried, and verdict/result-of.ts decides between the attempts. A
- *         pass needs a client that works without faults.
+ *         busy machine may have caused is retried, and judging/verdict/result-of.ts decides between the
+ *         attempts. A pass needs a client that works without faults.
  * Units   real milliseconds.
  */
 
-import type { ClientCase } from '../../client/client-case.ts';
-import { faultOfTheClient, sentenceIn } from '../../client/expect-none.ts';
-import { plainUsesFor } from '../../client/plain-use.ts';
 import type { ClientSubject } from '../../driver/subject/client-adapter.ts';
 import { thresholds } from '../../driver/thresholds.ts';
-import type { CaseResult, CheckResult } from '../../result.ts';
-import { caseName } from '../../result.ts';
-import { judge, type Trace } from '../../verdict/attempt.ts';
-import { resultOf } from '../../verdict/result-of.ts';
+import type { CaseResult, CheckResult } from '../../judging/result.ts';
+import { caseName } from '../../judging/result.ts';
+import { judge, type Trace } from '../../judging/verdict/attempt.ts';
+import { resultOf } from '../../judging/verdict/result-of.ts';
+import type { ClientCase } from '../../other-subjects/client-cases/client-case.ts';
+import { faultOfTheClient, sentenceIn } from '../../other-subjects/client-cases/expect-none.ts';
+import { plainUsesFor } from '../../other-subjects/client-cases/plain-use.ts';
 import { caseResult } from '../case-result.ts';
 import { aboutTheClient, clientEvidence } from '../execution/client-evidence.ts';
 import {

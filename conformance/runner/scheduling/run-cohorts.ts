@@ -7,8 +7,8 @@
  * Units   real milliseconds.
  */
 
-import type { CaseResult } from '../../result.ts';
-import type { Suspected } from '../../verdict/crashes.ts';
+import type { CaseResult } from '../../judging/result.ts';
+import type { Suspected } from '../../judging/verdict/crashes.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';
 import { isCrowded } from './case-attempts.ts';
 import type { RunRecord } from './run-record.ts';

@@ -4,7 +4,7 @@
  */
 import type { CaseFacts } from '../../case.ts';
 import { Permits } from '../../driver/permits.ts';
-import type { CaseResult } from '../../result.ts';
+import type { CaseResult } from '../../judging/result.ts';
 import { type RunFacts, refusedResult } from '../case-result.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 import type { Refusal } from '../plan.ts';

@@ -5,15 +5,21 @@
  * Units   `elapsedMs` is real milliseconds since the run began.
  */
 
-import type { ControlCall } from '../../acknowledged/state/cluster-watch.ts';
-import { hasFailed, isGone } from '../../attempts.ts';
 import type { CaseDefinition } from '../../case.ts';
-import { showsWrongData } from '../../checks/checks.ts';
-import type { CaseResult, NotRun } from '../../result.ts';
-import { caseName } from '../../result.ts';
-import { judge } from '../../verdict/attempt.ts';
-import { type SharedEnd, type Suspected, sharedEndOf } from '../../verdict/crashes.ts';
-import { type AttemptFacts, isVoid, needsRetry, resultOf, resultOfAttempt } from '../../verdict/result-of.ts';
+import type { ControlCall } from '../../judging/acknowledged/state/cluster-watch.ts';
+import { hasFailed, isGone } from '../../judging/attempts.ts';
+import { showsWrongData } from '../../judging/diagnosis/checks.ts';
+import type { CaseResult, NotRun } from '../../judging/result.ts';
+import { caseName } from '../../judging/result.ts';
+import { judge } from '../../judging/verdict/attempt.ts';
+import { type SharedEnd, type Suspected, sharedEndOf } from '../../judging/verdict/crashes.ts';
+import {
+  type AttemptFacts,
+  isVoid,
+  needsRetry,
+  resultOf,
+  resultOfAttempt,
+} from '../../judging/verdict/result-of.ts';
 import { caseResult, refusedResult } from '../case-result.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 import type { VersionProbe } from '../execution/version-probe.ts';

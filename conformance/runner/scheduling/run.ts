@@ -10,11 +10,11 @@
 import type { CaseDefinition } from '../../case.ts';
 import { digest } from '../../driver/chance.ts';
 import { prefixOf } from '../../driver/subject/operations.ts';
-import type { CaseResult, ClientCell, LeftOut, NotRun, OpenWait } from '../../result.ts';
-import { caseName } from '../../result.ts';
-import { type FaultsByKind, faultsByKind } from '../../timeline/fault-counts.ts';
-import { playsFault } from '../../verdict/core-faults.ts';
-import { isFirstTest } from '../../verdict/first-tests.ts';
+import type { CaseResult, ClientCell, LeftOut, NotRun, OpenWait } from '../../judging/result.ts';
+import { caseName } from '../../judging/result.ts';
+import { type FaultsByKind, faultsByKind } from '../../judging/timeline/fault-counts.ts';
+import { playsFault } from '../../judging/verdict/core-faults.ts';
+import { isFirstTest } from '../../judging/verdict/first-tests.ts';
 import { formFor, lackOf } from '../case-needs.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';
 import { AttemptsUnderWay } from '../execution/cut-off.ts';

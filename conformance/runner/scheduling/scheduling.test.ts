@@ -9,7 +9,7 @@ import type { CaseContext, CaseDefinition } from '../../case.ts';
 import { OperationFailed } from '../../driver/endings.ts';
 import type { Subject } from '../../driver/subject/operations.ts';
 import { preparation, promised } from '../../driver/waits.ts';
-import { judge } from '../../verdict/attempt.ts';
+import { judge } from '../../judging/verdict/attempt.ts';
 import { startCluster } from '../execution/cluster-host.ts';
 import { execute } from '../execution/execute.ts';
 import { VersionProbe } from '../execution/version-probe.ts';

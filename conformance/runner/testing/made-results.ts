@@ -3,13 +3,13 @@
 import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { requirementIds } from '../../../spec/requirements/index.ts';
 import type { CaseFacts } from '../../case.ts';
-import type { Claims } from '../../claims.ts';
 import type { Expect } from '../../driver/checks/expect.ts';
 import { makeExpect, type Observation } from '../../driver/checks/expectations.ts';
 import type { Ending } from '../../driver/endings.ts';
 import type { Awaited } from '../../driver/waits.ts';
-import type { CaseResult, Exchange } from '../../result.ts';
-import { judge } from '../../verdict/attempt.ts';
+import type { Claims } from '../../judging/claims.ts';
+import type { CaseResult, Exchange } from '../../judging/result.ts';
+import { judge } from '../../judging/verdict/attempt.ts';
 import { caseResult } from '../case-result.ts';
 
 const claims: Claims = { profiles: ['protocol', 'apache'], release: newestRelease };

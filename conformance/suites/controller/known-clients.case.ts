@@ -1,3 +1,3 @@
-import { columnCase } from '../../emulated-clients/column-case.ts';
+import { columnCase } from '../../testkit/emulated-clients/column-case.ts';
 
 export default columnCase('admin');

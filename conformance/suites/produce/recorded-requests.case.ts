@@ -1,3 +1,3 @@
-import { recordedCase } from '../../emulated-clients/recorded-case.ts';
+import { recordedCase } from '../../testkit/emulated-clients/recorded-case.ts';
 
 export default recordedCase('produce');

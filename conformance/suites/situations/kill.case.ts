@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { onSingleNode } from '../../situations/single-node.ts';
-import { means } from '../../situations/situations.ts';
-import { tableOf } from '../../situations/table.ts';
+import { onSingleNode } from '../../faults/single-node.ts';
+import { means } from '../../faults/situations.ts';
+import { tableOf } from '../../faults/table.ts';
 
 export default defineCase({
   id: 'situations/kill',

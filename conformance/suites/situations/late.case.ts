@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { means } from '../../situations/situations.ts';
-import { frequentWork, tableOf } from '../../situations/table.ts';
+import { means } from '../../faults/situations.ts';
+import { frequentWork, tableOf } from '../../faults/table.ts';
 import { otherSettings } from '../../testkit/cluster/other-settings.ts';
 
 export default defineCase({

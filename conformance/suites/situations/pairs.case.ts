@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { pairs } from '../../situations/situations.ts';
-import { frequentWork, tableOf } from '../../situations/table.ts';
+import { pairs } from '../../faults/situations.ts';
+import { frequentWork, tableOf } from '../../faults/table.ts';
 import { otherSettings } from '../../testkit/cluster/other-settings.ts';
 
 export default defineCase({

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { means } from '../../situations/situations.ts';
-import { tableOf } from '../../situations/table.ts';
+import { means } from '../../faults/situations.ts';
+import { tableOf } from '../../faults/table.ts';
 
 export default defineCase({
   id: 'situations/pause',

@@ -9,9 +9,9 @@ import { runSubject } from '../../../cli/run/run-subject.ts';
 import { chosenAdapter } from '../../../cli/subjects/chosen-adapter.ts';
 import { choiceOf } from '../../../cli/subjects/subject-flags.ts';
 import { rowsOf } from '../../../conformance/driver/client/destinations.ts';
+import type { CaseResult } from '../../../conformance/judging/result.ts';
+import { caseName } from '../../../conformance/judging/result.ts';
 import { Progress, standardScreen } from '../../../conformance/reports/terminal.ts';
-import type { CaseResult } from '../../../conformance/result.ts';
-import { caseName } from '../../../conformance/result.ts';
 import { eventually } from '../../support/logins.ts';
 import type { Secured } from './apache.ts';
 

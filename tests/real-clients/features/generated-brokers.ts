@@ -2,11 +2,11 @@
 import { loadMutants } from '../../../adapters/reference/mutant-adapter.ts';
 import { adapterFor } from '../../../cli/subjects/subjects.ts';
 import { chanceOf } from '../../../conformance/driver/chance.ts';
-import { playedClients } from '../../../conformance/emulated-clients/clients.ts';
-import { features } from '../../../conformance/emulated-clients/features.ts';
+import { type ClientFeature, clientFeatures } from '../../../conformance/judging/result.ts';
 import { drawLimitations } from '../../../conformance/mutants/messages/catalogue.ts';
 import type { Mutant } from '../../../conformance/mutants/source/format.ts';
-import { type ClientFeature, clientFeatures } from '../../../conformance/result.ts';
+import { playedClients } from '../../../conformance/testkit/emulated-clients/clients.ts';
+import { features } from '../../../conformance/testkit/emulated-clients/features.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import type { ExternalSubject } from '../../../tools/products/external-subjects.ts';
 import { mutantEnvironment } from '../../support/mutant-processes.ts';

@@ -2,8 +2,8 @@
  * Brokers whose ranges end at the versions that `spec/features` gives as the lowest with which common clients
  * work.
  */
-import type { ClientFeature } from '../../../conformance/emulated-clients/columns.ts';
-import { recordings } from '../../../conformance/emulated-clients/recorded.ts';
+import type { ClientFeature } from '../../../conformance/testkit/emulated-clients/columns.ts';
+import { recordings } from '../../../conformance/testkit/emulated-clients/recorded.ts';
 import { type FeatureId, features } from '../../../spec/features/index.ts';
 
 /**

@@ -5,9 +5,9 @@
 
 import { rowsOf } from '../../../conformance/driver/client/destinations.ts';
 import { zeroTopicId } from '../../../conformance/driver/topics/topics.ts';
-import { errorsIn } from '../../../conformance/emulated-clients/player.ts';
+import type { ClientFeature } from '../../../conformance/judging/result.ts';
 import type { StructChange } from '../../../conformance/mutants/messages/struct-changes.ts';
-import type { ClientFeature } from '../../../conformance/result.ts';
+import { errorsIn } from '../../../conformance/testkit/emulated-clients/player.ts';
 import {
   type BatchSpec,
   buildBatch,

@@ -9,7 +9,7 @@ import type { CaseDefinition } from '../../../conformance/case.ts';
 import { digest } from '../../../conformance/driver/chance.ts';
 import { rowsOf } from '../../../conformance/driver/client/destinations.ts';
 import type { Sent } from '../../../conformance/driver/security/refusals.ts';
-import { checkedState } from '../../../conformance/verdict/case-outcomes.ts';
+import { checkedState } from '../../../conformance/judging/verdict/case-outcomes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { briefly, type LimitedBroker, runLimited, runnableCases, versionsOf } from './limited-run.ts';
 

@@ -7,18 +7,18 @@
  *   no stale id           a limitation alone has each effect that expected-verdicts.json lists for it.
  */
 
-import { isViolation } from '../../../conformance/checks/checks.ts';
-import { isEnforced } from '../../../conformance/claims.ts';
 import { digest } from '../../../conformance/driver/chance.ts';
 import { SubjectUnavailable } from '../../../conformance/driver/subject/operations.ts';
-import { columns } from '../../../conformance/emulated-clients/columns.ts';
+import { isEnforced } from '../../../conformance/judging/claims.ts';
+import { isViolation } from '../../../conformance/judging/diagnosis/checks.ts';
+import type { CaseResult } from '../../../conformance/judging/result.ts';
+import { checkedState } from '../../../conformance/judging/verdict/case-outcomes.ts';
+import { decidingCases } from '../../../conformance/judging/verdict/deciding-cases.ts';
 import type { Mutant } from '../../../conformance/mutants/source/format.ts';
 import { findingsOf } from '../../../conformance/reports/findings.ts';
 import { ownCheckFor } from '../../../conformance/reports/same-cause.ts';
-import type { CaseResult } from '../../../conformance/result.ts';
 import { missingApi } from '../../../conformance/runner/plan.ts';
-import { checkedState } from '../../../conformance/verdict/case-outcomes.ts';
-import { decidingCases } from '../../../conformance/verdict/deciding-cases.ts';
+import { columns } from '../../../conformance/testkit/emulated-clients/columns.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { isKill } from '../kill.ts';
 import { touches, type UsingCase } from './case-uses.ts';

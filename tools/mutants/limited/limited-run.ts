@@ -3,17 +3,17 @@
 import { limitationsOf } from '../../../adapters/reference/limited-adapter.ts';
 import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
 import type { Axis, CaseDefinition } from '../../../conformance/case.ts';
-import type { Claims } from '../../../conformance/claims.ts';
 import {
   commonRange,
   specifiedRange,
   type VersionRange,
 } from '../../../conformance/driver/subject/ranges.ts';
+import type { Claims } from '../../../conformance/judging/claims.ts';
+import type { CaseResult } from '../../../conformance/judging/result.ts';
 import { designs } from '../../../conformance/mutants/messages/designs.ts';
 import type { Limitation } from '../../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../../conformance/mutants/messages/limited-subject.ts';
 import type { Mutant } from '../../../conformance/mutants/source/format.ts';
-import type { CaseResult } from '../../../conformance/result.ts';
 import type { RunOptions } from '../../../conformance/runner/execution/run-options.ts';
 import { VersionProbe } from '../../../conformance/runner/execution/version-probe.ts';
 import { refusalOf } from '../../../conformance/runner/plan.ts';

@@ -9,13 +9,13 @@
 import type { CaseDefinition } from '../../../conformance/case.ts';
 import { chanceOf } from '../../../conformance/driver/chance.ts';
 import { isAboutData } from '../../../conformance/driver/checks/consequences.ts';
+import type { CaseResult } from '../../../conformance/judging/result.ts';
 import { smallFaults } from '../../../conformance/mutants/messages/faults.ts';
 import type { Mutant } from '../../../conformance/mutants/source/format.ts';
 import { compare } from '../../../conformance/reports/baseline/baseline.ts';
 import { changed } from '../../../conformance/reports/baseline/changed-baseline.ts';
 import { isLoss } from '../../../conformance/reports/failures.ts';
 import { type Finding, findingsOf } from '../../../conformance/reports/findings.ts';
-import type { CaseResult } from '../../../conformance/result.ts';
 import { plannedMs, recordedDurations } from '../../../conformance/runner/durations.ts';
 import { briefly, type LimitedBroker, runLimited } from './limited-run.ts';
 import { seriousMutants } from './serious-mutants.ts';

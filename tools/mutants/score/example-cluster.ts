@@ -12,8 +12,8 @@ import { capabilitiesOf, topologyOf } from '../../../adapters/launch/cluster-han
 import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
 import { readSubjectFile } from '../../../cli/subjects/subject-file.ts';
 import { launchOf } from '../../../cli/subjects/subject-settings.ts';
-import type { Claims } from '../../../conformance/claims.ts';
 import type { Capability, Operations, Subject } from '../../../conformance/driver/subject/operations.ts';
+import type { Claims } from '../../../conformance/judging/claims.ts';
 
 const folder = join(import.meta.dirname, '../../../examples/cluster');
 const path = join(folder, 'ktck.subject.yaml');

@@ -4,9 +4,9 @@
  */
 
 import type { CaseDefinition } from '../../../conformance/case.ts';
-import { errorsIn } from '../../../conformance/checks/exchanges.ts';
 import { chanceOf } from '../../../conformance/driver/chance.ts';
 import type { Sent } from '../../../conformance/driver/security/refusals.ts';
+import { errorsIn } from '../../../conformance/judging/diagnosis/exchanges.ts';
 import { limitationNamed } from '../../../conformance/mutants/messages/catalogue.ts';
 import { conditions, wrongValues } from '../../../conformance/mutants/messages/wrong-responses.ts';
 import { firstOfEachAxis } from '../../../conformance/runner/plan.ts';

@@ -4,7 +4,7 @@
  */
 
 import { digest } from '../../../conformance/driver/chance.ts';
-import { currentCommit } from '../../../conformance/ledger/measured-commit.ts';
+import { currentCommit } from '../../../conformance/reports/traceability/measured-commit.ts';
 import { whyFree } from '../../../spec/free-fields.ts';
 import { type Notice, readFields, writeFields } from './field-record.ts';
 import { openJournal, progress } from './journal.ts';

@@ -5,13 +5,13 @@
 
 import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../../conformance/case.ts';
-import { playedClients } from '../../../conformance/emulated-clients/clients.ts';
-import { columnCase } from '../../../conformance/emulated-clients/column-case.ts';
-import { clientFeatures } from '../../../conformance/emulated-clients/columns.ts';
+import type { CaseResult } from '../../../conformance/judging/result.ts';
 import { cellsOf } from '../../../conformance/reports/client-cells.ts';
 import { isLoss } from '../../../conformance/reports/failures.ts';
 import { type Finding, findingsOf } from '../../../conformance/reports/findings.ts';
-import type { CaseResult } from '../../../conformance/result.ts';
+import { playedClients } from '../../../conformance/testkit/emulated-clients/clients.ts';
+import { columnCase } from '../../../conformance/testkit/emulated-clients/column-case.ts';
+import { clientFeatures } from '../../../conformance/testkit/emulated-clients/columns.ts';
 import { runLimited } from '../limited/limited-run.ts';
 import { tryBugs } from '../try-bugs.ts';
 import { drawFault, type FaultDraw, seenCases, wordsOf } from './field-faults.ts';

@@ -2,7 +2,7 @@
  * The page `docs/generated/response-fields.md`: for each field of a response, the case that checks it or the
  * reason why it is free.
  */
-import { withCommit } from '../../../conformance/ledger/measured-commit.ts';
+import { withCommit } from '../../../conformance/reports/traceability/measured-commit.ts';
 import { freeFields, whyFree } from '../../../spec/free-fields.ts';
 import type { FieldRecord, Notice } from './field-record.ts';
 

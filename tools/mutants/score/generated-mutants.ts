@@ -4,7 +4,7 @@
  */
 
 import { digest } from '../../../conformance/driver/chance.ts';
-import { currentCommit } from '../../../conformance/ledger/measured-commit.ts';
+import { currentCommit } from '../../../conformance/reports/traceability/measured-commit.ts';
 import type { Profile } from '../../../spec/requirements/define.ts';
 import { requirements } from '../../../spec/requirements/index.ts';
 import { isOfChapter } from './chapters.ts';

@@ -7,8 +7,8 @@
  * Units   milliseconds of processor time.
  */
 
-import { libraryCases } from '../../../conformance/library/library-cases.ts';
 import type { Bug } from '../../../conformance/mutants/source/format.ts';
+import { libraryCases } from '../../../conformance/other-subjects/library-cases/library-cases.ts';
 import { libraryModels } from '../../../conformance/properties/library/library-models.ts';
 import { temporaryDirectory } from '../../../reference/hosts/node/launch/temporary-directory.ts';
 import { flags, numberOf } from '../command-line.ts';

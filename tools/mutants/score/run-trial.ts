@@ -4,15 +4,15 @@
  */
 import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../../conformance/case.ts';
-import type { Claims } from '../../../conformance/claims.ts';
 import { type Subject, SubjectUnavailable } from '../../../conformance/driver/subject/operations.ts';
+import type { Claims } from '../../../conformance/judging/claims.ts';
+import type { CaseResult } from '../../../conformance/judging/result.ts';
+import { assess } from '../../../conformance/judging/verdict/assessment.ts';
 import { withChangedMessages } from '../../../conformance/mutants/messages/changed-messages.ts';
 import { withOtherValues } from '../../../conformance/mutants/messages/field-changes.ts';
 import type { Limitation } from '../../../conformance/mutants/messages/limitation.ts';
-import type { CaseResult } from '../../../conformance/result.ts';
 import { refusalOf } from '../../../conformance/runner/plan.ts';
 import { loadCases } from '../../../conformance/runner/suite.ts';
-import { assess } from '../../../conformance/verdict/assessment.ts';
 import { openEqualNodes } from '../../../tests/support/equal-nodes.ts';
 import { simRun } from '../../../tests/support/sim-run.ts';
 import { openLikeExample } from './example-cluster.ts';

@@ -31,7 +31,7 @@ changes.set('reference/core/base/assert.ts', (text) => text.replace('if (!condit
 changes.set('conformance/properties/scenarios/model-case.ts', (text) =>
   text.replace('model.limits?.attempts ?? mostAttempts', '0'),
 );
-changes.set('conformance/library/cases/model-cases.ts', (text) =>
+changes.set('conformance/other-subjects/library-cases/cases/model-cases.ts', (text) =>
   text.replace('first, mostAttempts', 'first, 0'),
 );
 replaceWhenLoaded(...replacements);

@@ -1,7 +1,7 @@
 /** What must hold for the partition after every decision of a controller. */
 import { isDeepStrictEqual } from 'node:util';
 import type { LibraryArgs } from '../../../driver/library/operations.ts';
-import type { Comparisons } from '../../../situations/workload/comparisons.ts';
+import type { Comparisons } from '../../../faults/workload/comparisons.ts';
 import type { LibraryStage } from '../library-model.ts';
 import { ascending, without } from '../lists.ts';
 

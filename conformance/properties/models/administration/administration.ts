@@ -5,7 +5,7 @@
  *         and of the whole cluster count as faults, because they need a cluster of their own.
  */
 import { promised } from '../../../driver/waits.ts';
-import { frequentWork } from '../../../situations/table.ts';
+import { frequentWork } from '../../../faults/table.ts';
 import {
   acceptedConfigs,
   createTopic,

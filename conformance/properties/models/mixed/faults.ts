@@ -2,11 +2,11 @@
  * The situations as steps of the mixed models. One that the subject does not offer becomes a kill, or is left
  * out.
  */
-import { play, throwFirstEnding } from '../../../situations/play.ts';
-import { questions } from '../../../situations/questions.ts';
-import { Scene, type SceneOptions, type Situation } from '../../../situations/scene.ts';
-import { situations } from '../../../situations/situations.ts';
-import type { Workload } from '../../../situations/workload/workload.ts';
+import { play, throwFirstEnding } from '../../../faults/play.ts';
+import { questions } from '../../../faults/questions.ts';
+import { Scene, type SceneOptions, type Situation } from '../../../faults/scene.ts';
+import { situations } from '../../../faults/situations.ts';
+import type { Workload } from '../../../faults/workload/workload.ts';
 import { between, oneOf, type ValuesOf } from '../../scenarios/fields.ts';
 import { delayField } from '../../scenarios/interruptions.ts';
 import { type StepKind, type StepKinds, stepKind } from '../../scenarios/model.ts';

@@ -5,13 +5,13 @@
  * Shape   `mixed` has three replicas, `mixed-on-one-broker` one. Both hold for any way to replicate.
  */
 
-import { situations } from '../../../situations/situations.ts';
-import { onOneBroker, states } from '../../../situations/states.ts';
-import { moveLeaders, toNext } from '../../../situations/steps/moves.ts';
-import { brokerChecks, faultChecks, frequentWork, workloadChecks } from '../../../situations/table.ts';
-import { afterRestart, idsOf, mayViolate } from '../../../situations/workload/rules.ts';
-import type { State } from '../../../situations/workload/state.ts';
-import { Workload } from '../../../situations/workload/workload.ts';
+import { situations } from '../../../faults/situations.ts';
+import { onOneBroker, states } from '../../../faults/states.ts';
+import { moveLeaders, toNext } from '../../../faults/steps/moves.ts';
+import { brokerChecks, faultChecks, frequentWork, workloadChecks } from '../../../faults/table.ts';
+import { afterRestart, idsOf, mayViolate } from '../../../faults/workload/rules.ts';
+import type { State } from '../../../faults/workload/state.ts';
+import { Workload } from '../../../faults/workload/workload.ts';
 import { partitionApis } from '../../../testkit/cluster/partition-requests.ts';
 import { between } from '../../scenarios/fields.ts';
 import { type Model, type Stage, stepKind } from '../../scenarios/model.ts';

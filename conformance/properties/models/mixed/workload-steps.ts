@@ -1,6 +1,6 @@
-import { ofWaitingFetch, readDuring } from '../../../situations/questions/open-requests.ts';
-import { deleteRecords } from '../../../situations/workload/progress.ts';
-import type { Workload } from '../../../situations/workload/workload.ts';
+import { ofWaitingFetch, readDuring } from '../../../faults/questions/open-requests.ts';
+import { deleteRecords } from '../../../faults/workload/progress.ts';
+import type { Workload } from '../../../faults/workload/workload.ts';
 import { succeeded } from '../../../testkit/cluster/partition-requests.ts';
 import { between, oneOf } from '../../scenarios/fields.ts';
 import { type StepKinds, stepKind } from '../../scenarios/model.ts';

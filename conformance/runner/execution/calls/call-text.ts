@@ -1,7 +1,7 @@
 /** An operation of a library as a report shows it. A decision has the state before and after it. */
 import { batchFields, type LibraryArgs } from '../../../driver/library/operations.ts';
+import type { LibraryCall } from '../../../judging/result.ts';
 import { withReadableRecords } from '../../../properties/library/record-text.ts';
-import type { LibraryCall } from '../../../result.ts';
 import type { CheckedExchange, Exchange } from '../perform-case.ts';
 import { type Decision, decisionLines } from './decision-lines.ts';
 import { eventLines } from './leader-lines.ts';

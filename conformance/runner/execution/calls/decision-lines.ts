@@ -1,7 +1,7 @@
 /** The lines with which a report shows a decision: the state, each request, and what has changed. */
 import { isDeepStrictEqual } from 'node:util';
 import type { LibraryArgs, LibraryOk } from '../../../driver/library/operations.ts';
-import { sorted } from '../../../library/decision-vectors.ts';
+import { sorted } from '../../../other-subjects/library-cases/decision-vectors.ts';
 import { errorText, fieldsText, type Line, markedAt, messageLines } from './lines.ts';
 
 type Heartbeats = LibraryArgs<'controller.heartbeats'>;

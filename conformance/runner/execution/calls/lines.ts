@@ -1,6 +1,6 @@
 /** The parts from which the lines about an operation on a library are made. */
 import { errorName } from '../../../../spec/protocol/errors.ts';
-import type { LibraryCall } from '../../../result.ts';
+import type { LibraryCall } from '../../../judging/result.ts';
 
 export type Line = NonNullable<LibraryCall['lines']>[number];
 

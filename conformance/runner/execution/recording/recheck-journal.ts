@@ -4,17 +4,18 @@
  * Shape   the rounds depend on timing, and cannot be replayed. So the checks that they have decided by
  *         waiting stay as they are, like those of the final read.
  */
-import { acknowledgedData } from '../../../acknowledged/acknowledged-data.ts';
-import { journalFromBytes } from '../../../acknowledged/stored-journal.ts';
-import { unreadableKey } from '../../../acknowledged/unreadable.ts';
-import { dataVerdict } from '../../../acknowledged/verdict.ts';
+
 import type { CaseDefinition } from '../../../case.ts';
-import { isViolation } from '../../../checks/checks.ts';
-import type { Claims } from '../../../claims.ts';
-import type { CaseResult, CheckResult } from '../../../result.ts';
-import { judge } from '../../../verdict/attempt.ts';
-import { withVerdict } from '../../../verdict/changed-verdict.ts';
-import { asDataChecks, isOfChecker, withDataChecks } from '../../../verdict/data.ts';
+import { acknowledgedData } from '../../../judging/acknowledged/acknowledged-data.ts';
+import { journalFromBytes } from '../../../judging/acknowledged/stored-journal.ts';
+import { unreadableKey } from '../../../judging/acknowledged/unreadable.ts';
+import { dataVerdict } from '../../../judging/acknowledged/verdict.ts';
+import type { Claims } from '../../../judging/claims.ts';
+import { isViolation } from '../../../judging/diagnosis/checks.ts';
+import type { CaseResult, CheckResult } from '../../../judging/result.ts';
+import { judge } from '../../../judging/verdict/attempt.ts';
+import { withVerdict } from '../../../judging/verdict/changed-verdict.ts';
+import { asDataChecks, isOfChecker, withDataChecks } from '../../../judging/verdict/data.ts';
 
 /** Returns the result with the violations that the journal shows now, or the reason why it cannot. */
 export function recheckJournal(

@@ -10,8 +10,8 @@ import { gzipSync } from 'node:zlib';
 import { beforeAll, expect, test } from 'vitest';
 import { type CaseDefinition, defineCase } from '../../../case.ts';
 import { digest } from '../../../driver/chance.ts';
+import type { CaseResult, Header } from '../../../judging/result.ts';
 import { recordingEvidence } from '../../../reports/evidence-recording.ts';
-import type { CaseResult, Header } from '../../../result.ts';
 import { Run } from '../../scheduling/run.ts';
 import { crashingSubject } from '../../testing/crashing.ts';
 import { recheck } from './recheck.ts';
@@ -90,7 +90,7 @@ test('cases take time and random numbers only from their context, so that a reco
   // The cases of libraries are not recorded.
   const files = globSync('{suites,properties}/**/*.ts', {
     cwd: fileURLToPath(home),
-    exclude: ['properties/library'],
+    exclude: ['properties/library', 'properties/compare'],
   });
   const found = files.filter((file) => own.test(readFileSync(new URL(file, home), 'utf8')));
   expect([files.length > 400, found]).toEqual([true, []]);

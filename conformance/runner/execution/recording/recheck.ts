@@ -4,14 +4,14 @@
  * Shape   a new result, or the reason why there can be none.
  */
 
-import { hasFailed, isGone } from '../../../attempts.ts';
 import type { CaseDefinition } from '../../../case.ts';
-import { requirementIn } from '../../../checks/check-names.ts';
-import { isViolation } from '../../../checks/checks.ts';
 import { rememberDefaults } from '../../../driver/topics/defaults.ts';
-import type { CaseResult, CheckResult, Evidence, Header } from '../../../result.ts';
-import { isOfChecker, withDataChecks } from '../../../verdict/data.ts';
-import { isVoid, resultOf } from '../../../verdict/result-of.ts';
+import { hasFailed, isGone } from '../../../judging/attempts.ts';
+import { requirementIn } from '../../../judging/diagnosis/check-names.ts';
+import { isViolation } from '../../../judging/diagnosis/checks.ts';
+import type { CaseResult, CheckResult, Evidence, Header } from '../../../judging/result.ts';
+import { isOfChecker, withDataChecks } from '../../../judging/verdict/data.ts';
+import { isVoid, resultOf } from '../../../judging/verdict/result-of.ts';
 import { caseResult } from '../../case-result.ts';
 import type { AxisValues } from '../../plan.ts';
 import { evidenceOf, type FrameStore } from '../evidence.ts';

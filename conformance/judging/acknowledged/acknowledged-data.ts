@@ -1,0 +1,159 @@
+/**
+ * The checker below all cases: what the cluster has acknowledged to one case and must still have, and the
+ * responses that violate this.
+ *
+ * Shape   a view of the journal, which it does not change.
+ */
+
+import type { Observation } from '../../driver/checks/expectations.ts';
+import type { Session } from '../../driver/subject/session.ts';
+import { answerChecks } from './answers.ts';
+import {
+  mayLoseCommit,
+  mayLoseCommits,
+  mayLoseRecords,
+  mayRepeatRecords,
+  type Treatment,
+  whyAnythingMayBeLost,
+} from './permitted-losses.ts';
+import type { CommittedOffset } from './state/committed-offset.ts';
+import type { CoordinatedScope } from './state/coordinated-scope.ts';
+import type { Sign } from './state/disturbances.ts';
+import type { Contradiction } from './state/events.ts';
+import type { Journal } from './state/journal.ts';
+import { PartitionScope } from './state/partition-scope.ts';
+import type { Scope } from './state/scope.ts';
+import type { TopicState } from './state/topic-state.ts';
+
+export interface Finding extends Contradiction {
+  readonly scope: Scope;
+  /** An election that the runner has not asked for is a fault too. */
+  readonly isAfterFault: boolean;
+  readonly isLoss: boolean;
+}
+
+export interface AcknowledgedData {
+  readonly topics: readonly TopicState[];
+  readonly partitions: readonly PartitionScope[];
+  readonly groups: readonly {
+    readonly group: CoordinatedScope;
+    readonly offsets: readonly CommittedOffset[];
+  }[];
+  readonly findings: readonly Finding[];
+  /** In rounds of faults: returns the checks of the answers between the faults. */
+  readonly answers?: () => Observation[];
+  /**
+   * In rounds of faults: whether a wipe or a power loss may have taken a commit, which is therefore not
+   * required.
+   */
+  readonly hasExcusedCommits?: () => boolean;
+  /** Why nothing is required, although the case has topics. */
+  readonly whyOff?: string;
+}
+
+/** What a case or a soak demands of the cluster. */
+export interface Demands {
+  readonly isJudged: (topic: string) => boolean;
+  /** Why it may lose its data. */
+  readonly statedLoss?: string | undefined;
+  /** It causes only faults that all of this data must survive. */
+  readonly survivesAll?: boolean;
+  /**
+   * It plays rounds of faults: its clients only send, and a node loses data only while the others have it.
+   */
+  readonly playsRounds?: boolean;
+}
+
+type Cluster = Pick<Session, 'nodes' | 'config'>;
+
+/**
+ * Derives from the journal the topics, partitions and committed offsets that the cluster must still have, and
+ * the violations seen so far. Data that the faults or settings of the case may have removed is left out.
+ */
+export function acknowledgedData(
+  journal: Journal,
+  cluster: Cluster,
+  { isJudged, statedLoss, survivesAll, playsRounds }: Demands,
+): AcknowledgedData {
+  const scopes = journal.scopes();
+  const performed = treatmentOf(journal, cluster);
+  const treatment = survivesAll ? { ...performed, calls: [], elapsedMs: 0 } : performed;
+  const own = [...scopes.topics.states.values()].filter(({ name }) => isJudged(name));
+  const all = own.flatMap(({ name }) => scopes.topics.partitionsOf(name));
+
+  const whyOff = statedLoss ?? whyAnythingMayBeLost(treatment, all);
+  const hasTopics = own.some(({ acknowledged }) => acknowledged !== undefined);
+  if (whyOff !== undefined)
+    return { topics: [], partitions: [], groups: [], findings: [], ...(hasTopics && { whyOff }) };
+
+  const partitions = all.filter((each) => !mayLoseRecords(treatment, each));
+  const keepsAllCommits = !mayLoseCommits(treatment);
+  const groups =
+    keepsAllCommits || playsRounds ? scopes.coordinated.filter((each) => each.mustKeepOffsets) : [];
+  const topics = own.filter(({ acknowledged }) => acknowledged !== undefined);
+  // The deletion of a topic removes its committed offsets.
+  const isKept = ({ topic, partition, offset = -1 }: CommittedOffset): boolean =>
+    offset >= 0 &&
+    topics.some(
+      (each) => each.name === topic && !each.wasDeleted && partition < (each.acknowledged?.count ?? 0),
+    );
+  // The state of transactions has other replicas than the committed offsets.
+  const survives = ({ holders }: CoordinatedScope, { isTransactional, sentMs }: CommittedOffset): boolean =>
+    keepsAllCommits ||
+    (!isTransactional && !mayLoseCommit(treatment, [holders, scopes.offsetsHolders], sentMs));
+
+  const moves = scopes.disturbances
+    .find(performed.brokers, performed.calls)
+    .filter(({ kind }) => kind === 'move');
+  const judged = new Set<Scope>([...partitions, ...(keepsAllCommits ? groups : [])]);
+
+  return {
+    topics,
+    partitions,
+    groups: groups
+      .map((group) => ({
+        group,
+        offsets: group.offsets.filter((each) => isKept(each) && survives(group, each)),
+      }))
+      .filter(({ offsets }) => offsets.length > 0),
+    findings: [...all, ...groups]
+      .flatMap((scope) => findingsIn(scope, performed, moves))
+      .filter(
+        ({ scope, violates }) => judged.has(scope) || ['topic', 'disputed', 'commit'].includes(violates!),
+      )
+      .filter(({ violates }) => violates !== 'repeated' || !mayRepeatRecords(treatment)),
+    ...(playsRounds && {
+      answers: () =>
+        answerChecks([...all, ...scopes.coordinated], scopes, { ...treatment, calls: performed.calls }),
+      hasExcusedCommits: () =>
+        groups.some((group) => group.offsets.some((each) => isKept(each) && !survives(group, each))),
+    }),
+  };
+}
+
+/** Collects the faults, settings and unusual requests of the case that may permit a loss. */
+export const treatmentOf = (journal: Journal, { nodes, config = {} }: Cluster): Treatment => ({
+  calls: journal.calls,
+  brokers: nodes.map(({ id }) => id),
+  settings: Object.keys(config),
+  hasPlayedNode: journal.scopes().hasPlayedNode || journal.hasChangedZooKeeper,
+  hasSentRawBytes: journal.hasSentRawBytes,
+  elapsedMs: journal.nowMs(),
+});
+
+/**
+ * Returns the violations of a scope, each marked with whether it follows a fault and whether it is a loss.
+ */
+function findingsIn(scope: Scope, { calls }: Treatment, moves: readonly Sign[]): Finding[] {
+  return scope.violations.map((violation) => {
+    const { event, violates, isLoss = false } = violation;
+    const isAfterFault =
+      event.atMs > (calls[0]?.atMs ?? Infinity) ||
+      moves.some((move) => move.scope === scope && event.atMs > move.sinceMs(event.node));
+    const isLostState =
+      violates === 'topic' || (isAfterFault && (violates === 'commit' || violates === 'disputed'));
+    const isOverwritten =
+      violates === 'replaced' && scope instanceof PartitionScope && scope.log.hasOverwritten;
+    return { ...violation, scope, isAfterFault, isLoss: isLoss || isLostState || isOverwritten };
+  });
+}

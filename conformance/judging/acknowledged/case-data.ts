@@ -1,0 +1,320 @@
+/**
+ * The acknowledged data of one attempt of a case or one round of a soak, from its end to its last read.
+ *
+ * Units   milliseconds of the journal.
+ */
+
+import { absence, type Session } from '../../driver/subject/session.ts';
+import { thresholds } from '../../driver/thresholds.ts';
+import type { WaitWatcher } from '../../driver/waits.ts';
+import { type AcknowledgedData, acknowledgedData, type Demands } from './acknowledged-data.ts';
+import { endFaults, hasEnded } from './end-faults.ts';
+import { FinalRead } from './final-read.ts';
+import { Reader, withoutResult } from './reader.ts';
+import type { Sign } from './state/disturbances.ts';
+import { failedFault, faultKinds, kindOf } from './state/faults.ts';
+import type { Journal } from './state/journal.ts';
+import { PartitionScope } from './state/partition-scope.ts';
+import { mayBeElection, type Unreadable } from './unreadable.ts';
+
+/** The acknowledged records of a case, as the final read after its faults has found them. */
+export interface ReadBack {
+  readonly found: number;
+  readonly lost: number;
+  /**
+   * They are neither lost nor have they survived. A topic or a group that could not be read counts as one.
+   */
+  readonly unread: number;
+  /** For example `kill` and `pause`. */
+  readonly faults: readonly string[];
+  /** Faults that were performed and found nothing to remove, such as a power loss without unsynced data. */
+  readonly withoutEffect?: readonly string[];
+}
+
+const coordinatorTopics: readonly string[] = ['__consumer_offsets', '__transaction_state'];
+
+export class CaseData {
+  readonly journal: Journal;
+  /** The topics to delete at the end. */
+  readonly names = new Set<string>();
+  /** The counts of the last read after a fault. */
+  readBack: ReadBack | undefined;
+  /** Why the last read has left data undecided. */
+  whyUnread: string | undefined;
+  /** The partition that has stayed unreadable in that read, although all nodes ran. */
+  unreadable: Unreadable | undefined;
+  /** Is told about a read that is late, so that the end of the run does not hide it. */
+  watcher: WaitWatcher | undefined;
+  /** Whether the last read got an answer for all data. */
+  isAvailable = true;
+  /** The first read after the case has found all its records. */
+  hasReadAll: boolean | undefined;
+  /** Descriptions of the data that is not checked, for the result of the case. */
+  readonly leftOut: string[] = [];
+  /** No further read follows. */
+  isFinal = false;
+  readonly #session: Session;
+  readonly #demands: Demands;
+  readonly #controlName: (number: number) => string;
+  readonly #controlNames: string[] = [];
+  /** The topics and groups that the cluster did not return before its restart. */
+  #unserved = 0;
+
+  /** Each read may create a control topic, whose name `controlName` returns. */
+  constructor(session: Session, journal: Journal, demands: Demands, controlName: (number: number) => string) {
+    this.#session = { ...session, journal };
+    this.journal = journal;
+    this.#demands = demands;
+    this.#controlName = controlName;
+  }
+
+  /** The data that the cluster must have and the violations so far, derived anew from the journal. */
+  get acknowledged(): AcknowledgedData {
+    return acknowledgedData(this.journal, this.#session, this.#demands);
+  }
+
+  /**
+   * Ends the faults, starts the node that has crashed, and reads the data back. It waits for a recovery only
+   * if all nodes run. It does nothing if no topic is acknowledged.
+   */
+  async readAfterFaults(crashed: number | undefined): Promise<void> {
+    if (this.acknowledged.topics.length === 0) return;
+    const refusal = await endFaults(
+      this.journal.watch,
+      this.#session,
+      crashed === undefined ? [] : [crashed],
+    );
+    const mayRecover = refusal === undefined && (await absence(this.#session)) === undefined;
+    await this.read(mayRecover ? this.#deadlineMs : 0);
+  }
+
+  /**
+   * Reads the data back until the deadline, and sets `readBack`. If all data is decided, it then writes
+   * `value`, if given, to each partition.
+   */
+  async read(deadlineMs = this.#deadlineMs, value?: string): Promise<void> {
+    await this.#withRead(async (read) => {
+      await this.#awaitRecovery(read, deadlineMs);
+      this.#recordReadBack(read);
+      if (value !== undefined && read.isDone) await read.writeEverywhere(value);
+    });
+  }
+
+  /**
+   * Reads the data back after a case without faults, and sets `isAvailable` and `whyUnread`, but not
+   * `readBack`. Unless a leader or coordinator has moved, data that the cluster has never served gets no time
+   * for a recovery, and may stay unread.
+   */
+  async readWithoutFault(): Promise<void> {
+    await this.#withRead(async (read) => {
+      const { hasMoved } = this;
+      if (!hasMoved) await read.until(0).catch(withoutResult);
+      if (!hasMoved && !read.lacksServedData) return;
+      await this.#awaitRecovery(read, read.beganMs + this.#recoveryMs);
+      this.isAvailable = read.isDone;
+      if (!read.isDone) this.whyUnread = unavailableText(read);
+    });
+  }
+
+  /**
+   * Permits removal by retention or compaction in all topics if `settings` has a retention or cleanup
+   * setting. These topic settings are not in effect, so the broker's own values apply.
+   */
+  permitRemovalsWithout(settings: readonly string[]): void {
+    for (const name of settings.filter((each) => /^(retention|cleanup)\./.test(each))) {
+      const { defaults } = this.journal.scopes().topics;
+      defaults.byRetention = true;
+      defaults.byCompaction ||= name === 'cleanup.policy';
+    }
+  }
+
+  /** Counts all data as unread for the given reason, without asking the cluster. */
+  async giveUp(why: string): Promise<void> {
+    await this.#withRead(async (read) => this.#recordReadBack(read));
+    this.whyUnread = `its data was not read back after a restart, because ${why}`;
+  }
+
+  /**
+   * Prepares the check of a restart: reads the data, writes `value` to each partition, and reads again. From
+   * then on the cluster must keep the data that it has returned, whatever other bugs it has. If the first
+   * read finds the data unavailable, it stops there and sets `isFinal`.
+   */
+  async readBeforeRestart(value: string): Promise<void> {
+    // A write could cover a loss, and a restart could repair what cannot be read now.
+    await this.readWithoutFault();
+    this.isFinal = !this.isAvailable;
+    if (this.isFinal) return;
+
+    await this.#withRead(async (read) => await read.writeEverywhere(value));
+
+    await this.#withRead(async (read) => {
+      await read.untilServed().catch(withoutResult);
+      const { topics, partitions, groups } = read.open;
+      const { length: findings } = this.acknowledged.findings;
+
+      for (const scope of this.acknowledged.partitions) {
+        scope.isUnreadable ||= findings > 0 || partitions.has(scope);
+        scope.log.requireServed(read.beganMs, read.wallMs);
+      }
+
+      const unknown = [...topics].filter(({ wasDescribed }) => !wasDescribed);
+      for (const topic of unknown) topic.acknowledged = undefined;
+      for (const offset of [...groups].flatMap(({ offsets }) => offsets)) offset.forget();
+      this.#unserved = unknown.length + groups.size;
+      if (!read.isDone) this.leftOut.push('the data that the broker did not return even before the restart');
+    });
+  }
+
+  /**
+   * Asks each broker once more for the leaders and coordinators of the case, so that a move shows. It does
+   * nothing after a fault, or on a single broker.
+   */
+  async askForRoles(): Promise<void> {
+    if (this.journal.calls.length > 0 || this.#session.nodes.length === 1) return;
+    const { coordinated } = this.journal.scopes();
+    const names = this.acknowledged.topics.map(({ name }) => name);
+    const reader = new Reader(this.#session);
+    const ask = async (node: number): Promise<void> => {
+      if (!(await reader.describe(node, names))) return;
+      for (const scope of coordinated) await reader.locate(node, scope);
+    };
+    await Promise.all(reader.running.map(ask));
+    await reader.client.dispose().catch(withoutResult);
+  }
+
+  /**
+   * The signs of stalls and elections that the case has not caused itself. Those in a topic of another case,
+   * or in one that only this broker has, are left out. There are none if the case has impersonated a node.
+   */
+  get disturbances(): Sign[] {
+    const { disturbances, hasPlayedNode } = this.journal.scopes();
+    const brokers = this.#session.nodes.map(({ id }) => id);
+    const isOfCase = ({ scope }: Sign): boolean =>
+      !(scope instanceof PartitionScope) ||
+      this.#demands.isJudged(scope.topic.name) ||
+      coordinatorTopics.includes(scope.topic.name);
+    return hasPlayedNode ? [] : disturbances.find(brokers, this.journal.calls).filter(isOfCase);
+  }
+
+  /** Whether a Fetch response has skipped a record and served later ones. No replica that lags does that. */
+  get hasSkippedRecords(): boolean {
+    return this.acknowledged.partitions.some(({ hasSkippedRecords }) => hasSkippedRecords);
+  }
+
+  /** Whether a leader or coordinator has moved by itself. */
+  get hasMoved(): boolean {
+    return this.disturbances.some(({ kind }) => kind === 'move');
+  }
+
+  /** The control topics that a read has created. */
+  get controlTopics(): string[] {
+    return this.#controlNames.filter((name) => this.journal.scopes().topics.states.has(name));
+  }
+
+  /** The time by which the cluster must have recovered, counted from the last fault or repair. */
+  get #deadlineMs(): number {
+    return Math.max(...this.journal.calls.map(({ doneMs = 0 }) => doneMs)) + this.#recoveryMs;
+  }
+
+  /** How long the cluster may take to recover: at least twice the subject's failover time. */
+  get #recoveryMs(): number {
+    const { subject, deadlines } = this.#session;
+    const waitMs = Math.max(thresholds.recoveryMs, 2 * (subject.waits?.failoverMs ?? 0));
+    return Math.max(waitMs, deadlines.scaled(waitMs));
+  }
+
+  /**
+   * Reads until all data is decided, the deadline passes or a node has ended, and sets `unreadable` if a
+   * leader keeps refusing Fetch, or a partition stays without a leader. With the deadline 0 no recovery is
+   * expected.
+   */
+  async #awaitRecovery(read: FinalRead, deadlineMs: number): Promise<void> {
+    let mayRecover = deadlineMs > 0;
+    let endLateWait: (() => void) | undefined;
+    read.afterPass = async () => {
+      endLateWait?.();
+      endLateWait = this.#noteIfLate(read);
+      const hasSettled = this.journal.nowMs() - read.beganMs >= thresholds.settleMs;
+      if (hasSettled) mayRecover &&= !(await this.#hasNodeEnded());
+      return mayRecover;
+    };
+
+    await read.until(deadlineMs).catch(withoutResult);
+    if (mayRecover && !failedFault(this.journal.calls)) {
+      const unreadable = await read.findUnreadable(this.#recoveryMs).catch(withoutResult);
+      if (unreadable && (await absence(this.#session)) === undefined) this.unreadable = unreadable;
+    }
+    endLateWait?.();
+  }
+
+  /**
+   * Whether the adapter knows that a process has ended. A node that only does not listen may still return.
+   */
+  async #hasNodeEnded(): Promise<boolean> {
+    const { subject, nodes } = this.#session;
+    return (await Promise.all(nodes.map(({ id }) => hasEnded(subject, id)))).includes(true);
+  }
+
+  /**
+   * Tells the watcher if the read is late, and returns the function that ends this late wait. A read is late
+   * after the time of a failover, and at once if a leader repeats an error of another cause.
+   */
+  #noteIfLate(read: FinalRead): (() => void) | undefined {
+    const { watcher } = this;
+    const waitedMs = this.journal.nowMs() - read.beganMs;
+    if (!watcher || (waitedMs <= watcher.lateMs && read.refusals.every(mayBeElection))) return undefined;
+
+    const { partitions, topics } = read.open;
+    const ofOtherData = topics.size > 0 ? 'ACK-001' : 'ACK-004';
+    return watcher.noteLate({
+      requirement: partitions.size > 0 ? 'ACK-002' : ofOtherData,
+      text: `has waited ${Math.ceil(waitedMs / 1000)} s to read back ${read.openText}`,
+    });
+  }
+
+  /**
+   * Runs `work` with a new `FinalRead` and its own client, which it closes afterwards. Failures of the
+   * subject are ignored. The first call sets `hasReadAll`.
+   */
+  async #withRead(work: (read: FinalRead) => Promise<void>): Promise<void> {
+    const reader = new Reader(this.#session);
+    this.#controlNames.push(this.#controlName(this.#controlNames.length));
+    const read = new FinalRead(reader, this.journal, this.acknowledged, this.#controlNames.at(-1)!);
+    await work(read).catch(withoutResult);
+    this.hasReadAll ??= read.hasReadAll;
+    await reader.client.dispose().catch(withoutResult);
+  }
+
+  /**
+   * Sets `readBack`, `isAvailable` and `whyUnread` from the records that the read has found, lost or not
+   * read. If a fault could not be performed, the found records count as unread.
+   */
+  #recordReadBack(read: FinalRead): void {
+    const { topics, groups } = read.open;
+    const counts = { found: 0, lost: 0, unread: this.#unserved + topics.size + groups.size };
+    const wasSentBeforeRead = ({ sentMs }: { readonly sentMs: number }): boolean => sentMs < read.beganMs;
+    for (const scope of this.acknowledged.partitions) {
+      const { log } = scope;
+      const unread = read.unreadIn(scope).filter(wasSentBeforeRead).length;
+      counts.found += log.requiredAt(read.wallMs).filter(wasSentBeforeRead).length - unread + log.moved;
+      counts.lost += log.lost;
+      counts.unread += unread + log.unserved + log.displaced.length;
+    }
+
+    const { calls } = this.journal;
+    const { faults, withoutEffect } = faultKinds(calls);
+    const failed = failedFault(calls);
+    // What was read has not survived the fault that was asked for.
+    if (failed) [counts.found, counts.unread] = [0, counts.unread + counts.found];
+
+    this.readBack = { ...counts, faults, ...(withoutEffect.length > 0 && { withoutEffect }) };
+    this.isAvailable = read.isDone;
+    this.whyUnread = this.isAvailable
+      ? failed &&
+        `its data was not read back after a ${kindOf(failed)}, because ${failed.operation} failed with ${failed.error}`
+      : `after the faults had ended, ${unavailableText(read)}`;
+  }
+}
+
+const unavailableText = ({ openText }: FinalRead): string =>
+  `${openText} stayed unavailable and could not be read back`;

@@ -1,0 +1,141 @@
+/**
+ * The signs in the responses to one case that a node has stalled: a role that it has lost, its absence from
+ * Metadata, a late response.
+ *
+ * Shape   a move is another answer of the same node, or a higher leader epoch. Nodes that always disagree
+ *         show none.
+ */
+import { rowsOf } from '../../../driver/client/destinations.ts';
+import { entryOf } from '../../../driver/map-entries.ts';
+import { thresholds } from '../../../driver/thresholds.ts';
+import type { Tree } from '../../../wire/tree.ts';
+import type { ControlCall } from './cluster-watch.ts';
+import type { Reading, Scope } from './scope.ts';
+
+/** An observation which suggests that a node has stalled. */
+export interface Sign {
+  /** `absence`: the node has left an ISR or the list of brokers. */
+  readonly kind: 'move' | 'absence' | 'delay';
+  readonly node: number;
+  /** Without one it concerns all that the node serves. */
+  readonly scope?: Scope;
+  readonly text: string;
+  /** Returns the time after which the disturbance began, as far as the asked node knew. */
+  sinceMs(askedNode: number | string): number;
+}
+
+/** By asked node, when it has last described a state. */
+type Sightings = Map<number | string, number>;
+
+/** Returns a `sinceMs` that gives each node's last sighting as of now, or 0. */
+function sinceLastSighting(sightings: Sightings | undefined): Sign['sinceMs'] {
+  const copy = new Map(sightings);
+  return (askedNode) => copy.get(askedNode) ?? 0;
+}
+
+/**
+ * How long a broker may hold the request back. Of the members of a group, only the leader with its
+ * assignments waits for nobody.
+ */
+function permittedWaitMs({ api, request }: Reading): number {
+  const waitsForMembers =
+    api === 'JoinGroup' || (api === 'SyncGroup' && rowsOf(request.assignments).length === 0);
+  return waitsForMembers ? Number.POSITIVE_INFINITY : Number(request.maxWaitMs ?? 0);
+}
+
+const movingApis: readonly string[] = ['ElectLeaders', 'AlterPartitionReassignments'];
+
+export class Disturbances {
+  /** The first of each kind for each node and scope. */
+  readonly #signs = new Map<string, Sign>();
+  /** By scope and asked node, the leader or coordinator that it has named last. */
+  readonly #holders = new Map<string, number>();
+  readonly #epochs = new Map<Scope, { readonly epoch: number; readonly leader: number }>();
+  readonly #isrs = new Map<Scope, readonly number[]>();
+  readonly #sightings = new Map<Scope, Sightings>();
+  readonly #brokerLists = new Map<string, Pick<Sign, 'sinceMs'> & { readonly ids: readonly number[] }>();
+  readonly #brokerSightings: Sightings = new Map();
+  #hasAskedForMove = false;
+
+  /**
+   * Notes whether an exchange was late or has asked for a move, and which brokers a Metadata response lists.
+   */
+  read(reading: Reading): void {
+    const { api, node, response, sentMs, atMs, lastFaultMs } = reading;
+    this.#hasAskedForMove ||= movingApis.includes(api);
+    if (response === undefined) return;
+    const lateMs = atMs - sentMs - permittedWaitMs(reading);
+    // After a fault a node may wait for others.
+    if (lateMs >= thresholds.stallMs && lastFaultMs === undefined) {
+      const text = `node ${node} answered ${api} after ${Math.round(lateMs / 1000)} s`;
+      this.#noteIfFirst({ kind: 'delay', node, text, sinceMs: () => sentMs });
+    }
+    if (api !== 'Metadata') return;
+    const ids = rowsOf(response.brokers).map(({ nodeId }) => Number(nodeId));
+    entryOf(this.#brokerLists, ids.join(), () => ({
+      ids,
+      sinceMs: sinceLastSighting(this.#brokerSightings),
+    }));
+    this.#brokerSightings.set(node, sentMs);
+  }
+
+  /**
+   * Notes the signs in the metadata of a partition: a higher leader epoch, a node that has left the ISR, or
+   * another leader.
+   */
+  described(reading: Reading, scope: Scope, { leaderId, leaderEpoch, isrNodes }: Tree): void {
+    const leader = Number(leaderId);
+    const epoch = Number(leaderEpoch ?? -1);
+    const first = this.#epochs.get(scope);
+    if (first === undefined && leader >= 0 && epoch >= 0) this.#epochs.set(scope, { epoch, leader });
+    if (first && epoch > first.epoch)
+      this.#noteChange(
+        'move',
+        first.leader,
+        scope,
+        `the leader epoch of ${scope.name} rose from ${first.epoch} to ${epoch}`,
+      );
+
+    const isr = isrNodes as number[];
+    for (const node of this.#isrs.get(scope) ?? [])
+      if (!isr.includes(node))
+        this.#noteChange('absence', node, scope, `node ${node} left the ISR of ${scope.name}`);
+    this.#isrs.set(scope, isr);
+    this.located(reading, scope, 'leader', leader);
+  }
+
+  /**
+   * Records the leader or coordinator that a node names, and notes a move if it has named another one before.
+   * `holder` is -1 if there is none.
+   */
+  located({ node, sentMs }: Reading, scope: Scope, role: 'leader' | 'coordinator', holder: number): void {
+    const before = this.#holders.get(`${scope.name} ${node}`) ?? -1;
+    this.#holders.set(`${scope.name} ${node}`, holder);
+    if (before >= 0 && before !== holder)
+      this.#noteChange('move', before, scope, `the ${role} of ${scope.name} moved away from node ${before}`);
+    entryOf(this.#sightings, scope, (): Sightings => new Map()).set(node, sentMs);
+  }
+
+  /**
+   * Returns the signs that the case has not caused itself, by a fault on that node or by asking for a move.
+   */
+  find(brokers: readonly number[], calls: readonly ControlCall[]): Sign[] {
+    const touched = calls.flatMap(({ args }) => [args.node, args.from, args.to]);
+    const absences = brokers.flatMap((node): Sign[] => {
+      const { sinceMs } = [...this.#brokerLists.values()].find(({ ids }) => !ids.includes(node)) ?? {};
+      return sinceMs ? [{ kind: 'absence', node, text: `Metadata did not list node ${node}`, sinceMs }] : [];
+    });
+    return [...this.#signs.values(), ...absences].filter(
+      ({ node, kind }) => !touched.includes(node) && !(kind === 'move' && this.#hasAskedForMove),
+    );
+  }
+
+  /** Notes a sign that began after the scope was last described. */
+  #noteChange(kind: Sign['kind'], node: number, scope: Scope, text: string): void {
+    this.#noteIfFirst({ kind, node, scope, text, sinceMs: sinceLastSighting(this.#sightings.get(scope)) });
+  }
+
+  #noteIfFirst(sign: Sign): void {
+    entryOf(this.#signs, `${sign.kind} ${sign.node} ${sign.scope?.name}`, () => sign);
+  }
+}

@@ -1,0 +1,144 @@
+/**
+ * The exchanges of one case or soak, from which its acknowledged data and its timeline are derived.
+ *
+ * Shape   exchanges are decoded when something asks for them, or when they exceed 4 MiB. The events of older
+ *         ones keep their frames only if they show a contradiction.
+ */
+
+import type { ExchangeObserver, TranscriptFrame } from '../../../driver/client/transcript.ts';
+import type { Session } from '../../../driver/subject/session.ts';
+import { isZkWrite } from '../../../wire/zookeeper.ts';
+import type { ClusterWatch, ControlCall } from './cluster-watch.ts';
+import type { FrameArchive } from './frame-archive.ts';
+import type { Reading } from './scope.ts';
+import { Scopes } from './scopes.ts';
+
+type Frames = readonly TranscriptFrame[];
+
+const budgetBytes = 4 * 1024 * 1024;
+/** What a frame takes besides its bytes. */
+const overheadBytes = 200;
+
+/** The memory that the last frame takes. The request of an exchange was counted when it was sent. */
+const sizeOf = (frames: Frames): number => frames.at(-1)!.bytes.byteLength + overheadBytes;
+
+export class Journal implements ExchangeObserver {
+  readonly watch: ClusterWatch;
+  readonly beganMs: number;
+  /** The case has encoded a request to a broker itself. */
+  hasSentRawBytes = false;
+  hasChangedZooKeeper = false;
+  /** Without a write or a fault, no exchange needs to be decoded for a verdict. */
+  hasWritten = false;
+  /** Gets every exchange, if the journal is to be stored. */
+  archive: FrameArchive | undefined;
+  readonly #zookeeper: number | undefined;
+  #scopes = new Scopes();
+  /** Requests, and requests with their responses, in the order of time. */
+  readonly #pending: Frames[] = [];
+  /** Of the exchanges that have kept their frames, by their response. */
+  readonly #readings = new Map<TranscriptFrame | undefined, Reading>();
+  #pendingBytes = 0;
+
+  constructor(
+    watch: ClusterWatch,
+    { config = {}, zookeeper }: Pick<Session, 'config' | 'zookeeper'> = {},
+    beganMs: number = watch.nowMs(),
+  ) {
+    this.#zookeeper = zookeeper;
+    this.watch = watch;
+    this.beganMs = beganMs;
+    for (const [name, value] of Object.entries(config)) this.#scopes.topics.defaults.note(name, value);
+  }
+
+  /** The faults and repairs since the journal began, in its own time, whichever case has asked for them. */
+  get calls(): ControlCall[] {
+    const sinceBegin = (ms: number): number => ms - this.beganMs;
+    return this.watch.calls
+      .filter(({ atMs }) => atMs > this.beganMs)
+      .map((call) => ({
+        ...call,
+        atMs: sinceBegin(call.atMs),
+        doneMs: sinceBegin(call.doneMs ?? call.atMs),
+      }));
+  }
+
+  /** Returns the time since the journal began. */
+  nowMs(): number {
+    return this.watch.nowMs() - this.beganMs;
+  }
+
+  /**
+   * Queues a request of a known API for decoding, and notes whether it is a write. Any other frame can only
+   * set `hasSentRawBytes` or `hasChangedZooKeeper`.
+   */
+  sent(request: TranscriptFrame): void {
+    this.hasWritten ||= ['Produce', 'OffsetCommit', 'TxnOffsetCommit'].includes(request.api ?? '');
+    if (request.api !== undefined) this.#add([request]);
+    else if (request.node === this.#zookeeper) this.hasChangedZooKeeper ||= isZkWrite(request.bytes);
+    else this.hasSentRawBytes = true;
+  }
+
+  /** Queues a request and its response for decoding. */
+  exchanged(request: TranscriptFrame, response: TranscriptFrame): void {
+    this.#add([request, response]);
+  }
+
+  /** Decodes the pending exchanges, and returns the state of all partitions, groups and transactional ids. */
+  scopes(): Scopes {
+    for (const reading of this.#decode(this.#pending.length)) this.#readings.set(reading.frames[1], reading);
+    return this.#scopes;
+  }
+
+  /**
+   * Returns the decoded exchange of these frames. If it was not kept, it is decoded again without side
+   * effects.
+   */
+  readingOf(frames: Frames): Reading | undefined {
+    const scopes = this.scopes();
+    return this.#readings.get(frames[1]) ?? scopes.readAgain(frames);
+  }
+
+  /** Decodes the exchanges so far, and frees their frames, except those that show a contradiction. */
+  dropFrames(): void {
+    this.scopes();
+    for (const reading of this.#readings.values()) dropFramesOf(reading);
+    this.#readings.clear();
+  }
+
+  /** Discards the exchanges and all state derived from them, for a soak that goes on with new topics. */
+  forgetExchanges(): void {
+    this.dropFrames();
+    const { mostOffsets } = this.#scopes.topics;
+    this.#scopes = new Scopes();
+    this.#scopes.topics.mostOffsets = mostOffsets;
+  }
+
+  /**
+   * Queues frames. While the queue exceeds its budget, the oldest exchanges are decoded and their frames
+   * freed.
+   */
+  #add(frames: Frames): void {
+    this.archive?.add(frames);
+    this.#pending.push(frames);
+    this.#pendingBytes += sizeOf(frames);
+    while (this.#pendingBytes > budgetBytes && this.#pending.length > 1)
+      for (const reading of this.#decode(Math.ceil(this.#pending.length / 8))) dropFramesOf(reading);
+  }
+
+  /** Applies the oldest `count` pending entries to the scopes, and returns the exchanges among them. */
+  #decode(count: number): Reading[] {
+    const { calls } = this;
+    return this.#pending.splice(0, count).flatMap((frames) => {
+      this.#pendingBytes -= sizeOf(frames);
+      if (frames.length === 1) this.#scopes.sent(frames[0]!);
+      return this.#scopes.read(frames, calls) ?? [];
+    });
+  }
+}
+
+/** Frees the frames of the events of an exchange, except those that show a contradiction. */
+function dropFramesOf({ events }: Reading): void {
+  for (const { scope, event } of events)
+    if (!scope.allContradictions.some((each) => each.event === event)) event.frames = undefined;
+}

@@ -1,0 +1,406 @@
+/**
+ * Decodes exchanges, and passes each part to the partition, group or transactional id that it is about.
+ *
+ * Errors  a request that cannot be decoded causes no event.
+ */
+
+import { writtenVersion } from '../../../driver/client/connection.ts';
+import { rowsOf } from '../../../driver/client/destinations.ts';
+import type { TranscriptFrame } from '../../../driver/client/transcript.ts';
+import { entryOf } from '../../../driver/map-entries.ts';
+import { apisWithCredentials } from '../../../driver/security/credentials.ts';
+import { noNode } from '../../../driver/security/foreign-changes.ts';
+import { decodeRequest, decodeResponse } from '../../../wire/request.ts';
+import type { Tree, Value } from '../../../wire/tree.ts';
+import type { ControlCall } from './cluster-watch.ts';
+import { CoordinatedScope } from './coordinated-scope.ts';
+import { Disturbances } from './disturbances.ts';
+import { Holders } from './holders.ts';
+import { followerOf, type PartitionScope } from './partition-scope.ts';
+import { outcomeEventOf, type Reading, type Request, type Scope } from './scope.ts';
+import { listsAllTopics, Topics } from './topics.ts';
+import { producerOf, unknownTransaction } from './transactions.ts';
+
+/** The row of one partition in a request or a response. */
+interface PartitionRow {
+  readonly topic: string;
+  readonly index: number;
+  /** For example `orders-0`. */
+  readonly name: string;
+  readonly row: Tree;
+}
+
+/** Requests by which the runner takes the place of a node, or removes one. */
+const apisOfNodes: ReadonlySet<string> = new Set([
+  'AlterPartition',
+  'AssignReplicasToDirs',
+  'BeginQuorumEpoch',
+  'BrokerHeartbeat',
+  'BrokerRegistration',
+  'ControlledShutdown',
+  'EndQuorumEpoch',
+  'Envelope',
+  'LeaderAndIsr',
+  'StopReplica',
+  'UnregisterBroker',
+  'UpdateMetadata',
+  'Vote',
+]);
+
+export class Scopes {
+  readonly topics = new Topics();
+  readonly disturbances = new Disturbances();
+  /** Each change of the active controller that DescribeQuorum has shown. Metadata may name any broker. */
+  readonly controllers: { readonly atMs: number; readonly node: number }[] = [];
+  /** The leaders and in-sync replicas of `__consumer_offsets`, whenever all its partitions had a leader. */
+  readonly offsetsHolders = new Holders();
+  hasPlayedNode = false;
+  readonly #coordinated = new Map<string, CoordinatedScope>();
+  readonly #requests = new WeakMap<TranscriptFrame, Request>();
+
+  get coordinated(): CoordinatedScope[] {
+    return [...this.#coordinated.values()];
+  }
+
+  get all(): Scope[] {
+    return [
+      ...[...this.topics.states.keys()].flatMap((name) => this.topics.partitionsOf(name)),
+      ...this.coordinated,
+    ];
+  }
+
+  /**
+   * Decodes a request, and tells the scopes that it concerns. It may take effect from now on, whether or not
+   * a response follows. A request that only a node would send sets `hasPlayedNode`.
+   */
+  sent(frame: TranscriptFrame): void {
+    const sent = decodedRequest(frame);
+    if (!sent) return;
+    this.#requests.set(frame, sent);
+
+    const { api, request } = sent;
+    const isOfNode = apisOfNodes.has(api) && (request.brokerId ?? request.voterId) !== noNode;
+    this.hasPlayedNode ||= isOfNode || (api === 'Fetch' && followerOf(request) >= 0);
+
+    this.topics.sending(sent);
+    if (api === 'Produce' || api === 'DeleteRecords') this.#noteSentEntries(sent);
+    else if (api === 'OffsetCommit' || api === 'TxnOffsetCommit') this.#noteSentCommits(sent);
+    else if (api === 'ListOffsets' || api === 'OffsetFetch') this.#noteQuestions(sent);
+    else if (api === 'WriteTxnMarkers') this.#noteSentMarkers(sent);
+    else if (api === 'EndTxn') this.#transactionalScope(request.transactionalId).transactions.ending(sent);
+    else for (const group of this.#groupsDeletedBy(sent)) group.deleting();
+  }
+
+  /**
+   * Decodes the response to a request that `sent` has seen, applies it to its scopes, and returns the
+   * exchange. Without such a request or a second frame it does nothing, and returns `undefined`.
+   */
+  read(frames: readonly TranscriptFrame[], calls: readonly ControlCall[]): Reading | undefined {
+    const sent = frames[0] && this.#requests.get(frames[0]);
+    if (!sent || frames.length < 2) return undefined;
+    const reading = withResponse(sent, frames, calls);
+    const { api, request } = reading;
+    this.topics.read(reading);
+    this.disturbances.read(reading);
+    if (reading.response) for (const group of this.#groupsDeletedBy(sent)) group.deleted();
+    if (api === 'Metadata') this.#readOffsetsHolders(reading);
+    if (api === 'DescribeQuorum') this.#readController(reading);
+
+    if (api === 'Metadata' || api === 'DescribeTopicPartitions') this.#readLeaders(reading);
+    else if (api === 'FindCoordinator') this.#readCoordinators(reading);
+    else if (api === 'OffsetFetch') this.#readFetchedOffsets(reading);
+    else if (api === 'OffsetCommit' || api === 'TxnOffsetCommit') this.#readCommits(reading);
+    else if (api !== 'Produce' && (request.groupId || transactionalIdOf(request)))
+      this.#readCoordinated(reading);
+    else this.#readPartitions(reading);
+    return reading;
+  }
+
+  /** Reads an exchange a second time, without any effect on the scopes. */
+  readAgain(frames: readonly TranscriptFrame[]): Reading | undefined {
+    const scratch = new Scopes();
+    for (const [id, name] of this.topics.names) scratch.topics.names.set(id, name);
+    if (frames[0]) scratch.sent(frames[0]);
+    return scratch.read(frames, []);
+  }
+
+  /**
+   * Passes each entry of a Produce or DeleteRecords request to its partition. It sets `hasInvalidBatch` of a
+   * partition that the request names twice.
+   */
+  #noteSentEntries(sent: Request): void {
+    const named = new Set<string>();
+    for (const part of this.#rowsIn(sent.request)) {
+      const scope = this.#partition(part);
+      scope.sending(sent, part.row);
+      // A response does not say which of two entries for one partition it acknowledges.
+      scope.hasInvalidBatch ||= named.has(part.name);
+      named.add(part.name);
+    }
+  }
+
+  /**
+   * Tells the partitions of a ListOffsets request, or the groups of an OffsetFetch, that it is being sent.
+   */
+  #noteQuestions(sent: Request): void {
+    const { api, request } = sent;
+    if (api === 'ListOffsets')
+      for (const part of this.#rowsIn(request)) this.#partition(part).listing(sent, part.row);
+    else
+      for (const { groupId } of [request, ...rowsOf(request.groups)])
+        for (const { proof } of this.#coordinated.get(`group ${groupId}`)?.offsets ?? []) proof.asking(sent);
+  }
+
+  #groupsDeletedBy({ api, request }: Request): CoordinatedScope[] {
+    if (api === 'OffsetDelete') return [this.#groupScope(request.groupId)];
+    return api === 'DeleteGroups'
+      ? (request.groupsNames as readonly string[]).map((id) => this.#groupScope(id))
+      : [];
+  }
+
+  /**
+   * Marks the outcomes of transactions as unknown in the partitions to which the case sends WriteTxnMarkers.
+   * A marker for an internal topic also sets `hasPlayedNode`.
+   */
+  #noteSentMarkers({ request }: Request): void {
+    for (const { name, partitionIndexes } of rowsOf(request.markers).flatMap(({ topics }) =>
+      rowsOf(topics),
+    )) {
+      this.hasPlayedNode ||= String(name).startsWith('__');
+      for (const index of partitionIndexes as readonly number[])
+        this.topics.partition(String(name), index).log.knowsOutcomes = false;
+    }
+  }
+
+  /**
+   * Passes each offset of an OffsetCommit or TxnOffsetCommit request to its group. An OffsetCommit below
+   * version 2, or with a retention time, also sets the group's `mayExpire`.
+   */
+  #noteSentCommits(sent: Request): void {
+    const { api, version, request } = sent;
+    const group = this.#groupScope(request.groupId);
+    // Old versions store the offset in ZooKeeper, or choose when it expires.
+    if (api === 'OffsetCommit') group.mayExpire ||= version < 2 || Number(request.retentionTimeMs) >= 0;
+    const transaction = api === 'TxnOffsetCommit' ? unknownTransaction() : undefined;
+    for (const { topic, index, row } of this.#rowsIn(request))
+      group.offsetOf(topic, index).sending(sent, Number(row.committedOffset), transaction);
+  }
+
+  /**
+   * Passes the metadata of each partition, or the error of its topic, to its scope and to the disturbances.
+   */
+  #readLeaders(reading: Reading): void {
+    const topics = rowsOf(reading.response?.topics).filter(
+      ({ name }) => !listsAllTopics(reading) || this.topics.states.has(String(name)),
+    );
+    for (const part of this.#rowsIn({ topics })) {
+      const scope = this.#partition(part);
+      scope.described(reading, part.row);
+      // A new topic with the same name may have another leader.
+      if (!scope.topic.wasDeleted) this.disturbances.described(reading, scope, part.row);
+    }
+    for (const { name, errorCode } of topics.filter((each) => each.errorCode))
+      for (const scope of this.topics.partitionsOf(String(name)))
+        scope.add(reading, outcomeEventOf(reading, errorCode));
+  }
+
+  /**
+   * Passes each partition's part of a response, such as one to Produce, Fetch or ListOffsets, to its scope.
+   */
+  #readPartitions(reading: Reading): void {
+    const { api, request, response } = reading;
+    for (const [asked, row] of this.#pairsIn(reading)) {
+      const scope = this.#partition(asked);
+      const errorCode = Number(row?.errorCode || response?.errorCode || 0);
+      const writer = request.transactionalId ? this.#transactionalScope(request.transactionalId) : undefined;
+      if (writer) scope.related.add(writer);
+      if (!row || errorCode !== 0) scope.refused(reading, asked.row, errorCode);
+      else if (api === 'Produce') scope.acknowledged(reading, asked.row, row, writer?.transactions);
+      else if (api === 'Fetch') scope.served(reading, asked.row, row);
+      else if (api === 'ListOffsets') scope.listed(reading, asked.row, row);
+      else scope.add(reading, { ...outcomeEventOf(reading, 0), text: `answers ${api}${resultText(row)}` });
+    }
+  }
+
+  #readOffsetsHolders(reading: Reading): void {
+    const topic = rowsOf(reading.response?.topics).find(({ name }) => name === '__consumer_offsets');
+    const nodes = new Set(
+      rowsOf(topic?.partitions).flatMap(({ leaderId, isrNodes }) => [
+        Number(leaderId),
+        ...(isrNodes as number[]),
+      ]),
+    );
+    if (nodes.size > 0 && !nodes.has(-1)) this.offsetsHolders.note(reading, [...nodes]);
+  }
+
+  #readController({ response, atMs }: Reading): void {
+    const [row] = rowsOf(rowsOf(response?.topics)[0]?.partitions);
+    const node = row?.errorCode === 0 ? Number(row.leaderId) : -1;
+    if (node >= 0 && node !== this.controllers.at(-1)?.node) this.controllers.push({ atMs, node });
+  }
+
+  /** Passes each result of FindCoordinator to its group or transactional id, and to the disturbances. */
+  #readCoordinators(reading: Reading): void {
+    const { request, response } = reading;
+    const batch = rowsOf(response?.coordinators);
+    for (const { key, errorCode, nodeId } of batch.length > 0 ? batch : [{ ...request, ...response }]) {
+      const scope = request.keyType === 1 ? this.#transactionalScope(key) : this.#groupScope(key);
+      const isFound = response && !errorCode;
+      if (isFound) scope.located(reading, Number(nodeId));
+      else scope.add(reading, outcomeEventOf(reading, errorCode));
+      if (isFound) this.disturbances.located(reading, scope, 'coordinator', Number(nodeId));
+    }
+  }
+
+  /** Passes each acknowledgement or error of OffsetCommit and TxnOffsetCommit to the group. */
+  #readCommits(reading: Reading): void {
+    const { groupId, transactionalId } = reading.request;
+    const scope = this.#groupScope(groupId);
+    const writer = transactionalId ? this.#transactionalScope(transactionalId) : undefined;
+    if (writer) scope.related.add(writer);
+    for (const [{ name, row: asked }, row] of this.#pairsIn(reading)) {
+      if (row?.errorCode === 0)
+        scope.committed(
+          reading,
+          name,
+          Number(asked.committedOffset),
+          writer?.transactions.of(reading, producerOf(reading.request)),
+        );
+      else scope.refused(reading, row?.errorCode, name);
+    }
+  }
+
+  /** Passes each offset or error of OffsetFetch to its group. */
+  #readFetchedOffsets(reading: Reading): void {
+    const { request, response } = reading;
+    const batch = rowsOf((response ?? request).groups);
+    for (const group of batch.length > 0 ? batch : [{ ...request, ...response }]) {
+      const scope = this.#groupScope(group.groupId);
+      const rows = response && !group.errorCode ? this.#rowsIn(group) : [];
+      if (rows.length === 0) scope.refused(reading, group.errorCode);
+      for (const { topic, name, row } of rows) {
+        const wasDeleted = this.topics.states.get(topic)?.wasDeleted ?? false;
+        if (row.errorCode) scope.refused(reading, row.errorCode, name);
+        else scope.fetched(reading, name, Number(row.committedOffset), wasDeleted);
+      }
+    }
+  }
+
+  /**
+   * Passes any other response of a coordinator, such as one to JoinGroup or EndTxn, to its group or
+   * transactional id.
+   */
+  #readCoordinated(reading: Reading): void {
+    const { api, request, response } = reading;
+    const id = transactionalIdOf(request);
+    const scope = id ? this.#transactionalScope(id) : this.#groupScope(request.groupId);
+    const errorCode = firstError(response);
+    if (api === 'EndTxn' && response) scope.transactions.answered(reading);
+    if (!response || errorCode) scope.add(reading, outcomeEventOf(reading, errorCode));
+    else if (api === 'JoinGroup') scope.joined(reading, Number(response.generationId));
+    else if (api === 'ConsumerGroupHeartbeat') scope.heartbeat(reading, response);
+    else if (api === 'InitProducerId') scope.initialized(reading, response);
+    else if (api === 'EndTxn') scope.ended(reading);
+    else {
+      const of = request.generationId === undefined ? '' : ` of generation ${request.generationId}`;
+      scope.add(reading, { kind: 'other', text: `accepts ${api}${of}`, caption: 'accepted' });
+    }
+  }
+
+  /** Each partition of the request, with its row in the response. */
+  #pairsIn({ request, response }: Reading): (readonly [PartitionRow, Tree | undefined])[] {
+    const answered = new Map(this.#rowsIn(response).map(({ name, row }) => [name, row]));
+    return this.#rowsIn(request).map((asked) => [asked, answered.get(asked.name)]);
+  }
+
+  /** Returns the partition entries of a request or response, whatever its API calls them. */
+  #rowsIn(message: Tree = {}): PartitionRow[] {
+    return rowsOf(message.topics ?? message.topicData ?? message.responses).flatMap((each) => {
+      const topic = this.topics.nameOf(each);
+      return rowsOf(each.partitions ?? each.partitionData ?? each.partitionResponses).flatMap((row) => {
+        const index = row.partitionIndex ?? row.index ?? row.partition;
+        return index === undefined ? [] : [{ topic, index: Number(index), name: `${topic}-${index}`, row }];
+      });
+    });
+  }
+
+  #partition({ topic, index }: PartitionRow): PartitionScope {
+    return this.topics.partition(topic, index);
+  }
+
+  #groupScope(id: Value | undefined): CoordinatedScope {
+    return entryOf(this.#coordinated, `group ${id}`, () => new CoordinatedScope('group', String(id)));
+  }
+
+  #transactionalScope(id: Value | undefined): CoordinatedScope {
+    return entryOf(
+      this.#coordinated,
+      `transactional id ${id}`,
+      () => new CoordinatedScope('transactional id', String(id)),
+    );
+  }
+}
+
+const transactionalIdOf = (request: Tree): Value | undefined =>
+  request.transactionalId || request.v3AndBelowTransactionalId;
+
+/** Describes the result of OffsetForLeaderEpoch or DeleteRecords for a partition. Empty for other APIs. */
+function resultText({ leaderEpoch, endOffset, lowWatermark }: Tree): string {
+  if (endOffset !== undefined) return `: epoch ${leaderEpoch} ends at offset ${endOffset}`;
+  return lowWatermark === undefined ? '' : `: the log starts at offset ${lowWatermark}`;
+}
+
+/** The first error code at any depth. */
+export function firstError(message: Tree = {}): Value | undefined {
+  const rows = Object.values(message)
+    .flatMap(rowsOf)
+    .filter((row) => typeof row === 'object');
+  return (
+    message.errorCode || message.partitionErrorCode || rows.map((row) => firstError(row ?? {})).find(Boolean)
+  );
+}
+
+/** Decodes a request frame. Returns `undefined` if it is unreadable, has no time or carries credentials. */
+function decodedRequest({ api, version = 0, node, atMs, bytes }: TranscriptFrame): Request | undefined {
+  if (atMs === undefined || api === undefined || apisWithCredentials.has(api)) return undefined;
+  const request = bodyIfDecodable(() => decodeRequest(bytes));
+  return request && { api, version, node: node!, sentMs: atMs, request };
+}
+
+/** Combines a request with its decoded response and the faults before it. */
+function withResponse(
+  sent: Request,
+  frames: readonly TranscriptFrame[],
+  calls: readonly ControlCall[],
+): Reading {
+  const { api, version, sentMs, request } = sent;
+  const { bytes, node, atMs } = frames[1]!;
+  return {
+    api,
+    version,
+    sentMs,
+    request,
+    node: node!,
+    atMs: atMs!,
+    lastFaultMs: calls.findLast((call) => call.atMs < atMs!)?.atMs,
+    response: bodyIfDecodable(() => decodeResponse(api, writtenVersion(sent, bytes), bytes)),
+    frames,
+    hasRestarted: (id, sinceMs) =>
+      calls.some(
+        (call) =>
+          call.operation === 'node.start' &&
+          call.args.node === id &&
+          call.atMs > sinceMs &&
+          call.atMs < sentMs,
+      ),
+    events: [],
+  };
+}
+
+function bodyIfDecodable(decode: () => { readonly body: Tree }): Tree | undefined {
+  try {
+    return decode().body;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,130 @@
+/** The topics that the requests of a case name, and what the responses say about each of them as a whole. */
+import {
+  NONE,
+  NOT_CONTROLLER,
+  UNKNOWN_TOPIC_ID,
+  UNKNOWN_TOPIC_OR_PARTITION,
+} from '../../../../spec/protocol/generated/error-codes.ts';
+import { rowsOf } from '../../../driver/client/destinations.ts';
+import { entryOf } from '../../../driver/map-entries.ts';
+import type { Tree, Value } from '../../../wire/tree.ts';
+import { PartitionScope } from './partition-scope.ts';
+import type { Reading, Request } from './scope.ts';
+import { Removals, TopicState } from './topic-state.ts';
+
+const topicResource = 2;
+const uncleanElection = 1;
+/** After another response a deletion may still happen. */
+const endsDeletion: readonly unknown[] = [NONE, NOT_CONTROLLER, UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION];
+
+export class Topics {
+  /** The removals that are permitted in all topics. */
+  readonly defaults = new Removals();
+  /** By topic id. */
+  readonly names = new Map<Value | undefined, string>();
+  readonly states = new Map<string, TopicState>();
+  readonly #partitions = new Map<string, Map<number, PartitionScope>>();
+  /**
+   * How many offsets of a partition are remembered. Soaks and the rounds of faults write more, and lift the
+   * limit.
+   */
+  mostOffsets = 20_000;
+
+  /** Returns the name of the topic in an entry of a message, looking up its id if it has no name. */
+  nameOf({ name, topic, topicName, topicId }: Tree): string {
+    return String(name || topic || topicName || (this.names.get(topicId) ?? topicId));
+  }
+
+  /** Returns the scope of a partition, creating it on first use. */
+  partition(topic: string, index: number): PartitionScope {
+    const partitions = entryOf(this.#partitions, topic, () => new Map<number, PartitionScope>());
+    return entryOf(
+      partitions,
+      index,
+      () => new PartitionScope(this.#state(topic), index, this.defaults, this.mostOffsets),
+    );
+  }
+
+  partitionsOf(topic: string): PartitionScope[] {
+    return [...(this.#partitions.get(topic)?.values() ?? [])];
+  }
+
+  /**
+   * Records the deletions, settings and unclean elections that a request asks for, when it is sent. A
+   * deletion discards the records that are known of the topic.
+   */
+  sending({ api, request }: Request): void {
+    if (api === 'ElectLeaders' && request.electionType === uncleanElection)
+      this.defaults.byUncleanElection = true;
+
+    if (api === 'DeleteTopics') {
+      const byName = (request.topicNames ?? []) as readonly string[];
+      for (const name of [...byName, ...rowsOf(request.topics).map((each) => this.nameOf(each))]) {
+        this.#state(name).deleting();
+        for (const scope of this.partitionsOf(name)) scope.reset();
+      }
+    }
+
+    if (api !== 'CreateTopics' && !api.endsWith('AlterConfigs')) return;
+    for (const row of rowsOf(request.topics ?? request.resources)) {
+      const isOfTopic = (row.resourceType ?? topicResource) === topicResource;
+      const state = isOfTopic ? this.#state(String(row.name ?? row.resourceName)) : undefined;
+      const configs = rowsOf(row.configs);
+      for (const { name, value } of configs) (state?.removals ?? this.defaults).note(String(name), value);
+
+      if (!state) continue;
+      const isCreation = api === 'CreateTopics' && !state.acknowledged;
+      if (isCreation)
+        state.createdWith = new Map(configs.map(({ name, value }) => [String(name), String(value)]));
+      state.isFlushed =
+        isCreation && configs.some(({ name, value }) => name === 'flush.messages' && value === '1');
+    }
+  }
+
+  /** Records the topic ids in a response, and the topics that it describes, creates, extends or deletes. */
+  read(reading: Reading): void {
+    const { api, request, response } = reading;
+    if (response === undefined || request.validateOnly) return;
+    for (const { name, topicId, errorCode } of rowsOf(response.topics))
+      if (name && topicId && !errorCode) this.names.set(topicId, String(name));
+    if (api === 'Metadata') this.#described(reading, rowsOf(response.topics));
+    if (api === 'CreateTopics' || api === 'CreatePartitions')
+      this.#created(reading, rowsOf(response.topics ?? response.results));
+    if (api === 'DeleteTopics')
+      for (const row of rowsOf(response.responses))
+        if (endsDeletion.includes(row.errorCode)) this.states.get(this.nameOf(row))?.deleted(reading);
+  }
+
+  /**
+   * Records the number of partitions of each topic for which CreateTopics or CreatePartitions has succeeded.
+   */
+  #created(reading: Reading, results: readonly Tree[]): void {
+    const asked = new Map(rowsOf(reading.request.topics).map((row) => [row.name, row]));
+    for (const { name } of results.filter((row) => row.errorCode === NONE && asked.has(row.name))) {
+      const { numPartitions, assignments, count } = asked.get(name)!;
+      const state = this.#state(String(name));
+      if (reading.api === 'CreatePartitions') state.requirePartitions(reading, Number(count));
+      else state.created(reading, Math.max(1, Number(numPartitions), rowsOf(assignments).length));
+    }
+  }
+
+  /**
+   * Records for each topic how many partitions a Metadata response lists, or that the node does not know it.
+   */
+  #described(reading: Reading, topics: readonly Tree[]): void {
+    const listed = new Map(topics.map((row) => [String(row.name), row]));
+    for (const name of listsAllTopics(reading) ? this.states.keys() : listed.keys()) {
+      const { errorCode = UNKNOWN_TOPIC_OR_PARTITION, partitions } = listed.get(name) ?? {};
+      if (errorCode === NONE || errorCode === UNKNOWN_TOPIC_OR_PARTITION)
+        this.#state(name).described(reading, errorCode === NONE ? rowsOf(partitions).length : 0);
+    }
+  }
+
+  #state(name: string): TopicState {
+    return entryOf(this.states, name, () => new TopicState(name));
+  }
+}
+
+/** Whether the request asks for all topics. Its response then also has the topics of other cases. */
+export const listsAllTopics = ({ api, version, request: { topics } }: Request): boolean =>
+  topics === null || (rowsOf(topics).length === 0 && (api !== 'Metadata' || version === 0));

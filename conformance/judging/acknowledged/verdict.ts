@@ -1,0 +1,158 @@
+/**
+ * The verdict on the acknowledged data of one attempt: kept, violated or unread. No excuse and no other
+ * attempt changes it.
+ *
+ * Shape   pure functions.
+ */
+import type { Observation } from '../../driver/checks/expectations.ts';
+import { entryOf } from '../../driver/map-entries.ts';
+import type { AcknowledgedData, Finding } from './acknowledged-data.ts';
+import type { CaseData } from './case-data.ts';
+import type { Violation } from './state/events.ts';
+import { PartitionScope } from './state/partition-scope.ts';
+import { type Unreadable, unreadableKey } from './unreadable.ts';
+
+export interface DataVerdict {
+  readonly outcome: 'kept' | 'violated' | 'unread';
+  /**
+   * A failed one for each kind of finding, and one that held for each other kind of data that has survived a
+   * fault.
+   */
+  readonly observations: readonly Observation[];
+}
+
+const dataRules = {
+  topic: {
+    requirement: 'ACK-001',
+    at: 'an acknowledged topic or partition',
+    actual: 'gone',
+    expected: 'it to remain',
+  },
+  disputed: {
+    requirement: 'ACK-001',
+    at: 'an acknowledged topic',
+    actual: 'unknown to most brokers, although another one describes it',
+    expected: 'the brokers to agree',
+  },
+  missing: {
+    requirement: 'ACK-002',
+    at: 'an acknowledged record',
+    actual: 'missing',
+    expected: 'it at its offset',
+  },
+  replaced: {
+    requirement: 'ACK-002',
+    at: 'an acknowledged record',
+    actual: 'replaced',
+    expected: 'it at its offset',
+  },
+  repeated: { requirement: 'ACK-003', at: 'a record', actual: 'stored twice', expected: 'it once' },
+  commit: {
+    requirement: 'ACK-004',
+    at: 'a committed offset',
+    actual: 'lost',
+    expected: 'the last acknowledged one',
+  },
+  outcome: {
+    requirement: 'ACK-005',
+    at: 'the outcome of a transaction',
+    actual: 'wrong',
+    expected: 'that of EndTxn',
+  },
+} as const satisfies Record<Violation, Pick<Observation, 'requirement' | 'at' | 'actual' | 'expected'>>;
+
+const recordCounts = {
+  missing: { missing: 1, extra: 0, changed: 0 },
+  replaced: { missing: 1, extra: 1, changed: 0 },
+  repeated: { missing: 0, extra: 1, changed: 0, repeated: 1 },
+} as const;
+
+/**
+ * Judges the acknowledged data of an attempt, and states the result as checks of ACK-001 to ACK-005. In
+ * rounds of faults it adds the checks of the answers.
+ */
+export function dataVerdict({
+  acknowledged,
+  readBack,
+  whyUnread,
+  unreadable,
+  journal,
+}: Pick<CaseData, 'acknowledged' | 'journal'> &
+  Partial<Pick<CaseData, 'readBack' | 'whyUnread' | 'unreadable'>>): DataVerdict {
+  const byKind = new Map<string, Observation>();
+  for (const finding of acknowledged.findings)
+    entryOf(byKind, `${finding.violates} ${finding.isLoss}`, () => observationOf(finding));
+  const answers = acknowledged.answers?.() ?? [];
+  const failed = [...byKind.values(), ...answers.filter(({ passed }) => !passed)];
+  if (unreadable) failed.push(observationOfUnreadable(unreadable, journal.calls.length > 0));
+
+  const hasSurvived = whyUnread === undefined && Boolean(readBack?.faults.length);
+  const held = (hasSurvived ? rulesThatApplyTo(acknowledged) : [])
+    .filter(({ requirement }) => !failed.some((each) => each.requirement === requirement))
+    .map((rule) => ({ ...rule, passed: true, diagnosis: 'equals' }));
+  const otherwise = whyUnread === undefined ? 'kept' : 'unread';
+  return {
+    outcome: failed.length > 0 ? 'violated' : otherwise,
+    observations: [...failed, ...held, ...answers.filter(({ passed }) => passed)],
+  };
+}
+
+/**
+ * Returns the rules that the data has tested: those for which it has topics, or records or commits that were
+ * read back.
+ */
+function rulesThatApplyTo({ topics, partitions, groups }: AcknowledgedData): (typeof dataRules)[Violation][] {
+  const records = partitions
+    .flatMap(({ log, isUnreadable }) => (isUnreadable ? [] : log.acknowledgedRecords))
+    .filter(({ readAtMs }) => readAtMs !== undefined);
+  return [
+    ...(topics.length > 0 ? [dataRules.topic] : []),
+    ...(records.length > 0 ? [dataRules.missing, dataRules.repeated] : []),
+    ...(groups.some(({ offsets }) => offsets.some(({ wasReturned }) => wasReturned))
+      ? [dataRules.commit]
+      : []),
+    ...(records.some(({ transaction }) => transaction?.end) ? [dataRules.outcome] : []),
+  ];
+}
+
+/**
+ * Turns a Fetch that keeps failing into a failed check of ACK-002. It counts as a loss, because an
+ * application cannot read the records.
+ */
+function observationOfUnreadable({ scope, why, after }: Unreadable, isAfterFault: boolean): Observation {
+  const rule = dataRules.missing;
+  return {
+    ...rule,
+    passed: false,
+    diagnosis: 'equals',
+    key: unreadableKey,
+    actual: `unreadable (${scope.name}: ${why})`,
+    difference: { kind: 'log', actual: 'unreadable', expected: rule.expected },
+    consequence: 'lost',
+    trigger: isAfterFault ? 'node-loss' : 'ordinary',
+    isAfterFault,
+    after,
+    partition: `${scope.topic.name}-${scope.index}`,
+  };
+}
+
+/** Turns a finding into a failed check of the requirement that it violates. */
+function observationOf({ violates, scope, event, text, isLoss, isAfterFault }: Finding): Observation {
+  const rule = dataRules[violates!];
+  const records = recordCounts[violates as keyof typeof recordCounts];
+  // Unless the log lacks the record, the response to Produce has named a wrong offset.
+  const otherwise = violates === 'replaced' || violates === 'missing' ? 'offset' : 'records';
+  return {
+    ...rule,
+    passed: false,
+    diagnosis: 'equals',
+    key: violates!,
+    actual: `${rule.actual} (${scope.name}: node ${event.node} ${text})`,
+    difference: { kind: 'log', actual: rule.actual, expected: rule.expected, ...(records && { records }) },
+    consequence: violates === 'disputed' ? 'stall' : isLoss ? 'lost' : otherwise,
+    trigger: isAfterFault ? 'node-loss' : 'ordinary',
+    isAfterFault,
+    after: event.frames ? [event.frames] : [],
+    ...(scope instanceof PartitionScope && { partition: `${scope.topic.name}-${scope.index}` }),
+  };
+}

@@ -1,0 +1,27 @@
+/**
+ * The name by which a check is recognized in another run of its case, such as
+ * `TXN-009 error code of EndTxn v3`.
+ *
+ * Shape   its requirement and its label, without the numbers and the topic prefix, which may differ in every
+ *         run.
+ */
+
+import { withoutSecrets } from '../../driver/security/secrets.ts';
+import { formerWording } from './former-wording.ts';
+
+export const topicPrefix = /ktck-[0-9a-f]{8}-(\d-|b-)*([0-9a-f]{6}-)?/g;
+
+export const checkName = (requirement: string, label = 'the value'): string =>
+  `${requirement} ${withoutSecrets(formerWording(label))
+    .replace(topicPrefix, '…')
+    .replace(/\b\d+\b/g, 'N')}`;
+
+export const requirementIn = (name: string): string => name.split(' ', 1)[0]!;
+
+/** A failed check with a label like `whether the topic exists`, as a statement of what was observed. */
+export function statementOfQuestion(label = '', actual = ''): string | undefined {
+  const [, statement] = /^whether (.*?),?$/.exec(label) ?? [];
+  if (statement === undefined) return undefined;
+  if (actual === 'true') return `unexpectedly, ${statement}`;
+  return actual === 'false' ? `expected, but not seen: ${statement}` : undefined;
+}

@@ -1,0 +1,275 @@
+/**
+ * Finds, within one run of a case, the earlier wrong response or failed check from which a failure follows.
+ *
+ * Shape   pure functions. A wrong response that the checks below the case have found counts if the case goes
+ *         wrong at a request that depends on it, if the case is about its requirement, or if it shows a wrong
+ *         log. Other cases keep their verdicts.
+ */
+
+import { errorName } from '../../../spec/protocol/errors.ts';
+import { splitClause } from '../../../spec/requirements/clauses.ts';
+import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import type { CaseFacts } from '../../case.ts';
+import { consequenceOfObservation, isAboutData, isHarmless } from '../../driver/checks/consequences.ts';
+import type { Observation } from '../../driver/checks/expectations.ts';
+import type { Consequence } from '../../driver/checks/meaning.ts';
+import { same, show } from '../../driver/checks/values.ts';
+import type { RecentExchanges, TranscriptFrame } from '../../driver/client/transcript.ts';
+import type { Cause, Ending, Unexpected } from '../../driver/endings.ts';
+import type { Reach, Refusal, WrongResponse } from '../../driver/responses/wrong-response.ts';
+import type { CheckResult } from '../result.ts';
+import { checkedField, checkedFrames, nameOf } from './checked-field.ts';
+import { changesNothing, dependsOn, shareResource } from './dependence.ts';
+
+/** The diagnosis of a check that was made below the case. */
+export const wrongResponse = 'wrong-response';
+
+export interface Observations {
+  readonly observations: readonly Observation[];
+  /** What the checks below the case have found. */
+  readonly wrongResponses?: readonly WrongResponse[] | undefined;
+  readonly refusals?: readonly Refusal[] | undefined;
+  /** Those of examples, and those that the ending of an unmet precondition has replaced. */
+  readonly earlierEndings?: readonly Unexpected[];
+  /** The case has stopped, paused or cut off a node. */
+  readonly isAfterFault?: boolean;
+  /** The retriable error of a request whose result the case lacks. */
+  readonly unsettledError?: string | undefined;
+}
+
+/** One run of a case. */
+export interface Checked extends Observations {
+  readonly definition: CaseFacts;
+  readonly ending: Ending | undefined;
+  /** Whether a violation counts against the subject. */
+  enforces(id: RequirementId): boolean;
+}
+
+export interface Causes {
+  /** The wrong responses that count. */
+  readonly added: readonly Observation[];
+  /** For each follow-up, the requirement of its cause. */
+  readonly causeOf: ReadonlyMap<Observation | Ending, RequirementId>;
+}
+
+/** A case that ends so could not go on with the responses that it got. */
+const stuck: readonly Cause[] = ['no-topic', 'refused', 'not-reached', 'unusable-answers'];
+
+export function causesIn(attempt: Checked): Causes {
+  const { definition, observations, wrongResponses = [], ending, enforces } = attempt;
+  const wrong = wrongResponses
+    .filter((each) => !observations.some((check) => lacksError(each, check)))
+    .map((each) => ({ ...each, observation: observationOf(each) }))
+    .filter(({ observation }) => enforces(observation.requirement));
+  const failed = observations.filter((each) => !each.passed && !each.excusedBy && enforces(each.requirement));
+  // The steps of a drawn case are played several times, and a preparation that reports a fault goes on
+  // without harm.
+  const steps = definition.isDrawn
+    ? []
+    : failed.filter((each) => definition.checks.includes(each.requirement));
+  const causes = new Map<Observation | Ending, Observation>();
+  const note = (later: Observation | Ending, cause: Observation | undefined): void =>
+    void (cause && causes.set(later, causes.get(cause) ?? cause));
+
+  const declared = wrong.filter(
+    ({ needsFailure, reach, observation }) =>
+      !needsFailure && (reach === 'log' || definition.checks.includes(observation.requirement)),
+  );
+  for (const later of declared) {
+    const earlier = wrong.slice(0, wrong.indexOf(later));
+    const frames = [later.exchange.sent, later.exchange.received];
+    note(
+      later.observation,
+      earlier.find((each) => reaches(each.reach, 'records') && dependsOn(each, frames))?.observation,
+    );
+  }
+  const misleading = steps.filter(isMisleading).slice(0, mostCauses);
+  const accepted = steps.filter(isAcceptance).slice(0, mostCauses);
+  for (const [at, later] of failed.entries())
+    note(
+      later,
+      wrong.find((each) => explainsCheck(each, later))?.observation ??
+        misleading.find((each) => failed.indexOf(each) < at && explainsLater(each, later)) ??
+        accepted.find((each) => failed.indexOf(each) < at && followsAcceptance(each, later)),
+    );
+  if (ending && isStuck(ending)) {
+    const consequence = (ending.kind === 'unexpected' && ending.consequence) || 'stall';
+    const frames = brokenExchange(ending);
+    const cause = wrong.find((each) => reaches(each.reach, consequence) && dependsOn(each, frames));
+    const isWait = ending.kind === 'unexpected' && ending.diagnosis === 'timed-out';
+    const step = misleading[0] ?? accepted.find((each) => isWait && isMust(each) && mayHaveChanged(each));
+    note(ending, cause?.observation ?? (frames.length === 0 ? step : undefined));
+  }
+  const counted = new Set([...declared.map(({ observation }) => observation), ...causes.values()]);
+  return {
+    added: wrong.map(({ observation }) => observation).filter((each) => counted.has(each)),
+    causeOf: new Map([...causes].map(([later, { requirement }]) => [later, requirement])),
+  };
+}
+
+const mostCauses = 20;
+
+const positionOf = (after: RecentExchanges = []): number =>
+  after[0]?.at(-1)?.ordinal ?? Number.POSITIVE_INFINITY;
+
+/** The APIs that had returned only errors until these exchanges. The case may have provoked them. */
+export const refusalsBefore = (refusals: readonly Refusal[] = [], after?: RecentExchanges): Refusal[] =>
+  refusals.filter(({ from, until }) => from <= positionOf(after) && (!until || positionOf(after) < until));
+
+/** A case that waits for another response gets the same one many times, after other correlation ids. */
+const isSameResponse = (one: TranscriptFrame | undefined, other: TranscriptFrame): boolean =>
+  same(one?.bytes.subarray(4), other.bytes.subarray(4));
+
+/**
+ * If the response should have had an error, its error code is wrong, and not the values that go with an
+ * error.
+ */
+const lacksError = ({ exchange, actual }: WrongResponse, failed: Observation): boolean =>
+  (actual === -1n || actual === -1 || actual === '' || actual === null) &&
+  failed.difference?.kind === 'error' &&
+  failed.difference.actual === 'NONE' &&
+  (failed.after ?? []).some((frames) => isSameResponse(frames.at(-1), exchange.received));
+
+const isStuck = (ending: Ending): boolean =>
+  ending.kind === 'unexpected' || (ending.kind === 'inconclusive' && stuck.includes(ending.cause));
+
+/**
+ * A case whose wait times out may lack any earlier state. A closed connection or an unreadable response has
+ * its own request.
+ */
+const brokenExchange = (ending: Ending): readonly TranscriptFrame[] =>
+  ending.kind === 'unexpected' && ['closed', 'undecodable'].includes(ending.diagnosis)
+    ? (ending.after?.[0] ?? [])
+    : [];
+
+const reaches = (reach: Reach, consequence: Consequence): boolean =>
+  reach === 'log' || reach === 'data' || (reach === 'state' && !isAboutData(consequence));
+
+/** No wrong offset and no refusal makes a broker repeat or change a record. */
+const showsOtherRecords = ({ difference }: Observation): boolean =>
+  !!(difference?.records?.repeated || difference?.records?.changed);
+
+function explainsCheck(wrong: WrongResponse, later: Observation): boolean {
+  const { exchange, rule, field, actual, reach, isAfterFault } = wrong;
+  const consequence = consequenceOfObservation(later);
+  if (exchange.received.ordinal > positionOf(later.after)) return false;
+  if (reach === 'log') return followsWrongLog(wrong, later);
+  if (showsOtherRecords(later)) return false;
+  // What a broker returns after a fault may be a part of the loss.
+  if (consequence === 'lost' && isAfterFault) return false;
+  const frames = checkedFrames(later);
+  if (reaches(reach, consequence) && dependsOn(wrong, frames)) return true;
+  const checked = checkedField(later, frames);
+  // The case has taken the wrong value for the expected one.
+  if (checked && nameOf(checked) === field && later.difference?.expected === show(actual)) return true;
+  if (checked) return frames.at(-1)?.api === exchange.api && nameOf(checked) === field;
+  const isRecent = later.after?.some((each) => each.at(-1)?.api === exchange.api) ?? false;
+  return (
+    isRecent &&
+    (later.difference?.actual === show(actual) || later.requirement === splitClause(rule).requirement)
+  );
+}
+
+/**
+ * Also after a fault. A wrong log explains no request that should have been refused, and no detail outside
+ * its records; changed bytes no other number of records.
+ */
+function followsWrongLog(wrong: WrongResponse, later: Observation): boolean {
+  const consequence = consequenceOfObservation(later);
+  const { records } = later.difference ?? {};
+  if (wrong.field === 'records' && records?.missing !== records?.extra) return false;
+  const mayFollow = consequence !== 'accepted' && (records !== undefined || !isHarmless(consequence));
+  return mayFollow && dependsOn(wrong, checkedFrames(later));
+}
+
+/** Whether the case is in another state than it assumes. `followsAcceptance` covers accepted requests. */
+function isMisleading(observation: Observation): boolean {
+  const consequence = consequenceOfObservation(observation);
+  const trigger = observation.trigger ?? requirements[observation.requirement].trigger;
+  // A rule about invalid requests can also name the valid ones.
+  const isOfValid = trigger !== 'invalid' || (consequence === 'error' && isMust(observation));
+  return !isHarmless(consequence) && consequence !== 'accepted' && isOfValid;
+}
+
+const isMust = ({ requirement }: Observation): boolean => requirements[requirement].level === 'MUST';
+
+/** Whether a request has succeeded that should have got an error code. */
+const isAcceptance = ({ difference }: Observation): boolean =>
+  difference?.kind === 'error' &&
+  difference.actual === 'NONE' &&
+  !difference.errors?.includes('MEMBER_ID_REQUIRED');
+
+const mayHaveChanged = (accepted: Observation): boolean => !changesNothing(checkedFrames(accepted)[0]?.api);
+
+/** Whether the later check assumes that a request was refused, which the broker has accepted. */
+function followsAcceptance(accepted: Observation, later: Observation): boolean {
+  const consequence = consequenceOfObservation(later);
+  // Under the same requirement, wrong data is the harm that the request has done.
+  const showsHarm = later.requirement === accepted.requirement && isAboutData(consequence);
+  if (showsHarm || consequence === 'lost' || showsOtherRecords(later)) return false;
+  if (isMust(later) && !isMust(accepted)) return false;
+
+  const first = checkedFrames(accepted);
+  const second = checkedFrames(later);
+  if (first.length === 0) return false;
+  // One response can have the results of several independent entries, each with its error code.
+  if (first.at(-1) === second.at(-1)) return later.difference?.kind !== 'error';
+  return !isAcceptance(later) && mayHaveChanged(accepted) && shareResource(first, second);
+}
+
+function explainsLater(earlier: Observation, later: Observation): boolean {
+  const [first, second] = [consequenceOfObservation(earlier), consequenceOfObservation(later)];
+  if (first === 'lost') return true;
+  if (!isAboutData(second)) return usesResult(earlier, later);
+  if (showsOtherRecords(later) || (second === 'lost' && (later.isAfterFault || first !== 'error')))
+    return false;
+  return first === 'error' || first === 'records' || first === second;
+}
+
+/** Whether the later check is about the same response or value, or needs a change that was refused. */
+function usesResult(earlier: Observation, later: Observation): boolean {
+  const [first, second] = [checkedFrames(earlier).at(-1), checkedFrames(later).at(-1)];
+  if (first === second || earlier.requirement === later.requirement) return true;
+  if (consequenceOfObservation(earlier) === 'error' && !changesNothing(first?.api)) return true;
+  // Two requests that were both accepted have no value in common.
+  if (isAcceptance(earlier) && isAcceptance(later)) return false;
+  const { actual, kind } = earlier.difference ?? {};
+  return actual === later.difference?.actual || (kind !== 'error' && actual === later.difference?.expected);
+}
+
+function observationOf(wrong: WrongResponse): Observation {
+  const { exchange, rule, field, expected, consequence, trigger, partition, key, isAfterFault } = wrong;
+  const { api, sent, received } = exchange;
+  const error = field === 'errorCode' ? errorName(Number(wrong.actual)) : undefined;
+  const actual = error ?? (wrong.isText ? String(wrong.actual) : show(wrong.actual));
+  return {
+    ...splitClause<RequirementId>(rule),
+    passed: false,
+    diagnosis: wrongResponse,
+    at: `${field} of the ${api} response`,
+    actual,
+    expected,
+    difference: { kind: 'other', actual, expected },
+    consequence,
+    api,
+    field,
+    after: [[sent, received]],
+    isAfterFault: isAfterFault ?? false,
+    ...(partition && { partition }),
+    ...(key && { key }),
+    ...(trigger && { trigger }),
+  };
+}
+
+/** The failed observations of a judged case, after the wrong responses that count in it. */
+export function failedObservations(
+  { observations, wrongResponses = [] }: Observations,
+  checks: readonly CheckResult[],
+): Observation[] {
+  const counts = ({ at, actual }: Observation): boolean =>
+    checks.some((check) => check.diag === wrongResponse && check.path === at && check.actual === actual);
+  return [
+    ...wrongResponses.map(observationOf).filter(counts),
+    ...observations.filter(({ passed }) => !passed),
+  ];
+}

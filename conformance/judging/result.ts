@@ -1,0 +1,569 @@
+/**
+ * The results of a run as data. `events.ndjson` and `report.json` contain these objects.
+ *
+ * Shape   spec/schemas/result.schema.json and event.schema.json; keys are sorted when written, int64 is a
+ *         decimal string.
+ * Units   `…Ms` since the start of the run, plus one wall-clock start in the header.
+ */
+
+import type { FeatureId } from '../../spec/features/index.ts';
+import type { Level, Mode, Profile, Trigger } from '../../spec/requirements/define.ts';
+import type { OwnRequirements } from '../../spec/requirements/own.ts';
+import type { Difference } from '../driver/checks/difference.ts';
+import type { Consequence, Excuse } from '../driver/checks/meaning.ts';
+import type { Cause } from '../driver/endings.ts';
+import type { LogContradiction } from '../driver/responses/contradictions.ts';
+import type { Derivation } from '../driver/subject/apache-release.ts';
+import { type ClientFeature, clientFeatures } from '../testkit/emulated-clients/columns.ts';
+import type { ReadBack } from './acknowledged/case-data.ts';
+import type { Account } from './timeline/account.ts';
+
+/**
+ * The possible verdicts. `warn` is a violated SHOULD; `harness-fault` and `kit-fault` are errors of ktck, not
+ * of the subject.
+ */
+export const verdicts = [
+  'pass',
+  'fail',
+  'warn',
+  'inapplicable',
+  'untestable',
+  'inconclusive',
+  'crash',
+  'timeout',
+  'harness-fault',
+  'kit-fault',
+] as const;
+export type Verdict = (typeof verdicts)[number];
+
+/** Where the cause of the verdict lies. */
+export type Attribution = 'subject' | 'harness' | 'kit' | 'environment';
+
+/** A request and its response, each in one short line. */
+export interface Exchange {
+  readonly api: string;
+  readonly version: number;
+  readonly request?: string;
+  /** Absent if none came, or if it cannot be read. */
+  readonly response?: string;
+  /** The wait for the response timed out, or the connection was closed. */
+  readonly isUnanswered?: true;
+  /** The field of the response that a check has found wrong, with its value. */
+  readonly field?: string;
+  readonly fieldName?: string;
+  /** Equal where a field of the same name has the same value. */
+  readonly valueKey?: string;
+  /** The name of the first error in the response, and the first `error_message`. */
+  readonly error?: string;
+  readonly errorMessage?: string;
+}
+
+/** An operation of a library. A decision also has the state before and after it. */
+export interface LibraryCall {
+  readonly request: string;
+  readonly response: string;
+  readonly before?: string;
+  readonly after?: string;
+  /** The same with one line for each event or batch. Reports show these if they exist. */
+  readonly lines?: readonly { readonly label: string; readonly text: string }[];
+  /** The compared value, without the request or the steps that `path` has. */
+  readonly about?: string;
+  /** The number of steps in the scenario of a model. */
+  readonly steps?: number;
+}
+
+/** One failed expectation, or all expectations of a requirement if none failed. */
+export interface CheckResult {
+  readonly checkId: string;
+  readonly req: string;
+  readonly verdict: Verdict;
+  readonly call?: LibraryCall;
+  /** The kind of comparison or error; a stable code. */
+  readonly diag: string;
+  readonly message: string;
+  readonly expected?: string;
+  readonly actual?: string;
+  readonly path?: string;
+  readonly ambiguity?: string;
+  readonly specUrl: string;
+  /** Of a failed check on a broker. */
+  readonly exchange?: Exchange;
+  /** This and the following fields say what a failed check means. Reports of earlier releases lack them. */
+  readonly difference?: Difference;
+  readonly consequence?: Consequence;
+  readonly trigger?: Trigger;
+  /** The violated sentence of the requirement; see spec/requirements/clauses.ts. */
+  readonly clause?: number;
+  /** The name by which a known bug refers to it. */
+  readonly key?: string;
+  /** Of a client. Failed checks with the same symptom share an entry of the report. */
+  readonly symptom?: string;
+  /** Of a client: the symptom in words, where the title of the requirement does not name it. */
+  readonly heading?: string;
+  /** The requirement that defines the compared value, if it is another one. */
+  readonly followsFrom?: string;
+  /** The requirement of an earlier failure of this case, from which this one follows. */
+  readonly followUpOf?: string;
+  /** The APIs that had returned only errors in this case before the check, each with its last error. */
+  readonly afterErrors?: Readonly<Record<string, string>>;
+  /** Whether the case had stopped, paused or cut off a node. */
+  readonly isAfterFault?: boolean;
+  /** The retriable error of an earlier request, whose result the case lacks. */
+  readonly unsettledError?: string;
+  /** Of a first test: this failure does not show that the feature is absent or ignored. */
+  readonly isSideIssue?: true;
+  /** Another requirement that describes the same behaviour. After this failure no case can meet it. */
+  readonly disputes?: string;
+  /** A successful retry clears this failure; see verdict/rule.ts. */
+  readonly isTransient?: true;
+  /** Why the check does not count. Its verdict is `untestable` or `inconclusive`. */
+  readonly excusedBy?: Excuse;
+  /**
+   * Only in reports of earlier releases: the run had already failed, and had shortened a wait of the case.
+   */
+  readonly afterShortenedWait?: boolean;
+}
+
+/** Why a case did not run to its end. */
+export interface ResultEnding {
+  readonly cause: Cause;
+  /** Of a crash or a timeout: how the process ended, and what it takes to end it. */
+  readonly exit?: string;
+  readonly trigger?: Trigger;
+  /** None of the cases that were running ended the subject when they ran again. */
+  readonly isRace?: true;
+  /** The tests that were running, if none has been shown to end the subject by itself. */
+  readonly suspects?: readonly string[];
+  /** The case lacked the result of a request that had got a retriable error, so a retry may decide it. */
+  readonly isTransient?: true;
+}
+
+export type { ReadBack };
+
+/** One run of a case. */
+export type Attempt = Pick<CaseResult, (typeof attemptFields)[number]>;
+
+export const attemptFields = [
+  'attempt',
+  'verdict',
+  'attribution',
+  'startedAt',
+  'durationMs',
+  'checks',
+  'evidence',
+  'reason',
+  'ending',
+  'exchange',
+  'disturbance',
+] as const;
+
+/** Evidence for a result. The bytes are in the file `path` below the report's folder. */
+export interface Evidence {
+  readonly kind: 'frame' | 'log' | 'dir' | 'history' | 'stderr' | 'plot';
+  readonly path: string;
+  readonly sha256: string;
+  readonly bytes: number;
+  readonly range?: { readonly offset: number; readonly length: number };
+  readonly direction?: 'sent' | 'received';
+  readonly at?: number;
+  /** The type of the message if it is known, for example `ProduceResponse v9`. */
+  readonly label?: string;
+  /** Of a frame: its node, and its time since the case began. */
+  readonly node?: number;
+  readonly atMs?: number;
+  /** Of a `plot`, whose file has the data of the picture. */
+  readonly account?: Account;
+  /** Of the output of a node or service: its name in accounts. */
+  readonly of?: string;
+}
+
+/** A violation of a MUST by releases of Apache Kafka, as spec/known-faults.json has it. */
+export interface KnownFault {
+  readonly id: string;
+  readonly title: string;
+  /** What an application sees, and what it takes. Reports of earlier releases lack both. */
+  readonly symptom?: string;
+  readonly condition?: string;
+  /** Its ticket in the Apache Kafka project. */
+  readonly upstream?: string;
+  /** How to reproduce it without this kit; `evidence` has the result. Reports of earlier releases lack it. */
+  readonly steps?: readonly string[];
+  /** The cause in Kafka's source, if it is known. */
+  readonly cause?: { readonly says: string; readonly source: string };
+  /** The releases that have it; `until` is exclusive. */
+  readonly since: string;
+  readonly until: string;
+  readonly reproducedOn: readonly string[];
+  readonly case: string;
+  /** Further cases that can show it. */
+  readonly alsoIn?: readonly string[];
+  /**
+   * The failed checks that it causes. `path` and `actual` are only shown; reports of earlier releases have
+   * nothing else.
+   */
+  readonly failures: readonly {
+    readonly req: string;
+    readonly key?: string;
+    readonly difference?: object;
+    readonly path: string;
+    readonly actual: string;
+  }[];
+  readonly evidence: readonly { readonly shows: string; readonly source: string }[];
+}
+
+/** What a row of a baseline says about a requirement or an API. */
+export interface Explanation {
+  readonly requirement?: string;
+  readonly api?: string;
+  readonly reason: string;
+  readonly issue?: string;
+  /** The subject differs by design. Otherwise it is a known bug. */
+  readonly onPurpose?: boolean;
+}
+
+/** The result of one case with one combination of axis values. */
+export interface CaseResult {
+  readonly caseId: string;
+  readonly caseDigest: string;
+  readonly reqs: readonly string[];
+  readonly level: Level;
+  /** `library`: operations on a library without a broker. `disk`: files of a stopped broker. */
+  readonly surface: 'wire' | 'library' | 'disk' | 'client';
+  readonly axes: Readonly<Record<string, string | number | boolean>>;
+  /** Of a case with parameters: how many combinations of their values apply to the subject. */
+  readonly parameterSets?: number;
+  /** A parameter has limited the case to a part of its work. */
+  readonly isShortened?: true;
+  /**
+   * Requirements that it cannot meet on this subject, because it ran as a fallback or had no time for all its
+   * steps.
+   */
+  readonly cannotMeet?: readonly string[];
+  /**
+   * How its logs have differed from what the broker had acknowledged. Failures with the same one share an
+   * entry.
+   */
+  readonly contradictions?: readonly LogContradiction[];
+  readonly verdict: Verdict;
+  /** The verdict in the report whose evidence was judged again. */
+  readonly verdictBefore?: Verdict;
+  /**
+   * Compared with the baseline: `expected` is a pass or a known failure, `stale` a known failure that went
+   * away.
+   */
+  readonly expectation: 'expected' | 'unexpected' | 'stale' | 'new';
+  /** The known failure that was expected, with its reason. */
+  readonly baselineRow?: string;
+  /** It fails, and had no result when the baseline was written. That leaves the run undecided. */
+  readonly isUnrecorded?: true;
+  /** What the baseline says about each failure that it has. */
+  readonly explanations?: readonly Explanation[];
+  /** The recorded fault of the tested release that explains every failed check, alone or with others. */
+  readonly knownFault?: KnownFault;
+  /** All recorded faults that the failed checks show, unless `knownFault` is the only one. */
+  readonly shownFaults?: readonly KnownFault[];
+  /** The number of the attempt that the result shows. */
+  readonly attempt: number;
+  readonly otherAttempts?: readonly Attempt[];
+  /** The failure in the report that `--continue` was given. */
+  readonly replaces?: Attempt;
+  /** Its steps depend on the seed. */
+  readonly isDrawn?: true;
+  /** The parts of the case that did not run, each with its reason. */
+  readonly leftOut?: readonly string[];
+  /** An election or a stall during the attempt that the case had not caused. */
+  readonly disturbance?: string;
+  /** Why acknowledged data could not be read back. */
+  readonly whyUnread?: string;
+  /** Over all attempts. Absent if there was no final read. */
+  readonly readBack?: ReadBack;
+  /**
+   * The kinds of faults that the runner has performed during the attempt, such as `kill`, including those
+   * that found nothing to remove. Reports of earlier releases lack them.
+   */
+  readonly faults?: readonly string[];
+  readonly startedAt: number;
+  readonly durationMs: number;
+  readonly checks: readonly CheckResult[];
+  /**
+   * Of a case that did not pass, or left something out: how often each check held or a promised state came,
+   * by its name (check-names.ts).
+   */
+  readonly held?: Readonly<Record<string, number>>;
+  /** Of a case that has a violation or unread data, and did not run to its end. */
+  readonly endedEarly?: true;
+  readonly vacuity: {
+    readonly need: Readonly<Record<string, number>>;
+    readonly got: Readonly<Record<string, number>>;
+  };
+  readonly evidence: readonly Evidence[];
+  readonly repro: { readonly command: string; readonly env: Readonly<Record<string, string>> };
+  readonly attribution: Attribution;
+  /** Why the case did not run or ended early, in one sentence. */
+  readonly reason?: string;
+  readonly ending?: ResultEnding;
+  /**
+   * Of an inapplicable case of a known client: the APIs or versions that it needs, for example `Fetch v4`.
+   */
+  readonly lacks?: readonly string[];
+  /** The last exchange of an inconclusive case. */
+  readonly exchange?: Exchange;
+  /** Set if the case could not test something that the subject claims to support. */
+  readonly claimedNotExercised?: boolean;
+  /** Set if the case ran in another mode or release of the subject than the header names. */
+  readonly testedAs?: { readonly address: string; readonly release: string; readonly mode: Mode };
+}
+
+/** Facts that are known before the first case runs. */
+export interface Header {
+  readonly schemaVersion: 1;
+  readonly runId: string;
+  readonly startedAt: string;
+  readonly tool: {
+    readonly name: 'ktck';
+    readonly version: string;
+    readonly commit: string;
+    readonly node: string;
+  };
+  readonly suite: {
+    readonly version: string;
+    readonly revision: string;
+    readonly requirementSetDigest: string;
+    readonly casesDigest: string;
+    /** Those of `--cases`. */
+    readonly ownRequirements?: OwnRequirements;
+  };
+  readonly subject: {
+    readonly name: string;
+    readonly version: string;
+    readonly kind: string;
+    readonly address: string;
+    /** The subject file, with a digest of its settings. */
+    readonly file?: { readonly path: string; readonly sha256: string };
+    readonly claims: {
+      readonly profiles: readonly Profile[];
+      readonly release: string;
+      readonly mode?: Mode;
+      readonly features?: readonly FeatureId[];
+      readonly capabilities: readonly string[];
+    };
+    /** The release of Apache Kafka whose known bugs do not fail the run. */
+    readonly derivedFrom?: Derivation;
+    /** By feature, what the subject lacks for its first test. */
+    readonly untestableFeatures?: Readonly<Record<string, string>>;
+    readonly identity: {
+      readonly apiVersionsDigest: string;
+      readonly apiVersions: Readonly<Record<string, string>>;
+    };
+  };
+  readonly environment: {
+    readonly os: string;
+    readonly arch: string;
+    readonly cpus: number;
+    readonly ci: boolean;
+  };
+  readonly invocation: {
+    readonly argv: readonly string[];
+    /** The folder to which the report was written. */
+    readonly out?: string;
+    readonly seed: number;
+    /** Which part of the selected cases ran, for example `2/3`. */
+    readonly shard?: string;
+    /** The same in all shards that belong together. */
+    readonly shardPlan?: string;
+    /** Only `npm start` sets it. */
+    readonly quickRun?: QuickRun;
+    readonly jobs: number;
+    readonly select: readonly string[];
+    readonly skip: readonly string[];
+    readonly timeoutScale: number;
+    readonly measuredRttMs: number;
+  };
+  /** The list of known failures, if the run had one. */
+  readonly baseline?: {
+    readonly path: string;
+    readonly sha256: string;
+    readonly rows: number;
+    /** Its rows for a whole requirement or API. */
+    readonly wholeRows?: readonly Explanation[];
+  };
+  readonly redactions: readonly string[];
+  /** The runs whose reports were joined into this one. */
+  readonly mergedFrom?: readonly string[];
+  /** The run whose evidence was judged again. */
+  readonly recheckOf?: string;
+}
+
+/** A run of the reference in which one test decides each requirement. */
+export interface QuickRun {
+  /** By requirement. The id of a case stands for all its parameters. */
+  readonly tests: Readonly<Record<string, readonly string[]>>;
+  /** The other cases have run too, the long ones in part. */
+  readonly hasAllCases: boolean;
+}
+
+/** The state of a requirement over all its checks. */
+export type RequirementState =
+  | 'covered-pass'
+  | 'covered-fail'
+  | 'covered-warn'
+  | 'undecided'
+  | 'untestable'
+  | 'excluded'
+  | 'not-selected';
+
+/**
+ * The number of selected cases that did not run completely because the subject was gone or the run was
+ * stopped.
+ */
+export interface NotRun {
+  readonly cases: number;
+  readonly reason: string;
+  /** Absent if the run was stopped. */
+  readonly cause?: 'subject-gone';
+}
+
+/** A wait that has lasted longer than the subject needs for a failover. */
+export interface OpenWait {
+  /** The case with its parameter values. */
+  readonly test: string;
+  /** The requirement that promises the state, or else those of the case. */
+  readonly requirements: readonly string[];
+  readonly text: string;
+  readonly facts?: Account['facts'];
+}
+
+/** What a run with a time limit left out. */
+export interface LeftOut {
+  /** The flag that set the limit. */
+  readonly reason: string;
+  readonly cases: readonly string[];
+  /** Cases that did not run with all values of their axes. */
+  readonly partly: readonly string[];
+  /** The cases that had begun and did not end. Reports of earlier releases lack them. */
+  readonly unfinished?: readonly string[];
+  /** They leave the run undecided. */
+  readonly openWaits?: readonly OpenWait[];
+  /** Requirements that only these cases check. */
+  readonly requirements: readonly string[];
+}
+
+/** A disagreement with a verdict, as spec/challenges.json has it. Without a ruling it is open. */
+export interface Challenge {
+  readonly id: string;
+  readonly requirement: string;
+  readonly cases?: readonly string[];
+  readonly filed: string;
+  readonly subject: string;
+  readonly grounds: string;
+  readonly evidence: readonly { readonly shows: string; readonly source: string; readonly sha256?: string }[];
+  readonly ruling?: { readonly date: string; readonly outcome: string; readonly reason: string };
+}
+
+export { type ClientFeature, clientFeatures };
+
+/** How one feature of one client fares on the broker. */
+export interface ClientCell {
+  readonly client: string;
+  readonly feature: ClientFeature;
+  readonly state: 'works' | 'breaks' | 'not offered' | 'not tested';
+  /** The result that it stands for. Reports of earlier releases have no such case. */
+  readonly case?: string;
+  /** It was observed with the real library, and not emulated. */
+  readonly isReal?: true;
+  /** It breaks, but only after the simplest use of the feature has worked. */
+  readonly worksInPart?: true;
+  /** Absent if it works. */
+  readonly cause?: string;
+  /** The cause as a code, where a case could end in the same way. */
+  readonly diagnosis?: Cause;
+  /** By default the client stalls or fails. */
+  readonly consequence?: Consequence;
+  readonly requirement?: string;
+  readonly clause?: number;
+  /** The APIs or versions that the client needs and the broker does not advertise, for example `Fetch v4`. */
+  readonly lacks?: readonly string[];
+  readonly exchange?: Exchange;
+}
+
+/** Counts over the whole run. */
+export interface Summary {
+  readonly counts: Readonly<Record<Verdict, number>>;
+  readonly byLevel: Readonly<Record<Level, Readonly<Partial<Record<Verdict, number>>>>>;
+  readonly byMechanism: Readonly<Record<string, Readonly<Partial<Record<Verdict, number>>>>>;
+  readonly requirements: readonly {
+    readonly id: string;
+    readonly level: Level;
+    readonly profile: Profile;
+    readonly state: RequirementState;
+    /** Why it is undecided. */
+    readonly reason?: string;
+  }[];
+  readonly slowest: readonly { readonly caseId: string; readonly durationMs: number }[];
+  /** Topics of the run that could not be deleted. */
+  readonly leftovers: readonly string[];
+  /**
+   * The number of faults of each kind, and 0 for an offered kind that was not used. Absent if the run caused
+   * none, and after a merge.
+   */
+  readonly faults?: Readonly<Record<string, number>>;
+  /** Sentences about the faults that the machine or the setup of the subject has left out. */
+  readonly faultLimits?: readonly string[];
+  /** Absent if every selected case ran. */
+  readonly notRun?: NotRun;
+  /** Present if the run had a time limit and could not do everything in it. */
+  readonly leftOut?: LeftOut;
+  /** Disagreements with verdicts of this run; absent if there are none. */
+  readonly challenges?: readonly Challenge[];
+  /** How many results with the verdict `fail` are known bugs; absent if none is. */
+  readonly knownFaults?: number;
+  /** The results of the cases `known-clients`, as a table. Absent if none of them has run. */
+  readonly clients?: readonly ClientCell[];
+  /** The entries that suggest a mechanism, by their names for `ktck verify`. Absent if there are none. */
+  readonly suggestions?: readonly (Suggestion & {
+    readonly entry: string;
+    readonly facts: readonly string[];
+  })[];
+  readonly exitCode: number;
+  /** Why it is not 0. Reports of earlier releases lack it. */
+  readonly exitReason?: string;
+}
+
+/** The core mechanism that the facts of a failure point to. It may be wrong. */
+export interface Suggestion {
+  /** The id of a feature. */
+  readonly mechanism: string;
+  /** Continues a sentence that begins with "Check". */
+  readonly check: string;
+  /** Paths in the package. */
+  readonly chapter: string;
+  readonly file: string;
+}
+
+/** The last object of the stream. Without it the stream is incomplete. */
+export interface Footer {
+  readonly complete: boolean;
+  readonly stoppedEarly?: string;
+  readonly eventCount: number;
+  readonly finishedAt: string;
+  /** SHA-256 of all bytes before this line. */
+  readonly digest: string;
+}
+
+/** The content of `report.json`. */
+export interface Report {
+  readonly header: Header;
+  readonly cases: readonly CaseResult[];
+  readonly summary: Summary;
+  readonly footer: Footer;
+}
+
+/**
+ * A case with its axis values, as a pattern: `produce/acks[version=9]`. The axes are sorted, as in a report.
+ */
+export function caseName(caseId: string, axes: CaseResult['axes']): string {
+  const values = Object.entries(axes)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([name, value]) => `${name}=${value}`);
+  return values.length === 0 ? caseId : `${caseId}[${values.join(',')}]`;
+}

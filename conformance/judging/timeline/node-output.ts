@@ -1,0 +1,117 @@
+/**
+ * What the nodes have printed during a case, and which of them have ended by themselves.
+ *
+ * Shape   a stored line is its time, two spaces and its text. Of too many lines, those next to the events
+ *         stay.
+ * Units   milliseconds since the case began.
+ */
+
+import { causeOfExit } from '../../driver/endings.ts';
+import { withoutSecrets } from '../../driver/security/secrets.ts';
+import {
+  type NodeOutput,
+  type OutputLine,
+  type Subject,
+  wholeSubject,
+} from '../../driver/subject/operations.ts';
+import { asText } from '../../wire/harmless.ts';
+import type { TimelineEvent } from '../acknowledged/state/events.ts';
+import type { FaultEvent } from '../acknowledged/state/faults.ts';
+import type { Journal } from '../acknowledged/state/journal.ts';
+import { secondsText } from './account.ts';
+
+/** A process that has closed its port may take so long to print why, and to end. */
+const [exitMs, exitPollMs] = [5_000, 100];
+const longestQuote = 160;
+const timeWidth = 10;
+const wordsOfRecovery = /\b(snapshot|recover|replay|truncat)/i;
+const quoteLead = 'prints: ';
+
+/** Waits for the end of a node that no longer listens, if the subject keeps its output. */
+export async function untilEnded(subject: Subject, node: number): Promise<void> {
+  for (let waitedMs = 0; subject.outputs && waitedMs < exitMs; waitedMs += exitPollMs) {
+    const answer = await subject.call('node.alive', { node }).catch(() => undefined);
+    if (!answer || !('ok' in answer) || !answer.ok.alive) return;
+    await new Promise((resolve) => setTimeout(resolve, exitPollMs));
+  }
+}
+
+export function outputsOf({ watch: { subject }, beganMs }: Journal): NodeOutput[] {
+  if (!subject.outputs || subject.clock !== 'real') return [];
+  return subject.outputs(beganMs).map((output) => ({
+    ...output,
+    lines: output.lines.map((line) => ({ ...line, atMs: line.atMs - beganMs })),
+  }));
+}
+
+/** The ends of processes that the runner had not stopped, each after the line that says why. */
+export function exitEvents(
+  { node, lines, stoppedWith = [] }: NodeOutput,
+  faults: readonly FaultEvent[],
+): FaultEvent[] {
+  const stops = faults.filter(
+    (fault) => fault.endsProcess && ([node, ...stoppedWith].includes(fault.node) || node === wholeSubject),
+  );
+  return lines.flatMap(({ atMs, text, isExit }, at): FaultEvent[] => {
+    if (!isExit || stops.some((stop) => stop.atMs <= atMs && atMs <= stop.untilMs!)) return [];
+    const printed = lines.slice(Math.max(0, at - 200), at).filter((line) => !line.isExit && line.text.trim());
+    const why = printed.findLast((line) => causeOfExit.test(line.text)) ?? printed.at(-1);
+    const untilMs =
+      faults.find((each) => each.node === node && each.kind === 'repair' && each.atMs > atMs)?.atMs ??
+      Infinity;
+    const exit = { atMs, node, kind: 'exit', text, caption: 'ended', untilMs, endsProcess: true } as const;
+    if (!why) return [exit];
+    const quote = `${quoteLead}${withoutSecrets(why.text).trim().slice(0, longestQuote)}`;
+    return [{ atMs: why.atMs, node, kind: 'exit', text: quote, caption: 'output' }, exit];
+  });
+}
+
+/** Quotes the first line about its recovery that a node has printed between its last stop and the event. */
+export function recoveryQuote(
+  outputs: readonly NodeOutput[],
+  { node, atMs }: TimelineEvent,
+): string | undefined {
+  const lines =
+    outputs.find((output) => output.node === node)?.lines.filter((line) => line.atMs < atMs) ?? [];
+  const stop = lines.findLastIndex(({ isExit }) => isExit);
+  const line = stop < 0 ? undefined : lines.slice(stop + 1).find(({ text }) => wordsOfRecovery.test(text));
+  return line && asText(withoutSecrets(line.text)).trim().slice(0, longestQuote);
+}
+
+/** The panic or fatal error that an account quotes. Reports show it, and group crashes by it. */
+export const printedCause = (lines: readonly { readonly text: string }[]): string | undefined =>
+  lines
+    .filter(({ text }) => text.startsWith(quoteLead))
+    .map(({ text }) => text.slice(quoteLead.length))
+    .findLast((text) => causeOfExit.test(text));
+
+/** The lines as text of about `mostCharacters`, with a remark wherever some are left out. */
+export function outputText(
+  lines: readonly OutputLine[],
+  events: readonly Pick<TimelineEvent, 'atMs'>[],
+  mostCharacters: number,
+): string {
+  const anchors = [
+    ...events.map(({ atMs }) => lines.findLastIndex((line) => line.atMs <= atMs)),
+    ...lines.flatMap(({ isExit }, at) => (isExit ? [at] : [])),
+    lines.length - 1,
+  ];
+  const nearestFirst = lines
+    .map((_, at) => ({ at, distance: Math.min(...anchors.map((anchor) => Math.abs(anchor - at))) }))
+    .sort((a, b) => a.distance - b.distance);
+  const kept = new Map<number, string>();
+  let characters = 0;
+  for (const { at } of nearestFirst) {
+    const { atMs, text, isExit } = lines[at]!;
+    const shown = `${secondsText(atMs, 3).padStart(timeWidth)}  ${isExit ? `[the process ${text}]` : asText(withoutSecrets(text))}\n`;
+    kept.set(at, shown);
+    characters += shown.length;
+    if (characters > mostCharacters) break;
+  }
+  const places = [...kept.keys()].sort((a, b) => a - b);
+  const texts = places.map((at, index) => {
+    const skipped = at - (places[index - 1] ?? -1) - 1;
+    return `${skipped > 0 ? `${' '.repeat(timeWidth)}  [lines left out: ${skipped}]\n` : ''}${kept.get(at)}`;
+  });
+  return texts.join('');
+}

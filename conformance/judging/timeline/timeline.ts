@@ -1,0 +1,154 @@
+/**
+ * What happened in a case or a soak: an account and a picture for each failure, and the output of the nodes.
+ *
+ * Shape   failures with the same focus share an account. A failure that one exchange explains gets none.
+ */
+
+import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import { withoutSecrets } from '../../driver/security/secrets.ts';
+import type { NodeOutput } from '../../driver/subject/operations.ts';
+import type { Session } from '../../driver/subject/session.ts';
+import { treatmentOf } from '../acknowledged/acknowledged-data.ts';
+import type { TimelineEvent } from '../acknowledged/state/events.ts';
+import { faultEvents } from '../acknowledged/state/faults.ts';
+import type { Journal } from '../acknowledged/state/journal.ts';
+import { PartitionScope } from '../acknowledged/state/partition-scope.ts';
+import { type Account, chosenEvents, eventText, type MarkedEvent, markedEvents } from './account.ts';
+import { type Facts, factNames, factsOf } from './facts.ts';
+import { type Focus, focusOf, type Suspicion } from './focus.ts';
+import { exitEvents, outputsOf, outputText, recoveryQuote } from './node-output.ts';
+import { NodeStates } from './node-states.ts';
+import { type Drawn, type Picture, pictureOf } from './picture.ts';
+
+export interface Timeline {
+  readonly accounts: readonly { readonly account: Account; readonly picture: Picture }[];
+  readonly outputs: readonly { readonly name: string; readonly text: string }[];
+}
+
+export interface Observed {
+  readonly journal: Journal;
+  readonly session: Pick<Session, 'nodes' | 'controllers' | 'zookeeper'>;
+}
+
+const mostAccounts = 8;
+/** The characters of output for each node: without an account, with one, and if everything is wanted. */
+const [briefOutput, usualOutput, fullOutput] = [8_000, 48_000, 256_000];
+const runPrefix = /ktck-[0-9a-f]{8}-(\w-)*([0-9a-f]{6}-)?/g;
+
+/** `suspicions` has the worst failure first. With `everything` there is an account in any case. */
+export function timelineOf(
+  observed: Observed,
+  suspicions: readonly Suspicion[],
+  everything: boolean,
+): Timeline {
+  const { journal, session } = observed;
+  const outputs = outputsOf(journal);
+  const faults = faultEvents(journal.calls);
+  const exits = outputs.flatMap((output) => exitEvents(output, faults));
+  const brokers = session.nodes.map(({ id }) => id).sort((a, b) => a - b);
+  const nameOf = (node: TimelineEvent['node']): string => nodeName(session, node);
+  const nodes = new NodeStates(journal.calls, exits, brokers);
+  const treatment = treatmentOf(journal, session);
+  const focuses = distinctFocuses(suspicions, (each) => focusOf(journal, each, treatment, nodes));
+
+  const accounts = focuses.flatMap(({ focus, reqs }) => {
+    const events = markedEvents(focus, [...faults, ...exits]);
+    const chosen = chosenEvents(events);
+    if (chosen.length === 0 || !(everything || isTelling(chosen))) return [];
+    const drawn = { focus, events, chosen, brokers, nameOf };
+    const wrong = focus.confirmation ?? focus.contradiction;
+    const facts = factsOf(focus.scope, wrong, focus.checked, { scopes: journal.scopes(), nodes, nameOf });
+    return [{ account: { ...accountOf(drawn, reqs, outputs), facts }, picture: pictureOf(drawn) }];
+  });
+  const anchors = [
+    ...accounts.flatMap(({ account }) => account.lines),
+    ...focuses.flatMap(({ focus }) => focus.checked ?? []),
+  ];
+  const size = everything ? fullOutput : accounts.length > 0 ? usualOutput : briefOutput;
+  return {
+    accounts: JSON.parse(JSON.stringify(accounts, presentable)),
+    outputs: outputs
+      .filter(({ lines }) => lines.length > 0)
+      .map(({ node, lines }) => ({ name: nameOf(node), text: outputText(lines, anchors, size) })),
+  };
+}
+
+/** Returns the facts about the state that a running case is waiting for. */
+export function factsOfWait(observed: Observed): Facts | undefined {
+  return timelineOf(observed, [{ consequence: 'stall', exchanges: [[]] }], false).accounts[0]?.account.facts;
+}
+
+/** Hides secrets in texts, and shortens names. `about` stays whole, to be searched for in the output. */
+function presentable(key: string, value: unknown): unknown {
+  if (typeof value !== 'string' || !['about', 'text', 'key', ...factNames].includes(key)) return value;
+  return withoutSecrets(key === 'about' ? value : value.replace(runPrefix, '…')).slice(0, 300);
+}
+
+function distinctFocuses(
+  suspicions: readonly Suspicion[],
+  focusFor: (suspicion: Suspicion) => Focus,
+): { focus: Focus; reqs: string[] }[] {
+  const found = new Map<unknown, { focus: Focus; reqs: string[] }>();
+  for (const suspicion of suspicions) {
+    const focus = focusFor(suspicion);
+    const key = focus.contradiction ?? focus.checked?.atMs;
+    if (!found.has(key)) found.set(key, { focus, reqs: [] });
+    if (suspicion.requirement) found.get(key)!.reqs.push(suspicion.requirement);
+  }
+  return [...found.values()].slice(0, mostAccounts);
+}
+
+/** Whether it has a fault, a contradiction or a change of state, or events of several nodes. */
+const isTelling = (events: readonly MarkedEvent[]): boolean =>
+  events.some(
+    ({ kind, mark, node }) =>
+      mark === 'contradiction' || ['fault', 'exit', 'state'].includes(kind) || node !== events[0]!.node,
+  );
+
+function nodeName({ controllers = [], zookeeper }: Observed['session'], node: TimelineEvent['node']): string {
+  if (typeof node === 'string') return node;
+  if (node === zookeeper) return 'ZooKeeper';
+  return `${controllers.includes(node) ? 'controller' : 'node'} ${node}`;
+}
+
+/**
+ * Those that a violated requirement names, and the one that decides whether a power loss may take records.
+ */
+function relevantSettings({ scope }: Focus, reqs: readonly string[]): string[] {
+  const texts = ['flush.messages', ...reqs.map((id) => requirements[id as RequirementId]?.text ?? '')];
+  return [...(scope instanceof PartitionScope ? scope.topic.createdWith : [])]
+    .filter(([name]) => texts.some((text) => text.includes(name)))
+    .map((setting) => setting.join('='));
+}
+
+function accountOf(
+  { focus, events, chosen, nameOf }: Drawn,
+  reqs: readonly string[],
+  outputs: readonly NodeOutput[],
+): Account {
+  const omitted = events.filter((event) => event.kind === 'fault' && !chosen.includes(event)).length;
+  const ids = outputs
+    .filter(({ node, startedAs = node }) => startedAs !== node)
+    .map(({ node, startedAs }) => `${startedAs} is ${nameOf(node)}`);
+  const settings = relevantSettings(focus, reqs);
+  const wrong = focus.contradiction?.event;
+  const quote = wrong && recoveryQuote(outputs, wrong);
+  const notes = [
+    ...(quote ? [`After its last start, ${nameOf(wrong.node)} printed "${quote}".`] : []),
+    ...(settings.length > 0 ? [`The topic was created with ${settings.join(', ')}.`] : []),
+    ...(omitted > 0 ? [`${omitted} other ${omitted === 1 ? 'fault is' : 'faults are'} not listed.`] : []),
+    ...(ids.length > 0 ? [`KTCK_NODE_ID ${ids.join(', ')}.`] : []),
+  ];
+  return {
+    reqs,
+    about: focus.scope?.name ?? 'the cluster',
+    lines: chosen.map((event) => ({
+      atMs: Math.round(event.atMs),
+      who: nameOf(event.node),
+      text: eventText(event),
+      ...(event.mark && { mark: event.mark }),
+      ...((event.kind === 'fault' || event.kind === 'exit') && { isFault: true as const }),
+    })),
+    ...(notes.length > 0 && { note: notes.join(' ') }),
+  };
+}

@@ -1,0 +1,53 @@
+/**
+ * Turns a report into the states of requirements and features, the next stage and the exit code. Every
+ * command and format asks here; an import rule keeps the folder `run` private.
+ */
+import { requirementIds, requirements } from '../../../spec/requirements/index.ts';
+import type { RequirementState, Summary } from '../result.ts';
+import { type CaseOutcomes, caseOutcomes } from './case-outcomes.ts';
+import { type Demands, type Exit, exitOf } from './run/exit.ts';
+import { type FeatureResult, featureResults } from './run/features.ts';
+import { type NextStage, nextStage } from './run/next-stage.ts';
+import { quickOutcome, quickRunText } from './run/quick-run.ts';
+import { requirementStates } from './run/requirements.ts';
+import { cutsOf, hasMutants, type RunFacts } from './run/run-facts.ts';
+
+export { ownTitle } from './run/features.ts';
+export { selectingFlags } from './run/run-facts.ts';
+export type { FeatureResult, RunFacts };
+
+export interface Assessment extends Exit, Pick<Summary, 'requirements'> {
+  readonly features: readonly FeatureResult[];
+  readonly nextStage: NextStage | undefined;
+  /** The flags and events that have kept cases from running. */
+  readonly cuts: readonly string[];
+}
+
+/**
+ * Derives the states of requirements and features, the next stage and the exit code from a report. Published
+ * results have `outcomes` in place of cases.
+ */
+export function assess(
+  run: RunFacts & { readonly outcomes?: CaseOutcomes },
+  demands: Demands = {},
+): Assessment {
+  const { outcomes = caseOutcomes(run.cases, run.header?.subject.claims) } = run;
+  const quickRun = run.header?.invocation?.quickRun;
+  const quick = quickRun && quickOutcome(quickRun, run);
+
+  const standingOf = requirementStates(outcomes, hasMutants(run), quick?.met);
+  const states = requirementIds.map((id) => {
+    const { level, profile } = requirements[id];
+    const { state, reason } = standingOf(id);
+    return { id, level, profile, state: state as RequirementState, ...(reason && { reason }) };
+  });
+
+  const features = featureResults({ ...run, requirements: states, outcomes, quick });
+  return {
+    requirements: states,
+    features,
+    nextStage: nextStage(run),
+    cuts: [quick ? quickRunText : [], cutsOf(run)].flat(),
+    ...exitOf(run, features, demands),
+  };
+}

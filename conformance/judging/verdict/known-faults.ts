@@ -1,0 +1,84 @@
+/**
+ * Recorded faults of releases of Apache Kafka. A failure that such a fault explains keeps its verdict, but
+ * does not count for the exit code.
+ *
+ * Shape   pure functions. Only Apache Kafka and brokers that derive from it have known bugs.
+ * Source  spec/known-faults.json
+ */
+import { isDeepStrictEqual } from 'node:util';
+import recorded from '../../../spec/known-faults.json' with { type: 'json' };
+import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
+import { appliesTo } from '../../driver/subject/releases.ts';
+import type { CaseResult, CheckResult, KnownFault } from '../result.ts';
+
+export const knownFaults: readonly KnownFault[] = recorded;
+
+type Faults = Pick<CaseResult, 'knownFault' | 'shownFaults'>;
+
+/** Returns the known bugs, of any release, whose signature is among the failed checks of a case. */
+export function faultsMatching({ caseId, checks }: Pick<CaseResult, 'caseId' | 'checks'>): KnownFault[] {
+  // Any bug can harm acknowledged data, so those findings identify none.
+  const identifying = checks.filter(
+    ({ req, verdict }) => verdict === 'fail' && !ofAcknowledgedData.some((id) => id === req),
+  );
+  return knownFaults.filter(
+    (fault) =>
+      [fault.case, ...(fault.alsoIn ?? [])].includes(caseId) &&
+      identifying.some((check) => causes(fault, check)),
+  );
+}
+
+/**
+ * Returns the fields of a result that name the known bugs of the subject at this address. A failure is known
+ * if these bugs together explain every failed check.
+ */
+export function recognisedFaults(
+  { caseId, verdict, checks }: Pick<CaseResult, 'caseId' | 'verdict' | 'checks'>,
+  address: string,
+): Faults {
+  const release = releaseAt(address);
+  if (verdict !== 'fail' || release === undefined) return {};
+
+  const failed = checks.filter((check) => check.verdict === 'fail');
+  const shownFaults = faultsMatching({ caseId, checks }).filter(({ since, until }) =>
+    appliesTo(release, since, until),
+  );
+  const [knownFault] = shownFaults;
+  if (knownFault === undefined) return {};
+
+  const isExplained = failed.every((check) => shownFaults.some((fault) => causes(fault, check)));
+  if (!isExplained) return { shownFaults };
+  return shownFaults.length === 1 ? { knownFault } : { knownFault, shownFaults };
+}
+
+/** Returns the bug that explains a failed check of a result, if the whole failure of the result is known. */
+export const faultBehind = (
+  check: CheckResult,
+  { knownFault, shownFaults }: Faults,
+): KnownFault | undefined =>
+  knownFault && (shownFaults ?? [knownFault]).find((fault) => causes(fault, check));
+
+/** The result with the faults that explain it, which may have been recorded after the run. */
+export function withKnownFault(result: CaseResult, address: string): CaseResult {
+  const faults = recognisedFaults(result, address);
+  return faults.knownFault ? { ...result, ...faults, expectation: 'expected' } : result;
+}
+
+/**
+ * Returns the release of Apache Kafka at this address, or `undefined` for another subject. A mixed cluster
+ * has none, because the failures of its reference nodes must count.
+ */
+const releaseAt = (address: string): string | undefined =>
+  address.includes('mode=mixed') ? undefined : /^apache-kafka@(\d+\.\d+\.\d+)(?:\?|$)/.exec(address)?.[1];
+
+/**
+ * Whether the check is one of the recorded failures of the known bug. A recorded difference leaves out the
+ * fields that vary from run to run.
+ */
+const causes = ({ failures }: KnownFault, check: CheckResult): boolean =>
+  failures.some(
+    ({ req, key, difference }) =>
+      req === check.req &&
+      key === check.key &&
+      isDeepStrictEqual({ ...check.difference, ...difference }, check.difference),
+  );

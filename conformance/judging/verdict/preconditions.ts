@@ -1,0 +1,85 @@
+/**
+ * Makes the checks `untestable` that depend on something which a case has assumed, and which was not so.
+ *
+ * Shape   pure functions. Such a check stays in the result, and `excusedBy` names the precondition.
+ */
+import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import { consequenceOfObservation, isAboutData } from '../../driver/checks/consequences.ts';
+import type { Observation } from '../../driver/checks/expectations.ts';
+import type { Excuse } from '../../driver/checks/meaning.ts';
+import type { Ending, Unexpected } from '../../driver/endings.ts';
+import type { Trace } from './attempt.ts';
+import { isCorrupt, isWronglyAccepted } from './rule.ts';
+
+export interface UnmetPrecondition {
+  readonly label: Excuse;
+  /** How the case ends without it. */
+  readonly ending: Ending;
+  /** Without it the log may have other records. The checker of acknowledged data still reads the log. */
+  readonly changesLog?: boolean;
+  /** Whether the requirement says nothing without it, so that even a request that it forbids may be valid. */
+  readonly isConditionOf?: (id: RequirementId) => boolean;
+  /** Whether the requirement holds without it too. */
+  readonly spares?: (id: RequirementId) => boolean;
+  /** The number of checks that were made while it was met. */
+  readonly checksBefore?: number;
+  /** Set if it only makes the case stricter, so that the checks that hold keep their verdict. */
+  readonly leftOut?: string;
+  /** The case has not lost a node for the reason that it assumes. */
+  readonly explainsLostNode?: boolean;
+  /** For the runner: the cluster may be unusable, or the case must run again without shortened waits. */
+  readonly mayBeDown?: boolean;
+  readonly needsFullWaits?: boolean;
+}
+
+/**
+ * Whether the requirement depends on this setting. The requirements about configurations apply to every
+ * setting.
+ */
+export const isAboutSetting = (id: RequirementId, name: string): boolean =>
+  id.startsWith('CFG-') || (requirements[id].settings?.includes(name) ?? false);
+
+/** Whether the unmet precondition voids this check or ending. It never voids corrupt data. */
+function dependsOn(unmet: UnmetPrecondition, failure: Observation | Unexpected): boolean {
+  const { requirement, diagnosis: diag } = failure;
+  if (requirement && unmet.spares?.(requirement)) return false;
+  const isCondition = requirement !== undefined && unmet.isConditionOf?.(requirement) === true;
+  if ('passed' in failure && failure.passed) return isCondition || unmet.leftOut === undefined;
+
+  const { difference } = failure as Partial<Observation>;
+  const consequence =
+    'passed' in failure ? consequenceOfObservation(failure) : (failure.consequence ?? 'stall');
+  const seen = { diag, consequence, ...(difference && { difference }) };
+  if (isCorrupt(seen)) return false;
+  return (
+    isCondition || (!isWronglyAccepted(seen) && (!isAboutData(consequence) || unmet.changesLog === true))
+  );
+}
+
+/**
+ * Returns the trace with the checks and endings excused that depend on the unmet precondition. The trace gets
+ * the precondition's ending, unless that only makes the case stricter or does not explain how the case ended.
+ */
+export function withUnmetPrecondition(trace: Trace, unmet: UnmetPrecondition): Trace {
+  const { label: excusedBy, checksBefore = 0, leftOut } = unmet;
+  const { fault, ending, ...facts } = trace;
+  const earlierEndings = (trace.earlierEndings ?? []).map((each) =>
+    !each.excusedBy && dependsOn(unmet, each) ? { ...each, excusedBy } : each,
+  );
+  const observations = trace.observations.map((each, at) =>
+    at >= checksBefore && !each.excusedBy && dependsOn(unmet, each) ? { ...each, excusedBy } : each,
+  );
+
+  if (leftOut && !ending && !fault && observations.some((each) => !each.excusedBy))
+    return { ...trace, observations, leftOut: [...(trace.leftOut ?? []), leftOut] };
+
+  const ended = { ...facts, observations, earlierEndings, ending: unmet.ending };
+  if (ending?.kind === 'gone' || fault?.of === 'harness')
+    return unmet.explainsLostNode ? ended : { ...trace, observations };
+  if (ending?.kind !== 'unexpected') return ended;
+  if (dependsOn(unmet, ending))
+    return { ...ended, earlierEndings: [...earlierEndings, { ...ending, excusedBy }] };
+  return unmet.ending.kind === 'gone'
+    ? { ...ended, earlierEndings: [...earlierEndings, ending] }
+    : { ...trace, observations, earlierEndings };
+}

@@ -1,0 +1,259 @@
+/**
+ * The result of each feature in a run.
+ *
+ * Shape   pure functions. The counts are of requirements, and a crash counts as one failure.
+ */
+import { type Feature, featureOf, features } from '../../../../spec/features/index.ts';
+import { type RequirementId, requirements } from '../../../../spec/requirements/index.ts';
+import { grouped } from '../../../driver/grouped.ts';
+import { failedChecks, isGone } from '../../attempts.ts';
+import { isEnforced } from '../../claims.ts';
+import type { RequirementState, Summary } from '../../result.ts';
+import { type CaseOutcomes, hasOnly } from '../case-outcomes.ts';
+import { coreFaults } from '../core-faults.ts';
+import { casesOfFeature, decidingCases } from '../deciding-cases.ts';
+import { isKnownFailure } from '../exit-code.ts';
+import { featureOfResult, firstResultsOf, isSkipped } from '../first-tests.ts';
+import { type PlayedFault, playedFaults } from './played-faults.ts';
+import { type QuickOutcome, quickRunText } from './quick-run.ts';
+import { type Advertised, cutsOf, hasMutants, type RunFacts, stopOf } from './run-facts.ts';
+
+export interface FeatureResult {
+  /** Absent for the requirements of `--cases`. */
+  readonly feature: Feature | undefined;
+  readonly title: string;
+  readonly state: 'conforming' | 'partial' | 'failing' | 'not offered' | 'not tested' | 'not claimed';
+  /** Why it is not conforming, unless ordinary failures say so; or that it conforms only in a quick run. */
+  readonly reason?: string | undefined;
+  readonly met: number;
+  /** Violated MUSTs and crashes, and how many of them the baseline or a known bug has. */
+  readonly failed: number;
+  readonly known: number;
+  readonly crashes: number;
+  /** Violated SHOULDs. */
+  readonly warned: number;
+  /** The MUSTs and SHOULDs that apply to the subject, and are neither met nor violated. */
+  readonly untested: number;
+  /** The faults that test it. Only a run on a broker has them, and `npm start` has none. */
+  readonly faults: readonly PlayedFault[];
+  /** Whether one of its cases has a result. */
+  readonly isSelected: boolean;
+  /** The subject may have it, and the budget has left out some of its cases. */
+  readonly isLeftOut: boolean;
+  /** The subject does not claim it, does not offer it, or lacks what its first test needs. */
+  readonly isAbsent: boolean;
+  /**
+   * Its first test was selected, and the subject claims the feature, but does not offer it or cannot be
+   * tested for it.
+   */
+  readonly isUnmetClaim: boolean;
+}
+
+type Standing = Pick<FeatureResult, 'state' | 'reason'>;
+type Run = RunFacts &
+  Pick<Summary, 'requirements'> & {
+    readonly outcomes: CaseOutcomes;
+    readonly quick: QuickOutcome | undefined;
+  };
+
+export const ownTitle = 'Own requirements';
+
+/**
+ * Returns the API versions that the subject advertises, or `undefined` if there are none, as for a library.
+ */
+export function advertisedBy({ header }: RunFacts): Advertised | undefined {
+  const { apiVersions = {} } = header?.subject.identity ?? {};
+  return Object.keys(apiVersions).length > 0 ? apiVersions : undefined;
+}
+
+/**
+ * Returns the state and the counts of requirements of each feature, in the order of the features. Libraries,
+ * clients and directories have only those with a selected case.
+ */
+export function featureResults(run: Run): FeatureResult[] {
+  const { header, cases, outcomes } = run;
+  const selected = new Map(cases.map((result) => [result.caseId, featureOfResult(result)]));
+  const byFeature = grouped(run.requirements, ({ id }) => featureOf(id)?.id ?? '');
+  const newlyFailed = cases.filter((result) => !isKnownFailure(result)).flatMap(failedChecks);
+
+  const all = [...features, undefined].map((feature): FeatureResult => {
+    const own = byFeature.get(feature?.id ?? '') ?? [];
+    const having = (state: RequirementState) => own.filter((each) => each.state === state);
+    const crashes = cases.filter((result) => isGone(result) && featureOf(result.reqs[0] ?? '') === feature);
+    const known = having('covered-fail').filter(({ id }) => !newlyFailed.some(({ req }) => req === id));
+    const failed = having('covered-fail').length + crashes.length;
+
+    const [first] = feature ? firstResultsOf(feature, cases) : [];
+    const absence = feature && absenceOf(feature, run);
+    const isOfIt = (id: string): boolean =>
+      feature ? selected.get(id) === feature : own.some((each) => each.id in outcomes.get(id)!.states);
+    const ran = [...selected.keys()].filter(isOfIt);
+    const isBroken = first && outcomes.get(first.caseId)!.breaksFeature;
+    const reason = isBroken ? `its first test, ${first.caseId}, fails` : undefined;
+
+    return {
+      feature,
+      title: feature?.title ?? ownTitle,
+      ...(failed > 0
+        ? { state: 'failing', reason }
+        : (absence ?? progressOf(feature, ran, { ...run, requirements: own }))),
+      met: having('covered-pass').length,
+      failed,
+      known: known.length + crashes.filter(isKnownFailure).length,
+      crashes: crashes.length,
+      warned: having('covered-warn').length,
+      untested: own.filter(({ id, state }) => !state.startsWith('covered') && isDemanded(id, run)).length,
+      faults: faultsOf(feature, run),
+      isSelected: ran.length > 0,
+      isLeftOut: !absence && whyLeftOut(feature, run) !== undefined,
+      isAbsent: !!absence && (absence.state !== 'not tested' || first?.ending?.cause === 'capability'),
+      isUnmetClaim: !!first && !!absence && !!header?.subject.claims.features?.includes(feature!.id),
+    };
+  });
+
+  const hasResult = ({ isSelected, state, met, warned }: FeatureResult): boolean =>
+    isSelected || state !== 'not tested' || met + warned > 0;
+  return all.filter((each) => (advertisedBy(run) && each.feature?.firstTest) || hasResult(each));
+}
+
+const faultsOf = (feature: Feature | undefined, run: Run): PlayedFault[] =>
+  advertisedBy(run) && !run.quick && run.cases.length > 0 ? playedFaults(feature, run) : [];
+
+/** Whether the requirement is a MUST or SHOULD that is enforced under the subject's claims. */
+function isDemanded(id: string, { header }: RunFacts): boolean {
+  const requirement = requirements[id as RequirementId];
+  const isBinding = requirement.level !== 'MAY' && !requirement.status;
+  return isBinding && header !== undefined && isEnforced(requirement, header.subject.claims);
+}
+
+/**
+ * Decides whether a feature that exists and has no failure is conforming, partial or not tested. `run` has
+ * only its requirements.
+ */
+function progressOf(feature: Feature | undefined, ran: readonly string[], run: Run): Standing {
+  const { outcomes, quick } = run;
+  if (quick) return progressInQuickRun(feature, quick);
+
+  const begun =
+    run.summary?.leftOut?.unfinished?.filter((id) => casesOfFeature(feature?.id ?? '').includes(id)) ?? [];
+  if (begun.length === 0 && ran.every((id) => hasOnly(outcomes.get(id)!, 'inapplicable', 'untestable')))
+    return { state: 'not tested', reason: whyLeftOut(feature, run) };
+
+  const needed = [...new Set([...(feature && hasMutants(run) ? neededCases(feature, run) : []), ...ran])];
+  const unfinished = needed.filter((id) => outcomes.get(id)?.isPartial ?? true);
+  const undecided = needed.filter(
+    (id) =>
+      !unfinished.includes(id) && !hasOnly(outcomes.get(id)!, 'pass', 'warn', 'inapplicable', 'untestable'),
+  );
+  const advertised = advertisedBy(run);
+  const lacking = feature && advertised ? lackingVersions([feature], advertised) : [];
+
+  const own = [...new Set([...(feature && hasMutants(run) ? casesOfFeature(feature.id) : []), ...ran])];
+  const fault = faultsOf(feature, run).find(({ state }) => state === 'not run' || state === 'not passed');
+  const reason = [
+    unfinished[0] && extentText(own, begun, unfinished, run),
+    undecided[0] && `${undecided[0]}${undecided[1] ? ` and ${undecided.length - 1} more` : ''} did not pass`,
+    fault && !unfinished[0] && `the fault "${fault.name}" has ${fault.state}`,
+    lacking[0] && `the broker lacks ${lacking.join(', ')}`,
+    !hasMutants(run) && !unfinished[0] && stopOf(run) && 'the run was cut short',
+  ]
+    .filter(Boolean)
+    .join('; ');
+  return reason ? { state: 'partial', reason } : { state: 'conforming' };
+}
+
+/** Names the budget if it has left out cases of the feature. */
+function whyLeftOut(feature: Feature | undefined, { summary }: Run): string | undefined {
+  const own = casesOfFeature(feature?.id ?? '');
+  const { cases = [], reason } = summary?.leftOut ?? {};
+  return cases.some((id) => own.includes(id)) ? `${reason} ended before its cases` : undefined;
+}
+
+/**
+ * Says how many of a feature's own cases ran, for example `5 of 114 cases ran (2 in part), 70 skipped`. It
+ * names an unfinished case if these counts and the flags of the run do not explain what is missing.
+ */
+function extentText(
+  own: readonly string[],
+  begun: readonly string[],
+  unfinished: readonly string[],
+  run: Run,
+): string {
+  const { outcomes } = run;
+  const wasSkipped = (id: string): boolean =>
+    outcomes.has(id) && !begun.includes(id) && hasOnly(outcomes.get(id)!, 'inapplicable', 'untestable');
+  const skipped = own.filter(wasSkipped);
+  const ran = own.filter((id) => (outcomes.has(id) || begun.includes(id)) && !wasSkipped(id));
+  const inPart = ran.filter((id) => unfinished.includes(id));
+  const isExplained = cutsOf(run).length > 0 && unfinished.some((id) => own.includes(id));
+
+  return [
+    `${ran.length} of ${own.length} cases ran`,
+    inPart.length > 0 ? ` (${inPart.length} in part)` : '',
+    skipped.length > 0 ? `, ${skipped.length} skipped` : '',
+    isExplained ? '' : `; ${unfinished[0]} did not run in full`,
+  ].join('');
+}
+
+/**
+ * Decides the state of a feature under `npm start`: not tested if none of its requirements is met, partial if
+ * one is undecided, and otherwise conforming.
+ */
+function progressInQuickRun(feature: Feature | undefined, quick: QuickOutcome): Standing {
+  const isOwn = (id: string): boolean => featureOf(id) === feature;
+  if (![...quick.met].some(isOwn)) return { state: 'not tested' };
+  const [open, ...more] = [...quick.open].filter(isOwn);
+  if (open === undefined) return { state: 'conforming', reason: quickRunText };
+  return {
+    state: 'partial',
+    reason: `${open}${more[0] ? ` and ${more.length} more` : ''} remained undecided`,
+  };
+}
+
+/**
+ * Returns the cases that a feature needs to conform: its own, and those of other features that decide one of
+ * its open requirements. `--select FEATURE` asks only for the former.
+ */
+function neededCases(feature: Feature, run: Run): string[] {
+  const isAskedFor = run.header?.invocation?.select?.includes(feature.id) && stopOf(run) === undefined;
+  const deciding = run.requirements.flatMap(({ id, state }) =>
+    state !== 'covered-pass' && state !== 'excluded' ? (decidingCases[id] ?? []).flat() : [],
+  );
+  // A feature selects only single tests of the cases that have its faults.
+  const wasSelected = (id: string): boolean =>
+    run.outcomes.has(id) && !coreFaults.some(({ caseId }) => caseId === id);
+  return [...casesOfFeature(feature.id), ...deciding.filter((id) => !isAskedFor || wasSelected(id))];
+}
+
+/**
+ * Returns the state of a feature that is not offered, is not claimed, or whose first test was skipped. It is
+ * `undefined` for any other feature, and for a subject without advertised APIs.
+ */
+function absenceOf(feature: Feature, run: Run): Standing | undefined {
+  const advertised = advertisedBy(run);
+  if (advertised === undefined || feature.firstTest === undefined) return undefined;
+  const lacking = lackingApis(feature, advertised);
+  if (lacking.length > 0) return { state: 'not offered', reason: `the broker lacks ${lacking.join(', ')}` };
+  if (run.header?.subject.claims.features?.includes(feature.id) === false) return { state: 'not claimed' };
+  const first = firstResultsOf(feature, run.cases);
+  return first[0] && first.every(isSkipped) ? { state: 'not tested', reason: first[0].reason } : undefined;
+}
+
+/** Returns the essential APIs of the feature that the broker lacks, or else those of its prerequisites. */
+function lackingApis({ apis = {}, needs }: Feature, advertised: Advertised): string[] {
+  const own = Object.keys(apis).filter((api) => !(api in advertised));
+  const needed = features.filter(({ id }) => needs.includes(id));
+  return own.length > 0 ? own : needed.flatMap((feature) => lackingApis(feature, advertised));
+}
+
+/**
+ * Returns the APIs of these features that the broker lacks in the version that clients need, such as `Fetch
+ * v7`.
+ */
+export function lackingVersions(some: readonly Feature[], advertised: Advertised): string[] {
+  const needed = some.flatMap(({ apis, furtherApis }) => Object.entries({ ...apis, ...furtherApis }));
+  const highest = (api: string): number => Number(/^\d+-(\d+)$/.exec(advertised[api] ?? '')?.[1] ?? -1);
+  return [
+    ...new Set(needed.filter(([api, version]) => highest(api) < version).map((each) => each.join(' v'))),
+  ];
+}

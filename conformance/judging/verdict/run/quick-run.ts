@@ -1,0 +1,48 @@
+/**
+ * The rule of `npm start`, whose header names the test that decides each requirement. Any other test can
+ * still violate it.
+ */
+import { grouped } from '../../../driver/grouped.ts';
+import { type CaseResult, caseName, type QuickRun } from '../../result.ts';
+import { caseOutcomes, checkedState } from '../case-outcomes.ts';
+import { isSkipped } from '../first-tests.ts';
+import type { RunFacts } from './run-facts.ts';
+
+export const quickRunText = 'one test decides each requirement';
+
+/**
+ * The listed requirements whose tests have passed, and those whose tests have neither passed nor been
+ * skipped.
+ */
+export interface QuickOutcome {
+  readonly met: ReadonlySet<string>;
+  readonly open: ReadonlySet<string>;
+}
+
+/**
+ * Divides the requirements of `npm start` into met and open ones, by the tests that its header names for
+ * each. A requirement whose tests were all skipped is in neither set.
+ */
+export function quickOutcome({ tests }: QuickRun, run: RunFacts): QuickOutcome {
+  const byCase = grouped(run.cases, ({ caseId }) => caseId);
+  const resultsOf = (test: string): CaseResult[] => {
+    const own = byCase.get(test.split('[')[0]!) ?? [];
+    if (own.every(isSkipped)) return own;
+    if (!byCase.has(test)) return own.filter(({ caseId, axes }) => caseName(caseId, axes) === test);
+    // Another requirement may have a short form of the same case.
+    const whole = own.filter(({ isShortened }) => !isShortened);
+    return caseOutcomes(whole).get(test)?.isPartial ? [] : whole;
+  };
+
+  const meets = (id: string, results: readonly CaseResult[]): boolean =>
+    results.every(({ verdict }) => ['pass', 'warn', 'inapplicable'].includes(verdict)) &&
+    checkedState(id, results, run.header?.subject.claims) === 'covered-pass';
+
+  const met = new Set<string>();
+  const open = new Set<string>();
+  for (const [id, names] of Object.entries(tests)) {
+    const applicable = names.map(resultsOf).filter((own) => own.length === 0 || !own.every(isSkipped));
+    if (applicable.length > 0) (applicable.every((own) => meets(id, own)) ? met : open).add(id);
+  }
+  return { met, open };
+}

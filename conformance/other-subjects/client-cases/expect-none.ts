@@ -1,0 +1,49 @@
+import type { Expect } from '../../driver/checks/expect.ts';
+import { type Consequence, consequences, type Meaning } from '../../driver/checks/meaning.ts';
+import type { CheckedId } from './client-case.ts';
+import type { Focus } from './running-client.ts';
+
+/** The path of such a check. Its message is the sentence alone. */
+export const faultOfTheClient = 'the fault of the client';
+
+/** What a client has done wrong, and what that means for its application. */
+export interface Violation {
+  readonly message: string;
+  readonly consequence: Consequence;
+  readonly focus?: Focus | undefined;
+}
+
+/** A sentence, or another value if nothing was wrong. */
+type Sentence = string | false | undefined;
+
+/** Makes a violation for `expectNone`, or returns `undefined` if `message` is not a string. */
+export const violation = (consequence: Consequence, message: Sentence): Violation | undefined =>
+  typeof message === 'string' ? { message, consequence } : undefined;
+
+/** Orders violations by their consequence, the worst first. */
+export const worstFirst = (one: Violation, other: Violation): number =>
+  consequences.indexOf(one.consequence) - consequences.indexOf(other.consequence);
+
+/**
+ * Checks that `faults` has no violation and no sentence. Otherwise the requirement fails with the first
+ * violation of each consequence, and with the first sentence.
+ */
+export function expectNone(
+  expect: Expect<CheckedId>,
+  requirement: CheckedId,
+  faults: readonly (Violation | Sentence)[],
+  meaning: Meaning = {},
+): void {
+  const violations = faults.filter((fault) => typeof fault === 'object' && fault !== null).sort(worstFirst);
+  const firsts = violations.filter((each, at) => each.consequence !== violations[at - 1]?.consequence);
+  for (const { message, consequence, focus } of firsts) {
+    focus?.client.foci.push({ requirement, consequence, focus });
+    expect(requirement, message, faultOfTheClient, { ...meaning, consequence }).equals('none');
+  }
+  const sentence = faults.find((fault) => typeof fault === 'string');
+  if (sentence !== undefined || violations.length === 0)
+    expect(requirement, sentence ?? 'none', faultOfTheClient, meaning).equals('none');
+}
+
+/** Recovers the sentence from the `actual` of such a check, which has it in quotes, and may have cut it. */
+export const sentenceIn = (actual = ''): string => actual.replace(/^"|"$/g, '').replace(/\\(["\\])/g, '$1');

@@ -1,0 +1,224 @@
+/** Plays the steps of a scenario on a new topic, ends the faults, and checks progress and history. */
+import { openProducer } from '../../../testkit/producers/transactions.ts';
+import { codecs } from '../../../testkit/records/batches.ts';
+import type { ClientContext } from '../client-case.ts';
+import { isSame } from '../histories.ts';
+import { brokenInvariants, type Finding, silentMember } from '../invariants/invariants.ts';
+import { OtherMembers } from '../other-members.ts';
+import type { Message } from '../proxy/hold.ts';
+import type { RunningClient } from '../running-client.ts';
+import { answerTo } from '../situations.ts';
+import { Topic } from '../topic.ts';
+import { historyFindings, writerFindings } from './findings.ts';
+import { PlannedFaults } from './planned-faults.ts';
+import { isPreparation, partitionCount, type Step } from './steps.ts';
+import { Stalled, Workload } from './workload.ts';
+
+const pauseMs = 100;
+/** The next step may wait for the held message, so a timer releases it. */
+const holdMs = 700;
+/** Members that the runner plays leave after this time, or once they have a partition. */
+const rebalanceMs = 3_000;
+const allPartitions = Array.from({ length: partitionCount }, (_, partition) => partition);
+
+export interface Played {
+  readonly findings: readonly Finding[];
+  /** The steps that have run, without the faults that no request has met. */
+  readonly effective: readonly Step[];
+}
+
+interface Scene {
+  readonly context: ClientContext;
+  readonly topic: Topic;
+  readonly faults: PlannedFaults;
+  readonly workload: Workload;
+}
+
+/** Plays the steps of a scenario on a new topic. Returns the findings, and the steps that had an effect. */
+export async function play(context: ClientContext, steps: readonly Step[]): Promise<Played> {
+  const { proxy } = context;
+  const topic = await Topic.used(context, partitionCount);
+  const hasFaults = steps.some((step) => step.do === 'fault');
+  const faults = new PlannedFaults(
+    proxy,
+    proxy.situation(hasFaults ? { what: 'any of the faults' } : answerTo('Metadata')),
+  );
+  const scene = { context, topic, faults, workload: new Workload(context, topic, faults) };
+  const begun: Step[] = [];
+  const playAll = async (): Promise<Finding[]> => {
+    for (const step of steps) {
+      if (!isPreparation(step) && scene.workload.members.length === 0) await scene.workload.startMember();
+      begun.push(step);
+      await perform(scene, step);
+      if (!isPreparation(step)) await context.client.sleep(pauseMs);
+    }
+    return await finish(scene);
+  };
+  const findings = await playAll().catch(async (error: unknown): Promise<Finding[]> => {
+    if (!(error instanceof Stalled)) throw error;
+    const { client, message } = error;
+    return [
+      ...(await writerFindings(topic, scene.workload)),
+      { requirement: 'CLT-092', consequence: 'stall', client, message },
+    ];
+  });
+  findings.push(...brokenInvariants(context.testBed.clients.filter((each) => each.proxy === proxy)));
+  return { findings, effective: begun.filter((step) => step.do !== 'fault' || faults.met.has(step)) };
+}
+
+/**
+ * Holds the next such message for a short time. A record makes the clients send the messages of ordinary
+ * work.
+ */
+async function hold({ context: { client, proxy }, workload }: Scene, message: Message): Promise<void> {
+  await workload.settle('idempotent');
+  const held = proxy.hold(message);
+  await workload.send('idempotent', [0]);
+  await client.within(
+    holdMs,
+    async () => held.isReached,
+    (isReached) => isReached,
+  );
+  setTimeout(() => held.release(), holdMs).unref();
+}
+
+/** Lets other members join the client's group and leave again, which causes two rebalances. */
+async function joinAndLeave({ context }: Scene, count: number): Promise<void> {
+  if (context.proxy.sent('JoinGroup').length === 0) return;
+  const others = new OtherMembers(context);
+  await others.join(count);
+  await context.client.within(rebalanceMs, async () => others.isSettled, Boolean);
+  await others.leave();
+}
+
+/** Performs one step of a scenario. */
+async function perform(scene: Scene, step: Step): Promise<unknown> {
+  const { topic, faults, workload } = scene;
+  const { proxy } = scene.context;
+  switch (step.do) {
+    case 'fault':
+      return faults.add(step);
+    case 'set':
+    case 'metadata-age':
+    case 'most-members':
+      return workload.configure(step);
+    case 'send':
+      return await workload.send(step.producer, step.partitions, step.bytes);
+    case 'stream':
+      return await workload.stream(step.producer, step.records, step.namesPartition);
+    case 'begin':
+    case 'commit':
+    case 'abort':
+      return await workload.transact(step.do, step.partitions);
+    case 'write':
+      if (step.bytes)
+        return await topic.write([topic.newValues(1)[0]!.padEnd(step.bytes, '.')], step.partition);
+      for (const codec of codecs.slice(0, 2)) await topic.write(2, step.partition, { codec });
+      return;
+    case 'move':
+      return await topic.moveTo(topic.brokers[step.broker]!, step.partition);
+    case 'move-leader':
+      return await topic.moveLeader(step.partition);
+    case 'hold':
+      return await hold(scene, step.message);
+    case 'call':
+      return await workload.call(step.call);
+    case 'start-member':
+      return await workload.startMember();
+    case 'other-members':
+      return await joinAndLeave(scene, step.count);
+    case 'kill-member':
+      return await workload.killMember();
+    case 'remove-members':
+      return await workload.removeMembers();
+    case 'close-connections':
+      return proxy.closeConnections();
+    case 'grant-sessions':
+      proxy.grantsSessions = true;
+      return;
+  }
+}
+
+/** Ends a scenario: lets the clients recover, and returns the findings about them and about the history. */
+async function finish(scene: Scene): Promise<Finding[]> {
+  const { context, topic, workload } = scene;
+  if (workload.members.length === 0) await workload.startMember();
+  await workload.endOpenWork();
+  const recoveries = await recoveryOfProducers(scene);
+  // A new producer with the same id ends what is open.
+  if (workload.transactions.length > 0) await openProducer(context, { name: 'transaction' });
+  for (const partition of allPartitions) await topic.write(1, partition);
+  const last = topic.records.slice(-partitionCount);
+  const instead = await groupReads(scene, last);
+  const silent = instead.length === 0 ? await silentMember(workload.running) : [];
+  topic.records = await topic.stored('read_committed');
+  return [...(await historyFindings(topic, workload)), ...instead, ...recoveries, ...silent];
+}
+
+/** Checks that each record gets a result, and that one which is sent after the faults is stored. */
+async function recoveryOfProducers({ faults, workload }: Scene): Promise<Finding[]> {
+  const writers = workload.writers.filter(({ kind }) => kind !== 'transactional');
+  for (const writer of writers) await workload.results(writer);
+  if (writers.length > 0) faults.end();
+  const findings: Finding[] = [];
+  for (const writer of writers) {
+    const [value] = await workload.send(writer.kind, [0]);
+    await workload.results(writer);
+    const error =
+      writer.producer.failureOf(value!) ??
+      (writer.producer.isSettled ? undefined : writer.client.allErrors[0]);
+    if (error !== undefined)
+      findings.push({
+        requirement: 'CLT-002',
+        consequence: 'error',
+        client: writer.client,
+        message: `after the faults, the ${writer.kind} producer gave up a record with "${error}"`,
+      });
+  }
+  return findings;
+}
+
+/**
+ * Checks that the group comes to deliver these records. The application replaces a member that has given up.
+ */
+async function groupReads({ faults, workload }: Scene, last: Topic['records']): Promise<Finding[]> {
+  const { members } = workload;
+  const isRead = async (): Promise<boolean> => {
+    for (const member of workload.running) await member.collect();
+    return last.every((record) =>
+      members.some((member) => member.named('record').some((one) => isSame(one, record))),
+    );
+  };
+  const endOf = (member: RunningClient): string | undefined => member.named('ended')[0]?.message;
+  const hasEnded = (): boolean => workload.running.some((member) => endOf(member) !== undefined);
+  try {
+    for (let restarts = 0; restarts < 2 && !(await isRead()); restarts++) {
+      if (hasEnded()) faults.end();
+      while (hasEnded()) await workload.killMember();
+      if (workload.running.length === 0) await workload.startMember();
+      await workload.until(
+        workload.running[0]!,
+        'deliver the last record of each partition',
+        async () => (await isRead()) || hasEnded(),
+      );
+    }
+  } catch (error) {
+    if (!(error instanceof Stalled)) throw error;
+    const hasError = workload.running.some(({ allErrors }) => allErrors.length > 0);
+    return [
+      {
+        requirement: hasError ? 'CLT-001' : 'CLT-092',
+        consequence: hasError ? 'error' : 'stall',
+        client: error.client,
+        message: `a consumer: ${error.message}`,
+      },
+    ];
+  }
+  await isRead();
+  return members.filter(endOf).map((client) => ({
+    requirement: 'CLT-001',
+    consequence: 'error',
+    client,
+    message: `a consumer ended with "${endOf(client)}"`,
+  }));
+}

@@ -1,0 +1,48 @@
+/**
+ * Something that the client has to receive before its case has a verdict: a changed answer, a real one, or a
+ * closed connection.
+ *
+ * Units   times are those of `performance.now()`.
+ */
+import type { Tree } from '../../../wire/tree.ts';
+
+/** A request of the client with the answer that it got. */
+export interface Answered {
+  readonly api: string;
+  readonly version: number;
+  readonly node: number;
+  readonly request: Tree;
+  readonly answer: Tree;
+}
+
+export interface SituationFacts {
+  /** It completes "the client never got …". */
+  readonly what: string;
+  /** The answers that are the situation. Without it, the proxy calls `receive` itself. */
+  readonly isIn?: (answered: Answered) => boolean;
+  /**
+   * What a correct client may do that never receives it. The case is inapplicable then, and otherwise
+   * inconclusive.
+   */
+  readonly unless?: string | undefined;
+}
+
+export class Situation {
+  readonly facts: SituationFacts;
+  /** When the client first received it. */
+  receivedMs = Number.POSITIVE_INFINITY;
+
+  constructor(facts: SituationFacts) {
+    this.facts = facts;
+  }
+
+  /** Whether the client has received the situation. */
+  get isReceived(): boolean {
+    return Number.isFinite(this.receivedMs);
+  }
+
+  /** Notes the time at which the client first receives the situation. */
+  receive(): void {
+    this.receivedMs = Math.min(this.receivedMs, performance.now());
+  }
+}

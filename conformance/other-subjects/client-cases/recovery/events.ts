@@ -1,0 +1,153 @@
+/**
+ * What can happen while a message is late: calls of the application, and changes of the cluster and the
+ * group.
+ *
+ * Units   real milliseconds.
+ */
+import type { ClientArgs, ClientOperation } from '../../../driver/subject/client-adapter.ts';
+import { moveCoordinator } from '../coordinator-at.ts';
+import { OtherMembers } from '../other-members.ts';
+import type { Scene } from './application.ts';
+import type { Role } from './roles.ts';
+import { readUnreplicated } from './unreplicated-records.ts';
+
+interface Steps {
+  /** Returns false if the event cannot happen to a client in this state. */
+  readonly whileHeld: () => Promise<unknown>;
+  readonly afterwards?: () => Promise<unknown>;
+}
+
+export interface Event {
+  readonly name: string;
+  readonly needs?: readonly ClientOperation[];
+  /** Runs before the message is held. */
+  prepare(scene: Scene): Steps | Promise<Steps>;
+}
+
+/** A call that takes longer waits for the held message. */
+const callMs = 600;
+const rebalanceMs = 5_000;
+
+/** Lets the application make a call, and waits a short time for its result. */
+async function call<Name extends ClientOperation>(
+  { context: { subject } }: Scene,
+  operation: Name,
+  args: ClientArgs<Name>,
+): Promise<void> {
+  await subject.call(operation, args);
+  await subject.within(callMs, () => subject.openCall === undefined);
+}
+
+/** Defines an event that happens entirely while the message is held. */
+const inOneStep =
+  (whileHeld: (scene: Scene) => Promise<unknown>) =>
+  (scene: Scene): Steps => ({ whileHeld: () => whileHeld(scene) });
+
+/** Forwards for a new consumer, and backwards for one that has read everything. */
+export const seek: Event = {
+  name: 'the application seeks',
+  needs: ['consumer.seek'],
+  prepare: inOneStep((scene) => {
+    const targets = scene.topic.indexes.flatMap(
+      (partition) => scene.topic.recordsIn(partition).slice(-2)[0] ?? [],
+    );
+    return call(scene, 'consumer.seek', {
+      offsets: targets.map(({ partition, offset }) => ({ partition, offset })),
+    });
+  }),
+};
+
+const pause: Event = {
+  name: 'the application pauses, and resumes later',
+  needs: ['consumer.pause', 'consumer.resume'],
+  prepare: (scene) => ({
+    whileHeld: () => call(scene, 'consumer.pause', {}),
+    afterwards: () => call(scene, 'consumer.resume', {}),
+  }),
+};
+
+const resume: Event = {
+  name: 'the application pauses and resumes',
+  needs: ['consumer.pause', 'consumer.resume'],
+  prepare: inOneStep(async (scene) => {
+    await call(scene, 'consumer.pause', {});
+    await call(scene, 'consumer.resume', {});
+  }),
+};
+
+const commit: Event = {
+  name: 'the application commits',
+  needs: ['consumer.commit'],
+  prepare: inOneStep((scene) => call(scene, 'consumer.commit', {})),
+};
+
+const subscribe: Event = {
+  name: 'the application subscribes to a second topic',
+  needs: ['consumer.subscribe'],
+  async prepare(scene) {
+    const second = scene.context.topicName('second');
+    await scene.context.client.createTopic(second);
+    return { whileHeld: () => call(scene, 'consumer.subscribe', { topics: [scene.topic.name, second] }) };
+  },
+};
+
+const election: Event = {
+  name: 'a follower becomes the leader',
+  prepare: inOneStep(({ topic }) => topic.assign(topic.replicasOf(0).toReversed())),
+};
+
+const reassignment: Event = {
+  name: 'the partitions move to another broker and back',
+  prepare: inOneStep(async ({ topic }) => {
+    const replicas = topic.replicasOf(0);
+    await topic.assign([topic.brokerWithout(0)]);
+    await topic.assign(replicas);
+  }),
+};
+
+/** Of partition 1, because the prompts write to partition 0. */
+const truncation: Event = {
+  name: 'an unclean election truncates the log',
+  async prepare(scene) {
+    const { context, topic } = scene;
+    if (context.subject.events.length === 0) return { whileHeld: async () => false };
+    const unreplicated = await readUnreplicated(scene, 1);
+    return {
+      async whileHeld() {
+        await topic.moveLeader(1);
+        unreplicated.end();
+        context.proxy.note('the new leader of partition 1 lacks the last two records');
+        await topic.write(3, 1);
+      },
+    };
+  },
+};
+
+const rebalance: Event = {
+  name: 'other members join, and leave later',
+  prepare({ context }) {
+    const others = new OtherMembers(context);
+    return {
+      whileHeld: async () =>
+        context.proxy.sent('JoinGroup').length > 0 && (await others.join(1 + context.random(3))),
+      async afterwards() {
+        await context.subject.within(rebalanceMs, () => others.isSettled);
+        await others.leave();
+      },
+    };
+  },
+};
+
+/**
+ * Lists the events during which a message of this role is held. The coordinator is last, because it moves
+ * back when its trial ends.
+ */
+export function eventsOf({ name, coordinator }: Role): Event[] {
+  const events =
+    name === 'consumer'
+      ? [seek, pause, resume, commit, election, reassignment, rebalance, truncation, subscribe]
+      : [election, reassignment];
+  if (coordinator === undefined) return events;
+  const prepare = inOneStep(({ context }) => moveCoordinator(context, coordinator));
+  return [...events, { name: 'the coordinator moves', prepare }];
+}

@@ -1,0 +1,118 @@
+/**
+ * What the clients of one case share while each gets some of its trials: new scenes, and the results of
+ * control trials.
+ */
+import { CaseEnded } from '../../../driver/endings.ts';
+import { type ClientContext, withNewClient } from '../client-case.ts';
+import type { Situation } from '../proxy/situation.ts';
+import type { Topic } from '../topic.ts';
+import { type Checks, expectRecovery, noFault, type Scene } from './application.ts';
+import type { Prompt, Role } from './roles.ts';
+import { type Trial, untilMet } from './trial.ts';
+
+interface SweepSetting {
+  readonly role: Role;
+  readonly api: string;
+  readonly checks: Checks;
+  readonly newTopic: (context: ClientContext, partitions: number) => Promise<Topic>;
+}
+
+export class Sweep {
+  readonly context: ClientContext;
+  readonly setting: SweepSetting;
+  readonly situation: Situation;
+  /** Without one, each trial starts a new client. */
+  prompt: Prompt | null;
+  /** By name: the step at which the client fails it. */
+  readonly #controls = new Map<string, Promise<string | undefined>>();
+  #clients = 0;
+
+  constructor(context: ClientContext, setting: SweepSetting) {
+    this.context = context;
+    this.setting = setting;
+    this.situation = context.proxy.situation({ what: `a fault of ${setting.api}` });
+    this.prompt = setting.role.requests[setting.api] ?? null;
+  }
+
+  /**
+   * Runs the trials with `give`. The case does not apply if the client never sends the API. A repetition is
+   * short if the same trials fail again. If not, they may fail only after the others.
+   */
+  async run(
+    trials: readonly Trial[],
+    give: (trials: readonly Trial[], isRepetition: boolean) => Promise<void>,
+  ): Promise<void> {
+    const { failedBefore, testBed } = this.context;
+    if (failedBefore.size > 0)
+      await give(
+        trials.filter(({ part }) => failedBefore.has(part)),
+        true,
+      );
+    if (failedBefore.size === 0 || testBed.failedParts.size < failedBefore.size)
+      await give(
+        trials.filter(({ part }) => !testBed.failedParts.has(part)),
+        false,
+      );
+    if (this.situation.isReceived || testBed.blamed !== undefined) return;
+    throw new CaseEnded({ kind: 'inapplicable', reason: `the client sends no ${this.setting.api}` });
+  }
+
+  /** Prepares a new client with its own topic and application, without opening it. */
+  async newScene(): Promise<Scene> {
+    const context = await withNewClient(this.context, ++this.#clients);
+    const hasTransactions = this.setting.role.name === 'consumer' && context.variation?.transactions;
+    const topic = await this.setting.newTopic(context, hasTransactions ? 3 : 2);
+    return { context, topic, application: this.setting.role.application(context, topic) };
+  }
+
+  /** Prepares a new client, opens it, and lets it work once without a fault. */
+  async workingScene(): Promise<Scene> {
+    const scene = await this.newScene();
+    await scene.application.open();
+    await scene.application.warmUp();
+    return scene;
+  }
+
+  /** The name of a step of the trial that another client fails alone. That failure is recorded. */
+  async simplerCause({ simpler }: Trial, prompt: Prompt | null): Promise<string | undefined> {
+    const ofPrompt =
+      prompt && (await this.#control(prompt.name, (scene) => this.#promptAlone(scene, prompt)));
+    if (ofPrompt) {
+      this.prompt = null;
+      return ofPrompt;
+    }
+    return simpler && (await this.#control(simpler.label, (scene) => simpler.run(scene, () => undefined)));
+  }
+
+  /** Applies only the prompt, and waits for the request that it should cause. */
+  async #promptAlone({ context, topic, application }: Scene, prompt: Prompt): Promise<void> {
+    const sent = (): number => context.proxy.sent(this.setting.api).length;
+    const before = sent();
+    await prompt.run(context, topic);
+    await application.work();
+    await untilMet(context.subject, () => sent() > before);
+  }
+
+  /**
+   * Tries one step alone on a new client, once for each name. Returns the name if the client does not recover
+   * from it.
+   */
+  #control(name: string, step: (scene: Scene) => Promise<unknown>): Promise<string | undefined> {
+    const control = async (): Promise<string | undefined> => {
+      const scene = await this.workingScene();
+      scene.context.subject.beginEvidence();
+      await step(scene);
+      const outcome = await scene.application.recover(false);
+      await scene.context.subject.kill();
+      if (expectRecovery(scene.context, this.setting.checks, name, outcome)) return undefined;
+      return outcome.isFromWarmUp ? noFault : name;
+    };
+    // A control that cannot run must not hide the failure that it was to explain.
+    const undecided = (error: unknown): undefined => {
+      if (error instanceof CaseEnded) return undefined;
+      throw error;
+    };
+    if (!this.#controls.has(name)) this.#controls.set(name, control().catch(undecided));
+    return this.#controls.get(name)!;
+  }
+}

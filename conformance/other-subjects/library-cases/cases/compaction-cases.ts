@@ -1,0 +1,140 @@
+/** The log cleaner on logs that Apache Kafka has written, and its offset map. */
+import type { LibraryArgs } from '../../../driver/library/operations.ts';
+import {
+  cleaningRequirements,
+  expectRound,
+  roundOf,
+  situationsIn,
+} from '../../../properties/library/cleaning-rules.ts';
+import { buildBatch } from '../../../wire/batch.ts';
+import { toBase64 } from '../../../wire/bytes.ts';
+import { specJson } from '../../../wire/fixtures.ts';
+import { fixedChecks } from '../fixed-checks.ts';
+import { defineLibraryCase, type LibraryCase, type LibraryContext } from '../library-case.ts';
+import { answersAtAllMagnitudes, forAllMagnitudes } from '../magnitudes.ts';
+
+interface SegmentFile {
+  readonly baseOffset: string;
+  readonly log: string;
+}
+
+/** One round of the cleaner. */
+interface Round {
+  readonly id: string;
+  readonly now: string;
+  readonly mapBytes: number;
+  readonly loadFactor: number;
+  readonly config: Readonly<Record<'delete.retention.ms' | 'min.compaction.lag.ms', string>>;
+  readonly firstDirtyOffset: string;
+  readonly before: readonly SegmentFile[];
+}
+
+const slotBytes = 24;
+const codecs = ['gzip', 'snappy', 'lz4', 'zstd'];
+const base64 = (hex: string): string => Buffer.from(hex, 'hex').toString('base64');
+const rounds = (): Round[] => specJson<{ rows: Round[] }>('vectors/storage/compaction.json').rows;
+const codecOf = ({ id }: Round): string | undefined => codecs.find((codec) => id.includes(` of ${codec}/`));
+
+export const argsOf = (round: Round): LibraryArgs<'log.compact'> => ({
+  segments: round.before.map(({ baseOffset, log }) => ({ baseOffset, log: base64(log) })),
+  firstDirtyOffset: round.firstDirtyOffset,
+  now: round.now,
+  deleteRetentionMs: round.config['delete.retention.ms'],
+  minCompactionLagMs: round.config['min.compaction.lag.ms'],
+  mostKeys: Math.floor(Math.floor(round.mapBytes / slotBytes) * round.loadFactor),
+});
+
+/**
+ * An empty value shares its batch with an expired tombstone, and two keys are equal if they are read as
+ * UTF-8.
+ */
+function confusableRecords(): LibraryArgs<'log.compact'> {
+  const timestamp = 1_600_000_000_000n;
+  const withDeleteHorizon = { attributes: 0x40, baseTimestamp: timestamp + 1_000n };
+  const clean = ['', null].map((value, at) => ({ key: `k${at}`, value, timestamp }));
+  const dirty = [0xfa, 0xfb].map((byte) => ({ key: Uint8Array.of(byte), value: 'v', timestamp }));
+  return {
+    segments: [
+      { baseOffset: '0', log: toBase64(buildBatch({ records: clean, ...withDeleteHorizon })) },
+      { baseOffset: '2', log: toBase64(buildBatch({ records: dirty, baseOffset: 2n })) },
+      { baseOffset: '4', log: '' },
+    ],
+    firstDirtyOffset: '2',
+    now: String(timestamp + 2_000n),
+    deleteRetentionMs: '1000',
+    minCompactionLagMs: '0',
+    mostKeys: 100,
+  };
+}
+
+/** The only closed segment has a timestamp in the future, which does not protect it without a lag. */
+function futureSegment(): LibraryArgs<'log.compact'> {
+  const records = ['old', 'new'].map((value) => ({ key: 'k', value, timestamp: 1_600_000_000_700n }));
+  const segments = [
+    { baseOffset: '0', log: toBase64(buildBatch({ records })) },
+    { baseOffset: '2', log: '' },
+  ];
+  return { ...confusableRecords(), segments, firstDirtyOffset: '0', now: '1600000000000' };
+}
+
+async function cleanAll({ call, expect, example, axis }: LibraryContext): Promise<void> {
+  const examples = rounds()
+    .filter((row) => codecOf(row) === axis.codec)
+    .map((row) => ({ name: row.id, args: argsOf(row) }));
+  if (axis.codec === undefined)
+    examples.push(
+      { name: 'an empty value and binary keys', args: confusableRecords() },
+      { name: 'a timestamp in the future', args: futureSegment() },
+    );
+  await forAllMagnitudes('log.compact', examples, async ({ name, args }, suffix) => {
+    const title = `the example "${name}"${suffix}`;
+    return await example('CMP-019', title, async () => {
+      const round = roundOf(args, await call('log.compact', args));
+      expectRound(fixedChecks(expect, `after ${title}`, situationsIn(round)), round);
+    });
+  });
+}
+
+const compaction = defineLibraryCase({
+  id: 'compaction/one-round',
+  why: 'Applications read a compacted topic as a table. A record that is removed too early is a lost row.',
+  checks: cleaningRequirements,
+  operations: ['log.compact'],
+  run: cleanAll,
+});
+
+const compressed = defineLibraryCase({
+  id: 'compaction/compressed-batches',
+  why: 'Clients that could read the topic must still be able to.',
+  checks: cleaningRequirements,
+  operations: ['log.compact'],
+  axes: { codec: codecs },
+  run: cleanAll,
+});
+
+interface MapRow {
+  readonly memoryBytes: number;
+  readonly puts: readonly (readonly [key: string, offset: string])[];
+  readonly gets: readonly (readonly [key: string, offset: string])[];
+}
+
+const offsetMap = defineLibraryCase({
+  id: 'compaction/offset-map',
+  why: 'The cleaner removes every record whose key has a higher offset in this map.',
+  checks: ['CMP-013'],
+  operations: ['offsetMap.lookup'],
+  async run(context) {
+    const { rows } = specJson<{ rows: MapRow[] }>('vectors/storage/offset-map.json');
+    await answersAtAllMagnitudes(context, 'offsetMap.lookup', rows, (row) => ({
+      requirement: 'CMP-013',
+      args: {
+        memoryBytes: row.memoryBytes,
+        entries: row.puts.map(([key, offset]) => ({ key: base64(key), offset })),
+        lookups: row.gets.map(([key]) => base64(key)),
+      },
+      ok: { offsets: row.gets.map(([, offset]) => offset) },
+    }));
+  },
+});
+
+export const compactionCases: readonly LibraryCase[] = [compaction, compressed, offsetMap];

@@ -1,0 +1,54 @@
+/** The partition of a key, and the text of UUIDs. */
+import { specJson } from '../../../wire/fixtures.ts';
+import { defineLibraryCase, type LibraryCase } from '../library-case.ts';
+
+const base64 = (hex: string): string => Buffer.from(hex, 'hex').toString('base64');
+
+interface KeyRow {
+  readonly hex: string;
+  readonly partition: Readonly<Record<string, number>>;
+}
+
+const keyPartition = defineLibraryCase({
+  id: 'produce/partition-of-a-key',
+  why: 'Producers written in different languages should send records with the same key to the same partition.',
+  checks: ['PRD-032'],
+  operations: ['key.partition'],
+  async run({ answers }) {
+    for (const { hex, partition } of specJson<{ rows: KeyRow[] }>('vectors/hashes/murmur2.json').rows)
+      for (const [count, expected] of Object.entries(partition))
+        await answers(
+          'PRD-032',
+          'key.partition',
+          { key: base64(hex), partitions: Number(count) },
+          { partition: expected },
+        );
+  },
+});
+
+const uuidRows = (): { hex: string; text: string }[] =>
+  specJson<{ rows: { hex: string; text: string }[] }>('vectors/hashes/uuids.json').rows;
+
+const formattedUuids = defineLibraryCase({
+  id: 'protocol/format-uuids',
+  why: 'Tools and files of Apache Kafka contain ids of topics, clusters and directories in this form.',
+  checks: ['WIRE-020'],
+  operations: ['uuid.format'],
+  async run({ answers }) {
+    for (const { hex, text } of uuidRows())
+      await answers('WIRE-020', 'uuid.format', { bytes: base64(hex) }, { text });
+  },
+});
+
+const parsedUuids = defineLibraryCase({
+  id: 'protocol/parse-uuids',
+  why: 'Tools and files of Apache Kafka contain ids of topics, clusters and directories in this form.',
+  checks: ['WIRE-020'],
+  operations: ['uuid.parse'],
+  async run({ answers }) {
+    for (const { hex, text } of uuidRows())
+      await answers('WIRE-020', 'uuid.parse', { text }, { bytes: base64(hex) });
+  },
+});
+
+export const hashCases: readonly LibraryCase[] = [keyPartition, formattedUuids, parsedUuids];

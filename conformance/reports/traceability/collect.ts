@@ -1,0 +1,95 @@
+/**
+ * Reads the ledger from the clone: requirements, chapters, marks in the reference's code, cases, mutants,
+ * exemptions, lock and verdicts. Files only; nothing is run.
+ *
+ * Errors  a file that cannot be read or imported throws.
+ */
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { exemptions } from '../../../spec/requirements/exemptions.ts';
+import { requirements } from '../../../spec/requirements/index.ts';
+import type { CaseDefinition } from '../../case.ts';
+import { readMutants } from '../../mutants/source/catalogue.ts';
+import type { Ambiguity, CaseEntry, Ledger, Product, VerdictEntry } from './model.ts';
+import { productName } from './product-page.ts';
+import { reassessed } from './renewed-verdicts.ts';
+import { readChapters, readMarks } from './sources.ts';
+import { fromStored } from './stored-verdicts.ts';
+
+export const lockPath = 'spec/requirements/lock.json';
+export const verdictsPath = 'docs/generated/verdicts';
+export const clientVerdictsPath = 'docs/generated/client-verdicts';
+
+const files = (root: string, pattern: string): string[] => globSync(pattern, { cwd: root }).sort();
+
+/** Every exported array of the modules that match, flattened: how ambiguities are registered. */
+async function exportedArrays<Entry>(root: string, pattern: string): Promise<Entry[]> {
+  const found: Entry[] = [];
+  for (const path of files(root, pattern)) {
+    const module: Record<string, unknown> = await import(pathToFileURL(join(root, path)).href);
+    for (const value of Object.values(module)) if (Array.isArray(value)) found.push(...(value as Entry[]));
+  }
+  return found;
+}
+
+async function readCases(root: string): Promise<CaseEntry[]> {
+  const cases: CaseEntry[] = [];
+  const properties = 'conformance/properties/property-cases.ts';
+  for (const { id, why, checks } of await exportedArrays<CaseEntry>(root, properties))
+    cases.push({ id, path: properties, why, checks });
+  cases.sort((a, b) => (a.id < b.id ? -1 : 1));
+  for (const path of files(root, 'conformance/suites/*/*.case.ts')) {
+    const module: { default: CaseDefinition } = await import(pathToFileURL(join(root, path)).href);
+    const { id, why, checks, mayCrash } = module.default;
+    const frozen = path.replace(/^conformance\/suites\//, '').replace(/\.case\.ts$/, '');
+    if (id !== frozen) throw new Error(`${path} has the id ${id}: a case id must match its path`);
+    cases.push({ id, path, why, checks, mayCrash });
+  }
+  for (const path of files(
+    root,
+    'conformance/other-subjects/client-cases/{cases/*-cases.ts,fuzz/mixed-faults.ts}',
+  ))
+    for (const { id, why, checks } of await exportedArrays<CaseEntry>(root, path))
+      cases.push({ id, path, why, checks });
+  return cases;
+}
+
+/** The committed verdicts of all products. */
+function readProducts(root: string, folder: string): Product[] {
+  return files(root, `${folder}/*.json`).map((path) => ({
+    file: basename(path, '.json'),
+    verdicts: reassessed(fromStored(JSON.parse(readFileSync(join(root, path), 'utf8')))),
+  }));
+}
+
+const verdictsOf = ({ verdicts }: Product): VerdictEntry[] =>
+  Object.entries(verdicts.requirements).map(([requirement, state]) => ({
+    subject: productName(verdicts),
+    requirement,
+    state,
+  }));
+
+/** Collects the whole ledger of the clone at `root`. */
+export async function collectLedger(root: string): Promise<Ledger> {
+  const products = readProducts(root, verdictsPath);
+  const clients = readProducts(root, clientVerdictsPath);
+  const lock = existsSync(join(root, lockPath)) ? JSON.parse(readFileSync(join(root, lockPath), 'utf8')) : {};
+  return {
+    requirements: new Map(Object.entries(requirements)),
+    chapters: readChapters(root),
+    marks: readMarks(root),
+    cases: await readCases(root),
+    vectors: JSON.parse(readFileSync(join(root, 'spec/vectors/evidence.json'), 'utf8')),
+    mutants: readMutants(),
+    exemptions: new Map(Object.entries(exemptions)),
+    lock: new Map(Object.entries(lock)),
+    products,
+    clients,
+    verdicts: [...products, ...clients].flatMap(verdictsOf),
+    ambiguities: await exportedArrays<Ambiguity>(root, 'spec/ambiguities/*.ts'),
+    challenges: JSON.parse(readFileSync(join(root, 'spec/challenges.json'), 'utf8')),
+    exists: (path) => existsSync(join(root, path)),
+    source: (path) => (existsSync(join(root, path)) ? readFileSync(join(root, path), 'utf8') : undefined),
+  };
+}

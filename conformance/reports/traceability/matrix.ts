@@ -1,0 +1,291 @@
+/**
+ * The matrix of committed verdicts: features against products, what clients can do on each product, and a
+ * table of requirements for each feature.
+ * `npm run verdicts` writes the page.
+ *
+ * Shape   pure functions that return Markdown for a page in `docs/generated`. A requirement that a run left
+ *         out is never counted as checked.
+ */
+import type { Feature } from '../../../spec/features/index.ts';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
+import { type Claims, isEnforced } from '../../judging/claims.ts';
+import type { ClientCell } from '../../judging/result.ts';
+import type { CaseEntry, Chapter, Ledger, Product } from './model.ts';
+import {
+  anchorOf,
+  brokerFeatures,
+  clientFeatureTable,
+  idsOf,
+  productName,
+  productPath,
+} from './product-page.ts';
+import { setupOf } from './product-setups.ts';
+import { cell, flowed, type Page, requirementLink } from './render.ts';
+import { runsOf } from './renewed-verdicts.ts';
+
+const symbol: Readonly<Record<string, string>> = {
+  'covered-pass': '✓',
+  'covered-fail': '✗',
+  'known-fault': 'K',
+  'covered-warn': '!',
+  undecided: '?',
+  untestable: '○',
+  excluded: '·',
+  'not-selected': '·',
+};
+const NOT_RUN = 'not run';
+/** The marks of requirements that were checked, the worst first. */
+const verdictMarks = ['✗', 'K', '!', '✓'];
+
+export const symbolOf = (state = ''): string => symbol[state] ?? state;
+
+export const legend = `✓ met; ✗ a MUST is violated; K a [known bug](faults.md) of the release; ! a SHOULD is violated;
+? undecided, for the reason on the page of the product; ○ not testable on this product; \`·\` does not apply, or has no case for brokers; *${NOT_RUN}*: the run left it out, used a weaker form of its case, or is older than the case.`;
+
+/**
+ * The matrix once had a section for each chapter. Links to it now lead to the first feature of that chapter.
+ */
+export const formerChapters = ({ chapters }: Ledger, feature: Feature): Chapter[] =>
+  chapters.filter(({ slug }) => brokerFeatures.find((each) => each.chapters.includes(slug)) === feature);
+
+/** That of its title comes first. */
+export function anchorsOf(ledger: Ledger, feature: Feature): string[] {
+  const taken = brokerFeatures.map(({ title }) => anchorOf(title));
+  const former = formerChapters(ledger, feature).flatMap(({ slug, title }) => [anchorOf(title), slug]);
+  return [anchorOf(feature.title), ...new Set(former.filter((anchor) => !taken.includes(anchor)))];
+}
+
+export const isApacheKafka = ({ file }: Pick<Product, 'file'>): boolean => file.startsWith('apache-kafka');
+export const isReference = ({ file }: Product): boolean => file.startsWith('reference');
+
+const isTestDouble = (product: Product): boolean => setupOf(product).kind === 'test double';
+
+/** Whether it is the release of Apache Kafka that the specification follows. Each table begins with it. */
+const isYardstick = ({ file }: Product): boolean => file === `apache-kafka-${newestRelease}`;
+
+/** The yardstick first, then other brokers and proxies, the reference, test doubles and other releases. */
+const inColumnOrder = ({ products }: Ledger): Product[] => [
+  ...products.filter(isYardstick),
+  ...products.filter((product) => !isApacheKafka(product) && !isReference(product) && !isTestDouble(product)),
+  ...products.filter(isReference).sort((a, b) => a.file.localeCompare(b.file)),
+  ...products.filter(isTestDouble),
+  ...products.filter((product) => isApacheKafka(product) && !isYardstick(product)),
+];
+
+function markOf(ledger: Ledger, product: Product, id: string): string {
+  const state = product.verdicts.requirements[id] ?? 'not-selected';
+  if (state !== 'not-selected') return symbolOf(state);
+  const requirement = ledger.requirements.get(id);
+  const applies = requirement !== undefined && isEnforced(requirement, product.verdicts.claims as Claims);
+  return applies && ledger.cases.some(({ checks }) => checks.includes(id)) ? NOT_RUN : '·';
+}
+
+/** The marks of a product in some features. */
+function tally(ledger: Ledger, product: Product, some: readonly Feature[]) {
+  const marks = some.flatMap((feature) => idsOf(ledger, feature).map((id) => markOf(ledger, product, id)));
+  const count = (...wanted: string[]): number => marks.filter((mark) => wanted.includes(mark)).length;
+  return { count, worst: verdictMarks.find((mark) => marks.includes(mark)), checked: count(...verdictMarks) };
+}
+
+/** Has a version only if the matrix has several of this product. */
+function shortName({ products }: Ledger, { verdicts: { subject, claims } }: Product): string {
+  const name = subject.name.replace(/^(Apache|kafka-tck) |'s| broker$/g, '');
+  const hasSiblings = products.some(
+    ({ verdicts }) => verdicts.subject.name === subject.name && verdicts.subject.version !== subject.version,
+  );
+  return `${name}${hasSiblings ? ` ${subject.version}` : ''}${claims.mode === 'zk' ? ' ZK' : ''}`;
+}
+
+const row = (cells: readonly (string | number)[]): string => `| ${cells.join(' | ')} |`;
+
+/** Returns the day on which a product was measured, or the first and the last day of several runs. */
+function datesOf({ verdicts }: Product): string {
+  const dates = runsOf(verdicts)
+    .map(({ date }) => date)
+    .sort();
+  return [...new Set([dates[0], dates.at(-1)])].join('<br>to ');
+}
+
+function tableHead(ledger: Ledger, first: string, products: readonly Product[]): string[] {
+  const headOf = (product: Product): string =>
+    `[${shortName(ledger, product)}](${productPath(product)})<br><small>${datesOf(product)}</small>`;
+  return [row([first, ...products.map(headOf)]), `|---|${':-:|'.repeat(products.length)}`];
+}
+
+/** The address of the requirements of a feature, for one product or for all. */
+type Address = (feature: Feature, product?: Product) => string;
+
+function overviewCell(ledger: Ledger, product: Product, feature: Feature, address: Address): string {
+  const { count, worst, checked } = tally(ledger, product, [feature]);
+  const link = (text: string): string => `[${text}](${address(feature, product)})`;
+  const notRun = count(NOT_RUN);
+  if (worst === undefined) return link([NOT_RUN, '?', '○'].find((mark) => count(mark) > 0) ?? '·');
+  return link(`${worst} ${count('✓')}/${checked}${notRun > 0 ? ` <small>${notRun} ${NOT_RUN}</small>` : ''}`);
+}
+
+function runTable(ledger: Ledger): string {
+  const rows = inColumnOrder(ledger).map((product) => {
+    const { count, checked } = tally(ledger, product, brokerFeatures);
+    const runs = runsOf(product.verdicts).map(
+      ({ date, commit, cases }) => `${date}&nbsp;\`${commit}\`&nbsp;(${cases})`,
+    );
+    const name = `[${productName(product.verdicts)}](${productPath(product)})`;
+    const others = ['✗', 'K', '!', '?', '○', NOT_RUN].map((mark) => count(mark) || '');
+    return row([name, runs.join('<br>'), `${count('✓')}&nbsp;of&nbsp;${checked}`, ...others]);
+  });
+  const heads = [
+    'met of checked',
+    'MUST violated',
+    'known bugs',
+    'SHOULD violated',
+    'undecided',
+    'not testable',
+    NOT_RUN,
+  ];
+  return [
+    row(['product', 'measured (cases)', ...heads]),
+    `|---|---|${'--:|'.repeat(heads.length)}`,
+    ...rows,
+  ].join('\n');
+}
+
+/**
+ * Lists the requirements whose cases have no verdict from any release of Apache Kafka, each with the reason.
+ */
+function apacheCoverage(ledger: Ledger): string {
+  const releases = ledger.products.filter(isApacheKafka);
+  const casesOf = (id: string): CaseEntry[] => ledger.cases.filter(({ checks }) => checks.includes(id));
+  const ids = brokerFeatures
+    .flatMap((feature) => idsOf(ledger, feature))
+    .filter((id) => casesOf(id).length > 0);
+  const reasonOf = (id: string, marks: readonly string[]): string => {
+    if (casesOf(id).every(({ mayCrash }) => mayCrash)) return 'its cases run only with `--allow-crash`';
+    if (marks.includes(NOT_RUN)) return NOT_RUN;
+    if (marks.includes('?')) return 'undecided';
+    return marks.includes('○') ? 'not testable on these releases' : 'applies to none of these releases';
+  };
+  const exceptions = ids.flatMap((id) => {
+    const marks = releases.map((product) => markOf(ledger, product, id));
+    const hasVerdict = marks.some((mark) => verdictMarks.includes(mark));
+    return hasVerdict ? [] : [`- ${requirementLink(ledger, id)} has none: ${reasonOf(id, marks)}.`];
+  });
+  const lead = `Of the ${ids.length} requirements with a case for brokers, ${ids.length - exceptions.length} have a verdict from a release of Apache Kafka.`;
+  return [lead, ...exceptions].join('\n');
+}
+
+/** Says for how many of the tested clients a feature works. */
+function clientSummaryCell(cells: readonly ClientCell[]): string {
+  const tested = cells.filter(({ state }) => state !== 'not tested');
+  if (tested.length === 0) return 'not tested';
+  if (tested.every(({ state }) => state === 'not offered')) return 'not offered';
+
+  const working = tested.filter(({ state }) => state === 'works').length;
+  const inPart = tested.filter(({ worksInPart }) => worksInPart).length;
+  const share = `${working === tested.length ? '✓ ' : ''}${working}/${tested.length}`;
+  return inPart === 0 ? share : `${share}<br><small>+${inPart} in part</small>`;
+}
+
+/** Returns a table with a row for each product, and a column for each thing that clients do. */
+function clientSummary(products: readonly Product[]): string {
+  const cellsOf = ({ verdicts }: Product): readonly ClientCell[] => verdicts.clients ?? [];
+  const uses = [...new Set(products.flatMap(cellsOf).map(({ feature }) => feature))];
+  const rows = products.map((product) =>
+    row([
+      `[${productName(product.verdicts)}](${productPath(product)})`,
+      setupOf(product).storage,
+      ...uses.map((use) => clientSummaryCell(cellsOf(product).filter(({ feature }) => feature === use))),
+    ]),
+  );
+  return [row(['product', 'storage', ...uses]), `|---|---|${':-:|'.repeat(uses.length)}`, ...rows].join('\n');
+}
+
+function clientTables(ledger: Ledger): string[] {
+  const tables = inColumnOrder(ledger).flatMap(({ verdicts }) =>
+    verdicts.clients
+      ? [
+          `<details><summary>${flowed(productName(verdicts))}</summary>\n\n${clientFeatureTable(verdicts.clients)}\n\n</details>`,
+        ]
+      : [],
+  );
+  const lead =
+    'The runner replays the requests of known clients against each product; see [Read a report](../guides/read-a-report.md).';
+  return tables.length === 0 ? [] : ['## What works for which client', lead, ...tables];
+}
+
+function overviewTable(ledger: Ledger, products: readonly Product[], address: Address): string {
+  const rows = brokerFeatures.map((feature) =>
+    row([
+      `[${cell(feature.title)}](${address(feature)})`,
+      ...products.map((product) => overviewCell(ledger, product, feature, address)),
+    ]),
+  );
+  return [...tableHead(ledger, 'feature', products), ...rows].join('\n');
+}
+
+/** All but the tables of requirements. */
+export function matrixOverview(ledger: Ledger, address: Address): string {
+  const products = inColumnOrder(ledger);
+  const yardstick = products.filter(isYardstick);
+  const brokers = products.filter((product) => !isApacheKafka(product) && !isTestDouble(product));
+  const doubles = products.filter(isTestDouble);
+
+  return [
+    '# Matrix',
+    '## Brokers and proxies',
+    'A cell shows how many requirements of a feature the product **met, of those that were checked**. Each column has the dates of its results.',
+    overviewTable(ledger, [...yardstick, ...brokers], address),
+    legend,
+    'A cell opens its requirements. They include errors and rare sequences, and one bug can violate many of them, so a feature can [work for clients](#what-clients-can-do) and still have a low count. [Client libraries](clients.md) have their own page.',
+    'ZK marks a whole run in ZooKeeper mode. The column "reference" runs each case in KRaft mode, or in ZooKeeper mode if the case needs it.',
+    '## Test doubles',
+    'A test double is a fake broker for the tests of clients. It may omit a behaviour on purpose.',
+    overviewTable(ledger, [...yardstick, ...doubles], address),
+    '## Apache Kafka',
+    overviewTable(ledger, products.filter(isApacheKafka), address),
+    '## What clients can do',
+    'A cell says for how many of the tested client libraries a feature works. The runner replays their recorded requests, and counts a library only if all its uses of the feature work. [The tables below](#what-works-for-which-client) name each library and cause.',
+    clientSummary([...yardstick, ...brokers]),
+    'A feature works **in part** if its simplest use works, and a further one breaks. The simplest uses are acknowledged writes (`produce`), one member that reads and commits (`groups`), and creating and deleting a topic (`admin`). The further ones are acks=0, a second member in both orders of SyncGroup, and the other requests of admin clients.',
+    'The results hold for this version and storage engine only. These are the test doubles:',
+    clientSummary(doubles),
+    ...clientTables(ledger),
+    '## Runs',
+    '`npm run verdicts -- --all` repeats these runs. Each verdict is a measurement at one commit of this project; cases and runner may have changed since. A run of some cases keeps the verdicts of the others. Compare two products only where both were checked.',
+    runTable(ledger),
+    apacheCoverage(ledger),
+    '## Known bugs of Apache Kafka',
+    '[Bugs found in released software](faults.md) describes the bug behind each K.',
+  ].join('\n\n');
+}
+
+/** A violation links to its evidence on the page of the product. */
+export function requirementTable(ledger: Ledger, feature: Feature): string {
+  const verdict = (product: Product, id: string): string => {
+    const mark = markOf(ledger, product, id);
+    if (mark === '?') return `[?](${productPath(product)}#undecided)`;
+    const hasEvidence =
+      mark !== '✓' &&
+      verdictMarks.includes(mark) &&
+      product.verdicts.failures.some(({ requirement }) => requirement === id);
+    return hasEvidence ? `[${mark}](${productPath(product)}#${id})` : mark;
+  };
+  const products = inColumnOrder(ledger);
+  const rows = idsOf(ledger, feature).map((id) => {
+    const title = `${requirementLink(ledger, id)} ${cell(flowed(ledger.requirements.get(id)?.title ?? ''))}`;
+    return row([title, ...products.map((product) => verdict(product, id))]);
+  });
+  return [...tableHead(ledger, 'requirement', products), ...rows].join('\n');
+}
+
+/** `docs/generated/matrix.md`. */
+export function matrixPage(ledger: Ledger): Page {
+  const tables = brokerFeatures.flatMap((feature) => [
+    `## ${feature.title}`,
+    ...anchorsOf(ledger, feature)
+      .slice(1)
+      .map((anchor) => `<a id="${anchor}"></a>`),
+    requirementTable(ledger, feature),
+  ]);
+  const overview = matrixOverview(ledger, ({ title }) => `#${anchorOf(title)}`);
+  return { path: 'docs/generated/matrix.md', text: `${[overview, ...tables].join('\n\n')}\n` };
+}

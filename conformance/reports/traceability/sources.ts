@@ -1,0 +1,59 @@
+/**
+ * Reads the chapters and the marks in the code, from a clone or from the installed package, which has both.
+ *
+ * Errors  a file that cannot be read throws.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import type { Chapter, Mark } from './model.ts';
+
+const anId = /\b[A-Z]{3,5}-\d{3}\b/g;
+
+export const linesOf = (root: string, path: string): string[] =>
+  readFileSync(join(root, path), 'utf8').split('\n');
+
+/** Node.js 20 has no `globSync`. */
+const pathsBelow = (root: string, folder: string): string[] =>
+  readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+    .map((file) => `${folder}/${file.replaceAll('\\', '/')}`)
+    .sort();
+
+function readChapter(root: string, path: string): Chapter {
+  const text = linesOf(root, path);
+  const splices = text.flatMap((line, index) =>
+    [...line.matchAll(/\{\{([A-Z]{3,5}-\d{3})\}\}/g)].map((found) => ({
+      id: found[1]!,
+      path,
+      line: index + 1,
+    })),
+  );
+  const title = text.find((line) => line.startsWith('# '))?.slice(2) ?? path;
+  return { path, slug: basename(path, '.md').replace(/^\d+-/, ''), title, splices };
+}
+
+export const readChapters = (root: string): Chapter[] =>
+  pathsBelow(root, 'spec/text')
+    .filter((path) => /^spec\/text\/\d[^/]*\.md$/.test(path))
+    .map((path) => readChapter(root, path));
+
+/**
+ * Marks of one source file: ids after `@requirement` up to the end of the line, and ids in a `//` comment.
+ */
+export function marksOf(path: string, text: readonly string[]): Mark[] {
+  return text.flatMap((line, index) => {
+    const declared = /@requirement\s+(.*)$/.exec(line)?.[1];
+    const atLine = /\/\/.*$/.exec(line)?.[0];
+    const place = { path, line: index + 1 };
+    if (declared !== undefined) {
+      return (declared.match(anId) ?? []).map((id): Mark => ({ ...place, id, kind: 'declaration' }));
+    }
+    return (atLine?.match(anId) ?? []).map((id): Mark => ({ ...place, id, kind: 'line' }));
+  });
+}
+
+/** Every place in the reference and in the example client that names a requirement. */
+export const readMarks = (root: string): Mark[] =>
+  ['conformance/other-subjects/client-cases/example', 'reference']
+    .flatMap((folder) => pathsBelow(root, folder))
+    .filter((path) => path.endsWith('.ts') && !/\.test\.ts$|\/generated\//.test(path))
+    .flatMap((path) => marksOf(path, linesOf(root, path)));

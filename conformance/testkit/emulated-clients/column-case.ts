@@ -1,0 +1,73 @@
+/**
+ * Makes the case of one column: it plays the application of a feature as each known client.
+ *
+ * Shape   a client that cannot go on fails the case. One that only lacks an API or version makes it
+ *         inapplicable.
+ */
+import { splitClause } from '../../../spec/requirements/clauses.ts';
+import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import { type CaseContext, type CaseDefinition, defineCase } from '../../case.ts';
+import { CaseEnded } from '../../driver/endings.ts';
+import { playedClients } from './clients.ts';
+import { afterBasicUse, type ClientFeature, columns, theApplication, unprepared } from './columns.ts';
+import { play } from './features.ts';
+import { Broken, Player } from './player.ts';
+import { Unprepared } from './preparation.ts';
+
+export function columnCase(feature: ClientFeature): CaseDefinition {
+  const { caseId, requirement } = columns[feature];
+  return defineCase({
+    id: caseId,
+    why: 'An ordinary application must work with each widely used client library.',
+    checks: [requirement],
+    axes: { client: playedClients.flatMap(({ key, without }) => (without?.includes(feature) ? [] : key)) },
+
+    async run(context) {
+      const facts = playedClients.find(({ key }) => key === context.axis.client)!;
+      // The runner deletes the topics whose names it has given, also if the application breaks.
+      if (feature === 'admin') context.topicName('new');
+      const player = new Player(facts, context.client);
+      await reporting(context, requirement, () =>
+        play(player, feature, context.topicName()).catch((error: unknown) => {
+          if (player.hasPassedBasicUse) context.evidence(afterBasicUse);
+          throw error;
+        }),
+      );
+    },
+  });
+}
+
+/**
+ * Checks that the work ends without `Broken`. That violates `own`, unless it names another MUST that counts.
+ */
+export async function reporting(
+  { expect, enforces, evidence }: CaseContext,
+  own: RequirementId,
+  work: () => Promise<unknown>,
+): Promise<void> {
+  const broken = await work().then(
+    () => undefined,
+    (error: unknown) => {
+      if (error instanceof Unprepared) evidence(unprepared);
+      return error instanceof Broken ? error : Promise.reject(error);
+    },
+  );
+  if (broken === undefined) return void expect(own, broken, 'the failure of the application').isAbsent();
+  const { message, requirement: named = own } = broken;
+  const { lacks, diagnosis, errorCode, consequence = 'stall', ...meaning } = broken.facts;
+  if (lacks && named !== own)
+    expect.undeclared(named, lacks, 'the missing versions', { message, consequence }).equals([]);
+  if (lacks) throw new CaseEnded({ kind: 'inapplicable', reason: message, lacks });
+  const { requirement } = splitClause<RequirementId>(named);
+  const violated = requirements[requirement].level === 'MUST' && enforces(requirement) ? named : own;
+  if (diagnosis)
+    throw new CaseEnded({
+      kind: 'unexpected',
+      diagnosis,
+      message,
+      requirement: violated === own ? own : requirement,
+    });
+  const stated = { ...meaning, message, trigger: 'ordinary' } as const;
+  if (errorCode !== undefined) expect.undeclared(violated, errorCode, 'error code', stated).isError('NONE');
+  else expect.undeclared(violated, 'broken', theApplication, { ...stated, consequence }).equals('working');
+}

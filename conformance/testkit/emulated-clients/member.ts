@@ -1,0 +1,350 @@
+/**
+ * An emulated client as a member of a classic group, whose id is by default the name of its topic.
+ *
+ * Errors  `Broken`; see player.ts.
+ */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { rowsOf } from '../../driver/client/destinations.ts';
+import { joinBytes } from '../../wire/bytes.ts';
+import { decodeMessage, encodeMessage } from '../../wire/codec.ts';
+import { sameValue, type Tree, type Value } from '../../wire/tree.ts';
+import { WireError } from '../../wire/wire-error.ts';
+import { timeToArriveMs } from '../cluster/waiting-requests.ts';
+import type { Consumer } from './consumer.ts';
+import { Broken, type Player, refused } from './player.ts';
+import { findTopic, metadata, requireEntry, type Topic, versionLimit } from './topics.ts';
+
+const protocolType = 'consumer';
+const newestMessage = 3;
+const rejoinErrors = ['REBALANCE_IN_PROGRESS', 'ILLEGAL_GENERATION', 'UNKNOWN_MEMBER_ID'];
+
+/** A message of the consumer protocol, behind its version number. */
+const consumerMessage = (name: string, { version, ...body }: Tree): Uint8Array =>
+  joinBytes([
+    Uint8Array.of(0, Number(version)),
+    encodeMessage(`ConsumerProtocol${name}`, Number(version), body),
+  ]);
+
+/** Its fields, or none if it cannot be read. */
+function readConsumerMessage(name: string, bytes: Value | undefined): Tree {
+  if (!(bytes instanceof Uint8Array) || bytes.length < 2) return {};
+  const version = Math.min(Buffer.from(bytes).readInt16BE(), newestMessage);
+  try {
+    return decodeMessage(`ConsumerProtocol${name}`, version, bytes, { start: 2 }).value;
+  } catch (error) {
+    if (error instanceof WireError) return {};
+    throw error;
+  }
+}
+
+const addressOf = ({ host, port }: Tree): string =>
+  `${['localhost', '0.0.0.0'].includes(String(host)) ? '127.0.0.1' : host}:${port}`;
+
+/** Asks for the coordinator of a group (0) or of a transactional id (1), and returns its id. */
+export async function findCoordinator(player: Player, keyType: 0 | 1, key: string): Promise<number> {
+  const undetected = player.undetected('coordinators');
+  if (undetected) throw undetected;
+  if (keyType === 1 && player.failsOn('transactions without FindCoordinator v1'))
+    player.requireVersion('FindCoordinator', 1);
+  const brokers = rowsOf((await metadata(player, 'brokers')).brokers);
+  const field = ['host', 'port'].find((name) =>
+    brokers.some((each) => each[name] === '' || Number(each[name]) <= 0),
+  );
+  if (field) throw new Broken(`Metadata lists a broker without a ${field}`, 'META-017', { field });
+  const response = await player.ask('FindCoordinator', { key, keyType, coordinatorKeys: [key] });
+  const found = rowsOf(response.coordinators)[0] ?? response;
+  if (player.failsOn('an unknown coordinator address') && !brokers.map(addressOf).includes(addressOf(found)))
+    throw new Broken('FindCoordinator names an address that Metadata does not list', 'TOP-026.1', {
+      field: 'port',
+    });
+  const needsId = player.failsOn('an unknown coordinator id') || Number(found.nodeId) < 0;
+  if (needsId && !brokers.some(({ nodeId }) => nodeId === found.nodeId))
+    throw new Broken('FindCoordinator names a broker id that Metadata does not list', 'TOP-026.1', {
+      field: 'nodeId',
+    });
+  if (player.failsOn('another coordinator key') && (found.key ?? key) !== key)
+    throw new Broken('FindCoordinator has no result for the requested key', 'RSP-001', { field: 'key' });
+  const isListed = brokers.some(({ nodeId }) => nodeId === found.nodeId);
+  return Number(
+    (isListed ? found : (brokers.find((each) => addressOf(each) === addressOf(found)) ?? found)).nodeId,
+  );
+}
+
+export class Member {
+  readonly #player: Player;
+  readonly #topic: Topic;
+  identity: { readonly groupId: string; readonly memberId: string; readonly generationId: number };
+  /** The last response to its JoinGroup. */
+  joined: Tree = {};
+  #joinedMs = 0;
+  #coordinator = -1;
+  /** Its first JoinGroup got only a member id. Other brokers admit a new member at once. */
+  #hasAskedForId = false;
+
+  constructor(player: Player, topic: Topic, groupId = topic.name) {
+    this.#player = player;
+    this.#topic = topic;
+    this.identity = { groupId, memberId: '', generationId: -1 };
+  }
+
+  /** Joins an empty group, and assigns the partition to itself. */
+  async join(): Promise<void> {
+    await this.enter();
+    await findTopic(this.#player, 'assign', this.#topic.name);
+    await this.sync([this]);
+  }
+
+  /** Joins an empty group, without SyncGroup. */
+  async enter(): Promise<void> {
+    this.#coordinator = await findCoordinator(this.#player, 0, this.identity.groupId);
+    await this.#player.until(async () => await this.#joinOnce());
+    this.#requireLeadership(this.joined);
+  }
+
+  /**
+   * The other member joins the group of this one, which has to join again. Returns both, the leader first.
+   * Neither has sent SyncGroup.
+   */
+  async admit(other: Member): Promise<readonly [leader: Member, follower: Member]> {
+    const player = this.#player;
+    other.#coordinator = this.#coordinator;
+    const connection = await player.client.connect(this.#coordinator);
+    const version = player.version('JoinGroup')!;
+    await player.until(async () => {
+      const response = await player.begin(connection, 'JoinGroup', version, other.#joinRequest());
+      const mayGetId = this.#hasAskedForId && other.identity.memberId === '';
+      if (!mayGetId) await this.#rejoinWhenTold();
+      const again = other.#noteJoined(await response());
+      if (again) return again;
+      if (mayGetId) await this.#rejoinWhenTold();
+      const isSame = other.identity.generationId === this.identity.generationId;
+      return isSame || new Broken('two members that join together do not get the same generation');
+    });
+    return this.joined.leader === this.identity.memberId ? [this, other] : [other, this];
+  }
+
+  /** `first` sends its SyncGroup before the other one. */
+  async rebalanceWith(other: Member, first: 'leader' | 'follower'): Promise<void> {
+    const members = await this.admit(other);
+    const listed = rowsOf(members[0].joined.members).map(({ memberId }) => memberId);
+    if (!members.every(({ identity }) => listed.includes(identity.memberId)))
+      throw new Broken('JoinGroup does not list both members for the leader', 'GRP-004');
+    const [leader, follower] = members;
+    const early = first === 'follower' ? await follower.#beginSync(members) : undefined;
+    await leader.sync(members);
+    const response = await early?.();
+    // Clients try again after an error, and sooner or later the leader is first.
+    if (!response || response.errorCode) await follower.sync(members);
+    else follower.#requireAssignment(response, members, "a SyncGroup that arrives before the leader's");
+  }
+
+  /** Sends SyncGroup, and gives it time to arrive. The returned function waits for its response. */
+  async #beginSync(members: readonly Member[]): Promise<() => Promise<Tree>> {
+    const player = this.#player;
+    const { client } = player;
+    const connection = await client.connect(this.#coordinator);
+    const request = this.#syncRequest(members);
+    const response = await player.begin(connection, 'SyncGroup', player.version('SyncGroup')!, request);
+    // Meanwhile a leader asks for the partitions that it will assign.
+    await client.sleep(await timeToArriveMs(client, () => findTopic(player, 'assign', this.#topic.name)));
+    return response;
+  }
+
+  /** The leader is the first of the members. It gives each one the partition of its position. */
+  async sync(members: readonly Member[]): Promise<void> {
+    const response = await this.#player.ask('SyncGroup', this.#syncRequest(members));
+    this.#requireAssignment(response, members, 'SyncGroup');
+  }
+
+  #syncRequest(members: readonly Member[]): Tree {
+    const { name } = this.#topic;
+    const assignments = members.map(({ identity: { memberId } }, partition) => {
+      const assignedPartitions = [{ topic: name, partitions: [partition] }];
+      return {
+        memberId,
+        assignment: consumerMessage('Assignment', { ...this.#player.sends.assignment, assignedPartitions }),
+      };
+    });
+    return {
+      ...this.identity,
+      protocolType,
+      protocolName: String(this.joined.protocolName),
+      assignments: members[0] === this ? assignments : [],
+    };
+  }
+
+  #requireAssignment(synced: Tree, members: readonly Member[], request: string): void {
+    const { name } = this.#topic;
+    this.#requireProtocol('SyncGroup', synced, String(this.joined.protocolName));
+    const assigned = rowsOf(readConsumerMessage('Assignment', synced.assignment).assignedPartitions);
+    if (
+      !assigned.some(
+        ({ topic, partitions }) => topic === name && (partitions as number[]).includes(members.indexOf(this)),
+      )
+    )
+      throw new Broken(`${request} does not return the partition that the leader has assigned`, 'GRP-015', {
+        field: 'assignment',
+      });
+  }
+
+  /**
+   * A real client also sends heartbeats while it reads, so a slow broker would not have ended its session.
+   */
+  async heartbeat(): Promise<void> {
+    const { client, sends } = this.#player;
+    const isLate = (await client.now()).monotonicMs - this.#joinedMs > sends.join.sessionTimeoutMs / 2;
+    const handles = isLate ? ['UNKNOWN_MEMBER_ID'] : [];
+    if (!(await this.#player.ask('Heartbeat', this.identity, { handles })).errorCode) return;
+    this.identity = { ...this.identity, memberId: '' };
+    await this.join();
+  }
+
+  /** The field `topics` of a commit. */
+  offsetsAt(position: bigint, leaderEpoch: number): Tree[] {
+    const { name, topicId } = this.#topic;
+    const { leaderEpochIn, namesMember, committedMetadata } = this.#player.sends;
+    const partition = {
+      partitionIndex: 0,
+      committedOffset: position,
+      committedLeaderEpoch: leaderEpochIn.includes('OffsetCommit') ? leaderEpoch : -1,
+      committedMetadata: namesMember ? this.identity.memberId : committedMetadata,
+    };
+    return [{ name, topicId, partitions: [partition] }];
+  }
+
+  async commit({ position, leaderEpoch }: Consumer): Promise<void> {
+    const topics = this.offsetsAt(position, leaderEpoch);
+    const body = { ...this.identity, generationIdOrMemberEpoch: this.identity.generationId, topics };
+    const response = await this.#player.ask('OffsetCommit', body, {
+      atMost: versionLimit(this.#topic, 'offsets'),
+    });
+    requireEntry(this.#player, 'OffsetCommit', response.topics, this.#topic);
+  }
+
+  async committed(partition = 0): Promise<bigint> {
+    const { name, topicId } = this.#topic;
+    const { groupId, memberId, generationId: memberEpoch } = this.identity;
+    const { requireStable, namesMember } = this.#player.sends;
+    const group = { groupId, topics: [{ name, topicId, partitionIndexes: [partition] }] };
+    const body = {
+      ...group,
+      groups: [{ ...group, ...(namesMember && { memberId, memberEpoch }) }],
+      requireStable,
+    };
+    const response = await this.#player.ask('OffsetFetch', body, {
+      atMost: versionLimit(this.#topic, 'offsets'),
+    });
+    const { topics } = rowsOf(response.groups).find((each) => each.groupId === groupId) ?? response;
+    requireEntry(this.#player, 'OffsetFetch', topics, this.#topic, partition);
+    return (rowsOf(rowsOf(topics)[0]?.partitions)[0]?.committedOffset ?? -1n) as bigint;
+  }
+
+  /** Clients only log a failure of this request. */
+  async leave(): Promise<void> {
+    const version = this.#player.version('LeaveGroup');
+    if (version === undefined) return;
+    const body = { ...this.identity, members: [this.identity] };
+    await this.#player.send('LeaveGroup', version, body).catch(() => undefined);
+  }
+
+  #requireLeadership({ leader, members, protocolName }: Tree): void {
+    const { memberId } = this.identity;
+    const own = rowsOf(members).find((member) => member.memberId === memberId);
+    if (leader !== memberId || !own)
+      throw new Broken('JoinGroup does not make the only member the leader and list it', 'GRP-004');
+    if (!Object.hasOwn(this.#player.sends.assignors, String(protocolName)))
+      throw new Broken('JoinGroup selects a protocol that the member does not have', 'GRP-008.1', {
+        field: 'protocolName',
+      });
+    const { topics = [] } = readConsumerMessage('Subscription', own.metadata);
+    if (this.#player.failsOn('members without subscriptions') && !sameValue(topics, [this.#topic.name]))
+      throw new Broken('JoinGroup does not give the leader the subscription of the member', 'GRP-004.2');
+  }
+
+  #requireProtocol(api: string, response: Tree, name: string): void {
+    const isSame =
+      (response.protocolType ?? protocolType) === protocolType && (response.protocolName ?? name) === name;
+    if (!isSame && this.#player.failsOn('another protocol type or name'))
+      throw new Broken(`${api} returns another protocol type or name than that of the member`, 'RSP-003.2');
+  }
+
+  async #rejoinWhenTold(): Promise<void> {
+    const player = this.#player;
+    await player.until(async () => {
+      const { errorCode } = await player.ask('Heartbeat', this.identity, { handles: rejoinErrors });
+      return (
+        errorCode !== errorCodes.NONE ||
+        new Broken('Heartbeat does not tell a member that another one joins', 'GRP-006.1')
+      );
+    });
+    await player.until(async () => await this.#joinOnce());
+  }
+
+  #joinRequest(): Tree {
+    const { assignors, subscription, join } = this.#player.sends;
+    const protocols = Object.entries(assignors).map(([name, hex]) => {
+      const userData = hex === null ? null : Buffer.from(hex, 'hex');
+      return {
+        name,
+        metadata: consumerMessage('Subscription', { ...subscription, topics: [this.#topic.name], userData }),
+      };
+    });
+    return { ...this.identity, ...join, protocolType, protocols };
+  }
+
+  /**
+   * Tries to join. Like real clients, it uses a new member id without a backoff, during which the coordinator
+   * could delete the empty group.
+   */
+  async #joinOnce(): Promise<Broken | undefined> {
+    const hadId = this.identity.memberId !== '';
+    const refusal = await this.#sendJoin();
+    return refusal && !hadId && this.identity.memberId !== '' ? await this.#sendJoin() : refusal;
+  }
+
+  async #sendJoin(): Promise<Broken | undefined> {
+    const handles = ['MEMBER_ID_REQUIRED', 'UNKNOWN_MEMBER_ID'];
+    const response = await this.#player.ask('JoinGroup', this.#joinRequest(), { handles });
+    this.#joinedMs = (await this.#player.client.now()).monotonicMs;
+    return this.#noteJoined(response);
+  }
+
+  /** Returns the reason why the member has to join again, if there is one. */
+  #noteJoined(response: Tree): Broken | undefined {
+    const { errorCode, memberId, generationId } = response as {
+      errorCode: number;
+      memberId: string;
+      generationId: number;
+    };
+    const version = this.#player.version('JoinGroup')!;
+    if (errorCode === errorCodes.MEMBER_ID_REQUIRED && version >= 4) {
+      this.identity = { ...this.identity, memberId };
+      this.#hasAskedForId = true;
+      return new Broken(
+        `JoinGroup v${version} is answered with MEMBER_ID_REQUIRED again and again`,
+        'GRP-003.1',
+      );
+    }
+    // A coordinator may delete the empty group between the two requests. Clients then request a new member
+    // id.
+    if (errorCode === errorCodes.UNKNOWN_MEMBER_ID) this.identity = { ...this.identity, memberId: '' };
+    if (errorCode !== errorCodes.NONE) return refused(`JoinGroup v${version}`, errorCode);
+    this.identity = { ...this.identity, memberId, generationId };
+    this.joined = response;
+    this.#requireProtocol('JoinGroup', response, String(response.protocolName));
+    return undefined;
+  }
+}
+
+/** Joins a group that has no offset yet. */
+export async function joinGroup(player: Player, topic: Topic): Promise<Member> {
+  const member = new Member(player, topic);
+  await member.join();
+  const first = await member.committed();
+  if (first >= 0n)
+    throw new Broken(`OffsetFetch answers ${first} before the first commit`, 'GOF-002.1', {
+      field: 'committedOffset',
+      consequence: 'offset',
+    });
+  return member;
+}

@@ -1,0 +1,194 @@
+/**
+ * The applications that write records: with default settings, with idempotence, and with each codec.
+ *
+ * Errors  `Broken`; see player.ts.
+ */
+
+import { rowsOf } from '../../driver/client/destinations.ts';
+import { zstdApis } from '../../driver/subject/ranges.ts';
+import { type ParsedBatch, parseBatches } from '../../wire/batch.ts';
+import { contents } from '../records/batches.ts';
+import { storeInPortions } from '../records/paced-writes.ts';
+import { frameOf } from './forms.ts';
+import { Broken, type Player } from './player.ts';
+import { storedValues } from './preparation.ts';
+import { type Entry, initProducer, Producer } from './producer.ts';
+import { decoded, recordings } from './recorded.ts';
+import { renewed } from './records.ts';
+import { findTopic, type Topic } from './topics.ts';
+
+/**
+ * The values for the first, second and third partition. So the partitions of one request have different
+ * sequence numbers.
+ */
+const rounds: readonly (readonly (readonly string[])[])[] = [
+  [['a', 'b']],
+  [['c'], ['d', 'e'], ['f']],
+  [['g'], ['h'], ['i', 'j']],
+  [['large'.padEnd(200_000, '.')]],
+];
+/** More than the 256 requests that some proxies keep open on a connection. */
+const valuesWithoutAcks = Array.from({ length: 300 }, (_, number) => `acks0-${number}`);
+
+const isIdempotentByDefault = (player: Player): boolean =>
+  !!player.facts.producerId && player.version('InitProducerId') !== undefined;
+
+async function openProducer(player: Player, topic: Topic, isIdempotent: boolean): Promise<Producer> {
+  return new Producer(player, topic, {
+    identity: isIdempotent ? await initProducer(player, null) : undefined,
+  });
+}
+
+/**
+ * Sends the entries in one request. A wrong offset is kept in `wrong`, because only the log shows whether
+ * records are lost.
+ */
+async function send(
+  producer: Producer,
+  entries: readonly Entry[],
+  wrong: Broken[],
+  isRepeated = false,
+): Promise<void> {
+  const expected = entries.map(({ partition }) => BigInt(producer.written[partition]?.length ?? 0));
+  for (const [at, offset] of (await producer.send(entries, isRepeated)).entries())
+    if (offset !== undefined && offset !== expected[at])
+      wrong.push(
+        new Broken(
+          `Produce answers base offset ${offset} for the record at offset ${expected[at]}`,
+          'PRD-007.1',
+          {
+            api: 'Produce',
+            field: 'baseOffset',
+            consequence: 'offset',
+          },
+        ),
+      );
+}
+
+/**
+ * Compares the partitions with what was written. Lost records are worse than repeated ones, and these than a
+ * wrong offset.
+ */
+async function requireStored(
+  player: Player,
+  { name }: Topic,
+  written: readonly (readonly string[] | undefined)[],
+  rules: {
+    readonly lost: Broken['requirement'];
+    readonly repeated?: Broken['requirement'];
+    readonly isUnacknowledged?: boolean;
+  },
+): Promise<void> {
+  await player.until(async () => {
+    const logs = await storedValues(player.client, name);
+    if (logs === undefined) return undefined;
+    const count = written.flat().length;
+    const lost = written.flatMap((values = [], partition) =>
+      values.filter((value) => !logs[partition]?.includes(value)),
+    ).length;
+    if (lost > 0)
+      return new Broken(
+        `Fetch does not return ${lost} of the ${count} records that were written`,
+        rules.lost,
+        { consequence: rules.isUnacknowledged ? 'state' : 'lost' },
+      );
+    if (rules.repeated && logs.flat().length > count)
+      throw new Broken('a batch that an idempotent producer sends again is stored twice', rules.repeated, {
+        consequence: 'records',
+      });
+    return undefined;
+  });
+}
+
+async function writeRounds(
+  player: Player,
+  topic: Topic,
+  isIdempotent: boolean,
+  retries: boolean,
+): Promise<Producer> {
+  const producer = await openProducer(player, topic, isIdempotent);
+  const wrong: Broken[] = [];
+  for (const round of rounds) {
+    const entries = topic.partitions
+      .slice(0, round.length)
+      .map((partition, at) => ({ partition, values: round[at]! }));
+    for (const request of player.facts.joinsPartitions ? [entries] : entries.map((entry) => [entry]))
+      await send(producer, request, wrong, retries && round === rounds[0]);
+  }
+  await requireStored(player, topic, producer.written, {
+    lost: 'PRD-009',
+    repeated: retries ? 'IDM-001' : undefined,
+  });
+  if (wrong[0]) throw wrong[0];
+  return producer;
+}
+
+export async function produce(player: Player, name: string): Promise<void> {
+  const topic = await findTopic(player, 'produce', name);
+  await writeRounds(player, topic, isIdempotentByDefault(player), false);
+  player.hasPassedBasicUse = true;
+
+  const producer = new Producer(player, topic);
+  const connection = await player.client.connect(await player.client.leaderOf(name));
+  await storeInPortions(player.client, valuesWithoutAcks, async (values) => {
+    await producer.sendWithoutAcks(connection, 0, values);
+    await requireStored(player, topic, producer.written, { lost: 'PRD-001.3', isUnacknowledged: true });
+  });
+  // A client that closes its connection with unread responses resets it, and the broker drops the requests
+  // that it has not read.
+  if (player.failsOn('a response to acks=0') && (await connection.receiveFrame(1)).kind === 'frame')
+    throw new Broken(
+      'a Produce with acks=0 is answered, so the client stalls or loses its last records',
+      'PRD-001.1',
+    );
+}
+
+/** The first batch is sent twice. */
+export async function produceIdempotently(player: Player, name: string): Promise<void> {
+  await writeRounds(player, await findTopic(player, 'produce', name), true, true);
+}
+
+/** The recorded batches of the client, one for each kind of frame and each size. */
+function compressedBatches({ facts }: Player): ParsedBatch[] {
+  const batches = recordings
+    .filter(({ client, feature }) => client === facts.key && feature === 'compression')
+    .flatMap((recording) => rowsOf(decoded(recording).body.topicData))
+    .flatMap(({ partitionData }) => rowsOf(partitionData))
+    .flatMap(({ records }) => parseBatches(records as Uint8Array))
+    .filter(({ codec, producerId }) => codec !== 'none' && producerId >= 0n === !!facts.producerId);
+  const kindOf = (batch: ParsedBatch): string =>
+    `${frameOf(batch)} ${batch.records.some(({ value }) => value!.length > 1_000)}`;
+  return [...new Map(batches.map((batch) => [kindOf(batch), batch])).values()];
+}
+
+export async function produceCompressed(player: Player, name: string): Promise<void> {
+  const undetected = player.undetected('format 2');
+  if (undetected) throw undetected;
+  player.requireVersion('Produce', 3);
+  const topic = await findTopic(player, 'produce', name);
+  const isIdempotent = isIdempotentByDefault(player);
+  const producer = await openProducer(player, topic, isIdempotent);
+  const hasZstd = player.version('Produce')! >= zstdApis.Produce;
+  const wrong: Broken[] = [];
+  for (const batch of compressedBatches(player).filter(({ codec }) => hasZstd || codec !== 'zstd')) {
+    const values = contents([batch]).map(({ value }) => value ?? '');
+    const without =
+      isIdempotent || batch.producerId < 0n ? {} : { producerId: -1n, producerEpoch: -1, baseSequence: -1 };
+    const encode: Entry['encode'] = (timestamp, fields) =>
+      renewed(batch, timestamp, { ...without, ...fields });
+    await send(producer, [{ partition: 0, values, encode }], wrong).catch((error: unknown) => {
+      if (!(error instanceof Broken) || error.facts.lacks) throw error;
+      throw new Broken(`${error.message} for a batch in ${frameOf(batch)}`, error.requirement, error.facts);
+    });
+  }
+  await requireStored(player, topic, producer.written, { lost: undefined });
+  if (wrong[0]) throw wrong[0];
+  if (player.facts.codecs.includes('zstd')) player.requireVersion('Produce', zstdApis.Produce);
+  const uncompressed = player.undetected('compression');
+  if (uncompressed)
+    throw new Broken(
+      `${uncompressed.message}, so the client silently leaves out gzip, snappy and lz4`,
+      'META-027',
+      { ...uncompressed.facts, consequence: 'state' },
+    );
+}

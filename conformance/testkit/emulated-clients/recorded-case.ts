@@ -1,0 +1,82 @@
+/**
+ * Makes the case that sends the recorded requests of one column: together they have each form that a known
+ * client has sent.
+ */
+import { type CaseDefinition, defineCase } from '../../case.ts';
+import { CaseEnded } from '../../driver/endings.ts';
+import { zeroTopicId } from '../../driver/topics/topics.ts';
+import { connect } from './api-versions.ts';
+import { type PlayedApi, playedClients } from './clients.ts';
+import { reporting } from './column-case.ts';
+import { type ClientFeature, columns } from './columns.ts';
+import { features } from './features.ts';
+import { formsOf, withNewForms } from './forms.ts';
+import { Broken, Player } from './player.ts';
+import { createTopic } from './preparation.ts';
+import { decoded, type RecordedRequest, type Recording, recordings } from './recorded.ts';
+import { needsTransactionsV2, partitionsIn, Scene } from './replay.ts';
+import { findTopic, type Topic } from './topics.ts';
+import { hasTransactionsV2 } from './transactions.ts';
+
+const nameOf = ({ api, version }: Recording): string => `${api} v${version}`;
+
+const inapplicable = (reason: string): CaseEnded => new CaseEnded({ kind: 'inapplicable', reason });
+
+/** Whether a client could send the request for this topic. */
+const fits = (request: RecordedRequest, { partitions, topicId }: Topic): boolean =>
+  partitionsIn(request.body).every((partition) => partitions.includes(partition)) &&
+  (topicId !== zeroTopicId || !formsOf(request).some((form) => form.endsWith('topicId=set')));
+
+function withSender({ client }: Recording, error: unknown): unknown {
+  if (!(error instanceof Broken) || error.facts.lacks) return error;
+  const { name } = playedClients.find(({ key }) => key === client)!;
+  return new Broken(
+    `${error.message} (the request was recorded from ${name})`,
+    error.requirement,
+    error.facts,
+  );
+}
+
+/** No client has the feature without these. */
+function apisOf(feature: ClientFeature): PlayedApi[] {
+  const [first = [], ...others] = playedClients.map(features[feature].apis);
+  return first.filter((api) => others.every((apis) => apis.includes(api)));
+}
+
+export function recordedCase(feature: ClientFeature): CaseDefinition {
+  const { caseId, requirement } = columns[feature];
+  const own = recordings.filter((each) => each.feature === feature);
+  return defineCase({
+    id: caseId.replace('known-clients', 'recorded-requests'),
+    why: 'Real clients send versions, values and compressed frames that a written case would not think of.',
+    checks: [requirement],
+    axes: { request: [...new Set(own.map(nameOf))] },
+
+    async run(context) {
+      const { client, axis, topicName } = context;
+      const requests = withNewForms(own.filter((each) => nameOf(each) === axis.request).map(decoded));
+      const { api, version } = requests[0]!;
+      const { min = 0, max = -1 } = client.versions(api) ?? {};
+      if (version < min || version > max) throw inapplicable(`the subject does not offer ${axis.request}`);
+      for (const needed of apisOf(feature)) client.version(needed);
+      const player = new Player(playedClients[0]!, client);
+      await reporting(context, requirement, async () => {
+        if (needsTransactionsV2(requests[0]!) && !hasTransactionsV2(await connect(player)))
+          throw inapplicable('the subject does not have transaction.version 2');
+        await createTopic(client, topicName(), 3);
+        const topic = await findTopic(player, 'consume', topicName());
+        const fitting = requests.filter((request) => fits(request, topic));
+        if (fitting.length === 0)
+          context.untestable('the requests need a topic with an id, and three partitions on one broker');
+        if (fitting.length < requests.length)
+          context.leaveOut('the requests that need three partitions on one broker');
+        for (const [number, request] of fitting.entries()) {
+          const scene = new Scene(player, topic, request, topicName(String(number)));
+          await scene.replay().catch((error: unknown) => {
+            throw scene.isSent ? withSender(request, error) : error;
+          });
+        }
+      });
+    },
+  });
+}

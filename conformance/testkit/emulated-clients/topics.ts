@@ -1,0 +1,98 @@
+/**
+ * How an emulated client finds its topic, in Metadata and in other responses.
+ *
+ * Errors  `Broken`; see player.ts.
+ */
+import { rowsOf } from '../../driver/client/destinations.ts';
+import { zeroTopicId } from '../../driver/topics/topics.ts';
+import type { Tree, Value } from '../../wire/tree.ts';
+import type { PlayedApi } from './clients.ts';
+import { Broken, type Player } from './player.ts';
+import type { Purpose } from './sent-values.ts';
+import { ignoringNames } from './strictness.ts';
+
+/** A topic as the client knows it from Metadata. */
+export interface Topic {
+  readonly name: string;
+  readonly topicId: string;
+  /** Of partition 0. */
+  readonly leaderEpoch: number;
+  /** Those that the leader of partition 0 leads, in order. */
+  readonly partitions: readonly number[];
+}
+
+/** The last versions of Produce and Fetch, and of OffsetCommit and OffsetFetch, that name a topic. */
+const lastByName = { records: 12, offsets: 9 } as const;
+
+export const versionLimit = ({ topicId }: Topic, of: keyof typeof lastByName): number =>
+  topicId === zeroTopicId ? lastByName[of] : Number.POSITIVE_INFINITY;
+
+/** The brokers and the controller, and the named topic. The errors of other topics do not count. */
+export async function metadata(player: Player, purpose: Purpose, name?: string): Promise<Tree> {
+  const { asksAllTopicsFor, allowsCreationFor } = player.sends;
+  const all = player.version('Metadata') === 0 ? [] : null;
+  const named = name === undefined ? [] : [{ name }];
+  const body = {
+    topics: asksAllTopicsFor.includes(purpose) ? all : named,
+    allowAutoTopicCreation: allowsCreationFor.includes(purpose),
+  };
+  const response = await player.ask('Metadata', body, {
+    reads: (whole) => ({ ...whole, topics: rowsOf(whole.topics).filter((topic) => topic.name === name) }),
+  });
+  if (rowsOf(response.brokers).length === 0) throw new Broken('Metadata lists no broker', 'META-017');
+  return response;
+}
+
+export async function findTopic(player: Player, purpose: Purpose, name: string): Promise<Topic> {
+  return await player.until(async () => {
+    const { topics, brokers } = await metadata(player, purpose, name);
+    const [topic] = rowsOf(topics);
+    // A producer or consumer then asks for the topic by name.
+    if (!topic && player.sends.asksAllTopicsFor.includes(purpose))
+      return purpose === 'list'
+        ? new Broken('Metadata for all topics does not list a new topic', 'META-005')
+        : await findTopic(player, 'assign', name);
+    const partition = rowsOf(topic?.partitions).find(({ partitionIndex }) => partitionIndex === 0);
+    if (!rowsOf(brokers).some(({ nodeId }) => nodeId === partition?.leaderId))
+      return new Broken('Metadata names none of its brokers as the leader of a partition', 'META-017');
+    const leaderEpoch = Number(partition!.leaderEpoch ?? -1);
+    const partitions = rowsOf(topic!.partitions)
+      .flatMap(({ leaderId, partitionIndex }) =>
+        leaderId === partition!.leaderId ? Number(partitionIndex) : [],
+      )
+      .sort((a, b) => a - b);
+    return { name, topicId: String(topic!.topicId ?? zeroTopicId), leaderEpoch, partitions };
+  });
+}
+
+/**
+ * Ends the play unless these entries of a response have the topic, and the partition if they list partitions.
+ */
+export function requireEntry(
+  player: Player,
+  api: PlayedApi,
+  entries: Value | undefined,
+  topic: Partial<Topic>,
+  partition = 0,
+): void {
+  const isOurs = (entry: Tree): boolean => {
+    const name = entry.name ?? entry.topic;
+    const partitions = entry.partitions ?? entry.partitionResponses ?? entry.resultsByPartition;
+    const hasPartition = rowsOf(partitions).some((row) => (row.partitionIndex ?? row.index) === partition);
+    return (
+      (name === undefined ? entry.topicId === topic.topicId : name === topic.name) &&
+      (!partitions || hasPartition)
+    );
+  };
+  if (!rowsOf(entries).some(isOurs) && !ignoringNames[api]?.includes(player.facts.key))
+    throw new Broken(`${api} has no result for the requested topic or partition`, 'RSP-001');
+}
+
+export async function findController(player: Player): Promise<void> {
+  await player.until(async () => {
+    const { brokers, controllerId } = await metadata(player, 'brokers');
+    const isListed =
+      controllerId === undefined || rowsOf(brokers).some(({ nodeId }) => nodeId === controllerId);
+    return isListed || new Broken('Metadata names none of its brokers as the controller', 'META-013');
+  });
+}
