@@ -63,66 +63,64 @@ const layers = folders.map((folder, position) => ({
   to: { path: '^reference/', pathNot: `^reference/(${folders.slice(0, position + 1).join('|')})/` },
 }));
 
-/** `conformance/` has an order of the same kind. */
-const runnerFolders = [
-  'wire/',
-  'judging/history/',
-  'mutants/source/',
-  'driver/',
-  'case.ts',
-  'inspect/',
-  'testkit/',
-  'faults/',
-  'testkit/emulated-clients/',
-  'suites/',
-  'properties/',
-  'other-subjects/library-cases/',
-  'judging/acknowledged/',
-  'judging/timeline/',
-  'other-subjects/client-cases/',
-  'judging/claims.ts',
-  'judging/result.ts',
-  'judging/attempts.ts',
-  'judging/diagnosis/',
-  'judging/verdict/',
-  'runner/',
-  'reports/',
-  'reports/traceability/',
-  'soak/',
-  'mutants/messages/',
-];
-const runnerLayers = runnerFolders.map((folder, position) => ({
-  name: `layer-conformance/${folder}`,
-  comment: `conformance/${folder} imports only itself and the folders above it.`,
-  severity: 'error',
-  from: { path: `^conformance/${folder}`, pathNot: test },
-  to: { path: '^conformance/', pathNot: `^conformance/(${runnerFolders.slice(0, position + 1).join('|')})` },
-}));
+/**
+ * `conformance/` has an order of the same kind: the groups, each with its parts. `.` stands for all of a
+ * group that has no place of its own in the list.
+ */
+const runnerGroups = {
+  wire: ['.'],
+  driver: ['.'],
+  'case.ts': ['.'],
+  inspect: ['.'],
+  testkit: ['.', 'emulated-clients'],
+  faults: ['.'],
+  suites: ['.'],
+  properties: ['.', 'compare'],
+  judging: [
+    'history',
+    'acknowledged',
+    'timeline',
+    'claims.ts',
+    'result.ts',
+    'attempts.ts',
+    'diagnosis',
+    'verdict',
+  ],
+  'other-subjects': ['library-cases', 'client-cases'],
+  mutants: ['source', 'messages'],
+  runner: ['.', 'execution', 'scheduling', 'testing', 'node-traffic'],
+  reports: ['.', 'traceability'],
+  soak: ['.'],
+};
 
-/** The scheduler only chooses what runs, where and when; it cannot be asked for a verdict. */
-const runnerParts = ['[^/]+$', 'execution/', 'scheduling/'];
-const partLayers = runnerParts.map((part, position) => ({
-  name: `layer-runner-${position}`,
-  comment: 'In conformance/runner the order is: its own files, execution, scheduling.',
+/** Returns the pattern for the files of a part, relative to `conformance/`. */
+function patternOf(group, part, parts) {
+  if (part !== '.') return `${group}/${part}(/|$)`;
+  const others = parts.filter((other) => other !== '.');
+  return others.length === 0 ? `${group}(/|$)` : `${group}/(?!(${others.join('|')})/)`;
+}
+
+const runnerParts = Object.entries(runnerGroups).flatMap(([group, parts]) =>
+  parts.map((part) => patternOf(group, part, parts)),
+);
+const runnerLayers = runnerParts.map((part, position) => ({
+  name: `layer-conformance/${part.replace(/\/?\(.*/, '')}`,
+  comment: 'A part of conformance/ imports only itself and the parts above it.',
   severity: 'error',
-  from: { path: `^conformance/runner/${part}`, pathNot: test },
-  to: {
-    path: '^conformance/runner/',
-    pathNot: `^conformance/runner/(${runnerParts.slice(0, position + 1).join('|')})`,
-  },
+  from: { path: `^conformance/${part}`, pathNot: test },
+  to: { path: '^conformance/', pathNot: `^conformance/(${runnerParts.slice(0, position + 1).join('|')})` },
 }));
 
 module.exports = {
   forbidden: [
     ...layers,
     ...runnerLayers,
-    ...partLayers,
     {
       name: 'unknown-conformance-folder',
       comment: 'A folder of conformance/ that is missing in the list above.',
       severity: 'error',
       from: {},
-      to: { path: '^conformance/', pathNot: `^conformance/(${runnerFolders.join('|')})` },
+      to: { path: '^conformance/', pathNot: `^conformance/(${runnerParts.join('|')})` },
     },
     {
       name: 'one-assessment-of-a-run',
