@@ -4,19 +4,7 @@ import type { AnomalyKind } from '../judging/history/anomalies.ts';
 import { HistoryChecker } from '../judging/history/check-history.ts';
 import type { Operation } from '../judging/history/operations.ts';
 import type { Suspicion } from '../judging/timeline/focus.ts';
-
-/** What a correct cluster never does. */
-export interface Finding extends Suspicion {
-  readonly message: string;
-  /** The records cannot be read. That ends the soak as a loss does, but they may still exist. */
-  readonly isUnreadable?: boolean;
-}
-
-/** Numbers of acknowledged records. */
-export interface FinalRead {
-  readonly read: number;
-  readonly unread: number;
-}
+import { type FinalRead, type Finding, isLoss } from '../judging/verdict/soak-outcome.ts';
 
 /** The requirement that an anomaly violates, where it is only one. */
 const meanings: Partial<Record<AnomalyKind, Suspicion>> = {
@@ -36,8 +24,6 @@ const ofData: readonly string[] = [
   'duplicate-record',
   'lost-commit',
 ] satisfies AnomalyKind[];
-
-export const isLoss = ({ consequence }: Finding): boolean => consequence === 'lost';
 
 export const findingText = ({ requirement, message }: Finding): string =>
   requirement === undefined ? message : `${requirement}: ${message}`;

@@ -10,13 +10,13 @@
 import { errorCodes, errorName } from '../../spec/protocol/errors.ts';
 import { produceBody, readProduce } from '../driver/client/data-requests.ts';
 import { protocolRetriableErrors } from '../driver/client/retriable-errors.ts';
+import type { Finding } from '../judging/verdict/soak-outcome.ts';
 import { IdempotentProducer } from '../testkit/producers/idempotent-producer.ts';
 import { producerIdRequest } from '../testkit/producers/producer-ids.ts';
 import { wallClock } from '../testkit/records/appends.ts';
 import { buildBatch } from '../wire/batch.ts';
 import { labelledRecord } from '../wire/labels.ts';
 import { Stalled } from './enduring-client.ts';
-import type { Finding } from './history.ts';
 import { PartitionReader, type Target } from './partition-reader.ts';
 
 const mostInBatch = 100;

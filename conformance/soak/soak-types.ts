@@ -5,9 +5,9 @@ import type { Cluster } from '../driver/subject/cluster.ts';
 import type { Operation } from '../judging/history/operations.ts';
 import type { FaultsByKind } from '../judging/timeline/fault-counts.ts';
 import type { Timeline } from '../judging/timeline/timeline.ts';
+import type { FinalRead } from '../judging/verdict/soak-outcome.ts';
 import type { Baseline } from '../reports/baseline/baseline.ts';
 import type { FaultCounts } from './fault-plan.ts';
-import type { FinalRead } from './history.ts';
 import type { ScriptedFault } from './scripted-faults.ts';
 
 /** One load on a cluster that runs. */

@@ -1,13 +1,13 @@
-/** The verdict of a soak: which findings count, and what an error means that has ended a part of it. */
+/** Turns the errors that end parts of a soak into findings, and asks `judging` for the outcome. */
 
-import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import { CaseEnded, OperationFailed } from '../driver/endings.ts';
 import { SubjectUnavailable } from '../driver/subject/operations.ts';
 import { probeAll, type Session } from '../driver/subject/session.ts';
 import { untilEnded } from '../judging/timeline/node-output.ts';
+import { countsInSoak, type Finding, soakOutcome } from '../judging/verdict/soak-outcome.ts';
 import { hasRecorded } from '../reports/baseline/baseline.ts';
 import { Stalled } from './enduring-client.ts';
-import { type Finding, findingText, type History, isLoss } from './history.ts';
+import { findingText, type History } from './history.ts';
 import type { LoadOptions, SoakResult } from './soak-types.ts';
 
 export class SoakVerdict {
@@ -31,38 +31,15 @@ export class SoakVerdict {
     return this.undecided === undefined && !this.#history.mayHaveLoss;
   }
 
-  /** Whether the baseline lacks it. The row of a case says nothing about the data of the soak. */
-  readonly counts = (finding: Finding): boolean => {
-    const { baseline } = this.#options;
-    const { requirement, consequence = 'state', difference, exchanges } = finding;
-    const isOfData = isLoss(finding) || ofAcknowledgedData.some((id) => id === requirement);
-    if (isOfData || !baseline || !requirement) return true;
+  readonly counts = (finding: Finding): boolean => countsInSoak(finding, this.#isRecorded);
 
-    const check = {
-      checkId: 'soak',
-      req: requirement,
-      diag: 'equals',
-      consequence,
-      ...(difference && { difference }),
-    };
-    return !hasRecorded(baseline, check, exchanges?.[0]?.[0]?.api);
-  };
-
+  /** Ends the history, and returns the outcome so far as text. */
   decide(): Pick<SoakResult, 'problems' | 'known' | 'durability' | 'undecided'> {
-    const all = [...this.#history.anomalies(), ...this.#history.findings].sort(
-      (a, b) => Number(isLoss(b)) - Number(isLoss(a)),
-    );
-    this.findings = all.filter(this.counts);
-    const { finalRead } = this.#history;
-    const isReadBack = finalRead.read > 0 && finalRead.unread === 0 && !all.some(isLoss);
-    const hasLoss = all.some((each) => isLoss(each) && !each.isUnreadable);
-    const undecided = this.undecided ?? (isReadBack ? undefined : 'not all records could be read again');
-    return {
-      problems: this.findings.map(findingText),
-      known: all.filter((each) => !this.counts(each)).map(findingText),
-      durability: hasLoss ? 'lost' : isReadBack ? 'kept' : 'unknown',
-      ...(undecided !== undefined && this.findings.length === 0 && { undecided }),
-    };
+    const history = this.#history;
+    const all = [...history.anomalies(), ...history.findings];
+    const outcome = soakOutcome(all, history.finalRead, this.undecided, this.#isRecorded);
+    this.findings = outcome.problems;
+    return { ...outcome, problems: outcome.problems.map(findingText), known: outcome.known.map(findingText) };
   }
 
   readonly noteUndecided = async (error: unknown): Promise<void> => {
@@ -91,6 +68,25 @@ export class SoakVerdict {
   blameResponse({ ending, message }: CaseEnded): void {
     if (ending.kind === 'unexpected') this.#blame(ending.diagnosis, message);
   }
+
+  readonly #isRecorded = ({
+    requirement,
+    consequence = 'state',
+    difference,
+    exchanges,
+  }: Finding): boolean => {
+    const { baseline } = this.#options;
+    if (!baseline || !requirement) return false;
+
+    const check = {
+      checkId: 'soak',
+      req: requirement,
+      diag: 'equals',
+      consequence,
+      ...(difference && { difference }),
+    };
+    return hasRecorded(baseline, check, exchanges?.[0]?.[0]?.api);
+  };
 
   /** Each symptom once. */
   #blame(symptom: string, problem: string): void {
