@@ -115,8 +115,11 @@ function roundsText(cases: Report['cases']): string | undefined {
   if (played.length === 0) return undefined;
 
   const counts = played.map(({ caseId, vacuity }) => `${vacuity.got.rounds} in ${caseId}`).join(', ');
-  const isTooFew = played.some(({ verdict, vacuity }) => verdict === 'pass' && vacuity.got.rounds === 1);
-  return `${counts}.${isTooFew ? ' One round is too few, because most bugs need several faults in a row.' : ''}`;
+  const cutShort = played.find(({ verdict, vacuity }) => verdict === 'pass' && vacuity.got.rounds === 1);
+  if (!cutShort) return `${counts}.`;
+
+  const which = played.length > 1 ? ` in ${cutShort.caseId}` : '';
+  return `${counts}. One round${which} is too few, because most bugs need several faults in a row.`;
 }
 
 /** Collects the remarks at the end of a run by their labels, such as `Data`, `Faults` and `Next`. */
