@@ -167,7 +167,9 @@ export class LaunchedCluster {
     );
     // A process closes its ports before the system reports its end.
     if (node instanceof NodeProcess && state === 'running' && node.isRunning) {
-      const listens = await unlessRefused(isListening(node.announced() ?? plan.listen));
+      // The ready line of a controller has no address for clients.
+      const address = (this.members.includes(member) && node.announced()) || plan.listen;
+      const listens = await unlessRefused(isListening(address));
       if (!listens) await endsWithin(node.ended!, endingMs);
     }
     await member.noteExit();
