@@ -39,18 +39,25 @@ const waitingWrites = 4;
 
 const highest = (times: readonly bigint[]): bigint => times.reduce((a, b) => (a > b ? a : b), 0n);
 
-/** Sends a request now. After the repair it passes the response to `note`, and closes the connection. */
-async function sendAndCollectLater<Name extends Api>(
-  { brokers, afterRepair }: Scene,
-  connection: Connection,
-  request: Request<Name>,
-  note: (response: Tree | undefined) => unknown = () => undefined,
-): Promise<void> {
-  await connection.send(request[0], request[1], request[2] as Tree);
+type Note = (response: Tree | undefined) => unknown;
+
+/** After the repair, passes the next response on the connection to `note`, and closes the connection. */
+function collectLater({ brokers, afterRepair }: Scene, connection: Connection, note: Note): void {
   afterRepair.push(async () => {
     note(await brokers.answerOn(connection, 2_000));
     await connection.close();
   });
+}
+
+/** Sends a request now, and collects its response after the repair. */
+async function sendAndCollectLater<Name extends Api>(
+  scene: Scene,
+  connection: Connection,
+  request: Request<Name>,
+  note: Note = () => undefined,
+): Promise<void> {
+  await connection.send(request[0], request[1], request[2] as Tree);
+  collectLater(scene, connection, note);
 }
 
 /**
@@ -90,8 +97,8 @@ export async function loseWithRequests(scene: Scene, how: Loss, ...nodes: number
 }
 
 /**
- * Sends a leader that cannot replicate a few writes that wait there until the fault ends. Whatever it then
- * acknowledges must stay.
+ * Sends a leader that cannot replicate a few writes that may wait there until the fault ends. Whatever it
+ * acknowledges, at once or then, must stay.
  */
 export async function leaveWaitingWrites(scene: Scene, leader: number, logs: Logs): Promise<void> {
   for (let count = 0; count < waitingWrites && logs.length > 0; count++) {
@@ -99,9 +106,16 @@ export async function leaveWaitingWrites(scene: Scene, leader: number, logs: Log
     if (connection === undefined) return;
 
     const batches = await scene.workload.plain.nextAll(logs, 1);
-    await sendAndCollectLater(scene, connection, produceAllRequest(batches, longTimeoutMs), (response) =>
-      noteProduced(batches, response, 'GUA-017'),
-    );
+    const [api, version, body] = produceAllRequest(batches, longTimeoutMs);
+    await connection.send(api, version, body as Tree);
+
+    const reply = await connection.receive(shortTimeoutMs);
+    if (reply.kind === 'timeout')
+      collectLater(scene, connection, (response) => noteProduced(batches, response, 'GUA-017'));
+    else {
+      if (reply.kind === 'answer') noteProduced(batches, reply.body, 'GUA-016');
+      await connection.close();
+    }
   }
 }
 
