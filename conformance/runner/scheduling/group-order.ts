@@ -126,13 +126,19 @@ export class GroupOrder {
   #withOpeningOrder(groups: readonly PlannedGroup[], startsSlowly: boolean): readonly PlannedGroup[] {
     if (!groups[0]?.isOpening || !groups[0].isBrief) return groups;
 
-    const isParallel = this.#pool.hasSeveralClusters && !startsSlowly;
-    const hasIsr = isClaimed('isr', this.#options.claims);
+    const { hasSeveralClusters } = this.#pool;
     const opening = groups.filter(({ isOpening }) => isOpening);
-    return [
-      ...openingOrder(opening, { isParallel, hasIsr }),
-      ...groups.filter(({ isOpening }) => !isOpening),
-    ];
+    const firstFault = opening.find(({ fault }) => fault);
+    const ordered = openingOrder(opening, {
+      isParallel: hasSeveralClusters && !startsSlowly,
+      isReadyForFault: hasSeveralClusters && firstFault !== undefined && this.#fitsFirstCluster(firstFault),
+      hasIsr: isClaimed('isr', this.#options.claims),
+    });
+    return [...ordered, ...groups.filter(({ isOpening }) => !isOpening)];
+  }
+
+  #fitsFirstCluster({ config, nodes, controllers, secured }: Group): boolean {
+    return this.#pool.first.isReadyFor(config, nodes, controllers, secured);
   }
 
   /**
@@ -143,12 +149,8 @@ export class GroupOrder {
     groups: readonly PlannedGroup[],
     begun: PlannedGroup | undefined,
   ): readonly PlannedGroup[] {
-    const { first, hasSeveralClusters } = this.#pool;
-    if (!begun || !hasSeveralClusters || !groups.includes(begun)) return groups;
-    const { config, nodes, controllers, secured } = groups[0]!;
+    if (!begun || !this.#pool.hasSeveralClusters || !groups.includes(begun)) return groups;
     const fitBoth = sizeOf(begun) + sizeOf(groups[0]!) <= this.#jobs;
-    return !fitBoth || first.isReadyFor(config, nodes, controllers, secured)
-      ? groups
-      : [...new Set([begun, ...groups])];
+    return !fitBoth || this.#fitsFirstCluster(groups[0]!) ? groups : [...new Set([begun, ...groups])];
   }
 }

@@ -41,7 +41,7 @@ test('a run begins with the sequence, which stays on its cluster until a fault f
   expect(await logOf('isolated')).toMatch(/^cluster isolated cluster stopped /);
 });
 
-test('after a slow start the short tests come first, and leave their cluster to the sequence', async () => {
+test('on the only cluster the short tests come first, and leave their cluster to the sequence', async () => {
   const plan = (cases) => [
     { cases: cases.slice(0, 1), isBrief: true, isOpening: true },
     { cases, isBrief: false },
@@ -52,9 +52,11 @@ test('after a slow start the short tests come first, and leave their cluster to 
 });
 
 test.each([
-  [true, 'first short second rounds'],
-  [false, 'first rounds short second'],
-])('on several clusters with hasIsr=%s the opening is: %s', (hasIsr, expected) => {
+  [{ isParallel: true, hasIsr: true }, 'first short second rounds'],
+  [{ isParallel: true, hasIsr: false }, 'first rounds short second'],
+  [{ isParallel: false, isReadyForFault: true }, 'first short rounds second'],
+  [{ isParallel: false, isReadyForFault: false }, 'short first rounds second'],
+])('with %j the opening is: %s', (facts, expected) => {
   const group = (name, more, id = name) => ({ name, config: {}, cases: [{ id }], ...more });
   const groups = [
     group('rounds', {}, faultRounds),
@@ -62,7 +64,7 @@ test.each([
     group('first', { fault: coreFaults[0] }),
     group('second', { fault: coreFaults[1] }),
   ];
-  const order = openingOrder(groups, { isParallel: true, hasIsr });
+  const order = openingOrder(groups, facts);
   expect(order.map(({ name }) => name).join(' ')).toBe(expected);
 });
 

@@ -78,18 +78,21 @@ function withoutLongWaits<Each extends OpeningGroup>(group: Each): Each[] {
 interface OpeningFacts {
   /** Clusters start quickly and side by side. */
   readonly isParallel: boolean;
+  /** The first fault can run at once on the cluster that has started, and another cluster could replace it. */
+  readonly isReadyForFault: boolean;
   readonly hasIsr: boolean;
 }
 
 /**
  * Orders the first groups of a run with a time limit. Where clusters start quickly and side by side, the long
- * faults begin at once. Otherwise the short tests and a failover come first, and only one fault precedes the
- * rounds, which keep their cluster for long. Without an ISR the rounds find more than the sequence does, so
- * they begin beside its first fault.
+ * faults begin at once. Otherwise only the short tests, a failover and one fault precede the rounds, which
+ * keep their cluster for long. That fault comes first if the running cluster is ready for it, because on a
+ * busy machine the short tests leave it too little time. Without an ISR the rounds find more than the
+ * sequence does, so they begin beside its first fault.
  */
 export function openingOrder<Each extends OpeningGroup>(
   all: readonly Each[],
-  { isParallel, hasIsr }: OpeningFacts,
+  { isParallel, isReadyForFault, hasIsr }: OpeningFacts,
 ): Each[] {
   const groups = isParallel ? all : all.flatMap(withoutLongWaits);
   const withCase = (caseId: string): Each[] => groups.filter(({ cases }) => cases[0]?.id === caseId);
@@ -100,7 +103,7 @@ export function openingOrder<Each extends OpeningGroup>(
 
   const early = isParallel
     ? [...first, ...failover, ...(hasIsr ? [] : rounds), ...short, ...faults.slice(1, faultsBeforeRounds)]
-    : [...short, ...failover, ...first];
+    : [...(isReadyForFault ? first : []), ...short, ...failover, ...first];
   // Cases that aim at one rule find more bugs in a second than the last faults do.
   const aimed = groups.filter(({ fault }) => !fault);
   const further = faults.slice(0, faultsBeforeRounds + 1);

@@ -52,6 +52,10 @@ export interface RunOutcome {
 const slowStartShare = 0.12;
 const shortRunMs = 300_000;
 
+/** Whether the group is the short tests of the opening, or the fault that precedes them on their cluster. */
+const passesFirstClusterOn = (group: PlannedGroup, place: number): boolean =>
+  group.isOpening === true && (group.shared ? !group.isWaiting : place === 0 && group.fault !== undefined);
+
 export class Run {
   readonly #options: RunOptions;
   readonly #record: RunRecord;
@@ -196,11 +200,11 @@ export class Run {
 
     this.#startsSlowly = subject.clock === 'real' && performance.now() > slowStartShare * endMs;
 
-    const tasks = this.#order.afterFirstStart(groups, begin, this.#startsSlowly).map((group) => ({
+    const tasks = this.#order.afterFirstStart(groups, begin, this.#startsSlowly).map((group, place) => ({
       ...this.#taskOf(group, async (host) => await this.#runGroup(host, group)),
       fits: (host: ClusterHost) => this.#needsNoStart(host, group),
       keepsPlace: group.isOpening === true,
-      runsAlone: this.#startsSlowly && group.isOpening === true && group.shared && !group.isWaiting,
+      runsAlone: this.#startsSlowly && passesFirstClusterOn(group, place),
       isUrgent: group.isBrief && group.cases.some(isRestartOrWipe),
       isDone: () => group.cases.every(({ id }) => this.#isTaken(id)),
     }));
