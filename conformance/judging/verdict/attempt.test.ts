@@ -54,6 +54,16 @@ describe('exit codes', () => {
     }
   });
 
+  test.each([
+    ['isolated', 'pass', 0],
+    ['isolated', 'untestable', 2],
+    ['slow-link', 'pass', 2],
+  ] as const)('without a killed leader, %s with %s gives exit code %i', (situation, verdict, exitCode) => {
+    const cases = [result(verdict, { caseId: 'situations/links', axes: { situation } })];
+    const leftOut = { reason: '--budget 120s', cases: [], requirements: ['GUA-013'] } as never;
+    expect(exitOf({ cases, summary: { leftOut } }, [], {}).exitCode).toBe(exitCode);
+  });
+
   test('an unused capability makes the result undecided only if it was claimed', () => {
     expect(assess({ cases: [result('untestable', { claimedNotExercised: true })] }).exitCode).toBe(2);
     expect(

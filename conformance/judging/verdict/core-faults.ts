@@ -29,13 +29,16 @@ export interface CoreFault {
   readonly tests: readonly FeatureId[];
 }
 
+/** The first fault. Its test passes only if another broker takes over from the leader. */
+export const isolatedLeader: CoreFault = {
+  name: 'isolated leader',
+  caseId: 'situations/links',
+  situation: 'isolated',
+  tests: ['fencing', 'replication', 'leader-and-isr', 'compaction'],
+};
+
 export const coreFaults: readonly CoreFault[] = [
-  {
-    name: 'isolated leader',
-    caseId: 'situations/links',
-    situation: 'isolated',
-    tests: ['fencing', 'replication', 'leader-and-isr', 'compaction'],
-  },
+  isolatedLeader,
   {
     name: 'stopped broker',
     caseId: 'situations/stop',

@@ -4,6 +4,7 @@ import { isOwnCase } from '../../../case.ts';
 import { realLibrary } from '../../../testkit/emulated-clients/columns.ts';
 import { hasFailed } from '../../attempts.ts';
 import { type CaseResult, caseName } from '../../result.ts';
+import { isolatedLeader, playsFault } from '../core-faults.ts';
 import { isKnownFailure } from '../exit-code.ts';
 import { isSkipped, provesClaim } from '../first-tests.ts';
 import type { FeatureResult } from './features.ts';
@@ -41,6 +42,7 @@ export function exitOf(run: RunFacts, features: readonly FeatureResult[], demand
   const unread = cases.find((each) => hasFailed(each) && each.claimedNotExercised && each.whyUnread);
   const isSkippedFailover = ({ caseId, verdict }: CaseResult): boolean =>
     caseId === 'guarantees/killed-leader' && verdict === 'untestable';
+  const hasReplacedLeader = cases.some((each) => each.verdict === 'pass' && playsFault(each, isolatedLeader));
   const wantsRealClients = header?.invocation?.argv?.includes('--real-clients');
 
   // The first row with a reason decides.
@@ -71,7 +73,7 @@ export function exitOf(run: RunFacts, features: readonly FeatureResult[], demand
       2,
       leftOut?.requirements.includes('GUA-013') &&
         (tests('could not test a failover', isSkippedFailover) ??
-          `${leftOut.reason} ended before any test of a failover had finished`),
+          (!hasReplacedLeader && `${leftOut.reason} ended before any test of a failover had finished`)),
     ],
     [
       2,
