@@ -78,7 +78,9 @@ function withoutLongWaits<Each extends OpeningGroup>(group: Each): Each[] {
 interface OpeningFacts {
   /** Clusters start quickly and side by side. */
   readonly isParallel: boolean;
-  /** The first fault can run at once on the cluster that has started, and another cluster could replace it. */
+  /**
+   * The first fault can run at once on the cluster that has started, and another cluster could replace it.
+   */
   readonly isReadyForFault: boolean;
   readonly hasIsr: boolean;
 }
