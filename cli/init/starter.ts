@@ -31,6 +31,8 @@ waits:
 
 const waitsAdvice =
   'Cases expect retention and compaction within 10 s. Shorten the intervals of your broker, or change "waits" in the subject file.';
+const timersAdvice =
+  'A fault lasts until the timers of your nodes have expired. Set their session timeout and replica lag time to about 5 s.';
 
 const reference = `"$KTCK_NODEJS" "$KTCK_CLI" reference \\
   --config log.initial.task.delay.ms=500 --config log.retention.check.interval.ms=500 --config log.cleaner.backoff.ms=500`;
@@ -93,11 +95,15 @@ for peer in $(echo "$KTCK_NODES_PEER" | tr , ' '); do set -- "$@" --controller "
 # A node that tells the others its address must name its proxy, or their requests bypass a cut link.
 set -- "$@" --config controller.listener.names=CONTROLLER \\
   --config "advertised.listeners=CONTROLLER://127.0.0.1:$KTCK_ADVERTISED_PORT_PEER"
+# A fault lasts until the timers of the nodes have expired, so short timers let a run test more faults.
+set -- "$@" --config broker.heartbeat.interval.ms=250 --config broker.session.timeout.ms=4000 \\
+  --config replica.lag.time.max.ms=5000 --config group.initial.rebalance.delay.ms=0 \\
+  --config offsets.topic.num.partitions=3 --config transaction.state.log.num.partitions=3
 exec ${reference} \\
   --combined --node-id "$KTCK_NODE_ID" --port "$KTCK_PORT_CLIENT" --data "$KTCK_DATA_DIR" \\
   --cluster-id "$KTCK_CLUSTER_ID" "$@"
 `,
-  advice,
+  advice: `${advice}\n${timersAdvice}`,
 };
 
 export const sharedStorageStarter: Starter = {
