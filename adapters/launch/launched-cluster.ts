@@ -17,28 +17,24 @@ import {
   SubjectUnavailable,
 } from '../../conformance/driver/subject/operations.ts';
 import { tryToRemove } from '../../reference/hosts/node/launch/remove-directory.ts';
-import { endsWithin } from '../common/ends-within.ts';
 import { Links } from '../common/links.ts';
-import { Refused, Unsupported } from '../common/subject.ts';
-import { type Routing, routed, targetOf } from '../tcp/address-mapping.ts';
-import { isListening, metadataAt, reachAll } from '../tcp/discover.ts';
+import { Refused } from '../common/subject.ts';
+import { type Routing, routed } from '../tcp/address-mapping.ts';
+import { isListening, reachAll } from '../tcp/discover.ts';
 import { permittedAddresses } from '../tcp/tcp-adapter.ts';
-import { hostAndPort, isLoopback, type TcpAddress } from '../tcp/tcp-address.ts';
+import { hostAndPort, type TcpAddress } from '../tcp/tcp-address.ts';
 import { allEnded, BackingMembers } from './backing-members.ts';
+import { BrokerIdentities } from './broker-identities.ts';
 import { ClusterMember, type Surroundings } from './cluster-member.ts';
-import { type ClusterPlan, type PlanRequest, planCluster, takeFreeId } from './cluster-plan.ts';
+import { type ClusterPlan, type PlanRequest, planCluster } from './cluster-plan.ts';
 import { CommandedNode } from './commanded-node.ts';
+import { ExitDetection } from './exit-detection.ts';
 import type { ActiveFault } from './faults/active-fault.ts';
 import { type Config, hasKafkaPeers, statedAddresses } from './launch-options.ts';
-import { NodeProcess } from './node-process.ts';
-import { exitOf } from './own-node.ts';
 import { type AwaitedNode, becomesHealthy, untilReady } from './readiness.ts';
 
 /** When all nodes stop at once, each may time out waiting for another one to take over. */
 const discardMs = 1_000;
-const probeTimeoutMs = 500;
-/** The time that a process which no longer listens gets to end. */
-const endingMs = 3_000;
 
 export interface ClusterRequest extends PlanRequest, Surroundings, Routing {
   readonly config: Config;
@@ -60,9 +56,9 @@ export class LaunchedCluster {
   readonly exits: NodeExit[] = [];
   /** With `oneAddress`, the broker that Metadata names. `brokers` then has the nodes behind it. */
   shownBroker: NodeAddress | undefined;
+  readonly #identities: BrokerIdentities;
+  readonly #exitDetection: ExitDetection;
   #brokers: readonly NodeAddress[] = [];
-  /** The cluster id that each broker had when the cluster became ready. */
-  readonly #clusterIds = new Map<ClusterMember, string | undefined>();
   /** How long the nodes took until they were ready. */
   #startMs = 0;
   /** The nodes whose `startNode` has not returned. Only that call reports their failure. */
@@ -89,6 +85,8 @@ export class LaunchedCluster {
       advertised ? [{ from: advertised, to: listen }] : [],
     );
     this.routing = { allowRemote, connectTo: [...connectTo, ...ofMembers] };
+    this.#identities = new BrokerIdentities(this.members, request.options, this.routing);
+    this.#exitDetection = new ExitDetection(this.members, request.login, this.routing);
   }
 
   /**
@@ -141,57 +139,19 @@ export class LaunchedCluster {
 
   /** Returns how the node has ended, with the line of its output that says why; `undefined` while it runs. */
   async exitOf(id: number): Promise<string | undefined> {
-    const member = this.member(id);
-    await this.#awaitExitReport(member, async () => await this.#answers(member, probeTimeoutMs));
-    await member.noteExit();
-    return await exitOf(member.node);
+    return await this.#exitDetection.exitOf(this.member(id));
   }
 
   /** Adds to `exits` each node that has ended, even if that has not been reported yet. */
   async settleExits(): Promise<void> {
-    await Promise.all(this.#nodes.map(async (member) => await this.#settleExit(member)));
-  }
-
-  /**
-   * Notes the exit of the node, if it has ended or is ending. A silent broker counts as running, so that no
-   * stop is delayed for long.
-   */
-  async #settleExit(member: ClusterMember): Promise<void> {
-    const { node, plan, state } = member;
-    const unlessRefused = async (asking: Promise<boolean>): Promise<boolean> =>
-      !(await endsWithin(asking, probeTimeoutMs)) || (await asking);
-
-    await this.#awaitExitReport(
-      member,
-      async () => await unlessRefused(this.#answers(member, 2 * probeTimeoutMs)),
-    );
-    // A process closes its ports before the system reports its end.
-    if (node instanceof NodeProcess && state === 'running' && node.isRunning) {
-      // The ready line of a controller has no address for clients.
-      const address = (this.members.includes(member) && node.announced()) || plan.listen;
-      const listens = await unlessRefused(isListening(address));
-      if (!listens) await endsWithin(node.ended!, endingMs);
-    }
-    await member.noteExit();
-  }
-
-  /** Gives the wait command of a broker time to report an exit, unless the broker seems to run. */
-  async #awaitExitReport(member: ClusterMember, seemsToRun: () => Promise<boolean>): Promise<void> {
-    const { node, state, isIsolated } = member;
-    const shouldAnswer = state === 'running' && !isIsolated && this.members.includes(member);
-    if (node instanceof CommandedNode && shouldAnswer) await node.awaitExitUnless(seemsToRun);
-  }
-
-  async #answers({ address }: ClusterMember, timeoutMs: number): Promise<boolean> {
-    const endpoint = routed({ ...address, ...this.request.login }, this.routing);
-    return await metadataAt(endpoint, timeoutMs).then(Boolean, () => false);
+    await Promise.all(this.#nodes.map(async (member) => await this.#exitDetection.settle(member)));
   }
 
   async stopNode(id: number, how: 'clean' | 'kill'): Promise<{ bySignal: boolean }> {
     const member = this.member(id);
     const settleAndStop = async (): Promise<{ bySignal: boolean }> => {
       // The kill of a process must meet its moment.
-      if (how === 'clean' || member.node instanceof CommandedNode) await this.#settleExit(member);
+      if (how === 'clean' || member.node instanceof CommandedNode) await this.#exitDetection.settle(member);
       return await member.stop(how);
     };
 
@@ -322,8 +282,8 @@ export class LaunchedCluster {
     const ready = this.members.map(async (member) => {
       const { node, plan } = member;
       const lack: AwaitedNode['lack'] = (brokers, clusterId) => {
-        this.#clusterIds.set(member, clusterId);
-        return this.#whyIncomplete(brokers);
+        this.#identities.noteClusterId(member, clusterId);
+        return this.#identities.whyIncomplete(brokers);
       };
       const awaited = {
         node,
@@ -352,34 +312,6 @@ export class LaunchedCluster {
     await broker.start(config);
   }
 
-  /**
-   * Says how many brokers the Metadata of a new cluster names, if they are too few. Throws if they are
-   * enough, but the address of a member is not among them. With `oneAddress` it only requires exactly one
-   * broker.
-   */
-  #whyIncomplete(brokers: readonly NodeAddress[]): string | undefined {
-    const { length: size } = this.members;
-    if (this.request.options.oneAddress)
-      return brokers.length === 1 ? undefined : `names ${brokers.length} brokers despite topology.oneAddress`;
-
-    const hint =
-      brokers.length === 1 ? '. If clients see all nodes as one broker, set topology.oneAddress' : '';
-    if (brokers.length < size) return `names ${brokers.length} of ${size} brokers${hint}`;
-
-    const missing = this.members.find(
-      (member) =>
-        (size > 1 || member.plan.advertised) && brokerOf(member, brokers, this.routing) === undefined,
-    );
-    if (missing === undefined) return undefined;
-    const { nodeId, listen, advertised = listen } = missing.plan;
-    throw new Refused(
-      'START_REFUSED',
-      `Node ${nodeId} should serve clients at ${hostAndPort(advertised)}, but Metadata names ` +
-        `${brokers.map(hostAndPort).join(', ')}. Each node must advertise its KTCK_LISTEN to clients, ` +
-        'or the address that is stated as "advertised" under topology.members.',
-    );
-  }
-
   /** Checks that the brokers in Metadata can be reached, and gives the members their ids and addresses. */
   async #recordBrokers(brokers: readonly NodeAddress[]): Promise<void> {
     const { members } = this;
@@ -390,30 +322,10 @@ export class LaunchedCluster {
       return;
     }
 
-    for (const member of members) member.address = brokerOf(member, brokers, this.routing) ?? brokers[0]!;
-    this.#avoidIdsOf(brokers);
+    for (const member of members) member.address = this.#identities.brokerOf(member, brokers) ?? brokers[0]!;
+    this.#identities.avoidIdsOf(brokers, this.backing, this.links !== undefined);
     this.#brokers =
       members.length === 1 ? brokers : members.map(({ address }) => address).sort((a, b) => a.id - b.id);
-  }
-
-  /**
-   * Gives another id to a controller or to ZooKeeper if a broker has the same. Throws if requests or proxies
-   * need the original id.
-   */
-  #avoidIdsOf(brokers: readonly NodeAddress[]): void {
-    const { nodes, zookeeper } = this.backing;
-    const taken = new Set([...brokers, ...nodes.map(({ address }) => address)].map(({ id }) => id));
-    for (const member of nodes.filter(({ address }) => brokers.some(({ id }) => id === address.id))) {
-      const needsItsId = this.links || (this.request.options.kraft && member !== zookeeper);
-      if (needsItsId) {
-        const why = `Metadata names a broker ${member.address.id}, but ktck has given this id to a controller or to ZooKeeper`;
-        throw new Refused(
-          'START_REFUSED',
-          `${why}. Use KTCK_NODE_ID, or state the ids under topology.members.`,
-        );
-      }
-      member.address = { ...member.address, id: takeFreeId(taken) };
-    }
   }
 
   /**
@@ -424,10 +336,10 @@ export class LaunchedCluster {
     const { node, plan, address } = member;
     const isAlone = this.isOneCommand || this.members.length + this.backing.nodes.length === 1;
     const lack: AwaitedNode['lack'] = (brokers, clusterId) => {
-      if (this.shownBroker) return this.#whyIncomplete(brokers);
+      if (this.shownBroker) return this.#identities.whyIncomplete(brokers);
       if (isAlone) return brokers.length < this.#brokers.length ? 'lacks some of its brokers' : undefined;
 
-      const fault = this.#identityFault(member, brokers, clusterId);
+      const fault = this.#identities.faultAfterRestart(member, brokers, clusterId);
       this.isSpent ||= fault !== undefined;
       if (fault) throw fault;
       return brokers.some(({ id }) => id === address.id) ? undefined : `lacks broker ${address.id}`;
@@ -448,34 +360,6 @@ export class LaunchedCluster {
     member.state = 'running';
     member.isWiped = false;
     return undefined;
-  }
-
-  /** Returns the error for a restarted node whose Metadata shows another cluster, or another broker id. */
-  #identityFault(
-    member: ClusterMember,
-    brokers: readonly NodeAddress[],
-    clusterId: string | undefined,
-  ): Error | undefined {
-    const { address, isWiped } = member;
-    const [formerId, ...differing] = new Set(this.#clusterIds.values());
-    const hasOtherId = formerId && clusterId && differing.length === 0 && clusterId !== formerId;
-    // A node that has its data and its peers only reports a wrong id. That must not end every case with a
-    // fault.
-    if (hasOtherId && this.members.length > 1 && (isWiped || brokers.length === 1))
-      return new Refused(
-        'OTHER_CLUSTER_ID',
-        `a node has another cluster id in Metadata after ${isWiped ? 'the loss of its disk' : 'its restart'}`,
-      );
-
-    const others = brokers.filter(({ id }) => id !== address.id);
-    if (!brokerOf(member, others, this.routing)) return undefined;
-    if (isWiped)
-      return new Unsupported(
-        'wipe',
-        'a node that has lost its disk returns with a new broker id; remove wipe from the subject file',
-      );
-    if (others.length < brokers.length) return undefined;
-    return new Refused('OTHER_BROKER_ID', 'a node has another broker id in Metadata after its restart');
   }
 
   /** Stops and wipes all brokers and controllers, with the reset command if there is one. */
@@ -499,22 +383,6 @@ export class LaunchedCluster {
     await resettable[0]?.reset();
     for (const node of resettable) await node.forget();
   }
-}
-
-/** The broker that is reached at the address of the member. Names of this machine count as one. */
-function brokerOf(
-  { plan, node }: ClusterMember,
-  brokers: readonly NodeAddress[],
-  routing: Routing,
-): NodeAddress | undefined {
-  const listen = node.announced() ?? plan.listen;
-  const ports = [listen.port, plan.advertisedPorts.client];
-  const isSameHost = (host: string): boolean =>
-    host === listen.host || (isLoopback(host) && isLoopback(listen.host));
-  const found = brokers
-    .map((broker) => ({ broker, ...targetOf(broker, routing) }))
-    .filter(({ host, port }) => isSameHost(host) && ports.includes(port));
-  return (found.find(({ host }) => host === listen.host) ?? found[0])?.broker;
 }
 
 /**
