@@ -187,3 +187,15 @@ test.each(everyNth(2, loose))(
     await expectViolated('WIRE-024', `protocol/similar-${name}`, { kind: [kind] }, mistake);
   },
 );
+
+test('two names that are taken for one hide no later spelling', limits, async () => {
+  const [definition] = await loadCases(['protocol/similar-security-names']);
+  const loosely = comparingLoosely(/^match$/, (name) => name.toLowerCase().trimEnd());
+  const subject = withChangedMessages(await openSimulated(allProfiles), [loosely]);
+  const running = simRun(subject, [{ ...definition, axes: { kind: ['client-id'] } }]);
+  const { results } = await running.finally(() => subject.stop());
+  expect(results[0].checks.filter(isViolation).map(({ message }) => message)).toEqual([
+    expect.stringContaining('with lower case'),
+    expect.stringContaining('with a trailing space'),
+  ]);
+});

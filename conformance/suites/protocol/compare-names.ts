@@ -95,16 +95,23 @@ export async function compareNames(context: CaseContext, noun: string, kind: Kin
   requireApis(client, kind.apis);
   const values = await kind.open(context);
 
+  // A confusion may change or delete the original name, so the next spelling gets a new one.
+  let stem = '';
   // `topicName` notes its names for deletion, so it gets only those that are valid for topics.
   const named = (end: string): string =>
-    spellings === asciiSpellings ? topicName(end) : `${topicName()}-${end}`;
-  const original = named(spellings.original);
-  if (!(await values.write(original, originalValue)))
-    untestable(`the subject refuses the ${noun} ${original}`);
-  const stored = await client.within(thresholds.metadataMs, async () => await values.read(original), Boolean);
+    spellings === asciiSpellings ? topicName(`${stem}${end}`) : `${topicName()}-${stem}${end}`;
+  const compareWith = async (end: string): Promise<string | undefined> =>
+    await confusionOf(context, kind, values, [named(spellings.original), named(end)]);
+  const storesOriginal = async (): Promise<boolean> => {
+    const original = named(spellings.original);
+    if (!(await values.write(original, originalValue)))
+      untestable(`the subject refuses the ${noun} ${original}`);
+    const read = async (): Promise<number> => await values.read(original);
+    return (await client.within(thresholds.metadataMs, read, Boolean)) === originalValue;
+  };
 
   // Other cases report a broker that stores nothing, or ignores this name altogether.
-  if (stored !== originalValue || (await confusionOf(context, kind, values, [original, named('unrelated')])))
+  if (!(await storesOriginal()) || (await compareWith('unrelated')))
     untestable(`the subject does not keep even unrelated ${noun}s apart`);
 
   for (const [difference, end] of Object.entries(spellings.similar)) {
@@ -113,10 +120,13 @@ export async function compareNames(context: CaseContext, noun: string, kind: Kin
       continue;
     }
 
-    const confusion = await confusionOf(context, kind, values, [original, named(end)]);
+    const confusion = await compareWith(end);
     const what = `the ${noun}s "…${spellings.original}" and "…${end}", with ${difference}`;
-    expect('WIRE-024', confusion, `confusion of ${what}`, { message: `${what}: ${confusion}` })
-      .isAbsent()
-      .orStop();
+    expect('WIRE-024', confusion, `confusion of ${what}`, { message: `${what}: ${confusion}` }).isAbsent();
+    if (confusion === undefined) continue;
+
+    stem += 'x';
+    if (!(await storesOriginal()))
+      return leaveOut(`the spellings after "…${end}", for lack of a new ${noun}`);
   }
 }
