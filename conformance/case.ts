@@ -160,6 +160,8 @@ export interface OpenEnded {
   readonly leftMs: (() => number) | undefined;
   /** Without a budget it plays at least so many rounds, however long they take. */
   readonly leastRounds?: number | undefined;
+  /** The number of the round with which it begins, from 1. A crash has ended the round before it. */
+  readonly firstRound: number;
   /** The real time until `--budget` ends the run. */
   runLeftMs(): number;
   /** The number of violations that the checker of acknowledged data has found so far. */
@@ -172,6 +174,8 @@ export interface OpenEnded {
   noteLate(wait: { readonly requirement: string; readonly text: string }): () => void;
   /** The case sets it. The report gets it if that checker fails the case. */
   scenario?: { readonly model: string };
+  /** The case sets it while further rounds remain. After a crash they go on with this one, on a new cluster. */
+  nextRound?: number | undefined;
 }
 
 /** The argument of a case's `run`: a client, the cluster, `expect`, and seeded names and random numbers. */

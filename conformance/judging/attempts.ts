@@ -31,9 +31,10 @@ export function attemptOf(result: Attempt): Attempt {
 export const attemptsOf = (result: CaseResult): Attempt[] =>
   [result, ...(result.otherAttempts ?? [])].sort((a, b) => a.attempt - b.attempt);
 
-/** Whether the case has also passed. */
+/** Whether the case has also passed. Rounds of faults that go on after a crash do not repeat its round. */
 export const isIntermittent = ({ verdict, otherAttempts = [] }: CaseResult): boolean =>
-  verdict !== 'pass' && otherAttempts.some((each) => each.verdict === 'pass');
+  verdict !== 'pass' &&
+  otherAttempts.some((each) => each.verdict === 'pass' && each.firstRound === undefined);
 
 /** An attempt that was ended for the sake of another case is of no interest. */
 export const isNoteworthy = ({ verdict, ending }: Attempt): boolean =>

@@ -155,6 +155,7 @@ export const attemptFields = [
   'ending',
   'exchange',
   'disturbance',
+  'firstRound',
 ] as const;
 
 /** Evidence for a result. The bytes are in the file `path` below the report's folder. */
@@ -273,6 +274,8 @@ export interface CaseResult {
   readonly leftOut?: readonly string[];
   /** An election or a stall during the attempt that the case had not caused. */
   readonly disturbance?: string;
+  /** The round of faults, from 1, with which the attempt has gone on after a crash in the attempt before it. */
+  readonly firstRound?: number;
   /** Why acknowledged data could not be read back. */
   readonly whyUnread?: string;
   /** Over all attempts. Absent if there was no final read. */

@@ -25,12 +25,15 @@ export function attemptText(attempt: Attempt): string {
   return why === undefined ? word : `${word} (${why}${meanwhile})`;
 }
 
+const attemptTitle = ({ attempt, firstRound }: Attempt): string =>
+  `Attempt ${attempt}${firstRound === undefined ? '' : `, from round ${firstRound} on a new cluster`}`;
+
 /**
  * One line for each attempt that does not count, and one for a failure of the run that this one continues.
  */
 export const otherAttemptLines = ({ otherAttempts = [], replaces }: CaseResult): string[] => [
   ...(replaces ? [`Before --continue: ${attemptText(replaces)}`] : []),
-  ...otherAttempts.filter(isNoteworthy).map((each) => `Attempt ${each.attempt}: ${attemptText(each)}`),
+  ...otherAttempts.filter(isNoteworthy).map((each) => `${attemptTitle(each)}: ${attemptText(each)}`),
 ];
 
 export const repeatedTitle = 'Flaky tests, which passed on a retry';

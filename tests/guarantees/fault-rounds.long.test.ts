@@ -4,11 +4,13 @@ import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { drawRoundGroups, outdatedVoter, roundValues } from '../../conformance/faults/rounds/round.ts';
+import { failedChecks, isIntermittent } from '../../conformance/judging/attempts.ts';
 import { faultsText } from '../../conformance/judging/timeline/fault-counts.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { faultRounds, majorities } from '../../conformance/properties/models/fault-rounds.ts';
 import { roundsCase, savedCase } from '../../conformance/properties/scenarios/model-case.ts';
+import { otherAttemptLines } from '../../conformance/reports/attempts-text.ts';
 import { selectCases } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
@@ -216,6 +218,48 @@ test('the rounds go on after lost records, and find a second bug', async () => {
     response: (body) => (hasStopped() && body.groups ? forget(body) : body),
   }));
   expect(failed.sort()).toEqual(['ACK-002', 'GRP-022']);
+});
+
+/** Plays four rounds. A node is found dead before the second one, and `limitationOf` can depend on that. */
+async function runWithCrash(limitationOf, options = {}) {
+  const inner = await openSimulated(isrClaims, '?brokers=3&combined', seed);
+  let [cuts, hasCrashed] = [0, false];
+  const call = async (name, args) => {
+    if (name === 'link.set' && args.isCut) cuts++;
+    if (name !== 'node.alive' || cuts === 0 || hasCrashed) return await inner.call(name, args);
+    hasCrashed = true;
+    return { ok: { alive: false } };
+  };
+  const subject = withLimitations({ ...inner, call }, [limitationOf(() => hasCrashed)], 3);
+  const select = ['properties/fault-rounds[form=short]'];
+  const { results } = await simRun(
+    subject,
+    [roundsCase(onThree)],
+    {},
+    { claims: isrClaims, select, ...options },
+  );
+  return results[0];
+}
+
+test('the rounds go on after a crash, on a new cluster, and find a second bug', async () => {
+  const request = (sent, hasCrashed) => (hasCrashed() ? { ...sent, body: { ...sent.body, acks: 1 } } : sent);
+  const result = await runWithCrash((hasCrashed) => ({
+    apis: ['Produce'],
+    request: (sent) => request(sent, hasCrashed),
+  }));
+  expect(result.verdict).toBe('crash');
+  expect(failedChecks(result).map(({ req }) => req)).toContain('ACK-002');
+});
+
+test('rounds that pass after a crash neither clear it nor make it intermittent', async () => {
+  const result = await runWithCrash(() => ({ apis: [] }));
+  expect([result.verdict, isIntermittent(result)]).toEqual(['crash', false]);
+  expect(otherAttemptLines(result)).toEqual(['Attempt 2, from round 3 on a new cluster: passed']);
+});
+
+test('with --fail-fast a crash ends the rounds', async () => {
+  const { verdict, otherAttempts } = await runWithCrash(() => ({ apis: [] }), { failFast: true });
+  expect([verdict, otherAttempts]).toEqual(['crash', undefined]);
 });
 
 test('a fenced write counts if it is accepted only once', async () => {

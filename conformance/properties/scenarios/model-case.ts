@@ -193,7 +193,8 @@ function medianInterval(timesMs: readonly number[]): number {
  */
 async function playRounds(context: CaseContext, model: Model): Promise<void> {
   const { client, axis, evidence, openEnded } = context;
-  const steps = roundsOf(context, model);
+  const firstRound = openEnded?.firstRound ?? 1;
+  const steps = roundsOf(context, model).slice(firstRound - 1);
   const timesMs: number[] = [];
   let hasEnded = false;
   let hasWrongData = false;
@@ -218,8 +219,10 @@ async function playRounds(context: CaseContext, model: Model): Promise<void> {
   };
   const beforeStep = (index: number): void => {
     if (index > 0) evidence('rounds');
-    if (openEnded && !hasWrongData)
-      openEnded.scenario = scenarioOf(model, steps.slice(0, hasEnded ? index : index + 1));
+    if (!openEnded) return;
+
+    openEnded.nextRound = hasEnded || index + 1 >= steps.length ? undefined : firstRound + index + 1;
+    if (!hasWrongData) openEnded.scenario = scenarioOf(model, steps.slice(0, hasEnded ? index : index + 1));
   };
   const noteEnd = async (): Promise<boolean> => {
     hasEnded = await isOver();

@@ -34,6 +34,8 @@ export interface Planned {
   readonly isWorkload?: boolean;
   /** See overdue-states.ts. */
   readonly needsFullWaits?: boolean;
+  /** For rounds of faults that go on after a crash. */
+  readonly firstRound?: number | undefined;
 }
 
 export interface FinishedAttempt extends Planned, Suspected {
@@ -45,6 +47,15 @@ export interface FinishedAttempt extends Planned, Suspected {
   readonly leavesFault: boolean;
   /** Present if it has kept its topics. */
   readonly kept: DataAttempt | undefined;
+  /** The first round of faults that it has not begun, if any remain. */
+  readonly nextRound: number | undefined;
+}
+
+interface Execution {
+  readonly executed: Executed;
+  readonly recorder: Recorder;
+  readonly data: DataAttempt;
+  readonly nextRound: number | undefined;
 }
 
 /** Objects that all cases of a run share. */
@@ -100,7 +111,7 @@ export class CaseAttempts {
    * nothing, it throws. After an interruption it records only an attempt with wrong data.
    */
   async #attempt(host: ClusterHost, planned: Planned, setting: Setting): Promise<FinishedAttempt> {
-    const { definition, axis } = planned;
+    const { definition, axis, firstRound } = planned;
     const { place, given, cutOff } = setting;
     const { options, record, underWay } = this.#parts;
     const { seed, claims, listener } = options;
@@ -112,7 +123,7 @@ export class CaseAttempts {
 
     const beganMs = performance.now();
     const startedAt = record.elapsedMs;
-    const { executed, recorder, data } = await this.#execute(host, planned, setting, attempt);
+    const { executed, recorder, data, nextRound } = await this.#execute(host, planned, setting, attempt);
     const { ending, counters, leftOut, isAfterFault } = executed.trace;
     this.#noteEffects(host, definition, executed);
     listener.ended?.(definition, axis);
@@ -148,9 +159,11 @@ export class CaseAttempts {
     });
 
     const before = this.#lastRequests.note(host.session, definition.id, executed.frames).join(', ') || 'none';
-    const own = isOutage(judged)
-      ? { ...judged, reason: `${judged.reason}; the last requests that it answered: ${before}` }
-      : judged;
+    const own = {
+      ...judged,
+      ...(isOutage(judged) && { reason: `${judged.reason}; the last requests that it answered: ${before}` }),
+      ...(firstRound !== undefined && { firstRound }),
+    };
     const hasSharedFault = !(place instanceof Job) && place.hasMetFault;
     const facts = { own, data: data.facts(data.isKept), disturbance: data.disturbance, hasSharedFault };
     const result = resultOfAttempt(facts);
@@ -180,6 +193,8 @@ export class CaseAttempts {
       leavesFault: ending !== undefined && isAfterFault === true,
       needsFullWaits: executed.needsFullWaits ?? false,
       kept: data.isKept ? data : undefined,
+      firstRound,
+      nextRound,
     };
   }
 
@@ -200,8 +215,8 @@ export class CaseAttempts {
     planned: Planned,
     { place, given, cutOff }: Setting,
     attempt: number,
-  ): Promise<{ executed: Executed; recorder: Recorder; data: DataAttempt }> {
-    const { definition, axis } = planned;
+  ): Promise<Execution> {
+    const { definition, axis, firstRound = 1 } = planned;
     const { options } = this.#parts;
     // The topics of earlier attempts may still exist.
     const prefix = attempt === 1 ? this.#parts.prefix : `${this.#parts.prefix}${attempt}-`;
@@ -227,9 +242,11 @@ export class CaseAttempts {
     });
 
     // A repetition with little time left would pass.
-    const endMs = attempt === 1 ? this.#parts.endMsOf?.(definition) : undefined;
-    const runEndMs = attempt === 1 ? options.endMs : undefined;
+    const isRepetition = attempt > 1 && firstRound === 1;
+    const endMs = isRepetition ? undefined : this.#parts.endMsOf?.(definition);
+    const runEndMs = isRepetition ? undefined : options.endMs;
     const openEnded: OpenEnded = {
+      firstRound,
       runLeftMs: () => (runEndMs ?? Infinity) - performance.now(),
       leftMs: endMs === undefined ? undefined : () => endMs - performance.now(),
       leastRounds: options.leastRounds?.[definition.id],
@@ -265,7 +282,7 @@ export class CaseAttempts {
     // An attempt that is cut off and has seen nothing gets no result, and so no later exit either.
     if (cutOff.isDue && this.#parts.record.isTimeUp) await host.subject.exits?.settle();
     const trace = withExit(executed.trace, host.exits.afterFinalRead());
-    return { executed: { ...executed, trace, scenarios }, recorder, data };
+    return { executed: { ...executed, trace, scenarios }, recorder, data, nextRound: openEnded.nextRound };
   }
 
   /**

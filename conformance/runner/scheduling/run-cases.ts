@@ -35,6 +35,8 @@ import { runInCohorts } from './run-cohorts.ts';
 const casesPerJob = 16;
 /** A broker that cannot delete topics keeps replicating them, and gets slower with each case. */
 const mostLeftovers = 100;
+/** The rounds of faults go on after a crash until they have had so many attempts. */
+const mostAttemptsOfRounds = 4;
 
 /** The ways to run cases on another cluster of the same kind. */
 export interface Elsewhere {
@@ -292,7 +294,7 @@ export class CaseRunner {
 
   /**
    * Records the suspects, replaces the cluster, and runs them again if the cause is unclear. Otherwise it
-   * completes the most likely one. Returns the reason if no new cluster could be started.
+   * completes the most likely one, or lets it go on with its remaining rounds. Returns the reason if no new cluster could be started.
    */
   async #afterCrash(
     work: Work,
@@ -313,6 +315,13 @@ export class CaseRunner {
     if (isUnclear && refused === undefined) return await this.#repeatAlone(work, suspects, isRepetition);
 
     const blamed = mostLikely(suspects);
+    const hasFurtherRounds = blamed.nextRound !== undefined && blamed.result.attempt < mostAttemptsOfRounds;
+    if (hasFurtherRounds && refused === undefined) {
+      record.announceFailureOf(blamed.result);
+      work.queue.unshift({ ...again(blamed), firstRound: blamed.nextRound });
+      return undefined;
+    }
+
     record.complete(blamed.definition.id, blamed.axis);
     if (refused === undefined) return undefined;
     const why = `the subject ended during ${caseName(blamed.definition.id, blamed.axis)} and did not come back: ${refused}`;
@@ -381,10 +390,11 @@ function takeFrom(queue: Planned[], isWanted: (planned: Planned) => boolean): Pl
 }
 
 /** Returns the plan for another attempt of the same test, without the facts of the last one. */
-const again = ({ definition, axis, isWorkload = false }: Planned): Planned => ({
+const again = ({ definition, axis, isWorkload = false, firstRound }: Planned): Planned => ({
   definition,
   axis,
   isWorkload,
+  firstRound,
 });
 
 /**

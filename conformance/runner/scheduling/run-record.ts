@@ -248,6 +248,13 @@ export class RunRecord {
     this.#noteFailure();
   };
 
+  /** Announces that the case of this attempt has failed, if that is so by its attempts until now. */
+  announceFailureOf(attempt: CaseResult): void {
+    const attempts = this.#factsOf(nameOf(attempt));
+    const result = attempts.length > 0 ? resultOf(attempts) : undefined;
+    if (result && hasFailed(result) && !result.knownFault) this.announce(result);
+  }
+
   /**
    * With `--fail-fast`, lets no further case begin, and soon cuts off the others. They may end by themselves
    * where the user wants their data or their cluster.
