@@ -1,5 +1,6 @@
 /** The results of a run on the terminal: the features, the failures, and the totals. */
 
+import { attemptsOf } from '../../conformance/judging/attempts.ts';
 import { caseName, type Report, type Summary } from '../../conformance/judging/result.ts';
 import { faultsText } from '../../conformance/judging/timeline/fault-counts.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
@@ -109,12 +110,18 @@ const leadOf = (label: string): string => `  ${label.padEnd(10)}`;
 const rowsOf = (rows: Rows, format: (lead: string, text: string) => string): string[] =>
   Object.entries(rows).flatMap(([label, text]) => (text ? format(leadOf(label), harmless(text)) : []));
 
+/** Gives the completed rounds of the attempt that stands for the case, and says if there were others. */
+function roundsOfCase(result: Report['cases'][number]): string {
+  const hasGoneOn = attemptsOf(result).some(({ firstRound }) => firstRound !== undefined);
+  return `${result.vacuity.got.rounds} in ${result.caseId}${hasGoneOn ? ' and others on further clusters' : ''}`;
+}
+
 /** Gives the completed rounds of faults of each case that plays them. */
 function roundsText(cases: Report['cases']): string | undefined {
   const played = cases.filter(({ isDrawn, vacuity }) => isDrawn && vacuity.got.rounds);
   if (played.length === 0) return undefined;
 
-  const counts = played.map(({ caseId, vacuity }) => `${vacuity.got.rounds} in ${caseId}`).join(', ');
+  const counts = played.map(roundsOfCase).join(', ');
   const cutShort = played.find(({ verdict, vacuity }) => verdict === 'pass' && vacuity.got.rounds === 1);
   if (!cutShort) return `${counts}.`;
 
