@@ -12,6 +12,7 @@ const pass = checked((check) => check('LOG-012', 1).equals(1));
 const cut = (diagnosis) => ({ kind: 'unexpected', diagnosis, message: 'x' });
 const gone = (how) => ({ kind: 'gone', how, message: 'x' });
 const open = (cause) => ({ kind: 'inconclusive', cause, reason: 'x' });
+const tooRare = ended({ kind: 'untestable', cause: 'too-little-evidence', reason: 'x' });
 const from = (api, more) => ({ exchange: { api, version: 4, ...more } });
 const value = (...exchange) => checked((check) => check('META-014', 'a').equals('b'), from(...exchange));
 const leader = checked((check) => check('META-014', 1, 'x', 'cluster-state').equals(2));
@@ -107,6 +108,14 @@ test.each([
   ['unread data and a pass', [{ ...unread, own: pass }, { own: pass }], 'inconclusive'],
   ['no topic', [{ own: ended(open('no-topic')) }], 'inconclusive, again'],
   ['no topic and a pass', [{ own: ended(open('no-topic')) }, { own: pass }], 'pass'],
+  ['a condition that was too rare', [{ own: tooRare }], 'untestable, again'],
+  ['a condition that was too rare twice', [{ own: tooRare }, { own: tooRare }], 'untestable'],
+  ['a condition that was too rare, and a pass', [{ own: tooRare }, { own: pass }], 'pass'],
+  [
+    'a condition that was too rare, and a wrong value',
+    [{ own: tooRare }, { own: value('Metadata') }],
+    'fail',
+  ],
   ['unusable answers and a pass', [{ own: ended(open('unusable-answers')) }, { own: pass }], 'inconclusive'],
   ['the crash of another case and a pass', [besideCrash(ended(gone('crash'))), { own: pass }], 'pass'],
   [

@@ -88,10 +88,13 @@ export function needsRetry(attempts: readonly AttemptFacts[]): boolean {
   const hasOpenFailure = last.verdict === 'inconclusive' && telling.some(isTransient);
   if (isTransient(last) || hasOpenFailure) return telling.length < mostAttempts;
   const isDoubtfulWarning = last.verdict === 'warn' && last.checks.some((check) => check.isTransient);
-  const isUndecided =
-    (last.verdict === 'inconclusive' || last.ending?.isTransient === true) && !staysUndecided(last);
+  const isUndecided = lacksVerdict(last) && !staysUndecided(last);
   return telling.length === 1 && (isDoubtfulWarning || isUndecided);
 }
+
+/** Whether the attempt has decided nothing for a reason that may pass, such as a busy machine. */
+const lacksVerdict = ({ verdict, ending }: CaseResult): boolean =>
+  verdict === 'inconclusive' || ending?.isTransient === true || ending?.cause === 'too-little-evidence';
 
 /** Whether the attempt says nothing about the subject, because the runner or another case has ended it. */
 export const isVoid = (result: CaseResult): boolean =>
