@@ -27,6 +27,8 @@ export interface CoreFault {
   readonly situation?: string;
   /** The features whose bugs it exposes. Durability is storage in any format. */
   readonly tests: readonly FeatureId[];
+  /** Its test sends only a few requests, so a short run plays it before the short tests. */
+  readonly isLight?: boolean;
 }
 
 /** The first fault. Its test passes only if another broker takes over from the leader. */
@@ -45,12 +47,18 @@ export const coreFaults: readonly CoreFault[] = [
     situation: 'stopped',
     tests: ['membership', 'replication', 'requests', 'storage', 'indexing'],
   },
-  { name: 'torn log', caseId: 'log/written-after-recovery', tests: ['storage', 'durability'] },
+  { name: 'torn log', caseId: 'log/written-after-recovery', tests: ['storage', 'durability'], isLight: true },
   {
     name: 'diverged log',
     caseId: 'situations/pause',
     situation: 'truncated',
     tests: ['fencing', 'replication', 'indexing', 'compaction'],
+  },
+  {
+    name: 'outdated controller',
+    caseId: 'guarantees/lost-controllers',
+    tests: ['controllers'],
+    isLight: true,
   },
   {
     name: 'moved leader',

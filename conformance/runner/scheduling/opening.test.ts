@@ -52,10 +52,10 @@ test('on the only cluster the short tests come first, and leave their cluster to
 });
 
 test.each([
-  [{ isParallel: true, hasIsr: true }, 'first short second rounds'],
-  [{ isParallel: true, hasIsr: false }, 'first rounds short second'],
-  [{ isParallel: false, isReadyForFault: true }, 'first short rounds second'],
-  [{ isParallel: false, isReadyForFault: false }, 'short first rounds second'],
+  [{ isParallel: true, hasIsr: true }, 'first light short second rounds'],
+  [{ isParallel: true, hasIsr: false }, 'first rounds short second light'],
+  [{ isParallel: false, isReadyForFault: true }, 'first short rounds second light'],
+  [{ isParallel: false, isReadyForFault: false }, 'short first rounds second light'],
 ])('with %j the opening is: %s', (facts, expected) => {
   const group = (name, more, id = name) => ({ name, config: {}, cases: [{ id }], ...more });
   const groups = [
@@ -63,6 +63,7 @@ test.each([
     group('short', { shared: true }),
     group('first', { fault: coreFaults[0] }),
     group('second', { fault: coreFaults[1] }),
+    group('light', { fault: coreFaults.find(({ isLight }) => isLight) }),
   ];
   const order = openingOrder(groups, facts);
   expect(order.map(({ name }) => name).join(' ')).toBe(expected);

@@ -89,8 +89,8 @@ interface OpeningFacts {
  * Orders the first groups of a run with a time limit. Where clusters start quickly and side by side, the long
  * faults begin at once. Otherwise only the short tests, a failover and one fault precede the rounds, which
  * keep their cluster for long. That fault comes first if the running cluster is ready for it, because on a
- * busy machine the short tests leave it too little time. Without an ISR the rounds find more than the
- * sequence does, so they begin beside its first fault.
+ * busy machine the short tests leave it too little time. For the same reason the light faults begin beside
+ * the first one. Without an ISR the rounds find more than the sequence does, so they take that place.
  */
 export function openingOrder<Each extends OpeningGroup>(
   all: readonly Each[],
@@ -102,9 +102,10 @@ export function openingOrder<Each extends OpeningGroup>(
   const short = groups.filter((group) => group.shared && isOrdinary(group) && !group.isWaiting);
   const firstTests = groups.filter(({ cases }) => cases.some(({ id }) => isFirstTest(id)));
   const [first, failover, rounds] = [faults.slice(0, 1), withCase(firstFailover), withCase(faultRounds)];
+  const beforeShort = hasIsr ? faults.filter(({ fault }) => fault?.isLight) : rounds;
 
   const early = isParallel
-    ? [...first, ...failover, ...(hasIsr ? [] : rounds), ...short, ...faults.slice(1, faultsBeforeRounds)]
+    ? [...first, ...failover, ...beforeShort, ...short, ...faults.slice(1, faultsBeforeRounds)]
     : [...(isReadyForFault ? first : []), ...short, ...failover, ...first];
   // Cases that aim at one rule find more bugs in a second than the last faults do.
   const aimed = groups.filter(({ fault }) => !fault);
