@@ -129,9 +129,10 @@ export abstract class FailoverClient {
     let last: Value | undefined;
     const [next, limits] = this.polling(async () => {
       last = (await read()) ?? last;
-      return last !== undefined && isDone(last);
+      return last;
     });
-    if (!(await this.client.eventually(next, Boolean, limits))) await this.client.expectAlive();
+    const isReached = (value: Value | undefined): boolean => value !== undefined && isDone(value);
+    if (!isReached(await this.client.eventually(next, isReached, limits))) await this.client.expectAlive();
     return last;
   }
 
