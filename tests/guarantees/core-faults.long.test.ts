@@ -8,12 +8,17 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
+import { failedChecks } from '../../conformance/judging/attempts.ts';
+import { withRows } from '../../conformance/mutants/messages/limitation.ts';
+import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { readMutants } from '../../conformance/mutants/source/catalogue.ts';
 import { featureTable } from '../../conformance/reports/feature-table.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
+import lostControllers from '../../conformance/suites/guarantees/lost-controllers.case.ts';
 import links from '../../conformance/suites/situations/links.case.ts';
+import { NONE, TOPIC_ALREADY_EXISTS } from '../../spec/protocol/generated/error-codes.ts';
 import { bugsOfList } from '../../tools/mutants/score/bug-lists.ts';
-import { isrClaims } from '../support/equal-nodes.ts';
+import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import { simRun } from '../support/sim-run.ts';
 
 const screen = { columns: 200, isTTY: false, colour: false, write() {} };
@@ -31,6 +36,25 @@ test.each([
   const { results } = await simRun(subject, [links], {}, { claims: isrClaims, select, seed: 1 });
   const certain = results[0].checks.filter(({ verdict, isTransient }) => verdict === 'fail' && !isTransient);
   expect(certain.map(({ req }) => req)).toContain(requirement);
+});
+
+test.each([
+  ['only after the election has lost it, and fails without a retry', 1, [['GUA-080', undefined]]],
+  ['at any time has another bug', 0, []],
+])('a cluster that creates an existing topic %s', async (_, leastStops, failed) => {
+  const inner = await openEqualNodes(1);
+  let stops = 0;
+  const call = (name, args) => {
+    if (name === 'node.stop') stops++;
+    return inner.call(name, args);
+  };
+  const accept = (row) => (row.errorCode === TOPIC_ALREADY_EXISTS ? { ...row, errorCode: NONE } : row);
+  const response = (body) => (stops >= leastStops ? withRows(body, 'topics', accept) : body);
+  const subject = withLimitations({ ...inner, call }, [{ apis: ['CreateTopics'], response }], 3);
+
+  const { results } = await simRun(subject, [lostControllers], {}, { claims: isrClaims });
+  expect(failedChecks(results[0]).map(({ req, isTransient }) => [req, isTransient])).toEqual(failed);
+  expect(results[0].verdict).toBe(failed.length > 0 ? 'fail' : 'pass');
 });
 
 test('a feature runs its faults, and has a tick only if they have passed', async () => {

@@ -1,3 +1,4 @@
+import { NONE, TOPIC_ALREADY_EXISTS } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
@@ -35,6 +36,7 @@ async function cutOff(
 
 /** A controller that has missed a change must not decide without it. */
 async function returnStaleFirst(
+  { expect }: CaseContext,
   brokers: Brokers,
   changes: TopicChanges,
   controllers: readonly number[],
@@ -49,10 +51,17 @@ async function returnStaleFirst(
   const returnStale = await loseAll(brokers, [stale], how);
   await brokers.client.sleep(followerFetchMs);
   await changes.next();
+  const refusesDuplicates = (await changes.createAgain()) === TOPIC_ALREADY_EXISTS;
   await brokers.kill(gone, informed);
   await returnStale();
   await brokers.client.sleep(headStartMs);
   await brokers.start(informed);
+
+  if (refusesDuplicates) {
+    const what = `whether a topic that was created while node ${stale} was away can be created again`;
+    const isAccepted = (await changes.createAgain()) === NONE;
+    expect('GUA-080', isAccepted, what).equals(false).orStop();
+  }
   await changes.next();
   await changes.expectAtEveryBroker('GUA-080');
 }
@@ -97,7 +106,7 @@ export default defineCase({
       await changes.expectAtEveryBroker('GUA-080');
     }
 
-    await returnStaleFirst(brokers, changes, inTurn.toReversed(), 'kill');
+    await returnStaleFirst(context, brokers, changes, inTurn.toReversed(), 'kill');
   },
 
   // The brokers are the controllers. guarantees/every-broker loses each of them in turn.
@@ -115,7 +124,7 @@ export default defineCase({
       const brokers = new Brokers(context);
       const changes = new TopicChanges(context, brokers);
       await changes.next();
-      await returnStaleFirst(brokers, changes, cluster.nodes, offers('pause') ? 'pause' : 'kill');
+      await returnStaleFirst(context, brokers, changes, cluster.nodes, offers('pause') ? 'pause' : 'kill');
     },
   },
 });

@@ -88,6 +88,16 @@ export class TopicChanges {
   }
 
   /**
+   * Returns the error code of a second creation of the newest topic. Only a controller that has lost the
+   * topic accepts it, whereas Metadata may merely lag.
+   */
+  async createAgain(): Promise<number | undefined> {
+    if (this.#last === undefined) return undefined;
+    const topic = { name: this.#last, partitions: 2, replicationFactor: 1 };
+    return await errorOfCreation(this.#brokers, topic, false);
+  }
+
+  /**
    * Validates a creation of each deleted topic. In ZooKeeper mode a deletion ends only when the lost broker
    * has returned.
    */
