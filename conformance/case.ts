@@ -174,7 +174,9 @@ export interface OpenEnded {
   noteLate(wait: { readonly requirement: string; readonly text: string }): () => void;
   /** The case sets it. The report gets it if that checker fails the case. */
   scenario?: { readonly model: string };
-  /** The case sets it while further rounds remain. After a crash they go on with this one, on a new cluster. */
+  /**
+   * The case sets it while further rounds remain. After a crash they go on with this one, on a new cluster.
+   */
   nextRound?: number | undefined;
 }
 

@@ -294,7 +294,8 @@ export class CaseRunner {
 
   /**
    * Records the suspects, replaces the cluster, and runs them again if the cause is unclear. Otherwise it
-   * completes the most likely one, or lets it go on with its remaining rounds. Returns the reason if no new cluster could be started.
+   * completes the most likely one, or lets it go on with its remaining rounds. Returns the reason if no new
+   * cluster could be started.
    */
   async #afterCrash(
     work: Work,
