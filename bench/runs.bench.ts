@@ -14,6 +14,7 @@ import { table } from './lib/report.ts';
 
 const help = `Records how long whole runs have taken on this machine. Make their reports first, with default options and nothing else running.
 Subjects whose runs mostly wait may run side by side: name their reports in one call, and the table says so.
+To compare two commits of ktck, name a report of each on the same subject: their rows then give the commits.
 
   npm run bench -- runs .ktck/apache-kafka-4.3.1             prints the row of this report
   npm run bench -- runs --start                              measures npm start
@@ -62,8 +63,15 @@ const endOf = ({ footer }: Report): number => Date.parse(footer.finishedAt);
 function rowOfReport(report: Report, all: readonly Report[]): string[] {
   const { name, version, claims } = report.header.subject;
   const [start, end] = [startOf(report), endOf(report)];
-  const beside = all.filter((other) => other !== report && startOf(other) < end && endOf(other) > start);
-  return rowOf(`${name}, ${version} (${claims.profiles.join(', ')})`, report, end - start, beside.length);
+  const others = all.filter((other) => other !== report);
+  const beside = others.filter((other) => startOf(other) < end && endOf(other) > start);
+
+  const isCompared = others.some(({ header }) => header.subject.name === name);
+  const kit = isCompared
+    ? `, ktck at ${report.header.tool.commit?.slice(0, 9) ?? report.header.tool.version}`
+    : '';
+  const title = `${name}, ${version} (${claims.profiles.join(', ')})${kit}`;
+  return rowOf(title, report, end - start, beside.length);
 }
 
 function rowOfStart(): string[] {
