@@ -7,6 +7,7 @@
 import type { CaseDefinition } from '../../case.ts';
 import { grouped } from '../../driver/grouped.ts';
 import { isClaimed } from '../../judging/claims.ts';
+import { provesClaim } from '../../judging/verdict/first-tests.ts';
 import { recordedDurations } from '../durations.ts';
 import type { Pass, RunOptions } from '../execution/run-options.ts';
 import { type Group, groupCases, sizeOf } from '../plan.ts';
@@ -133,6 +134,7 @@ export class GroupOrder {
       isParallel: hasSeveralClusters && !startsSlowly,
       isReadyForFault: hasSeveralClusters && firstFault !== undefined && this.#fitsFirstCluster(firstFault),
       hasIsr: isClaimed('isr', this.#options.claims),
+      provesClaim: (id) => provesClaim(id, this.#options.claims),
     });
     return [...ordered, ...groups.filter(({ isOpening }) => !isOpening)];
   }

@@ -54,6 +54,7 @@ test('on the only cluster the short tests come first, and leave their cluster to
 test.each([
   [{ isParallel: true, hasIsr: true }, 'first light short second rounds'],
   [{ isParallel: true, hasIsr: false }, 'first rounds short second light'],
+  [{ isParallel: true, provesClaim: (id) => id === 'light' }, 'first rounds short light second'],
   [{ isParallel: false, isReadyForFault: true }, 'first short rounds second light'],
   [{ isParallel: false, isReadyForFault: false }, 'short first rounds second light'],
 ])('with %j the opening is: %s', (facts, expected) => {
@@ -65,7 +66,7 @@ test.each([
     group('second', { fault: coreFaults[1] }),
     group('light', { fault: coreFaults.find(({ isLight }) => isLight) }),
   ];
-  const order = openingOrder(groups, facts);
+  const order = openingOrder(groups, { provesClaim: () => false, ...facts });
   expect(order.map(({ name }) => name).join(' ')).toBe(expected);
 });
 

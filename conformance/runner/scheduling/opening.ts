@@ -83,6 +83,8 @@ interface OpeningFacts {
    */
   readonly isReadyForFault: boolean;
   readonly hasIsr: boolean;
+  /** Whether the case is the first test of a claimed feature, without which the run cannot pass. */
+  provesClaim(caseId: string): boolean;
 }
 
 /**
@@ -94,18 +96,19 @@ interface OpeningFacts {
  */
 export function openingOrder<Each extends OpeningGroup>(
   all: readonly Each[],
-  { isParallel, isReadyForFault, hasIsr }: OpeningFacts,
+  { isParallel, isReadyForFault, hasIsr, provesClaim }: OpeningFacts,
 ): Each[] {
   const groups = isParallel ? all : all.flatMap(withoutLongWaits);
   const withCase = (caseId: string): Each[] => groups.filter(({ cases }) => cases[0]?.id === caseId);
   const faults = groups.filter(({ fault }) => fault);
   const short = groups.filter((group) => group.shared && isOrdinary(group) && !group.isWaiting);
   const firstTests = groups.filter(({ cases }) => cases.some(({ id }) => isFirstTest(id)));
+  const ofClaims = groups.filter(({ cases }) => cases.some(({ id }) => provesClaim(id)));
   const [first, failover, rounds] = [faults.slice(0, 1), withCase(firstFailover), withCase(faultRounds)];
   const beforeShort = hasIsr ? faults.filter(({ fault }) => fault?.isLight) : rounds;
 
   const early = isParallel
-    ? [...first, ...failover, ...beforeShort, ...short, ...faults.slice(1, faultsBeforeRounds)]
+    ? [...first, ...failover, ...beforeShort, ...short, ...ofClaims, ...faults.slice(1, faultsBeforeRounds)]
     : [...(isReadyForFault ? first : []), ...short, ...failover, ...first];
   // Cases that aim at one rule find more bugs in a second than the last faults do.
   const aimed = groups.filter(({ fault }) => !fault);
