@@ -1,5 +1,5 @@
 /** Tests the rounds of faults on simulated brokers, with and without wrong responses. */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
@@ -207,6 +207,44 @@ test.each([
   const { checks, faults } = await run(playing({}, {}), (hasStopped) => refusal(() => hasStopped(stops)));
   const check = checks.find(({ verdict }) => verdict === 'fail');
   expect([check.req, check.isTransient, faults.kill]).toEqual(['GUA-003', isTransient, stops]);
+});
+
+describe('a wrong answer that a lag may explain', () => {
+  const rounds = playing({}, {}, {}, {});
+  /** The third partition of each topic is missing from Metadata while `isWrong` says so. */
+  const hidingPartition = (isWrong) => (hasStopped) => ({
+    apis: ['Metadata'],
+    response: (body) =>
+      withRows(body, 'topics', (topic) =>
+        topic.name.includes('cycle') && isWrong(hasStopped)
+          ? { ...topic, partitions: topic.partitions.slice(0, 2) }
+          : topic,
+      ),
+  });
+
+  test.each([
+    ['after a failover', playing({}, {}, {}, {})],
+    ['before any failover', playing({ out: 'last' }, { out: 'last' }, {}, {})],
+  ])('delays no fault %s, and fails after the last one', async (_, definition) => {
+    const wrong = hidingPartition((hasStopped) => hasStopped());
+    const { failed, faults, lateWaits } = await run(definition, wrong);
+    expect([failed, faults.kill]).toEqual([['GUA-010', 'ACK-001'], 4]);
+    expect(lateWaits[0].text).toMatch(/number of partitions .*2, not 3.*goes on with its faults/);
+  });
+
+  test('has no verdict if a later fault corrects it', async () => {
+    const wrong = hidingPartition((hasStopped) => hasStopped() && !hasStopped(2));
+    expect(await run(rounds, wrong)).toMatchObject({
+      verdict: 'pass',
+      leftOut: [expect.stringContaining('a later fault may have corrected')],
+    });
+  });
+
+  test('fails if it comes again, although each further fault would correct it', async () => {
+    const inTwoRounds = (hasStopped) => [1, 4].some((stops) => hasStopped(stops) && !hasStopped(stops + 1));
+    const { failed } = await run(playing({}, {}, {}, {}, {}), hidingPartition(inTwoRounds));
+    expect(failed).toEqual(['GUA-010']);
+  });
 });
 
 test('the rounds go on after lost records, and find a second bug', async () => {

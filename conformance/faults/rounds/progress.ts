@@ -43,6 +43,7 @@ export class Progress {
   readonly #session: RoundSession;
   readonly #clients: Clients;
   readonly #faults: LastingFaults;
+  readonly #comparison: StateComparison;
   /** Whether single nodes can be left out. */
   hasFailover = false;
   /** The longest time that a new leader has taken. */
@@ -64,6 +65,7 @@ export class Progress {
     this.#clients = clients;
     this.#faults = faults;
     this.stalls = new Stalls(session, faults);
+    this.#comparison = new StateComparison(session, () => clients.staggered, this);
   }
 
   get hasWrongData(): boolean {
@@ -85,6 +87,8 @@ export class Progress {
     if (this.hasWrongData) return;
     await this.recover();
     await this.finishRound({ until: 'clients', hasBurst: false }, this.#nodes);
+    await this.#comparison.decidePostponed();
+    this.report();
 
     let seen: string | undefined;
     const isCurrent = this.#atEach(this.#nodes, async (node) => {
@@ -180,8 +184,7 @@ export class Progress {
 
     await clients.work(this.leader, nodes);
     await this.#expectReads();
-    if (!this.hasWrongData)
-      await new StateComparison(this.#session, clients.staggered, this).compareAndAdvance(nodes);
+    if (!this.hasWrongData) await this.#comparison.compareAndAdvance(nodes);
     this.report();
 
     if (this.#isBurstDue) await clients.producers.burst(this.leader);

@@ -17,9 +17,13 @@ interface Requiring {
   readonly seen?: () => string | undefined;
   /** The least time for work that takes longer than an election, such as copying a log. */
   readonly leastMs?: number;
+  /** For so long the state has already been absent, while faults went on. */
+  readonly lastedMs?: number;
 }
 
 const probeIntervalMs = 1_000;
+/** Faults may have delayed the state, so the time of so many failovers must pass without one. */
+const leastCalmFailovers = 3;
 
 export class Stalls {
   readonly #session: RoundSession;
@@ -56,20 +60,25 @@ export class Stalls {
     endAfterTimeout(awaited, stall);
   }
 
+  /** Returns how long a wait must last until the stall is certain. */
+  certainMs({ leastMs = 0, lastedMs = 0 }: Requiring): number {
+    if (!this.#hasSeenFailover) return Infinity;
+
+    const { judge, partition } = this.#session;
+    const statedMs = Math.max(leastMs, partition.brokers.failoverMs);
+    const measuredMs = Math.max(
+      thresholds.failoversPerStall * this.#longestFailoverMs - lastedMs,
+      leastCalmFailovers * this.#longestFailoverMs,
+    );
+    return Math.max(statedMs, judge.cluster.scaled(statedMs), measuredMs);
+  }
+
   /** Waits for a promised state, and describes the stall once it is certain. Wrong data ends the wait. */
-  async wait(
-    awaited: Awaited,
-    holds: () => boolean,
-    { seen, leastMs = 0 }: Requiring = {},
-  ): Promise<string | undefined> {
+  async wait(awaited: Awaited, holds: () => boolean, options: Requiring = {}): Promise<string | undefined> {
     const session = this.#session;
-    const { client, cluster } = session.judge;
+    const { client } = session.judge;
     const { failoverMs } = session.partition.brokers;
-    const statedMs = Math.max(leastMs, failoverMs);
-    const measuredMs = this.#hasSeenFailover
-      ? thresholds.failoversPerStall * this.#longestFailoverMs
-      : Infinity;
-    const certainMs = Math.max(statedMs, cluster.scaled(statedMs), measuredMs);
+    const certainMs = this.certainMs(options);
     const usualMs = Math.max(thresholds.recoveryMs, 2 * failoverMs);
     const timeoutMs = certainMs > 2 * usualMs ? usualMs : Math.max(usualMs, certainMs + probeIntervalMs);
 
@@ -80,7 +89,7 @@ export class Stalls {
       await this.#faults.expectRunning();
       spentMs += probeIntervalMs;
       promptMs = (await this.#areNodesPrompt()) ? promptMs + probeIntervalMs : 0;
-      return promptMs > certainMs || seen?.();
+      return promptMs > certainMs || options.seen?.();
     };
     const limits = { timeoutMs, intervalMs: 1, spentMs: () => spentMs };
     await client.waitFor(awaited, read, (value) => value === true, limits);
