@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -23,8 +24,10 @@ export default defineCase({
       const topics = [read, left].map((name) => ({ name, partitions: [{ partitionIndex: 0 }] }));
       return await client.call('OffsetDelete', 0, { groupId, topics });
     };
-    const unknown = await remove(`${group.id}-unknown`);
-    expect('GOF-012', unknown.errorCode, 'OffsetDelete of an unknown group').isError('GROUP_ID_NOT_FOUND');
+    await independently(context, async () => {
+      const unknown = await remove(`${group.id}-unknown`);
+      expect('GOF-012', unknown.errorCode, 'OffsetDelete of an unknown group').isError('GROUP_ID_NOT_FOUND');
+    });
     const answers = (await remove(group.id)).topics as readonly Tree[];
     const codes = answers.map(({ name, partitions }) => [
       name,

@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import {
   commit,
@@ -31,62 +32,80 @@ export default defineCase({
 
     const unknown = ['ILLEGAL_GENERATION', ...(version >= 9 ? ['GROUP_ID_NOT_FOUND'] : [])];
     const stray = { generationIdOrMemberEpoch: 1, memberId: 'ktck-nobody' };
-    const [noGroup] = await commit(client, group.id, [{ topic, offset: 9n }], version, stray);
-    expect('GOF-006.2', noGroup, 'OffsetCommit of a member of an unknown group').isOneOfErrors(
-      unknown,
-      'AMB-GOF-1',
-    );
-    if (version >= 9 && client.versions('OffsetCommit')!.min <= 8) {
-      const [older] = await commit(client, group.id, [{ topic, offset: 9n }], 8, stray);
-      expect('GOF-006', older, 'error code of OffsetCommit v8 for an unknown group').isError(
-        'ILLEGAL_GENERATION',
+    await independently(context, async () => {
+      const [noGroup] = await commit(client, group.id, [{ topic, offset: 9n }], version, stray);
+      expect('GOF-006.2', noGroup, 'OffsetCommit of a member of an unknown group').isOneOfErrors(
+        unknown,
+        'AMB-GOF-1',
       );
+    });
+    if (version >= 9 && client.versions('OffsetCommit')!.min <= 8) {
+      await independently(context, async () => {
+        const [older] = await commit(client, group.id, [{ topic, offset: 9n }], 8, stray);
+        expect('GOF-006', older, 'error code of OffsetCommit v8 for an unknown group').isError(
+          'ILLEGAL_GENERATION',
+        );
+      });
     }
-    const simple = await commit(client, group.id, [{ topic, offset: 1n }]);
-    expect('GOF-006.1', simple, 'OffsetCommit without a membership', 'error').equals([0]);
-    const { committedOffset } = await fetchOffset(client, group.id, topic);
-    expect('GOF-006.1', committedOffset, 'offset of the new group').equals(1n);
+    await independently(context, async () => {
+      const simple = await commit(client, group.id, [{ topic, offset: 1n }]);
+      expect('GOF-006.1', simple, 'OffsetCommit without a membership', 'error').equals([0]);
+      const { committedOffset } = await fetchOffset(client, group.id, topic);
+      expect('GOF-006.1', committedOffset, 'offset of the new group').equals(1n);
+    });
 
     const missing = [
       { topic: `${topic}-missing`, offset: 2n },
       { topic, partition: 7, offset: 2n },
       { topic, offset: 2n },
     ];
-    expect(
-      'GOF-007',
-      await commitOrJoin(client, group.id, missing),
-      'error codes of a commit that includes unknown partitions',
-      'error',
-    ).equals([3, 3, 0]);
-    await kept('GOF-007', 2n);
+    await independently(context, async () => {
+      expect(
+        'GOF-007',
+        await commitOrJoin(client, group.id, missing),
+        'error codes of a commit that includes unknown partitions',
+        'error',
+      ).equals([3, 3, 0]);
+      await kept('GOF-007', 2n);
+    });
     const limit = Number(await brokerSetting(context, 'offset.metadata.max.bytes'));
     const long = [
       { topic, offset: 3n, metadata: 'x'.repeat(limit > 0 && limit < 32_000 ? limit + 1 : 32_000) },
       { topic: other, offset: 3n },
     ];
-    expect(
-      'GOF-008',
-      await invalidRequest('GOF-008', 'OffsetCommit', commitOrJoin(client, group.id, long)),
-      'error codes of a commit that includes too long metadata',
-      'error',
-    ).equals([12, 0]);
-    await kept('GOF-008', 2n);
-    const beside = await fetchOffset(client, group.id, other);
-    expect('GOF-008', beside.committedOffset, 'offset of the other topic').equals(3n);
-
-    expect(
-      'GOF-008',
-      await invalidRequest('GOF-008', 'OffsetCommit', commitOrJoin(client, group.id, long.slice(0, 1))),
-      'error code of a single offset with too long metadata',
-      'error',
-    ).equals([12]);
-    await kept('GOF-008', 2n);
-    expect(
-      'GOF-007',
-      await commitOrJoin(client, group.id, missing.slice(0, 2)),
-      'error codes of a commit of only unknown partitions',
-      'error',
-    ).equals([3, 3]);
+    await independently(
+      context,
+      async () => {
+        await storeOffsets(client, group.id, [{ topic, offset: 2n }]);
+        expect(
+          'GOF-008',
+          await invalidRequest('GOF-008', 'OffsetCommit', commitOrJoin(client, group.id, long)),
+          'error codes of a commit that includes too long metadata',
+          'error',
+        ).equals([12, 0]);
+        await kept('GOF-008', 2n);
+        const beside = await fetchOffset(client, group.id, other);
+        expect('GOF-008', beside.committedOffset, 'offset of the other topic').equals(3n);
+      },
+      async () => {
+        await storeOffsets(client, group.id, [{ topic, offset: 2n }]);
+        expect(
+          'GOF-008',
+          await invalidRequest('GOF-008', 'OffsetCommit', commitOrJoin(client, group.id, long.slice(0, 1))),
+          'error code of a single offset with too long metadata',
+          'error',
+        ).equals([12]);
+        await kept('GOF-008', 2n);
+      },
+      async () => {
+        expect(
+          'GOF-007',
+          await commitOrJoin(client, group.id, missing.slice(0, 2)),
+          'error codes of a commit of only unknown partitions',
+          'error',
+        ).equals([3, 3]);
+      },
+    );
 
     await storeOffsets(client, group.id, [{ topic, offset: 2n }]);
     const [a] = await group.stable({});

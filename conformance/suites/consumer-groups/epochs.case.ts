@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import {
   consumerApis,
   consumersSince,
@@ -19,16 +20,27 @@ export default defineCase({
   async run(context) {
     const { expect } = context;
     const [topic, a] = await openOnTopic(context, 1, 2);
-    expect('CGP-004', (await a!.beat({ memberEpoch: 1 })).errorCode, 'heartbeat to an unknown group').isError(
-      'GROUP_ID_NOT_FOUND',
-    );
+    await independently(context, async () => {
+      expect(
+        'CGP-004',
+        (await a!.beat({ memberEpoch: 1 })).errorCode,
+        'heartbeat to an unknown group',
+      ).isError('GROUP_ID_NOT_FOUND');
+    });
     await untilAssigned(context, [a!], 2);
     const { epoch } = a!;
-    const nobody = await a!.beat({ memberId: memberId(context, 1) });
-    expect('CGP-004', nobody.errorCode, 'heartbeat of an unknown member').isError('UNKNOWN_MEMBER_ID');
-    const later = await a!.beat({ memberEpoch: epoch + 1 });
-    expect('CGP-004', later.errorCode, `heartbeat with epoch ${epoch + 1} instead of ${epoch}`).isError(
-      'FENCED_MEMBER_EPOCH',
+    await independently(
+      context,
+      async () => {
+        const nobody = await a!.beat({ memberId: memberId(context, 1) });
+        expect('CGP-004', nobody.errorCode, 'heartbeat of an unknown member').isError('UNKNOWN_MEMBER_ID');
+      },
+      async () => {
+        const later = await a!.beat({ memberEpoch: epoch + 1 });
+        expect('CGP-004', later.errorCode, `heartbeat with epoch ${epoch + 1} instead of ${epoch}`).isError(
+          'FENCED_MEMBER_EPOCH',
+        );
+      },
     );
     expect('CGP-004.1', (await a!.beat()).errorCode, 'heartbeat with the epoch of the member').isError(
       'NONE',

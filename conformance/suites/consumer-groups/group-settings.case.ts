@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { nonAsciiId } from '../../driver/client/ids.ts';
 import { changingApis, described, errorsOf, SET } from '../../testkit/admin/configs.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { consumerApis, consumersSince, openOnTopic } from '../../testkit/groups/consumer-member.ts';
 
 const resourceType = 32;
@@ -26,8 +27,17 @@ export default defineCase({
       return [entry?.value, entry?.configSource];
     };
 
-    expect('CGP-020', await set('no.such.setting', '1'), 'an unknown setting').isError('INVALID_CONFIG');
-    expect('CGP-020', await set(interval, '2147483647'), 'an interval of 24 days').isError('INVALID_CONFIG');
+    await independently(
+      context,
+      async () => {
+        expect('CGP-020', await set('no.such.setting', '1'), 'an unknown setting').isError('INVALID_CONFIG');
+      },
+      async () => {
+        expect('CGP-020', await set(interval, '2147483647'), 'an interval of 24 days').isError(
+          'INVALID_CONFIG',
+        );
+      },
+    );
     expect('CGP-020', await set(interval, '7000'), 'an interval of 7 seconds')
       .equals(0)
       .orStop();

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import {
   type Consumer,
   consumerApis,
@@ -39,19 +40,32 @@ export default defineCase({
       return answer.groups![0]!.errorCode;
     };
 
-    expect('CGP-010.1', await commit(a!, 0), 'commit with the epoch of the member').isError('NONE');
-    const later = { generationIdOrMemberEpoch: a!.epoch + 1 };
-    expect('CGP-010.1', await commit(a!, 0, later), 'commit with a later epoch').isError(
-      'STALE_MEMBER_EPOCH',
-    );
-    expect('CGP-010', await commit(a!, 0, { memberId: 'ktck' }), 'commit of an unknown member').isError(
-      'UNKNOWN_MEMBER_ID',
-    );
-    expect('CGP-010.2', await fetch(a!, a!.epoch), 'OffsetFetch with the epoch of the member').isError(
-      'NONE',
-    );
-    expect('CGP-010.2', await fetch(a!, a!.epoch + 1), 'OffsetFetch with another epoch').isError(
-      'STALE_MEMBER_EPOCH',
+    await independently(
+      context,
+      async () => {
+        expect('CGP-010.1', await commit(a!, 0), 'commit with the epoch of the member').isError('NONE');
+      },
+      async () => {
+        const later = { generationIdOrMemberEpoch: a!.epoch + 1 };
+        expect('CGP-010.1', await commit(a!, 0, later), 'commit with a later epoch').isError(
+          'STALE_MEMBER_EPOCH',
+        );
+      },
+      async () => {
+        expect('CGP-010', await commit(a!, 0, { memberId: 'ktck' }), 'commit of an unknown member').isError(
+          'UNKNOWN_MEMBER_ID',
+        );
+      },
+      async () => {
+        expect('CGP-010.2', await fetch(a!, a!.epoch), 'OffsetFetch with the epoch of the member').isError(
+          'NONE',
+        );
+      },
+      async () => {
+        expect('CGP-010.2', await fetch(a!, a!.epoch + 1), 'OffsetFetch with another epoch').isError(
+          'STALE_MEMBER_EPOCH',
+        );
+      },
     );
 
     const before = a!.epoch;

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { commit, fetchOffset } from '../../testkit/groups/committed-offsets.ts';
 import {
   type Consumer,
@@ -53,21 +54,30 @@ export default defineCase({
     expect('CGP-041', await commitIn(older, [first], 1n), 'commit with the epoch of the assignment').equals([
       0,
     ]);
-    expect(
-      'CGP-010.1',
-      await commitIn(older - 1, [first], 2n),
-      'commit with the epoch before it',
-      'error',
-    ).equals([stale]);
-    expect(
-      'CGP-041',
-      await commitIn(older, named, 3n),
-      'commit that also has a newer partition',
-      'error',
-    ).equals([stale, stale]);
-    expect('CGP-042', await commitIn(newer, [first], 4n, 8), 'commit with version 8', 'error').equals([
-      unsupportedVersion,
-    ]);
+    await independently(
+      context,
+      async () => {
+        expect(
+          'CGP-010.1',
+          await commitIn(older - 1, [first], 2n),
+          'commit with the epoch before it',
+          'error',
+        ).equals([stale]);
+      },
+      async () => {
+        expect(
+          'CGP-041',
+          await commitIn(older, named, 3n),
+          'commit that also has a newer partition',
+          'error',
+        ).equals([stale, stale]);
+      },
+      async () => {
+        expect('CGP-042', await commitIn(newer, [first], 4n, 8), 'commit with version 8', 'error').equals([
+          unsupportedVersion,
+        ]);
+      },
+    );
     const { committedOffset } = await fetchOffset(client, member.groupId, first);
     expect('CGP-041', committedOffset, 'offset after the refused commits').equals(1n);
 

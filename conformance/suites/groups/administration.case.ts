@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import {
   findGroup,
   groupApis,
@@ -116,9 +117,11 @@ export default defineCase({
     expect('GRP-021.2', await remove(group.id), 'DeleteGroups without members', 'error').equals({
       [group.id]: 0,
     });
-    const { groupState } = await group.describe();
-    expect('GRP-021.2', groupState, 'state after DeleteGroups', 'cluster-state').equals('Dead').orStop();
-    await state('Dead');
+    await independently(context, async () => {
+      const { groupState } = await group.describe();
+      expect('GRP-021.2', groupState, 'state after DeleteGroups', 'cluster-state').equals('Dead').orStop();
+    });
+    await independently(context, () => state('Dead'));
     expect('GRP-023.1', await list(), 'the deleted group in the list').isAbsent();
     const version = client.version('OffsetFetch', 7);
     const asked = { groupId: group.id, topics: [{ name: topic, partitionIndexes: [0] }] };

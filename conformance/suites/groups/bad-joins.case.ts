@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
 
 export default defineCase({
@@ -22,12 +23,14 @@ export default defineCase({
       const times = version >= 1 ? { rebalanceTimeoutMs: 10_000 } : {};
       return (await member.connection.call('JoinGroup', version, { ...body, ...times })).errorCode;
     };
-    expect(
-      'GRP-020',
-      await invalidRequest('GRP-020', 'JoinGroup', ask('', 10_000)),
-      'error code for an empty group id',
-    ).isError('INVALID_GROUP_ID');
-    evidence('refused');
+    await independently(context, async () => {
+      expect(
+        'GRP-020',
+        await invalidRequest('GRP-020', 'JoinGroup', ask('', 10_000)),
+        'error code for an empty group id',
+      ).isError('INVALID_GROUP_ID');
+      evidence('refused');
+    });
     const beyondLimits = [
       Number(await brokerSetting(context, 'group.min.session.timeout.ms')) - 1,
       Number(await brokerSetting(context, 'group.max.session.timeout.ms')) + 1,

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { invalidRequest, unexpected } from '../../driver/endings.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 
 export default defineCase({
@@ -27,11 +28,18 @@ export default defineCase({
       expect('GRP-014', refused.errorCode, `SyncGroup ${what}`).isError('ILLEGAL_GENERATION');
     });
     const memberId = 'ktck-nobody';
-    expect('GRP-006', await a!.heartbeat({ memberId }), 'Heartbeat of an unknown member').isError(
-      'UNKNOWN_MEMBER_ID',
+    await independently(
+      context,
+      async () => {
+        expect('GRP-006', await a!.heartbeat({ memberId }), 'Heartbeat of an unknown member').isError(
+          'UNKNOWN_MEMBER_ID',
+        );
+      },
+      async () => {
+        const nobody = await invalidRequest('GRP-014', 'SyncGroup', a!.sync({}, { memberId }));
+        expect('GRP-014', nobody.errorCode, 'SyncGroup of an unknown member').isError('UNKNOWN_MEMBER_ID');
+      },
     );
-    const nobody = await invalidRequest('GRP-014', 'SyncGroup', a!.sync({}, { memberId }));
-    expect('GRP-014', nobody.errorCode, 'SyncGroup of an unknown member').isError('UNKNOWN_MEMBER_ID');
     if (client.version('SyncGroup') >= 5) {
       await context.eachExample([{ protocolName: 'other' }, { protocolType: 'other' }], async (other) => {
         const refused = await invalidRequest('GRP-014', 'SyncGroup', a!.sync({}, other));

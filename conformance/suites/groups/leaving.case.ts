@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 
 export default defineCase({
@@ -22,8 +23,10 @@ export default defineCase({
       if (version < 3) return [answer.errorCode];
       return ids.map((id) => answer.members!.find(({ memberId }) => memberId === id)?.errorCode);
     };
-    expect('GRP-016.2', await ask('ktck-nobody'), 'LeaveGroup of an unknown member', 'error').equals([25]);
-    expect('GRP-016.1', await alone!.heartbeat(), 'Heartbeat after it').isError('NONE');
+    await independently(context, async () => {
+      expect('GRP-016.2', await ask('ktck-nobody'), 'LeaveGroup of an unknown member', 'error').equals([25]);
+      expect('GRP-016.1', await alone!.heartbeat(), 'Heartbeat after it').isError('NONE');
+    });
 
     group = await findGroup(context);
     const [a, b, c] = await group.stable({}, {}, {});
@@ -35,8 +38,19 @@ export default defineCase({
         'error',
       ).equals([25, 0, 0]);
     else expect('GRP-016.1', await ask(b!.id), 'LeaveGroup of a member', 'error').equals([0]);
-    expect('GRP-016.1', await a!.heartbeat(), 'Heartbeat of another member').isError('REBALANCE_IN_PROGRESS');
-    expect('GRP-016', await b!.heartbeat(), 'Heartbeat of the one that left').isError('UNKNOWN_MEMBER_ID');
+    await independently(
+      context,
+      async () => {
+        expect('GRP-016.1', await a!.heartbeat(), 'Heartbeat of another member').isError(
+          'REBALANCE_IN_PROGRESS',
+        );
+      },
+      async () => {
+        expect('GRP-016', await b!.heartbeat(), 'Heartbeat of the one that left').isError(
+          'UNKNOWN_MEMBER_ID',
+        );
+      },
+    );
     evidence('left');
   },
 });

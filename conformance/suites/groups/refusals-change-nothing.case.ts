@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { bytes, findGroup, groupApis, type MemberOptions } from '../../testkit/groups/classic-member.ts';
 import { describeSorted } from '../../testkit/groups/describe-groups.ts';
@@ -61,7 +62,8 @@ export default defineCase({
       },
     ];
     const withId = (refusal: Omit<Refusal, 'id'>): Refusal => ({ id: 'GRP-030', ...refusal });
-    await expectNoEffect(context, async () => await describeSorted(group), refusals.map(withId));
+    const refuseInStableGroup = (): Promise<void> =>
+      expectNoEffect(context, async () => await describeSorted(group), refusals.map(withId));
 
     const unknown = await findGroup(context, 'unknown');
     const unknownMember = await unknown.member();
@@ -86,7 +88,10 @@ export default defineCase({
       { what: 'Heartbeat for an unknown group', error, send: async () => await unknownMember.heartbeat() },
       { what: 'LeaveGroup for an unknown group', error, send: async () => await unknownMember.leave() },
     ];
-    await expectNoEffect(context, async () => (await unknown.describe()).groupState, ofUnknown.map(withId));
+    const refuseInUnknownGroup = (): Promise<void> =>
+      expectNoEffect(context, async () => (await unknown.describe()).groupState, ofUnknown.map(withId));
+
+    await independently(context, refuseInStableGroup, refuseInUnknownGroup);
     expect('GRP-030.2', await leader.heartbeat(), 'error code of the final Heartbeat').isError('NONE');
   },
 });

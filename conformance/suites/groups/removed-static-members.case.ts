@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import { describeSorted } from '../../testkit/groups/describe-groups.ts';
@@ -43,11 +44,18 @@ export default defineCase({
     expect('GRP-031.1', await leave('', 'removed'), 'error code of LeaveGroup with the instance id alone')
       .isError('NONE')
       .orStop();
-    expect('GRP-031', await removed!.heartbeat(), 'Heartbeat of the removed member').isError(
-      'UNKNOWN_MEMBER_ID',
-    );
-    expect('GRP-031.1', await staying!.heartbeat(), 'Heartbeat of the other member').isError(
-      'REBALANCE_IN_PROGRESS',
+    await independently(
+      context,
+      async () => {
+        expect('GRP-031', await removed!.heartbeat(), 'Heartbeat of the removed member').isError(
+          'UNKNOWN_MEMBER_ID',
+        );
+      },
+      async () => {
+        expect('GRP-031.1', await staying!.heartbeat(), 'Heartbeat of the other member').isError(
+          'REBALANCE_IN_PROGRESS',
+        );
+      },
     );
     const instances = rowsOf((await staying!.join()).members).map(({ groupInstanceId }) => groupInstanceId);
     expect('GRP-031.1', instances, 'instance ids in the next generation', 'cluster-state').equals([

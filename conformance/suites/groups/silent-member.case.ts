@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 
 export default defineCase({
@@ -27,12 +28,21 @@ export default defineCase({
       api: 'OffsetCommit',
       trigger: 'fault',
     }).isError('NONE');
-    expect('GRP-007.1', await silent!.heartbeat(), 'Heartbeat of the silent one').isError(
-      'UNKNOWN_MEMBER_ID',
-    );
-    const alive = await committing!.heartbeat();
-    expect('GRP-007.2', alive, 'Heartbeat of the member that only commits', { trigger: 'fault' }).isError(
-      'REBALANCE_IN_PROGRESS',
+
+    // The member that commits goes first, because it would expire during the wait for a missing response.
+    await independently(
+      context,
+      async () => {
+        const alive = await committing!.heartbeat();
+        expect('GRP-007.2', alive, 'Heartbeat of the member that only commits', { trigger: 'fault' }).isError(
+          'REBALANCE_IN_PROGRESS',
+        );
+      },
+      async () => {
+        expect('GRP-007.1', await silent!.heartbeat(), 'Heartbeat of the silent one').isError(
+          'UNKNOWN_MEMBER_ID',
+        );
+      },
     );
     evidence('removed');
   },
