@@ -95,7 +95,8 @@ export async function compareNames(context: CaseContext, noun: string, kind: Kin
   requireApis(client, kind.apis);
   const values = await kind.open(context);
 
-  // A confusion may change or delete the original name, so the next spelling gets a new one.
+  // A confusion or an unfinished comparison may change or delete the original name, so the next spelling
+  // gets a new one.
   let stem = '';
   // `topicName` notes its names for deletion, so it gets only those that are valid for topics.
   const named = (end: string): string =>
@@ -114,19 +115,22 @@ export async function compareNames(context: CaseContext, noun: string, kind: Kin
   if (!(await storesOriginal()) || (await compareWith('unrelated')))
     untestable(`the subject does not keep even unrelated ${noun}s apart`);
 
-  for (const [difference, end] of Object.entries(spellings.similar)) {
-    if (cluster.design.hasCaseInsensitiveFiles && asFileName(end) === asFileName(spellings.original)) {
-      leaveOut(`the ${noun} with ${difference}, because TMPDIR is on a file system that ignores letter case`);
-      continue;
+  let isIntact = true;
+  let lacksOriginal = false;
+  await context.eachExample(Object.entries(spellings.similar), async ([difference, end]) => {
+    const spelling = `the ${noun} with ${difference}`;
+    if (cluster.design.hasCaseInsensitiveFiles && asFileName(end) === asFileName(spellings.original))
+      return leaveOut(`${spelling}, because TMPDIR is on a file system that ignores letter case`);
+    if (!isIntact && !lacksOriginal) {
+      stem += 'x';
+      lacksOriginal = !(await storesOriginal());
     }
+    if (lacksOriginal) return leaveOut(`${spelling}, for lack of a new ${noun}`);
 
+    isIntact = false;
     const confusion = await compareWith(end);
+    isIntact = confusion === undefined;
     const what = `the ${noun}s "…${spellings.original}" and "…${end}", with ${difference}`;
     expect('WIRE-024', confusion, `confusion of ${what}`, { message: `${what}: ${confusion}` }).isAbsent();
-    if (confusion === undefined) continue;
-
-    stem += 'x';
-    if (!(await storesOriginal()))
-      return leaveOut(`the spellings after "…${end}", for lack of a new ${noun}`);
-  }
+  });
 }
