@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { withoutController } from '../../testkit/cluster/zk-controller.ts';
 import { createAssigned, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
@@ -32,11 +33,20 @@ export default defineCase({
       return state && [state.leader, state.isr];
     };
 
-    const stale = await shutDown(stopping, fake.epoch - 1n);
-    expect('SHD-003', stale.errorCode, 'error code for an old broker epoch').isError('STALE_BROKER_EPOCH');
-    const unknown = await shutDown(998, -1n);
-    expect('SHD-003', unknown.errorCode, 'error code for a broker that is not registered').isError(
-      'BROKER_NOT_AVAILABLE',
+    await independently(
+      context,
+      async () => {
+        const stale = await shutDown(stopping, fake.epoch - 1n);
+        expect('SHD-003', stale.errorCode, 'error code for an old broker epoch').isError(
+          'STALE_BROKER_EPOCH',
+        );
+      },
+      async () => {
+        const unknown = await shutDown(998, -1n);
+        expect('SHD-003', unknown.errorCode, 'error code for a broker that is not registered').isError(
+          'BROKER_NOT_AVAILABLE',
+        );
+      },
     );
     expect('SHD-003', await stored(0), 'leader and ISR after the refused requests', 'cluster-state').equals([
       stopping,

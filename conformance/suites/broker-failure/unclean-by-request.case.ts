@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { createAssigned, eventualStored } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -24,13 +25,17 @@ export default defineCase({
     const both = { client, zookeeper: other.zookeeper };
     await createAssigned(both, topic, [[lost, behind]]);
     const elect = async (): Promise<unknown> => await errorOfElection(client, topic, 'unclean');
-    expect('FAI-009', await elect(), 'error code while the leader is live').isError('ELECTION_NOT_NEEDED');
+    await independently(context, async () => {
+      expect('FAI-009', await elect(), 'error code while the leader is live').isError('ELECTION_NOT_NEEDED');
+    });
 
     await leader.leave();
     const before = await eventualStored(both, topic, 0, (state) => state.leader === -1);
-    expect('FAI-009', await elect(), 'error code without a live replica').isError(
-      'ELIGIBLE_LEADERS_NOT_AVAILABLE',
-    );
+    await independently(context, async () => {
+      expect('FAI-009', await elect(), 'error code without a live replica').isError(
+        'ELIGIBLE_LEADERS_NOT_AVAILABLE',
+      );
+    });
     await other.register(context);
     await other.untilReceived('UpdateMetadata', 'MEM-008');
     expect('FAI-009', await elect(), 'error code when a replica outside the ISR is live')

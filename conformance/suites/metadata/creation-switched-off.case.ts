@@ -9,18 +9,18 @@ export default defineCase({
   config: { 'auto.create.topics.enable': 'false' },
   minEvidence: { answers: 2 },
 
-  async run({ client, expect, evidence, axis, topicName }) {
+  async run({ client, expect, evidence, axis, topicName, eachExample }) {
     const version = Number(axis.version);
     const name = topicName('absent');
     const topics = [{ name }];
-    for (let i = 0; i < 2; i++) {
+    await eachExample([1, 2], async (number) => {
       const body = version >= 4 ? { topics, allowAutoTopicCreation: true } : { topics };
       const topic = topicNamed(await client.call('Metadata', version, body), name);
-      expect('META-006', topic?.errorCode, `error code of request ${i + 1}`).isError(
+      expect('META-006', topic?.errorCode, `error code of request ${number}`).isError(
         'UNKNOWN_TOPIC_OR_PARTITION',
       );
       await client.sleep(200);
       evidence('answers');
-    }
+    });
   },
 });

@@ -7,19 +7,16 @@ export default defineCase({
   checks: ['META-021'],
   axes: { version: { api: 'DescribeCluster', from: 1 } },
 
-  async run({ client, expect, axis }) {
-    const errorFor = async (endpointType: number) =>
-      (await client.call('DescribeCluster', Number(axis.version), { endpointType })).errorCode;
-    expect(
-      'META-021',
-      await invalidRequest('META-021', 'DescribeCluster', errorFor(2)),
-      'error code for the endpoint type of controllers',
-    ).isError('MISMATCHED_ENDPOINT_TYPE');
-    expect(
-      'META-021',
-      await invalidRequest('META-021', 'DescribeCluster', errorFor(99)),
-      'error code for type 99',
-    ).isError('UNSUPPORTED_ENDPOINT_TYPE');
+  async run({ client, expect, axis, eachExample }) {
+    const refusals = [
+      [2, 'the endpoint type of controllers', 'MISMATCHED_ENDPOINT_TYPE'],
+      [99, 'type 99', 'UNSUPPORTED_ENDPOINT_TYPE'],
+    ] as const;
+    await eachExample(refusals, async ([endpointType, what, error]) => {
+      const response = client.call('DescribeCluster', Number(axis.version), { endpointType });
+      const { errorCode } = await invalidRequest('META-021', 'DescribeCluster', response);
+      expect('META-021', errorCode, `error code for ${what}`).isError(error);
+    });
     await client.expectAlive();
   },
 });

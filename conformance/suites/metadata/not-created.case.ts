@@ -8,18 +8,18 @@ export default defineCase({
   axes: { version: { api: 'Metadata', from: 4 } },
   minEvidence: { answers: 3 },
 
-  async run({ client, expect, evidence, axis, topicName }) {
+  async run({ client, expect, evidence, axis, topicName, eachExample }) {
     const version = Number(axis.version);
     const name = topicName('absent');
-    for (let i = 0; i < 3; i++) {
+    await eachExample([1, 2, 3], async (number) => {
       const topic = topicNamed(await client.call('Metadata', version, byName(version, [name])), name);
-      expect('META-006', topic?.errorCode, `error code of request ${i + 1}`).isError(
+      expect('META-006', topic?.errorCode, `error code of request ${number}`).isError(
         'UNKNOWN_TOPIC_OR_PARTITION',
       );
       expect('META-006', topic?.partitions, 'partitions').equals([]);
       await client.sleep(150);
       evidence('answers');
-    }
+    });
     const all = await client.call('Metadata', version, { topics: null });
     expect('META-006', topicNamed(all, name), 'the topic among all topics').isAbsent();
   },

@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { nonAsciiId } from '../../driver/client/ids.ts';
 import { invalidRequest } from '../../driver/endings.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { newProducer, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 
 export default defineCase({
@@ -21,13 +22,15 @@ export default defineCase({
       [topic, 7],
       [missing, 0],
     ] as const;
-    const codes = await producer.tryAdd(asked, version);
-    const wanted = { [`${topic}-0`]: 55, [`${topic}-7`]: 3, [`${missing}-0`]: 3 };
-    expect('TXN-007', codes, 'error codes with two missing partitions', 'error').equals(wanted);
-    const { errorCode } = await producer.tryEnd(true);
-    expect('TXN-007', errorCode, 'error code of a commit after the refused AddPartitionsToTxn').isError(
-      'INVALID_TXN_STATE',
-    );
+    await independently(context, async () => {
+      const codes = await producer.tryAdd(asked, version);
+      const wanted = { [`${topic}-0`]: 55, [`${topic}-7`]: 3, [`${missing}-0`]: 3 };
+      expect('TXN-007', codes, 'error codes with two missing partitions', 'error').equals(wanted);
+      const { errorCode } = await producer.tryEnd(true);
+      expect('TXN-007', errorCode, 'error code of a commit after the refused AddPartitionsToTxn').isError(
+        'INVALID_TXN_STATE',
+      );
+    });
 
     const unknown = await newProducer(context, { name: 'unknown' });
     unknown.take({ producerId: producer.producerId, producerEpoch: 0 });

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 
 const expirationMs = 2_000;
@@ -43,19 +44,24 @@ export default defineCase({
         'duration',
       ).atLeast(expirationMs - toleranceMs);
     };
-    await expectExpiry(unused.transactionalId, initializedMs, 'an unused id');
-    expect(
-      'TXN-019',
-      await errorOf(open.transactionalId),
-      'error code of an id with an open transaction',
-    ).isError('NONE');
-    const before = unused.producerId;
-    await unused.init();
-    expect('TXN-019', unused.producerEpoch, 'epoch of the next producer').equals(0);
-    expect('TXN-019', unused.producerId, 'its producer id', 'other').notEquals(before);
 
-    const endedMs = await nowMs();
-    await open.end(false);
-    await expectExpiry(open.transactionalId, endedMs, 'an id whose transaction has ended');
+    const expireUnusedId = async (): Promise<void> => {
+      await expectExpiry(unused.transactionalId, initializedMs, 'an unused id');
+      expect(
+        'TXN-019',
+        await errorOf(open.transactionalId),
+        'error code of an id with an open transaction',
+      ).isError('NONE');
+      const before = unused.producerId;
+      await unused.init();
+      expect('TXN-019', unused.producerEpoch, 'epoch of the next producer').equals(0);
+      expect('TXN-019', unused.producerId, 'its producer id', 'other').notEquals(before);
+    };
+    const expireAfterTransaction = async (): Promise<void> => {
+      const endedMs = await nowMs();
+      await open.end(false);
+      await expectExpiry(open.transactionalId, endedMs, 'an id whose transaction has ended');
+    };
+    await independently(context, expireUnusedId, expireAfterTransaction);
   },
 });

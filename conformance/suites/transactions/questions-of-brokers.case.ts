@@ -46,13 +46,19 @@ export default defineCase({
       );
     };
 
-    expect('TXN-037', await codesOf(adding), 'error codes without verify_only', 'error').equals([0, 0]);
-    const [added, missing] = await codesOf(asking);
-    expect('TXN-037', added, 'error code for a partition of the transaction').isError('NONE');
-    expect('TXN-037', missing, 'error code for another partition').isOneOfErrors(
-      ['INVALID_TXN_STATE', 'TRANSACTION_ABORTABLE'],
-      'AMB-TXN-2',
-    );
+    const add = async (): Promise<void> => {
+      expect('TXN-037', await codesOf(adding), 'error codes without verify_only', 'error').equals([0, 0]);
+    };
+    const verify = async (): Promise<void> => {
+      const [added, missing] = await codesOf(asking);
+      expect('TXN-037', added, 'error code for a partition of the transaction').isError('NONE');
+      expect('TXN-037', missing, 'error code for another partition').isOneOfErrors(
+        ['INVALID_TXN_STATE', 'TRANSACTION_ABORTABLE'],
+        'AMB-TXN-2',
+      );
+    };
+    await context.eachRequiredExample([add, verify], (step) => step());
+
     await context.eachRequiredExample(
       [
         [asking, [`${topic}-0`]],

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { nonAsciiId } from '../../driver/client/ids.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { fetchOffset } from '../../testkit/groups/committed-offsets.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
 import {
@@ -74,8 +75,10 @@ export default defineCase({
       TransactionalProducer,
       TransactionalProducer,
     ];
-    const old = fenced.claiming({ producerEpoch: fenced.producerEpoch - 1 });
-    expect('TXN-027.1', await endedWith(client, old, true), ofOldEpoch, 'error').equals(fencing);
+    await independently(context, async () => {
+      const old = fenced.claiming({ producerEpoch: fenced.producerEpoch - 1 });
+      expect('TXN-027.1', await endedWith(client, old, true), ofOldEpoch, 'error').equals(fencing);
+    });
     await context.eachRequiredExample(
       [
         [committed, true],
