@@ -21,15 +21,18 @@ const graceMs = 1_000;
 /** A client has left a step unfinished. Its requests may still take effect. */
 export class GaveUp extends Error {}
 
+/** Sends the requests, and makes the pauses between two attempts. */
+type Sender = Pick<ConcurrentClient, 'ask' | 'sleep' | 'intervalMs'>;
+
 export class RoundBrokers extends Brokers {
   /** The nodes that should serve in this round. */
   serving: readonly number[];
-  readonly #concurrent: ConcurrentClient;
+  readonly #sender: Sender;
 
-  constructor(judge: Judge, concurrent: ConcurrentClient) {
+  constructor(judge: Judge, sender: Sender) {
     super(judge);
     this.serving = judge.cluster.nodes;
-    this.#concurrent = concurrent;
+    this.#sender = sender;
   }
 
   override get running(): number[] {
@@ -43,7 +46,7 @@ export class RoundBrokers extends Brokers {
     body: RequestOf<Name>,
   ): Promise<ResponseOf<Name> | undefined> {
     const timeoutMs = Math.max(produceTimeoutMs, Number((body as Tree).timeoutMs ?? 0));
-    return await this.#concurrent.ask(node, [api, version, body], timeoutMs + graceMs);
+    return await this.#sender.ask(node, [api, version, body], timeoutMs + graceMs);
   }
 
   override async waitFor<Value>(
@@ -57,7 +60,7 @@ export class RoundBrokers extends Brokers {
       if (attempt === mostAttempts) throw new GaveUp(awaited.what);
 
       this.nextBroker();
-      await this.#concurrent.sleep(attempt * this.#concurrent.intervalMs);
+      await this.#sender.sleep(attempt * this.#sender.intervalMs);
     }
   }
 }

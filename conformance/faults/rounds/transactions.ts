@@ -6,14 +6,11 @@
  *         with FAULT-9 there is no second producer. With FAULT-14 the rounds wait for each marker, and the
  *         states get no transactions.
  */
-import type { Check } from '../workload/judge.ts';
 import type { Logs } from '../workload/requests.ts';
-import { undisturbed } from '../workload/rules.ts';
-import { TransactionalWriter } from '../workload/transactional-writer.ts';
 import type { Consumers } from './consumers.ts';
 import type { LogStates } from './log-states.ts';
-import { GaveUp } from './round-brokers.ts';
 import type { RoundSession } from './session.ts';
+import { Transactor } from './transactor.ts';
 
 /** Two transactions take four steps, and a step may fail. */
 const shortSteps = 4;
@@ -25,43 +22,19 @@ const paddingBytes = 4_200;
 const recordsPerState = 4;
 const markerMs = 10_000;
 
-const giveUpUnlessEqual: Check = (_requirement, what, actual, expected) => {
-  if (actual !== expected) throw new GaveUp(what);
-};
-
-/** A transactional producer that judges no error, because any fault may abort its transaction. */
-class RoundTransactor extends TransactionalWriter {
+/** A transactional producer that commits one of every few transactions. */
+class RoundTransactor extends Transactor {
   /** The offsets of its records in the first partition. */
   readonly written: bigint[] = [];
-  isBusy = false;
   readonly #commitsEvery: number;
 
   constructor({ brokers, partition }: RoundSession, name: string, commitsEvery: number) {
-    super(brokers, giveUpUnlessEqual, `${partition.topic}-${name}`, () => undisturbed);
+    super(brokers, `${partition.topic}-${name}`);
     this.#commitsEvery = commitsEvery;
   }
 
   get commitsNext(): boolean {
     return this.open !== undefined && this.written.length % this.#commitsEvery === 0;
-  }
-
-  /** Takes the step unless another one is under way, and returns whether it has succeeded. */
-  async attempt(step: () => Promise<boolean>): Promise<boolean> {
-    if (this.isBusy) return false;
-    this.isBusy = true;
-    try {
-      return await step();
-    } catch (error) {
-      if (!(error instanceof GaveUp)) throw error;
-      this.abandon();
-      return false;
-    } finally {
-      this.isBusy = false;
-    }
-  }
-
-  protected override refused(_check: Check, _requirement: string, what: string): void {
-    throw new GaveUp(what);
   }
 }
 

@@ -1,0 +1,40 @@
+/** The transactional producer of the workload, for the rounds and the load of a soak. */
+import type { Check } from '../workload/judge.ts';
+import { undisturbed } from '../workload/rules.ts';
+import { TransactionalWriter } from '../workload/transactional-writer.ts';
+import { GaveUp, type RoundBrokers } from './round-brokers.ts';
+
+const giveUpUnlessEqual: Check = (_requirement, what, actual, expected) => {
+  if (actual !== expected) throw new GaveUp(what);
+};
+
+/** A transactional producer that judges no error, because any fault may abort its transaction. */
+export class Transactor extends TransactionalWriter {
+  #isBusy = false;
+
+  constructor(brokers: RoundBrokers, id: string) {
+    super(brokers, giveUpUnlessEqual, id, () => undisturbed);
+  }
+
+  /**
+   * Takes the step unless another one is under way, and returns whether it has succeeded. If the step gives
+   * up, the open transaction is abandoned.
+   */
+  async attempt(step: () => Promise<boolean>): Promise<boolean> {
+    if (this.#isBusy) return false;
+    this.#isBusy = true;
+    try {
+      return await step();
+    } catch (error) {
+      if (!(error instanceof GaveUp)) throw error;
+      this.abandon();
+      return false;
+    } finally {
+      this.#isBusy = false;
+    }
+  }
+
+  protected override refused(_check: Check, _requirement: string, what: string): void {
+    throw new GaveUp(what);
+  }
+}
