@@ -6,25 +6,31 @@
  *         wait times out.
  */
 
-import { NONE } from '../../spec/protocol/generated/error-codes.ts';
+import { CORRUPT_MESSAGE, NONE } from '../../spec/protocol/generated/error-codes.ts';
 import { WireConnection } from '../driver/client/connection.ts';
-import type { KeyType } from '../driver/client/destinations.ts';
 import { FailoverClient } from '../driver/client/failover-client.ts';
 import { KafkaClient } from '../driver/client/kafka-client.ts';
-import { errorCodeOf } from '../driver/client/response-errors.ts';
+import { protocolRetriableErrors } from '../driver/client/retriable-errors.ts';
 import { type RecentExchanges, Transcript } from '../driver/client/transcript.ts';
 import { CaseEnded, OperationFailed } from '../driver/endings.ts';
 import { Restrictions } from '../driver/security/restrictions.ts';
 import { runningNodes, type Session } from '../driver/subject/session.ts';
 import type { WaitLimits } from '../driver/waits.ts';
 import type { MetadataPartition } from '../testkit/cluster/metadata.ts';
+import type { Partition } from '../testkit/cluster/partition-requests.ts';
 import type { Api, Request, RequestOf, ResponseOf } from '../wire/messages.ts';
 
 export const recoveryTimeoutMs = 200_000;
 /** How long the final read waits for a leader or a coordinator. */
 export const finalReadMs = 60_000;
+/** The pause between two attempts. */
+export const intervalMs = 100;
 /** The response timeout is longer than a broker needs on a busy machine, and shorter than a pause. */
-const limits = { responseTimeoutMs: 8_000, recoveryTimeoutMs, intervalMs: 100 };
+const limits = { responseTimeoutMs: 8_000, recoveryTimeoutMs, intervalMs };
+
+/** Whether the same request succeeds later after this error. A sound batch never gets CORRUPT_MESSAGE. */
+export const isTransient = (errorCode: number): boolean =>
+  errorCode !== CORRUPT_MESSAGE && protocolRetriableErrors.has(errorCode);
 
 /** The cluster did not come back. */
 export class Stalled extends Error {
@@ -82,11 +88,11 @@ export class EnduringClient extends FailoverClient {
     version: number,
     body: RequestOf<Name>,
   ): Promise<ResponseOf<Name> | undefined> {
-    return await this.#askFor(node, [api, version, body], (response) => response);
+    return await this.askFor(node, [api, version, body], (response) => response);
   }
 
   /** One request, and what `read` finds in its response. */
-  async #askFor<Name extends Api, Result>(
+  async askFor<Name extends Api, Result>(
     node: number,
     request: Request<Name>,
     read: (response: ResponseOf<Name>) => Result,
@@ -115,19 +121,6 @@ export class EnduringClient extends FailoverClient {
     return [next, { ...waitLimits, pause: this.pause }];
   }
 
-  /** One request to the coordinator. Without a response there is no error code. */
-  async askCoordinator<Name extends Api>(
-    keyType: KeyType,
-    key: string,
-    request: Request<Name>,
-  ): Promise<{ readonly response?: ResponseOf<Name>; readonly errorCode?: number }> {
-    const node = await this.findCoordinator(keyType, key);
-    const response = node === undefined ? undefined : await this.ask(node, ...request);
-    const result = response ? { response, errorCode: errorCodeOf(request[0], response) } : undefined;
-    if (result?.errorCode !== NONE) this.nextBroker();
-    return result ?? {};
-  }
-
   /**
    * The partitions of a topic in the Metadata of one broker, by default of any, without those of which it
    * knows less than this client.
@@ -138,14 +131,13 @@ export class EnduringClient extends FailoverClient {
     return this.#leaderEpochs.withoutOlder(topic, response?.topics[0]?.partitions ?? []);
   }
 
-  /** One request to the leader that this client knows of. After a failure it looks for all leaders again. */
-  async askLeader<Name extends Api, Result extends { readonly errorCode: number }>(
-    { topic, partition }: { readonly topic: string; readonly partition: number },
-    request: Request<Name>,
-    read: (response: ResponseOf<Name>) => Result,
+  /** Makes one attempt at the leader that this client knows of. After a failure it forgets all leaders. */
+  async atLeader<Result extends { readonly errorCode: number | undefined }>(
+    { topic, index }: Partition,
+    attempt: (leader: number) => Promise<Result | undefined>,
   ): Promise<Result | undefined> {
-    const leader = this.#leaders.get(`${topic}-${partition}`) ?? (await this.findLeader(topic, partition));
-    const result = await this.#askFor(leader, request, read);
+    const leader = this.#leaders.get(`${topic}-${index}`) ?? (await this.findLeader(topic, index));
+    const result = await attempt(leader);
     if (result?.errorCode !== NONE) this.#leaders.clear();
     return result;
   }
@@ -163,7 +155,7 @@ export class EnduringClient extends FailoverClient {
   }
 
   /** Waits, by default as long as between two attempts; ends the work of a client that was closed. */
-  readonly pause = async (ms = limits.intervalMs): Promise<void> => {
+  readonly pause = async (ms = intervalMs): Promise<void> => {
     if (this.isInterrupted) throw new Stalled('the client was closed');
     await this.client.sleep(ms);
   };

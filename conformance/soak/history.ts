@@ -1,5 +1,8 @@
 /** What the clients of a soak have done and seen. Every operation goes to the history checker. */
 
+import type { RequirementId } from '../../spec/requirements/index.ts';
+import type { KnownLog, SentBatch } from '../faults/workload/known-log.ts';
+import { nameOf } from '../faults/workload/writers.ts';
 import type { AnomalyKind } from '../judging/history/anomalies.ts';
 import { HistoryChecker } from '../judging/history/check-history.ts';
 import type { Operation } from '../judging/history/operations.ts';
@@ -28,13 +31,17 @@ const ofData: readonly string[] = [
 export const findingText = ({ requirement, message }: Finding): string =>
   requirement === undefined ? message : `${requirement}: ${message}`;
 
+/** Returns the fields that name the partition in an operation. */
+export const placeOfLog = ({ partition }: KnownLog): { topic: string; partition: number } => ({
+  topic: partition.topic,
+  partition: partition.index,
+});
+
 export class History {
   /**
    * The number of acknowledged records of each partition of the current topic, without those of transactions.
    */
   readonly acknowledged: number[];
-  /** For each partition the offset after the last of them. */
-  readonly endOffsets: number[];
   readonly findings: Finding[] = [];
   /** Of all topics that have been read again, also those of the situations. */
   readonly finalRead = { read: 0, unread: 0 } satisfies FinalRead;
@@ -45,7 +52,7 @@ export class History {
   transactions = 0;
   begunTransactions = 0;
   #operations = 0;
-  /** A Produce was acknowledged below the end of the log. */
+  /** A record was acknowledged at the offset of another one. */
   hasReusedOffset = false;
   /** The acknowledged records of the earlier topics. */
   #earlier = 0;
@@ -56,7 +63,6 @@ export class History {
 
   constructor(partitions: number, keep: (operation: Operation) => void = () => undefined) {
     this.acknowledged = Array.from({ length: partitions }, () => 0);
-    this.endOffsets = [...this.acknowledged];
     this.#keep = keep;
   }
 
@@ -83,11 +89,33 @@ export class History {
     if (!this.findings.some((each) => keyOf(each) === keyOf(finding))) this.findings.push(finding);
   }
 
+  /** Notes that a request of the load has got an error that no client retries. */
+  noteRefusal(requirement: RequirementId, what: string, errorCode: number): void {
+    const actual = nameOf(errorCode);
+    const difference = { kind: 'error', actual, expected: 'NONE' } as const;
+    this.note({ requirement, consequence: 'error', difference, message: `${what} got ${actual}` });
+  }
+
   /** Takes the operations in the order in which they ended. */
   record(operation: Operation): void {
     this.#checker.take(operation, ++this.#operations);
     this.size += operation.op === 'send' ? operation.values.length : 1;
     this.#keep(operation);
+  }
+
+  /** Records a batch that its producer does not send again, and notes whether it has reused an offset. */
+  recordSend(process: string, log: KnownLog, batch: SentBatch, transaction?: string): void {
+    this.hasReusedOffset ||= log.hasLostRecords;
+    this.record({
+      op: 'send',
+      process,
+      ...placeOfLog(log),
+      values: batch.records.map(({ value }) => value),
+      idempotent: batch.producer !== undefined,
+      ...(transaction !== undefined && { transaction }),
+      result: batch.isAcknowledged ? 'ok' : 'unknown',
+      ...(batch.offset !== undefined && { offset: Number(batch.offset) }),
+    });
   }
 
   /** After a final read: keeps only the findings and counts, for a load that goes on with new topics. */
@@ -97,7 +125,6 @@ export class History {
     this.#checker = new HistoryChecker();
     this.size = 0;
     this.acknowledged.fill(0);
-    this.endOffsets.fill(0);
   }
 
   /** Ends the history, and returns its anomalies. */

@@ -1,56 +1,45 @@
 /** Reads one partition from its start as a consumer does, and records each poll in the history. */
 import { OFFSET_OUT_OF_RANGE } from '../../spec/protocol/generated/error-codes.ts';
-import { fetchBody, readFetch } from '../driver/client/data-requests.ts';
+import { readFetch } from '../driver/client/data-requests.ts';
 import type { Poll } from '../judging/history/operations.ts';
+import type { Partition } from '../testkit/cluster/partition-requests.ts';
 import { isCommitted } from '../testkit/records/read-committed.ts';
 import { lastOffset } from '../wire/batch.ts';
 import { labelOf } from '../wire/labels.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { EnduringClient } from './enduring-client.ts';
-import type { History } from './history.ts';
+import { type History, placeOfLog } from './history.ts';
+import type { Target } from './load-target.ts';
 
 /** A new leader shows the last records only when its followers have fetched them. */
 const mostLooksAtEnd = 150;
-
-/** A partition of the load, with a client of its own. */
-export interface Target {
-  readonly client: EnduringClient;
-  readonly history: History;
-  readonly topic: string;
-  readonly partition: number;
-}
 
 type Reading = Pick<Poll, 'process' | 'topic' | 'partition' | 'isolation'>;
 
 export class PartitionReader {
   readonly #client: EnduringClient;
   readonly #history: History;
+  readonly #partition: Partition;
   readonly #reading: Reading;
   #next = 0n;
 
-  constructor({ client, history, topic, partition }: Target, name: string, isolation?: 'read_committed') {
-    const process = `${name}-${partition}`;
+  constructor({ client, history, log }: Target, name: string, isolation?: 'read_committed') {
+    const process = `${name}-${log.partition.index}`;
     this.#client = client;
     this.#history = history;
-    this.#reading = { process, topic, partition, ...(isolation && { isolation }) };
-    history.record({ op: 'seek', process, topic, partition, offset: 0 });
+    this.#partition = log.partition;
+    this.#reading = { process, ...placeOfLog(log), ...(isolation && { isolation }) };
+    history.record({ op: 'seek', process, ...placeOfLog(log), offset: 0 });
   }
 
   /** One Fetch; without a response there is no error code. */
   async poll(): Promise<{ errorCode?: number; highWatermark?: bigint; records: Poll['records'] }> {
     const client = this.#client;
-    const { topic, partition, isolation } = this.#reading;
-    const version = client.client.version('Fetch', 12);
-    const isolationLevel = isolation === 'read_committed' ? 1 : 0;
-    const body = fetchBody(version, {
-      topic,
-      id: '',
-      partition,
-      offset: this.#next,
-      isolationLevel,
-      maxWaitMs: 100,
-    });
-    const result = await client.askLeader(this.#reading, ['Fetch', version, body], readFetch);
+    const isolationLevel = this.#reading.isolation === 'read_committed' ? 1 : 0;
+    const request = this.#partition.fetchRequest(this.#next, { isolationLevel, maxWaitMs: 100 });
+    const result = await client.atLeader(this.#partition, (leader) =>
+      client.askFor(leader, request, readFetch),
+    );
     // The checker reports the records that are skipped.
     const start = result?.errorCode === OFFSET_OUT_OF_RANGE && result.partition.logStartOffset;
     if (typeof start === 'bigint' && start > this.#next) this.#next = start;

@@ -12,21 +12,22 @@ import { chanceOf } from '../driver/chance.ts';
 import type { Subject } from '../driver/subject/operations.ts';
 import type { Session } from '../driver/subject/session.ts';
 import type { Judge } from '../faults/workload/judge.ts';
+import type { Logs } from '../faults/workload/requests.ts';
 import { endFaults } from '../judging/acknowledged/end-faults.ts';
 import { ClusterWatch } from '../judging/acknowledged/state/cluster-watch.ts';
 import { Journal } from '../judging/acknowledged/state/journal.ts';
 import { faultsByKind } from '../judging/timeline/fault-counts.ts';
 import { type Timeline, timelineOf } from '../judging/timeline/timeline.ts';
 import type { Finding } from '../judging/verdict/soak-outcome.ts';
-import { commitUntil } from './committer.ts';
 import { chooseInQuorum, chooseInZooKeeper } from './controller-choice.ts';
 import { EnduringClient, finalReadMs, recoveryTimeoutMs, Stalled } from './enduring-client.ts';
 import { planFaults } from './fault-plan.ts';
 import { Faults } from './faults.ts';
 import { FinalChecks } from './final-checks.ts';
 import { History } from './history.ts';
-import { consume, type NextBatch, produce, readAgain } from './load.ts';
-import type { Target } from './partition-reader.ts';
+import { consume, consumeCommitted, readAgain, readCommittedAgain } from './load-readers.ts';
+import { LoadBrokers, type LoadClient, newLogs, type Target } from './load-target.ts';
+import { commitUntil, type NextBatch, produce, transactUntil } from './load-writers.ts';
 import { QuickFaults } from './quick-faults.ts';
 import { RoundClients } from './round-clients.ts';
 import { performScript } from './scripted-faults.ts';
@@ -36,7 +37,6 @@ import type { LoadOptions, SoakResult } from './soak-types.ts';
 import { SoakVerdict } from './soak-verdict.ts';
 import { canRestart, type StartOptions, startForSoak } from './start-cluster.ts';
 import { TopicNames } from './topic-names.ts';
-import { consumeCommitted, Transactor } from './transactor.ts';
 
 export type SoakOptions = LoadOptions & StartOptions;
 
@@ -84,7 +84,9 @@ class Soak {
   #createdTopics = 0;
   readonly #faults: Faults;
   readonly #quick: QuickFaults;
-  #transactor: Transactor | undefined;
+  /** The partitions of the current topic, and those of the topic for transactions, if there is one. */
+  #logs: Logs = [];
+  #transactionalLogs: Logs = [];
   #roundClients: RoundClients | undefined;
   readonly #driver: SoakSituations;
   #isIdempotent = false;
@@ -226,8 +228,8 @@ class Soak {
     await this.#roundClients?.close();
     if (this.#history.acknowledged.every((count) => count === 0)) return;
     await this.#checks.readBack((hasRecovered) => [
-      ...this.#targets().map((target) => readAgain(target, hasRecovered)),
-      ...this.#targets('transactional').map((target) => this.#transactor!.readAgain(target, hasRecovered)),
+      ...this.#targets(this.#logs).map((target) => readAgain(target, hasRecovered)),
+      ...this.#targets(this.#transactionalLogs).map((target) => readCommittedAgain(target, hasRecovered)),
       this.#driver.readBack(),
     ]);
   }
@@ -258,19 +260,25 @@ class Soak {
 
   async #loadAndDisturb(): Promise<void> {
     const areFaultsOver = (): boolean => this.#areFaultsOver;
+    const transactional = this.#transactionalLogs;
+    const random = chanceOf(this.#options.seed, 'transactions');
     const coordinated = [
-      ...(this.#driver.workload?.group ? this.#targets() : []).map((each) =>
+      ...(this.#driver.workload?.group ? this.#targets(this.#logs) : []).map((each) =>
         commitUntil(each, areFaultsOver),
       ),
-      ...(this.#names.transactional ? [this.#transactor!.writeUntil(areFaultsOver)] : []),
-      ...this.#targets('transactional').map((each) => consumeCommitted(each, areFaultsOver)),
+      ...(transactional.length > 0
+        ? [transactUntil(this.#newLoadClient(), transactional, random, areFaultsOver)]
+        : []),
+      ...this.#targets(transactional).map((each) => consumeCommitted(each, areFaultsOver)),
     ];
     const writers = [
-      ...this.#targets().map((each) => produce(each, this.#isIdempotent, () => this.#next(each.partition))),
+      ...this.#targets(this.#logs).map((each) =>
+        produce(each, this.#isIdempotent, () => this.#next(each.log.partition.index)),
+      ),
       this.#addEmptyTopics(this.#newClient()),
       ...coordinated.map((work) => work.catch(this.#noteStall)),
     ];
-    const readers = this.#targets().map(async (target) => await consume(target, () => this.#isOver));
+    const readers = this.#targets(this.#logs).map((each) => consume(each, () => this.#isOver));
     const faults = this.#injectAll();
     try {
       await Promise.race([faults, ...[...writers, ...readers].map(failed)]);
@@ -334,17 +342,14 @@ class Soak {
     return client;
   }
 
-  /** One for each partition, each with a new client. */
-  #targets(which: 'current' | 'transactional' = 'current'): Target[] {
-    const history = this.#history;
-    const topic = this.#names[which];
-    if (topic === undefined) return [];
-    return history.acknowledged.map((_, partition) => ({
-      client: this.#newClient(),
-      history,
-      topic,
-      partition,
-    }));
+  #newLoadClient(): LoadClient {
+    const client = this.#newClient();
+    return { client, brokers: new LoadBrokers(this.#driver.judge, client), history: this.#history };
+  }
+
+  /** Returns a target with a new client for each log. */
+  #targets(logs: Logs): Target[] {
+    return logs.map((log) => ({ ...this.#newLoadClient(), log }));
   }
 
   /**
@@ -365,6 +370,8 @@ class Soak {
   async #createTopics(): Promise<void> {
     const client = this.#newClient();
     const brokers = this.#session.nodes.length;
+    this.#logs = newLogs(this.#driver.judge, this.#names.current);
+    this.#transactionalLogs = [];
     await createTopic(client, this.#names.current, brokers);
     if (this.#options.script === undefined) await this.#driver.open();
     await this.#faults.recovered();
@@ -375,9 +382,8 @@ class Soak {
     this.#isIdempotent = idempotent.length > 0;
     if (transactional.length === 0) return;
     const topic = `${this.#names.current}-transactions`;
-    const random = chanceOf(this.#options.seed, 'transactions');
     this.#names.transactional = topic;
-    this.#transactor = new Transactor({ client, history: this.#history, topic, random });
+    this.#transactionalLogs = newLogs(this.#driver.judge, topic);
     await createTopic(client, topic, brokers);
   }
 

@@ -63,6 +63,52 @@ test('it goes on after unexpected errors of Produce', async () => {
   );
 });
 
+test('an idempotent batch that is acknowledged after a gap fails GUA-020', async () => {
+  const result = await soakWith('Produce', 'responses.partitionResponses', (row) =>
+    row.errorCode === errorCodes.NONE ? { ...row, baseOffset: row.baseOffset + 1n } : row,
+  );
+  expect(result.problems, command).toContainEqual(
+    expect.stringMatching(/^GUA-020: partition \d: record \d+ was acknowledged at offset/),
+  );
+});
+
+test('a duplicate that is acknowledged without its offset is no gap', async () => {
+  let count = 0;
+  const duplicate = { errorCode: errorCodes.DUPLICATE_SEQUENCE_NUMBER, baseOffset: -1n };
+  const result = await soakWith('Produce', 'responses', (row) =>
+    row.name === 'soak' && row.partitionResponses[0].errorCode === errorCodes.NONE && count++ < 6
+      ? { ...row, partitionResponses: [{ ...row.partitionResponses[0], ...duplicate }] }
+      : row,
+  );
+  expect(count, command).toBeGreaterThan(6);
+  expect(result, command).toMatchObject({ durability: 'kept', problems: [] });
+});
+
+test('a Produce response without its partition is a problem, and the batch is sent again', async () => {
+  let left = 3;
+  const result = await soakWith('Produce', 'responses', (row) =>
+    row.name === 'soak' && left-- > 0 ? { ...row, partitionResponses: [] } : row,
+  );
+  expect(result, command).toMatchObject({
+    durability: 'kept',
+    counts: { kills: 2 },
+    problems: [expect.stringContaining('lacks the requested partition')],
+  });
+});
+
+test('the history shows the records of aborted transactions that read_committed returns', async () => {
+  const operations = [];
+  const record = (operation) => operations.push(operation);
+  const options = { hasOnlyRecords: false, brokers: 1, kills: 1, record };
+  const withoutAborted = (row) => ({ ...row, abortedTransactions: [] });
+  const result = await soakWith('Fetch', 'responses.partitions', withoutAborted, 'end', options);
+  expect(result.problems, command).toContainEqual(expect.stringMatching(/^MARK-007: aborted-read in line/));
+  expect(operations.filter(({ op, result }) => op === 'commit' && result === 'ok')).toHaveLength(
+    result.commits,
+  );
+  expect(result.commits, command).toBeGreaterThan(0);
+}, 300_000);
+
 test('it reads from the leaders when a replica stays out of the ISR', async () => {
   const result = await soakWith('Metadata', 'topics.partitions', withOnlyLeader);
   expect(result, command).toMatchObject({

@@ -31,6 +31,8 @@ export interface State {
   readonly isInRounds?: boolean;
   /** No key repeats, so its records stay whichever cleanup policy the subject has by default. */
   readonly hasUniqueKeys?: boolean;
+  /** Record N has `N` as its key and value, and the current time, however many records there are. */
+  readonly hasNumberedRecords?: boolean;
   /** Nothing is written to it while a situation is held. */
   readonly isIdle?: boolean;
   /** All of its records are written with acks=−1. */

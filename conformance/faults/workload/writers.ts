@@ -78,6 +78,8 @@ export interface BatchOptions {
  */
 function recordOf(log: KnownLog, number: number, now: bigint, isLate = false): Row {
   const { state, partition } = log;
+  if (state.hasNumberedRecords) return { key: String(number), value: String(number), timestamp: now };
+
   const least = state.timestamps === 'old' ? now - ageMs : now + aheadMs;
   if (number % 7 === 0) log.newest = 100n + (log.newest > least ? log.newest : least);
   const earlierMs = number % 3 === 1 ? BigInt((number * 7_919) % 500) : 0n;
