@@ -1,6 +1,5 @@
 /**
- * Goal    in a fixed case of a core mechanism, an input that goes wrong hides and spoils no independent later
- *         one.
+ * Goal    in a fixed case, an input that goes wrong hides and spoils no independent later one.
  * Method  see wrong-steps.ts. `KTCK_SEED` chooses a sample of the cases.
  */
 import { describe, expect, test } from 'vitest';
@@ -8,6 +7,7 @@ import { independently } from '../../conformance/testkit/cluster/independent-ste
 import { expectRefused } from '../../conformance/testkit/records/appends.ts';
 import { batch, records } from '../../conformance/testkit/records/batches.ts';
 import { briefSuite, isThorough, limits, lotOf, repeating } from '../support/sim-run.ts';
+import { dependentCases } from './dependent-cases.ts';
 import { spoilingInputs } from './wrong-steps.ts';
 
 describe('the search', () => {
@@ -71,39 +71,19 @@ const folders = [
   'replication',
   'log',
   'compaction',
+  'controller',
+  'config',
+  'reassignment',
+  'quorum',
+  'metadata-snapshots',
+  'zookeeper-membership',
+  'authentication',
+  'authorization',
+  'quotas',
+  'directories',
+  'tiered',
+  'migration',
 ];
-
-/**
- * The cases that are not searched, each with the reason why it ends at an input that only looks independent.
- */
-const dependent = {
-  'compaction/clean-enough': 'it polls until the cleaner has run, which the next step relies on',
-  'compaction/maximum-lag': 'it polls until the cleaner has run, which the next step relies on',
-  'compaction/moved-start': 'it polls until the cleaner has run, which the next step relies on',
-  'compaction/policy-changes': 'it polls until the cleaner has run, which the next step relies on',
-  'compaction/young-in-between': 'it polls until the cleaner has run, which the next step relies on',
-  'election/eligible-replicas': 'it polls for a state that the next step starts from',
-  'election/minimum-without-leader': 'it polls for the leaders after one restart',
-  'isr/below-minimum': 'the write that times out is appended',
-  'leader-and-isr/newer-controller': 'the first request raises the epoch',
-  'log/images-renamed-segment': 'the next image needs a broker that has started',
-  'log/killed': 'the next fault needs a broker that has recovered',
-  'log/metadata-at-rest': 'the next fault needs a broker that has recovered',
-  'log/written-after-recovery': 'the next fault needs a broker that has recovered',
-  'markers/aborted-while-away': 'one check compares both reads',
-  'membership/metadata-log': 'the first refusal tells the leader epoch',
-  'membership/played-controller': 'the case answers the forwarded requests in their order',
-  'offsets/after-an-election': 'it polls until the new leader answers',
-  'purgatory/lost-leadership': 'both requests must be waiting before the election',
-  'purgatory/no-lost-wake-up': 'each Fetch waits at the end of the preceding append',
-  'purgatory/replicated-records': 'the same record wakes both requests',
-  'retention/in-flight': 'the responses share one connection',
-  'retention/intervals': 'it polls for the deletions, and compares their times',
-  'state-machines/busy-topic':
-    'expectNoEffect requires its examples, because later steps need the same state',
-  'state-machines/proposals': 'its rows lead through the states of one recovery',
-  'state-machines/topic-znodes': 'it polls to see whether the controller still works',
-};
 
 test(
   `no input of a case hides a later one: ${repeating('tests/guarantees/wrong-steps.long.test.ts')}`,
@@ -111,7 +91,10 @@ test(
   async () => {
     const cases = (await briefSuite()).filter(
       ({ id, isDrawn }) =>
-        folders.includes(id.split('/')[0]) && !isDrawn && !id.endsWith('known-clients') && !(id in dependent),
+        folders.includes(id.split('/')[0]) &&
+        !isDrawn &&
+        !id.endsWith('known-clients') &&
+        !(id in dependentCases),
     );
     const sample = cases.filter((each) => isThorough || lotOf(each, 'wrong steps', 25) === 0);
     const found = [];

@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
 import { plainMessage } from '../../driver/sasl/plain.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { afterHandshake, endOf, isServed, saslApis } from '../../testkit/security/logins.ts';
 
 export default defineCase({
@@ -13,27 +14,32 @@ export default defineCase({
   async run(context) {
     const { security, expect, untestable } = context;
     const ann = await security.user('PLAIN');
-    const half = await afterHandshake(context, 'PLAIN');
-    expect('AUN-003', (await half.call('ApiVersions', 0, {})).errorCode, 'errorCode').isError(
-      'ILLEGAL_SASL_STATE',
-    );
-    expect('AUN-003', await endOf(half), 'the connection after the error').equals('closed');
 
-    const connection = await security.connect();
-    const outcome = await logIn(connection, await security.mechanism(ann, 'PLAIN'));
-    if (outcome.kind !== 'accepted' || outcome.sessionLifetimeMs > 0)
-      untestable('the subject does not grant a session that never expires');
-    const authBytes = plainMessage(ann.name, ann.password!);
-    expect(
-      'AUN-009',
-      (await connection.call('SaslHandshake', 1, { mechanism: 'PLAIN' })).errorCode,
-      'errorCode',
-    ).isError('ILLEGAL_SASL_STATE');
-    expect(
-      'AUN-009',
-      (await connection.call('SaslAuthenticate', 1, { authBytes })).errorCode,
-      'errorCode',
-    ).isError('ILLEGAL_SASL_STATE');
-    expect('AUN-009', await isServed(connection), 'Metadata is served afterwards').equals(true);
+    const duringLogin = async (): Promise<void> => {
+      const half = await afterHandshake(context, 'PLAIN');
+      expect('AUN-003', (await half.call('ApiVersions', 0, {})).errorCode, 'errorCode').isError(
+        'ILLEGAL_SASL_STATE',
+      );
+      expect('AUN-003', await endOf(half), 'the connection after the error').equals('closed');
+    };
+    const afterLogin = async (): Promise<void> => {
+      const connection = await security.connect();
+      const outcome = await logIn(connection, await security.mechanism(ann, 'PLAIN'));
+      if (outcome.kind !== 'accepted' || outcome.sessionLifetimeMs > 0)
+        untestable('the subject does not grant a session that never expires');
+      const authBytes = plainMessage(ann.name, ann.password!);
+      expect(
+        'AUN-009',
+        (await connection.call('SaslHandshake', 1, { mechanism: 'PLAIN' })).errorCode,
+        'errorCode',
+      ).isError('ILLEGAL_SASL_STATE');
+      expect(
+        'AUN-009',
+        (await connection.call('SaslAuthenticate', 1, { authBytes })).errorCode,
+        'errorCode',
+      ).isError('ILLEGAL_SASL_STATE');
+      expect('AUN-009', await isServed(connection), 'Metadata is served afterwards').equals(true);
+    };
+    await independently(context, duringLogin, afterLogin);
   },
 });

@@ -3,6 +3,7 @@ import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { preparation } from '../../driver/waits.ts';
 import { expectCopied, migrates, restartWith } from '../../testkit/admin/migration.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
 import { Acls, aclApis, allow, describeError, filterFor, valuesAt } from '../../testkit/security/acls.ts';
 
@@ -42,30 +43,37 @@ export default defineCase({
       async () => await errorOfCreation(client, topicName('probe'), [cluster.nodes]),
       (errorCode) => errorCode !== NOT_CONTROLLER,
     );
-    const errorOf = async (topic: string) => await describeError(security.as(ann), topic);
-    expect('ACL-028', await errorOf(before), 'error code of Metadata with an Allow from before').isError(
-      'UNKNOWN_TOPIC_OR_PARTITION',
-    );
-    const deleted = await client.call('DeleteAcls', {
-      filters: [filterFor(copied)],
-    });
-    const names = valuesAt(deleted, 'filterResults.matchingAcls.resourceName');
-    expect('ACL-028', names, 'ACLs that the controller deletes').equals([before]).orStop();
-    const znode = await client.eventually(
-      async () => await zookeeper.get(`/kafka-acl/Topic/${before}`),
-      (found) => found === undefined,
-    );
-    expect('ACL-028', znode, 'znode of the deleted ACL').isAbsent();
 
-    await client.call('CreateAcls', {
-      creations: [allow(ann, 'Describe', 'Topic', later)],
-    });
-    const errorCode = await client.eventually(
-      async () => await errorOf(later),
-      (code) => code !== TOPIC_AUTHORIZATION_FAILED,
-    );
-    expect('ACL-028', errorCode, 'error code of Metadata with a later Allow').isError(
-      'UNKNOWN_TOPIC_OR_PARTITION',
-    );
+    const errorOf = async (topic: string) => await describeError(security.as(ann), topic);
+    const useCopied = async (): Promise<void> => {
+      expect('ACL-028', await errorOf(before), 'error code of Metadata with an Allow from before').isError(
+        'UNKNOWN_TOPIC_OR_PARTITION',
+      );
+    };
+    const deleteCopied = async (): Promise<void> => {
+      const deleted = await client.call('DeleteAcls', {
+        filters: [filterFor(copied)],
+      });
+      const names = valuesAt(deleted, 'filterResults.matchingAcls.resourceName');
+      expect('ACL-028', names, 'ACLs that the controller deletes').equals([before]).orStop();
+      const znode = await client.eventually(
+        async () => await zookeeper.get(`/kafka-acl/Topic/${before}`),
+        (found) => found === undefined,
+      );
+      expect('ACL-028', znode, 'znode of the deleted ACL').isAbsent();
+    };
+    const allowLater = async (): Promise<void> => {
+      await client.call('CreateAcls', {
+        creations: [allow(ann, 'Describe', 'Topic', later)],
+      });
+      const errorCode = await client.eventually(
+        async () => await errorOf(later),
+        (code) => code !== TOPIC_AUTHORIZATION_FAILED,
+      );
+      expect('ACL-028', errorCode, 'error code of Metadata with a later Allow').isError(
+        'UNKNOWN_TOPIC_OR_PARTITION',
+      );
+    };
+    await independently(context, useCopied, deleteCopied, allowLater);
   },
 });

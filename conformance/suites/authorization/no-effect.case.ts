@@ -103,9 +103,10 @@ export default defineCase({
       ),
     });
     const before = await state();
-    for (const [api, atMost, body] of requests)
+    await context.eachExample(requests, async ([api, atMost, body]) => {
       if (client.versions(api) !== undefined)
         await security.as(ann).request(api, client.version(api, atMost), body);
+    });
     // A broker that lists a later change also knows what those requests would have changed.
     await new Acls(context).set(allow({ principal: `${ann.principal}-later` }, 'Read', 'Topic', topic));
     expect('ACL-017', await state(), 'state after the requests of a user without permission').equals(before);

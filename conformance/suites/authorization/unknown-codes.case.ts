@@ -1,5 +1,6 @@
 import { INVALID_REQUEST, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { Acls, aclApis, allow, filterFor, valuesAt } from '../../testkit/security/acls.ts';
 
 export default defineCase({
@@ -14,30 +15,35 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const name = topicName();
     const valid = allow({ principal: `User:${name}` }, 'Read', 'Topic', name);
-    const creations = [{ resourcePatternType: 99 }, { permissionType: 99 }, { principal: name }].map(
-      (change) => ({ ...valid, ...change }),
-    );
-    const created = await client.call('CreateAcls', { creations });
-    expect(
-      'ACL-034',
-      valuesAt(created, 'results.errorCode'),
-      'error codes for pattern type 99, permission type 99 and a principal without a type',
-      'error',
-    ).equals([INVALID_REQUEST, INVALID_REQUEST, INVALID_REQUEST]);
 
-    await new Acls(context).set(valid);
-    const fields = ['resourceTypeFilter', 'patternTypeFilter', 'operation', 'permissionType'];
-    const filters = [...fields.map((field) => ({ ...filterFor(valid), [field]: 99 })), filterFor(valid)];
-    const deleted = await client.call('DeleteAcls', { filters });
-    expect(
-      'ACL-034',
-      valuesAt(deleted, 'filterResults.errorCode'),
-      `error codes for 99 in ${fields.join(', ')}, and for a valid filter`,
-      'error',
-    ).equals([INVALID_REQUEST, INVALID_REQUEST, INVALID_REQUEST, INVALID_REQUEST, NONE]);
-    expect('ACL-034', valuesAt(deleted, 'filterResults.matchingAcls.resourceName'), 'deleted ACLs').equals([
-      name,
-    ]);
+    const createAcls = async (): Promise<void> => {
+      const creations = [{ resourcePatternType: 99 }, { permissionType: 99 }, { principal: name }].map(
+        (change) => ({ ...valid, ...change }),
+      );
+      const created = await client.call('CreateAcls', { creations });
+      expect(
+        'ACL-034',
+        valuesAt(created, 'results.errorCode'),
+        'error codes for pattern type 99, permission type 99 and a principal without a type',
+        'error',
+      ).equals([INVALID_REQUEST, INVALID_REQUEST, INVALID_REQUEST]);
+    };
+    const deleteAcls = async (): Promise<void> => {
+      await new Acls(context).set(valid);
+      const fields = ['resourceTypeFilter', 'patternTypeFilter', 'operation', 'permissionType'];
+      const filters = [...fields.map((field) => ({ ...filterFor(valid), [field]: 99 })), filterFor(valid)];
+      const deleted = await client.call('DeleteAcls', { filters });
+      expect(
+        'ACL-034',
+        valuesAt(deleted, 'filterResults.errorCode'),
+        `error codes for 99 in ${fields.join(', ')}, and for a valid filter`,
+        'error',
+      ).equals([INVALID_REQUEST, INVALID_REQUEST, INVALID_REQUEST, INVALID_REQUEST, NONE]);
+      expect('ACL-034', valuesAt(deleted, 'filterResults.matchingAcls.resourceName'), 'deleted ACLs').equals([
+        name,
+      ]);
+    };
+    await independently(context, createAcls, deleteAcls);
     await client.expectAlive();
   },
 });

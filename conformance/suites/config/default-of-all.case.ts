@@ -9,6 +9,7 @@ import {
   TOPIC,
   waitForConfig,
 } from '../../testkit/admin/configs.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -24,7 +25,8 @@ export default defineCase({
   destructive: true,
   minEvidence: { produced: 3 },
 
-  async run({ client, expect, evidence, topicName }) {
+  async run(context) {
+    const { client, expect, evidence, topicName } = context;
     const [plain, own] = [topicName('plain'), topicName('own')];
     const bytes = batch(records(20, await wallClock(client)));
     await client.createTopic(plain, { subjectDefaults: true });
@@ -45,8 +47,11 @@ export default defineCase({
       .equals([NONE])
       .orStop();
     await waitForConfig(client, 'CFG-022', [TOPIC, plain, name], limit);
-    await produce(plain, 'a topic without a value of its own', 'MESSAGE_TOO_LARGE');
-    await produce(own, 'a topic with a value of its own', 'NONE');
+    await independently(
+      context,
+      () => produce(plain, 'a topic without a value of its own', 'MESSAGE_TOO_LARGE'),
+      () => produce(own, 'a topic with a value of its own', 'NONE'),
+    );
     await errorsOf(client, [[BROKER, '', [[broker, DELETE, null]]]]);
     await waitForConfig(client, 'CFG-022', [TOPIC, plain, name], before);
     await produce(plain, 'after the setting was deleted', 'NONE');

@@ -11,6 +11,7 @@ import {
   TOPIC,
   until,
 } from '../../testkit/admin/configs.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 
 /** Changes in this order on one topic: the operation, its value, and the expected list. */
 const steps = [
@@ -37,7 +38,8 @@ export default defineCase({
   apis: { DescribeConfigs: 1 },
   axes: { version: { api: 'IncrementalAlterConfigs' } },
 
-  async run({ client, expect, axis, topicName, untestable, eachExample }) {
+  async run(context) {
+    const { client, expect, axis, topicName, untestable, eachExample } = context;
     await requireSettings({ client, topicName }, { 'cleanup.policy': 'compact' });
     const version = Number(axis.version);
     const topic = topicName();
@@ -47,24 +49,29 @@ export default defineCase({
     const chosen = fresh?.configSource === 4 && fresh.value !== 'delete';
     if (chosen || fresh?.configSource === 1)
       untestable('a new topic on this broker lacks the default policy of Kafka');
-    for (const [operation, value, list] of steps) {
-      const change = [[TOPIC, topic, [['cleanup.policy', operation, value] as const]] as const];
-      const what = `after operation ${operation} with ${value}`;
-      expect('CFG-008', await errorsOf(client, change, { version }), `error codes ${what}`, 'error').equals([
-        NONE,
-      ]);
-      const entry = await until(
-        client,
-        [TOPIC, topic, 'cleanup.policy'],
-        (row) => sorted(row?.value) === sorted(list),
-      );
-      expect('CFG-008', sorted(entry?.value), `cleanup.policy ${what}`).equals(sorted(list)).orStop();
-    }
-    await eachExample([APPEND, SUBTRACT], async (operation) => {
-      const change = [[TOPIC, topic, [['retention.ms', operation, '5'] as const]] as const];
-      const [code] = await errorsOf(client, change, { version });
-      expect('CFG-008', code, `operation ${operation} on a number`).isError('INVALID_CONFIG');
-    });
+    const changeList = async (): Promise<void> => {
+      for (const [operation, value, list] of steps) {
+        const change = [[TOPIC, topic, [['cleanup.policy', operation, value] as const]] as const];
+        const what = `after operation ${operation} with ${value}`;
+        expect('CFG-008', await errorsOf(client, change, { version }), `error codes ${what}`, 'error').equals(
+          [NONE],
+        );
+        const entry = await until(
+          client,
+          [TOPIC, topic, 'cleanup.policy'],
+          (row) => sorted(row?.value) === sorted(list),
+        );
+        expect('CFG-008', sorted(entry?.value), `cleanup.policy ${what}`).equals(sorted(list)).orStop();
+      }
+    };
+    const changeNumber = async (): Promise<void> => {
+      await eachExample([APPEND, SUBTRACT], async (operation) => {
+        const change = [[TOPIC, topic, [['retention.ms', operation, '5'] as const]] as const];
+        const [code] = await errorsOf(client, change, { version });
+        expect('CFG-008', code, `operation ${operation} on a number`).isError('INVALID_CONFIG');
+      });
+    };
+    await independently(context, changeList, changeNumber);
     await client.expectAlive();
   },
 });

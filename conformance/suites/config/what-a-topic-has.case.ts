@@ -1,6 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { describeAll, TOPIC } from '../../testkit/admin/configs.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 /** Types of configurations that a topic may have, by the numbers of the protocol. */
@@ -21,7 +22,8 @@ export default defineCase({
   axes: { version: { api: 'DescribeConfigs' } },
   minEvidence: { entries: 2 },
 
-  async run({ client, expect, evidence, axis, topicName }) {
+  async run(context) {
+    const { client, expect, evidence, axis, topicName } = context;
     const version = Number(axis.version);
     const topic = topicName();
     await client.createTopic(topic, { configs: { 'retention.ms': '5000' } });
@@ -35,40 +37,44 @@ export default defineCase({
     expect('CFG-016.1', new Set(told).size, 'different names').equals(told.length);
     evidence('entries', told.length);
 
-    // One that the topic sets, one that the subject lists, and one that does not exist.
-    const listed = rowsOf(all).find((row) => row.name !== 'retention.ms' && row.value !== null);
-    const wanted = { 'retention.ms': '5000', ...(listed && { [String(listed.name)]: listed.value }) };
-    const asked = [...Object.keys(wanted), 'no.such.config'];
-    const [some] = await describeAll(client, [[TOPIC, topic, asked]], { version });
-    const values = Object.fromEntries(rowsOf(some).map((row) => [row.name, row.value]));
-    expect('CFG-016.1', values, 'the requested values').equals(wanted);
-    expect('CFG-016.2', [some?.resourceType, some?.resourceName], 'type and name with a list', [
-      'error',
-    ]).equals([TOPIC, topic]);
-    evidence('entries', rowsOf(some).length);
-    if (version < 3) {
-      expect('CFG-019', rowsOf(some)[0]?.configType ?? 0, 'no type before version 3').equals(0);
-      return;
-    }
-    const [documented] = await describeAll(client, [[TOPIC, topic, null]], {
-      version,
-      includeDocumentation: true,
-    });
-    const known = rowsOf(documented).filter((row) => String(row.name) in types);
-    const found = Object.fromEntries(known.map((row) => [row.name, row.configType]));
-    const right = Object.fromEntries(known.map((row) => [row.name, types[String(row.name)]]));
-    expect('CFG-019', found, 'types').equals(right);
-    const silent = rowsOf(documented).filter((row) => typeof row.documentation !== 'string');
-    expect(
-      'CFG-019',
-      silent.map((row) => row.name),
-      'configurations without the requested description',
-    ).equals([]);
-    const bare = rowsOf(all).filter((row) => row.documentation !== null);
-    expect(
-      'CFG-019',
-      bare.map((row) => row.name),
-      'descriptions that were not requested',
-    ).equals([]);
+    const describeSome = async (): Promise<void> => {
+      // One that the topic sets, one that the subject lists, and one that does not exist.
+      const listed = rowsOf(all).find((row) => row.name !== 'retention.ms' && row.value !== null);
+      const wanted = { 'retention.ms': '5000', ...(listed && { [String(listed.name)]: listed.value }) };
+      const asked = [...Object.keys(wanted), 'no.such.config'];
+      const [some] = await describeAll(client, [[TOPIC, topic, asked]], { version });
+      const values = Object.fromEntries(rowsOf(some).map((row) => [row.name, row.value]));
+      expect('CFG-016.1', values, 'the requested values').equals(wanted);
+      expect('CFG-016.2', [some?.resourceType, some?.resourceName], 'type and name with a list', [
+        'error',
+      ]).equals([TOPIC, topic]);
+      evidence('entries', rowsOf(some).length);
+      if (version < 3)
+        expect('CFG-019', rowsOf(some)[0]?.configType ?? 0, 'no type before version 3').equals(0);
+    };
+    const describeWithDocumentation = async (): Promise<void> => {
+      if (version < 3) return;
+      const [documented] = await describeAll(client, [[TOPIC, topic, null]], {
+        version,
+        includeDocumentation: true,
+      });
+      const known = rowsOf(documented).filter((row) => String(row.name) in types);
+      const found = Object.fromEntries(known.map((row) => [row.name, row.configType]));
+      const right = Object.fromEntries(known.map((row) => [row.name, types[String(row.name)]]));
+      expect('CFG-019', found, 'types').equals(right);
+      const silent = rowsOf(documented).filter((row) => typeof row.documentation !== 'string');
+      expect(
+        'CFG-019',
+        silent.map((row) => row.name),
+        'configurations without the requested description',
+      ).equals([]);
+      const bare = rowsOf(all).filter((row) => row.documentation !== null);
+      expect(
+        'CFG-019',
+        bare.map((row) => row.name),
+        'descriptions that were not requested',
+      ).equals([]);
+    };
+    await independently(context, describeSome, describeWithDocumentation);
   },
 });

@@ -3,6 +3,7 @@ import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { assigned, aTopic } from '../../testkit/admin/topics.ts';
 import { rolesOf } from '../../testkit/cluster/held-followers.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { listedBrokers, partitionState, sorted } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
@@ -27,13 +28,14 @@ export default defineCase({
     await (await FakeBroker.open(context, fenced)).register('first');
     const leaving = await FakeBroker.join(context, stopping);
     const grown = topicName('grown');
-    await createOn(context, grown, [stopping, serving]);
+    const notGrown = topicName('not-grown');
+    for (const topic of [grown, notGrown]) await createOn(context, topic, [stopping, serving]);
     await leaving.heartbeat({ wantShutDown: true });
 
     const create = async (topic: Tree): Promise<number> =>
       firstErrorIn(await broker.call('CreateTopics', { topics: [topic], timeoutMs: 30_000 }));
-    const grow = async (brokerIds: readonly number[]): Promise<number> => {
-      const topics = [{ name: grown, count: 2, assignments: [{ brokerIds }] }];
+    const grow = async (name: string, brokerIds: readonly number[]): Promise<number> => {
+      const topics = [{ name, count: 2, assignments: [{ brokerIds }] }];
       return firstErrorIn(await broker.call('CreatePartitions', { topics, timeoutMs: 30_000 }));
     };
     const stateOf = async (topic: string, partition: number) =>
@@ -43,12 +45,13 @@ export default defineCase({
       );
 
     const unfenced = sorted([...cluster.nodes, serving]);
-    await context.eachRequiredExample([unfenced, sorted([...unfenced, fenced])], async (wanted) => {
+    await context.eachExample([unfenced, sorted([...unfenced, fenced])], async (wanted) => {
       const topic = topicName(`of-${wanted.length}`);
       const errorCode = await create(
         aTopic(topic, { numPartitions: partitions, replicationFactor: wanted.length }),
       );
-      expect('TOP-050', errorCode, `error code for ${wanted.length} replicas`).isError('NONE').orStop();
+      expect('TOP-050', errorCode, `error code for ${wanted.length} replicas`).isError('NONE');
+      if (errorCode !== NONE) return;
       for (let partition = 0; partition < partitions; partition++) {
         const { replicas, isr, leader } = await stateOf(topic, partition);
         expect(
@@ -59,19 +62,23 @@ export default defineCase({
         ).equals([wanted, unfenced, replicas[0]]);
       }
     });
-    const all = aTopic(topicName('all'), { replicationFactor: unfenced.length + 2 });
-    expect('TOP-050', await create(all), 'error code if the stopping broker is needed').isError(
-      'INVALID_REPLICATION_FACTOR',
-    );
+    await independently(context, async () => {
+      const all = aTopic(topicName('all'), { replicationFactor: unfenced.length + 2 });
+      expect('TOP-050', await create(all), 'error code if the stopping broker is needed').isError(
+        'INVALID_REPLICATION_FACTOR',
+      );
+    });
 
-    const manual = topicName('manual');
     const refusals = [
-      ['a topic on a fenced broker', async () => await create(assigned(manual, [[0, [fenced]]]))],
+      [
+        'a topic on a fenced broker',
+        async () => await create(assigned(topicName('fenced'), [[0, [fenced]]])),
+      ],
       [
         'a topic on a stopping broker',
         async () =>
           await create(
-            assigned(manual, [
+            assigned(topicName('stopping'), [
               [0, [serving]],
               [1, [stopping]],
             ]),
@@ -81,18 +88,23 @@ export default defineCase({
         'partitions of two sizes',
         async () =>
           await create(
-            assigned(manual, [
+            assigned(topicName('two-sizes'), [
               [0, [serving]],
               [1, [serving, node]],
             ]),
           ),
       ],
-      ['a further partition on both', async () => await grow([fenced, stopping])],
+      ['a further partition on both', async () => await grow(notGrown, [fenced, stopping])],
     ] as const;
     await context.eachExample(refusals, async ([what, send]) => {
       expect('TOP-051', await send(), `error code for ${what}`).isError('INVALID_REPLICA_ASSIGNMENT');
     });
-    const codes = [await create(assigned(manual, [[0, [stopping, serving]]])), await grow([fenced, serving])];
+
+    const manual = topicName('manual');
+    const codes = [
+      await create(assigned(manual, [[0, [stopping, serving]]])),
+      await grow(grown, [fenced, serving]),
+    ];
     expect('TOP-051', codes, 'error codes with one active broker', 'error').equals([NONE, NONE]).orStop();
     for (const { leader, isr } of [await stateOf(manual, 0), await stateOf(grown, 1)])
       expect('TOP-051', [leader, isr], 'leader and ISR', 'cluster-state').equals([serving, [serving]]);

@@ -1,9 +1,10 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import { defineCase } from '../../case.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
 import { unexpected } from '../../driver/endings.ts';
 import { assigned, aTopic, createResults } from '../../testkit/admin/topics.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
-import { expectNoEffect, firstErrorIn, type Refusal } from '../../testkit/cluster/no-effect.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
+import { expectNoEffect, firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { partitionState } from '../../testkit/cluster/replicas.ts';
 import { decodeResponse } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -11,6 +12,123 @@ import type { Tree } from '../../wire/tree.ts';
 const mostRecords = 10_000;
 /** Enough to decide the total, and few enough for a quick response. */
 const assignedPartitions = 10;
+
+/** Validates requests with as many metadata records as the controller allows, and with more. */
+async function expectMostRecords(context: CaseContext, name: string): Promise<void> {
+  const { client, expect, topicName } = context;
+  const topicsOf = (numPartitions: number): Tree[] => [
+    aTopic(topicName('large'), { numPartitions }),
+    aTopic(topicName('small')),
+  ];
+  const validation = { validateOnly: true, timeoutMs: 60_000 };
+  const codesOf = (results: unknown): unknown[] => rowsOf(results).map(({ errorCode }) => errorCode);
+  const accepted = await createResults(client, 5, topicsOf(mostRecords - 3), validation);
+  expect(
+    'TOP-048',
+    codesOf(accepted),
+    'error codes of two topics with as many records as the limit',
+    'error',
+  ).equals([NONE, NONE]);
+
+  const connection = await client.connect();
+  // The client would take POLICY_VIOLATION for a rule of the operator.
+  const validate = async (api: string, version: number, topics: readonly Tree[]): Promise<Tree> => {
+    await connection.send(api, version, { topics, ...validation });
+    const reply = await connection.receiveFrame(validation.timeoutMs);
+    if (reply.kind === 'frame') return decodeResponse(api, version, reply.frame).body;
+    return unexpected(reply.kind === 'closed' ? 'closed' : 'no-answer', `${api} v${version} got no response`);
+  };
+  const configured = aTopic(topicName('small'), { configs: [{ name: 'retention.ms', value: '1000000' }] });
+  const onOneBroker = Array.from(
+    { length: assignedPartitions },
+    (_, at) => [at, [context.cluster.nodes[0]!]] as const,
+  );
+  const invalid = aTopic(topicName('invalid'), { numPartitions: -5 });
+  const tooLarge: Readonly<Record<string, readonly Tree[]>> = {
+    'one record too many': topicsOf(mostRecords - 2),
+    'one record too many beside an invalid topic': [...topicsOf(mostRecords - 2), invalid],
+    'one configuration too many': [topicsOf(mostRecords - 3)[0]!, configured],
+    'one partition too many': topicsOf(mostRecords),
+    'too many partitions beside an invalid topic': [...topicsOf(mostRecords), invalid],
+    'too many assigned partitions beside an invalid topic': [
+      topicsOf(mostRecords - assignedPartitions)[0]!,
+      assigned(topicName('assigned'), onOneBroker),
+      configured,
+      invalid,
+    ],
+  };
+  await context.eachExample(Object.entries(tooLarge), async ([what, topics]) => {
+    const { topics: results } = await validate('CreateTopics', 5, topics);
+    expect('TOP-048', codesOf(results), `error codes for ${what}`, 'error').equals(topics.map(() => 44));
+  });
+  const growth = [{ name, count: 1 + mostRecords, assignments: null }];
+  const { results } = await validate('CreatePartitions', client.version('CreatePartitions'), growth);
+  expect('TOP-057', codesOf(results)[0], `error code for ${mostRecords} further partitions`).isError('NONE');
+}
+
+async function expectDeletionTimesOut(
+  context: CaseContext,
+  by: 'name' | 'id',
+  timeoutMs: number,
+): Promise<void> {
+  const { client, expect, topicName } = context;
+  const name = topicName(`by-${by}`);
+  await client.createTopic(name);
+  const topicId = await client.topicId(name);
+
+  const send = async (): Promise<unknown> => {
+    const topics = [by === 'name' ? { name } : { name: null, topicId }];
+    const { responses } = await client.call('DeleteTopics', 6, { topics, timeoutMs });
+    return rowsOf(responses).find((row) => row.name === name || row.topicId === topicId)?.errorCode;
+  };
+  const what = `DeleteTopics by ${by} with a timeout of ${timeoutMs} ms`;
+  await expectNoEffect(context, async () => await partitionState(client, name), [
+    { id: 'TOP-049', what, error: 'REQUEST_TIMED_OUT', send },
+  ]);
+
+  // A deletion in the background would be visible by now.
+  await client.createTopic(topicName(`after-${by}`));
+  expect(
+    'TOP-049',
+    (await partitionState(client, name)).errorCode,
+    'error code of the topic afterwards',
+  ).isError('NONE');
+}
+
+async function expectReassignmentTimesOut(context: CaseContext): Promise<void> {
+  const { client, cluster, topicName } = context;
+  const name = topicName('reassigned');
+  await client.createTopic(name);
+  const reassignment = {
+    timeoutMs: 0,
+    topics: [{ name, partitions: [{ partitionIndex: 0, replicas: [cluster.nodes.at(-1)!] }] }],
+  };
+  await expectNoEffect(context, async () => await partitionState(client, name), [
+    {
+      id: 'RAS-020',
+      what: 'AlterPartitionReassignments with a timeout of 0 ms',
+      error: 'REQUEST_TIMED_OUT',
+      send: async () => firstErrorIn(await client.call('AlterPartitionReassignments', 0, reassignment)),
+    },
+  ]);
+}
+
+async function expectUnknownElectionRefused(context: CaseContext, name: string): Promise<void> {
+  const { client } = context;
+  const election = {
+    electionType: 2,
+    topicPartitions: [{ topic: name, partitions: [0] }],
+    timeoutMs: 30_000,
+  };
+  await expectNoEffect(context, async () => await partitionState(client, name), [
+    {
+      id: 'ELE-028',
+      what: 'ElectLeaders of an unknown type',
+      error: 'INVALID_REQUEST',
+      send: async () => firstErrorIn(await client.call('ElectLeaders', 1, election)),
+    },
+  ]);
+}
 
 export default defineCase({
   id: 'controller/bounds-of-requests',
@@ -25,105 +143,18 @@ export default defineCase({
   },
 
   async run(context) {
-    const { client, expect, topicName } = context;
+    const { client, topicName } = context;
     const name = topicName();
     await client.createTopic(name);
-    const topicId = await client.topicId(name);
 
-    const topicsOf = (numPartitions: number): Tree[] => [
-      aTopic(topicName('large'), { numPartitions }),
-      aTopic(topicName('small')),
-    ];
-    const validation = { validateOnly: true, timeoutMs: 60_000 };
-    const codesOf = (results: unknown): unknown[] => rowsOf(results).map(({ errorCode }) => errorCode);
-    const accepted = await createResults(client, 5, topicsOf(mostRecords - 3), validation);
-    expect(
-      'TOP-048',
-      codesOf(accepted),
-      'error codes of two topics with as many records as the limit',
-      'error',
-    ).equals([NONE, NONE]);
-    const connection = await client.connect();
-    // The client would take POLICY_VIOLATION for a rule of the operator.
-    const validate = async (api: string, version: number, topics: readonly Tree[]): Promise<Tree> => {
-      await connection.send(api, version, { topics, ...validation });
-      const reply = await connection.receiveFrame(validation.timeoutMs);
-      if (reply.kind === 'frame') return decodeResponse(api, version, reply.frame).body;
-      return unexpected(
-        reply.kind === 'closed' ? 'closed' : 'no-answer',
-        `${api} v${version} got no response`,
-      );
-    };
-    const configured = aTopic(topicName('small'), { configs: [{ name: 'retention.ms', value: '1000000' }] });
-    const onOneBroker = Array.from(
-      { length: assignedPartitions },
-      (_, at) => [at, [context.cluster.nodes[0]!]] as const,
+    await independently(
+      context,
+      () => expectMostRecords(context, name),
+      () => expectDeletionTimesOut(context, 'name', 0),
+      () => expectDeletionTimesOut(context, 'id', -1),
+      () => expectReassignmentTimesOut(context),
+      () => expectUnknownElectionRefused(context, name),
     );
-    const invalid = aTopic(topicName('invalid'), { numPartitions: -5 });
-    const tooLarge: Readonly<Record<string, readonly Tree[]>> = {
-      'one record too many': topicsOf(mostRecords - 2),
-      'one record too many beside an invalid topic': [...topicsOf(mostRecords - 2), invalid],
-      'one configuration too many': [topicsOf(mostRecords - 3)[0]!, configured],
-      'one partition too many': topicsOf(mostRecords),
-      'too many partitions beside an invalid topic': [...topicsOf(mostRecords), invalid],
-      'too many assigned partitions beside an invalid topic': [
-        topicsOf(mostRecords - assignedPartitions)[0]!,
-        assigned(topicName('assigned'), onOneBroker),
-        configured,
-        invalid,
-      ],
-    };
-    await context.eachExample(Object.entries(tooLarge), async ([what, topics]) => {
-      const { topics: results } = await validate('CreateTopics', 5, topics);
-      expect('TOP-048', codesOf(results), `error codes for ${what}`, 'error').equals(topics.map(() => 44));
-    });
-    const growth = [{ name, count: 1 + mostRecords, assignments: null }];
-    const { results } = await validate('CreatePartitions', client.version('CreatePartitions'), growth);
-    expect('TOP-057', codesOf(results)[0], `error code for ${mostRecords} further partitions`).isError(
-      'NONE',
-    );
-
-    const deletion = (what: string, topic: Tree, timeoutMs: number): Refusal => ({
-      id: 'TOP-049',
-      what: `DeleteTopics by ${what} with a timeout of ${timeoutMs} ms`,
-      error: 'REQUEST_TIMED_OUT',
-      send: async () => {
-        const { responses } = await client.call('DeleteTopics', 6, { topics: [topic], timeoutMs });
-        return rowsOf(responses).find((row) => row.name === name || row.topicId === topicId)?.errorCode;
-      },
-    });
-    const election = {
-      electionType: 2,
-      topicPartitions: [{ topic: name, partitions: [0] }],
-      timeoutMs: 30_000,
-    };
-    const reassignment = {
-      timeoutMs: 0,
-      topics: [{ name, partitions: [{ partitionIndex: 0, replicas: [context.cluster.nodes.at(-1)!] }] }],
-    };
-    await expectNoEffect(context, async () => await partitionState(client, name), [
-      deletion('name', { name }, 0),
-      deletion('id', { name: null, topicId }, -1),
-      {
-        id: 'RAS-020',
-        what: 'AlterPartitionReassignments with a timeout of 0 ms',
-        error: 'REQUEST_TIMED_OUT',
-        send: async () => firstErrorIn(await client.call('AlterPartitionReassignments', 0, reassignment)),
-      },
-      {
-        id: 'ELE-028',
-        what: 'ElectLeaders of an unknown type',
-        error: 'INVALID_REQUEST',
-        send: async () => firstErrorIn(await client.call('ElectLeaders', 1, election)),
-      },
-    ]);
-    // A deletion in the background would be visible by now.
-    await client.createTopic(topicName('later'));
-    expect(
-      'TOP-049',
-      (await partitionState(client, name)).errorCode,
-      'error code of the topic afterwards',
-    ).isError('NONE');
     await client.expectAlive();
   },
 });

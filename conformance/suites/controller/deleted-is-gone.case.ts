@@ -1,6 +1,7 @@
 import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteByName, existing, waitForDeletion } from '../../testkit/admin/topics.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 
 const unusedTopicId = 'AAAAAAAAAAAAAAAAAAAnEA';
@@ -13,7 +14,8 @@ export default defineCase({
   checks: ['TOP-010', 'WIRE-021'],
   axes: { version: { api: 'DeleteTopics' } },
 
-  async run({ client, expect, axis, topicName, canCheck }) {
+  async run(context) {
+    const { client, expect, axis, topicName, canCheck } = context;
     const version = Number(axis.version);
     const name = topicName();
     await client.createTopic(name);
@@ -22,30 +24,42 @@ export default defineCase({
       (await deleteByName(client, version, [name])).map((row) => row.errorCode);
     expect('TOP-010.1', await codes(), 'error codes of the deletion', 'error').equals([NONE]);
     expect('TOP-010.2', await existing(client, [name], 0), 'topics of that name').equals([]);
-    expect('TOP-010.1', await codes(), 'error codes of a second deletion', 'error').equals([
-      UNKNOWN_TOPIC_OR_PARTITION,
-    ]);
 
     const untilError = async <Result extends { errorCode: number }>(send: () => Promise<Result>) =>
       await client.eventually(send, ({ errorCode }) => errorCode !== NONE, {
         timeoutMs: 20_000,
         intervalMs: 50,
       });
-    const read = await untilError(async () => await client.fetch(name, 0, 0n, { maxWaitMs: 0 }));
-    expect('TOP-010.2', read.errorCode, 'error code of a Fetch', ofPartition).notEquals(NONE);
-    if (read.errorCode !== NONE)
-      expect('WIRE-021', read.highWatermark, 'high watermark returned with the error').equals(-1n);
-    const written = await client.produce(name, 0, await aBatch(client));
-    expect('TOP-010.2', written.errorCode, 'error code of a Produce', ofPartition).notEquals(NONE);
-    // In ZooKeeper mode the replica answers ListOffsets until StopReplica arrives, which is after
-    // UpdateMetadata.
-    const listed = await untilError(async () => await client.listOffset(name, 0, -1n));
-    expect('TOP-010.2', listed.errorCode, 'error code of ListOffsets', ofPartition).notEquals(NONE);
-    if (version >= 6 && canCheck({ Metadata: 10 })) {
-      const body = { topics: [{ name: null, topicId: unusedTopicId }], timeoutMs: 15_000 };
+    const deleteAgain = async (): Promise<void> => {
+      expect('TOP-010.1', await codes(), 'error codes of a second deletion', 'error').equals([
+        UNKNOWN_TOPIC_OR_PARTITION,
+      ]);
+    };
+    const fetch = async (): Promise<void> => {
+      const read = await untilError(async () => await client.fetch(name, 0, 0n, { maxWaitMs: 0 }));
+      expect('TOP-010.2', read.errorCode, 'error code of a Fetch', ofPartition).notEquals(NONE);
+      if (read.errorCode !== NONE)
+        expect('WIRE-021', read.highWatermark, 'high watermark returned with the error').equals(-1n);
+    };
+    const produce = async (): Promise<void> => {
+      const written = await client.produce(name, 0, await aBatch(client));
+      expect('TOP-010.2', written.errorCode, 'error code of a Produce', ofPartition).notEquals(NONE);
+    };
+    const listOffsets = async (): Promise<void> => {
+      // In ZooKeeper mode the replica answers ListOffsets until StopReplica arrives, which is after
+      // UpdateMetadata.
+      const listed = await untilError(async () => await client.listOffset(name, 0, -1n));
+      expect('TOP-010.2', listed.errorCode, 'error code of ListOffsets', ofPartition).notEquals(NONE);
+    };
+    await independently(context, deleteAgain, fetch, produce, listOffsets);
+    if (version < 6 || !canCheck({ Metadata: 10 })) return;
+
+    const body = { topics: [{ name: null, topicId: unusedTopicId }], timeoutMs: 15_000 };
+    const deleteUnusedId = async (): Promise<void> => {
       const [row] = (await client.call('DeleteTopics', version, body)).responses;
       expect('TOP-010', row?.errorCode, 'error code for an unused topic id').isError('UNKNOWN_TOPIC_ID');
-
+    };
+    const deleteById = async (): Promise<void> => {
       const other = topicName('by-id');
       const { topicId } = await client.createTopic(other);
       const byId = await client.call('DeleteTopics', version, { ...body, topics: [{ name: null, topicId }] });
@@ -53,6 +67,7 @@ export default defineCase({
         .isError('NONE')
         .orStop();
       await waitForDeletion(client, other);
-    }
+    };
+    await independently(context, deleteUnusedId, deleteById);
   },
 });

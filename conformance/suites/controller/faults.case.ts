@@ -2,6 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { aTopic, create, existing } from '../../testkit/admin/topics.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 interface Fault {
@@ -54,43 +55,50 @@ export default defineCase({
   axes: { version: { api: 'CreateTopics' } },
   minEvidence: { faults: Object.keys(faults).length + 1 },
 
-  async run({ client, expect, evidence, axis, topicName }) {
+  async run(context) {
+    const { client, expect, evidence, axis, topicName } = context;
     const version = Number(axis.version);
-    const there = topicName();
-    await client.createTopic(there);
-    const again = (await create(client, version, [aTopic(there)])).get(there);
-    expect('TOP-006', again?.errorCode, 'error code of an existing topic').isError('TOPIC_ALREADY_EXISTS');
-    evidence('faults');
-    const rows = Object.entries(faults).map(([what, fault], i) => ({
-      what,
-      ...fault,
-      name: topicName(`f${i}`),
-    }));
-    const results = await invalidRequest(
-      'TOP-006',
-      'CreateTopics',
-      create(
-        client,
-        version,
-        rows.map(({ name, fields }) => aTopic(name, fields)),
-      ),
-    );
-    for (const { what, error, alsoPermitted, name, rule } of rows) {
-      const answer = expect(
-        rule ?? 'TOP-006',
-        results.get(name)?.errorCode,
-        `error code for an invalid new topic (${what})`,
-        'error',
-      );
-      if (alsoPermitted === undefined) answer.isError(error);
-      else answer.isOneOfErrors([error, alsoPermitted], 'AMB-TOP-5');
+
+    const createExisting = async (): Promise<void> => {
+      const there = topicName();
+      await client.createTopic(there);
+      const again = (await create(client, version, [aTopic(there)])).get(there);
+      expect('TOP-006', again?.errorCode, 'error code of an existing topic').isError('TOPIC_ALREADY_EXISTS');
       evidence('faults');
-    }
-    const made = await existing(
-      client,
-      rows.map(({ name }) => name).filter((name) => results.get(name)?.errorCode !== NONE),
-      0,
-    );
-    expect('TOP-006', made, 'rejected topics that exist').equals([]);
+    };
+    const createInvalid = async (): Promise<void> => {
+      const rows = Object.entries(faults).map(([what, fault], i) => ({
+        what,
+        ...fault,
+        name: topicName(`f${i}`),
+      }));
+      const results = await invalidRequest(
+        'TOP-006',
+        'CreateTopics',
+        create(
+          client,
+          version,
+          rows.map(({ name, fields }) => aTopic(name, fields)),
+        ),
+      );
+      for (const { what, error, alsoPermitted, name, rule } of rows) {
+        const answer = expect(
+          rule ?? 'TOP-006',
+          results.get(name)?.errorCode,
+          `error code for an invalid new topic (${what})`,
+          'error',
+        );
+        if (alsoPermitted === undefined) answer.isError(error);
+        else answer.isOneOfErrors([error, alsoPermitted], 'AMB-TOP-5');
+        evidence('faults');
+      }
+      const made = await existing(
+        client,
+        rows.map(({ name }) => name).filter((name) => results.get(name)?.errorCode !== NONE),
+        0,
+      );
+      expect('TOP-006', made, 'rejected topics that exist').equals([]);
+    };
+    await independently(context, createExisting, createInvalid);
   },
 });

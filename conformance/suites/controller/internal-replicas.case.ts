@@ -13,22 +13,22 @@ export default defineCase({
   needs: ['config'],
   config: { 'offsets.topic.replication.factor': '50', 'transaction.state.log.replication.factor': '50' },
 
-  async run({ client, expect }) {
+  async run({ client, expect, eachExample }) {
     const version = client.version('FindCoordinator', 3);
-    for (let attempt = 0; attempt < attempts; attempt++) {
-      for (const [keyType, name] of topics.entries()) {
+    await eachExample(topics.entries(), async ([keyType, name]) => {
+      for (let attempt = 0; attempt < attempts; attempt++) {
         const { errorCode } = await client.call('FindCoordinator', version, { key: 'first', keyType });
         expect('TOP-058', errorCode, `error code of a key in ${name}`)
           .isError('COORDINATOR_NOT_AVAILABLE')
           .orStop();
+        await client.sleep(pauseMs);
       }
-      await client.sleep(pauseMs);
-    }
-    const body = { topics: topics.map((name) => ({ name })), allowAutoTopicCreation: false };
-    const answer = await client.call('Metadata', client.version('Metadata', 12), body);
-    for (const name of topics)
+
+      const body = { topics: [{ name }], allowAutoTopicCreation: false };
+      const answer = await client.call('Metadata', client.version('Metadata', 12), body);
       expect('TOP-058', topicNamed(answer, name)?.errorCode, `error code of ${name}`).isError(
         'UNKNOWN_TOPIC_OR_PARTITION',
       );
+    });
   },
 });

@@ -2,6 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody } from '../../driver/client/data-requests.ts';
 import { waitForDeletion } from '../../testkit/admin/topics.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { topicsOf } from '../../testkit/cluster/metadata.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
@@ -13,7 +14,8 @@ export default defineCase({
   apis: { Metadata: 12, CreateTopics: 0, DeleteTopics: 0 },
   minEvidence: { recordsAcknowledged: 3 },
 
-  async run({ client, expect, evidence, topicName }) {
+  async run(context) {
+    const { client, expect, evidence, topicName } = context;
     const name = topicName();
     await client.createTopic(name);
     const oldId = await client.topicId(name);
@@ -29,16 +31,21 @@ export default defineCase({
     // A missing topic has the zero id, which also differs from the old one.
     expect('TOP-023.1', byName?.errorCode, 'error code of the new topic').isError('NONE').orStop();
     expect('TOP-023.1', byName?.topicId, 'id of the new topic').notEquals(oldId);
-    const asked = { topics: [{ name: null, topicId: oldId }] };
-    const [byId] = topicsOf(await client.call('Metadata', version, asked));
-    expect('TOP-023.2', byId?.errorCode, 'error code for the old id').isError('UNKNOWN_TOPIC_ID');
-    const listed = await client.listOffset(name, 0, -1n);
-    expect('TOP-023.1', [listed.errorCode, listed.offset], 'log end of the new topic', ['error']).equals([
-      NONE,
-      0n,
-    ]);
 
-    if ((client.versions('Fetch')?.max ?? 0) >= 13) {
+    const asked = { topics: [{ name: null, topicId: oldId }] };
+    const describeOldId = async (): Promise<void> => {
+      const [byId] = topicsOf(await client.call('Metadata', version, asked));
+      expect('TOP-023.2', byId?.errorCode, 'error code for the old id').isError('UNKNOWN_TOPIC_ID');
+    };
+    const listLogEnd = async (): Promise<void> => {
+      const listed = await client.listOffset(name, 0, -1n);
+      expect('TOP-023.1', [listed.errorCode, listed.offset], 'log end of the new topic', ['error']).equals([
+        NONE,
+        0n,
+      ]);
+    };
+    const fetchOldId = async (): Promise<void> => {
+      if ((client.versions('Fetch')?.max ?? 0) < 13) return;
       const fetching = client.version('Fetch');
       const body = fetchBody(fetching, { topic: name, id: oldId, partition: 0, offset: 0n, maxWaitMs: 0 });
       const leader = await client.connect(await client.leaderOf(name));
@@ -48,8 +55,9 @@ export default defineCase({
         'error code of a Fetch by the old id',
         'error',
       ).notEquals(NONE);
-    }
-    if (client.version('DeleteTopics') >= 6) {
+    };
+    const deleteOldId = async (): Promise<void> => {
+      if (client.version('DeleteTopics') < 6) return;
       const deleted = await client.call('DeleteTopics', { ...asked, timeoutMs: 15_000 });
       expect(
         'TOP-023.2',
@@ -57,6 +65,7 @@ export default defineCase({
         'error code of DeleteTopics by the old id',
         'error',
       ).notEquals(NONE);
-    }
+    };
+    await independently(context, describeOldId, listLogEnd, fetchOldId, deleteOldId);
   },
 });

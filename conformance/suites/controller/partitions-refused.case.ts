@@ -2,6 +2,8 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { grow, grown, growResults, partitionsOf } from '../../testkit/admin/create-partitions.ts';
+import { eachRefusal } from '../../testkit/cluster/independent-refusals.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 
 export default defineCase({
   id: 'controller/partitions-refused',
@@ -9,48 +11,58 @@ export default defineCase({
   checks: ['TOP-013', 'TOP-034', 'TOP-036'],
   axes: { version: { api: 'CreatePartitions' } },
 
-  async run({ client, expect, axis, topicName, eachExample }) {
+  async run(context) {
+    const { client, expect, axis, topicName } = context;
     const version = Number(axis.version);
-    const [topic, fine, none] = [topicName('three'), topicName('fine'), topicName('none')];
-    await client.createTopic(topic, { partitions: 3 });
+    const [fine, none] = [topicName('fine'), topicName('none')];
     await client.createTopic(fine);
-    await eachExample([3, 2, 0, -1], async (count) => {
-      const codes = await grow(client, [[topic, count]], { version });
-      expect('TOP-013', codes.get(topic), `${count} partitions instead of 3`).isError('INVALID_PARTITIONS');
+    const withThreePartitions = async (name: string): Promise<string> => {
+      await client.createTopic(name, { partitions: 3 });
+      return name;
+    };
+    const topic = await eachRefusal(context, withThreePartitions, [3, 2, 0, -1], async (count, name) => {
+      const codes = await grow(client, [[name, count]], { version });
+      expect('TOP-013', codes.get(name), `${count} partitions instead of 3`).isError('INVALID_PARTITIONS');
+      return codes.get(name);
     });
-    const codes = await grow(
-      client,
-      [
-        [none, 2],
-        [fine, 2],
-      ],
-      { version },
-    );
-    expect('TOP-013', codes.get(none), 'a topic that does not exist').isError('UNKNOWN_TOPIC_OR_PARTITION');
-    expect('TOP-036', codes.get(fine), 'the other topic of the request').isError('NONE');
-    const partitions = (await grown(client, fine, 2))?.partitions as readonly unknown[] | undefined;
-    expect('TOP-036', partitions?.length, 'partitions of the other topic').equals(2);
 
-    const results = await invalidRequest(
-      'TOP-034',
-      'CreatePartitions',
-      growResults(
+    const nameMissingTopic = async (): Promise<void> => {
+      const codes = await grow(
         client,
         [
-          [topic, 4],
-          [fine, 3],
-          [topic, 5],
+          [none, 2],
+          [fine, 2],
         ],
         { version },
-      ),
-    );
-    const twice = results.filter((row) => row.name === topic).map((row) => row.errorCode);
-    expect('TOP-034', twice.length, 'results for a topic that is named twice').equals(1);
-    expect('TOP-034', twice[0], 'a topic that is named twice').isError('INVALID_REQUEST');
-    const others = results.filter((row) => row.name !== topic).map((row) => [row.name, row.errorCode]);
-    expect('TOP-036', others, 'results for topics other than the duplicate').equals([[fine, NONE]]);
-    if (results.some((row) => row.name === fine && row.errorCode === NONE)) await grown(client, fine, 3);
-    expect('TOP-034', await partitionsOf(client, topic), 'its partitions').equals(3);
+      );
+      expect('TOP-013', codes.get(none), 'a topic that does not exist').isError('UNKNOWN_TOPIC_OR_PARTITION');
+      expect('TOP-036', codes.get(fine), 'the other topic of the request').isError('NONE');
+      const partitions = (await grown(client, fine, 2))?.partitions as readonly unknown[] | undefined;
+      expect('TOP-036', partitions?.length, 'partitions of the other topic').equals(2);
+    };
+    const nameTopicTwice = async (): Promise<void> => {
+      const results = await invalidRequest(
+        'TOP-034',
+        'CreatePartitions',
+        growResults(
+          client,
+          [
+            [topic, 4],
+            [fine, 3],
+            [topic, 5],
+          ],
+          { version },
+        ),
+      );
+      const twice = results.filter((row) => row.name === topic).map((row) => row.errorCode);
+      expect('TOP-034', twice.length, 'results for a topic that is named twice').equals(1);
+      expect('TOP-034', twice[0], 'a topic that is named twice').isError('INVALID_REQUEST');
+      const others = results.filter((row) => row.name !== topic).map((row) => [row.name, row.errorCode]);
+      expect('TOP-036', others, 'results for topics other than the duplicate').equals([[fine, NONE]]);
+      if (results.some((row) => row.name === fine && row.errorCode === NONE)) await grown(client, fine, 3);
+      expect('TOP-034', await partitionsOf(client, topic), 'its partitions').equals(3);
+    };
+    await independently(context, nameMissingTopic, nameTopicTwice);
     await client.expectAlive();
   },
 });

@@ -2,6 +2,7 @@ import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { grow, grown } from '../../testkit/admin/create-partitions.ts';
 import { assigned, create } from '../../testkit/admin/topics.ts';
+import { eachRefusal } from '../../testkit/cluster/independent-refusals.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -11,10 +12,10 @@ export default defineCase({
   nodes: 3,
   apis: { CreateTopics: 5, CreatePartitions: 0 },
 
-  async run({ client, cluster, expect, topicName, untestable, eachExample }) {
+  async run(context) {
+    const { client, cluster, expect, untestable } = context;
     const [a, b, c] = cluster.nodes as [number, number, number];
-    const name = topicName();
-    const replicasOf = async (count: number): Promise<(readonly number[])[]> => {
+    const replicasOf = async (name: string, count: number): Promise<(readonly number[])[]> => {
       const rows = ((await grown(client, name, count))?.partitions ?? []) as readonly Tree[];
       return [...rows]
         .sort((one, other) => Number(one.partitionIndex) - Number(other.partitionIndex))
@@ -25,36 +26,41 @@ export default defineCase({
       [a, b],
       [b, a],
     ];
-    const topic = assigned(
-      name,
-      [2, 0, 1].map((partition) => [partition, given[partition]!] as const),
-    );
-    const result = (await create(client, client.version('CreateTopics', 7), [topic])).get(name);
-    expect('TOP-053.1', result?.errorCode, 'error code of CreateTopics').isError('NONE').orStop();
-    expect(
-      'TOP-053.2',
-      [result?.numPartitions, result?.replicationFactor],
-      'partitions and replicas in the response',
-    ).equals([3, 2]);
-    const placed = await replicasOf(3);
-    expect('TOP-053.1', placed, 'replicas').equals(given);
-    if (placed.map(({ length }) => length).join() !== '2,2,2')
-      untestable('Metadata does not show as many replicas as were assigned');
+    const createAssigned = async (name: string): Promise<string> => {
+      const topic = assigned(
+        name,
+        [2, 0, 1].map((partition) => [partition, given[partition]!] as const),
+      );
+      const result = (await create(client, client.version('CreateTopics', 7), [topic])).get(name);
+      expect('TOP-053.1', result?.errorCode, 'error code of CreateTopics').isError('NONE').orStop();
+      expect(
+        'TOP-053.2',
+        [result?.numPartitions, result?.replicationFactor],
+        'partitions and replicas in the response',
+      ).equals([3, 2]);
+      const placed = await replicasOf(name, 3);
+      expect('TOP-053.1', placed, 'replicas').equals(given);
+      if (placed.map(({ length }) => length).join() !== '2,2,2')
+        untestable('Metadata does not show as many replicas as were assigned');
+      return name;
+    };
+
+    const name = await eachRefusal(context, createAssigned, [[a], [a, b, c]], async (wrong, topic) => {
+      const codes = await invalidRequest(
+        'TOP-031',
+        'CreatePartitions',
+        grow(client, [[topic, 5, [[c, b], wrong]]]),
+      );
+      expect('TOP-031', codes.get(topic), `error code for a partition with ${wrong.length} replicas`).isError(
+        'INVALID_REPLICA_ASSIGNMENT',
+      );
+      return codes.get(topic);
+    });
 
     const further = [
       [c, b],
       [a, c],
     ];
-    await eachExample([[a], [a, b, c]], async (wrong) => {
-      const codes = await invalidRequest(
-        'TOP-031',
-        'CreatePartitions',
-        grow(client, [[name, 5, [[c, b], wrong]]]),
-      );
-      expect('TOP-031', codes.get(name), `error code for a partition with ${wrong.length} replicas`).isError(
-        'INVALID_REPLICA_ASSIGNMENT',
-      );
-    });
     expect(
       'TOP-053.1',
       (await grow(client, [[name, 5, further]])).get(name),
@@ -62,7 +68,7 @@ export default defineCase({
     )
       .isError('NONE')
       .orStop();
-    expect('TOP-053.1', await replicasOf(5), 'replicas after CreatePartitions').equals([
+    expect('TOP-053.1', await replicasOf(name, 5), 'replicas after CreatePartitions').equals([
       ...given,
       ...further,
     ]);
@@ -72,7 +78,7 @@ export default defineCase({
       .orStop();
     expect(
       'TOP-054',
-      (await replicasOf(9)).map((ids) => new Set(ids).size),
+      (await replicasOf(name, 9)).map((ids) => new Set(ids).size),
       'brokers of each partition',
     ).equals(Array.from({ length: 9 }, () => 2));
   },

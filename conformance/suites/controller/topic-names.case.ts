@@ -2,6 +2,7 @@ import { NONE, TOPIC_ALREADY_EXISTS } from '../../../spec/protocol/generated/err
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { aTopic, create, deleteByName } from '../../testkit/admin/topics.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 
 const refused = ['', '.', '..', 'a b', 'a/b', 'a\\b', 'a:b', 'a\u0000b', 'ü', 'x'.repeat(250)];
 
@@ -13,45 +14,55 @@ export default defineCase({
   minEvidence: { names: refused.length + 2 },
   mayDamage: true,
 
-  async run({ client, expect, evidence, axis, topicName }) {
+  async run(context) {
+    const { client, expect, evidence, axis, topicName } = context;
     const version = Number(axis.version);
-    const results = await invalidRequest(
-      'TOP-001',
-      'CreateTopics',
-      create(
+    const taken: string[] = [];
+
+    const createInvalid = async (): Promise<void> => {
+      const results = await invalidRequest(
+        'TOP-001',
+        'CreateTopics',
+        create(
+          client,
+          version,
+          refused.map((name) => aTopic(name)),
+        ),
+      );
+      for (const name of refused) {
+        const errorCode = results.get(name)?.errorCode;
+        // The tests of all versions send the same names.
+        const remark =
+          errorCode === TOPIC_ALREADY_EXISTS ? ', which an earlier request may have created' : '';
+        const about = `error code of ${JSON.stringify(name).slice(0, 20)}${remark}`;
+        expect('TOP-001', errorCode, about).isError('INVALID_TOPIC_EXCEPTION');
+        evidence('names');
+        if (errorCode === NONE) taken.push(name);
+      }
+    };
+    const createValid = async (): Promise<void> => {
+      const long = topicName('x').padEnd(249, 'x');
+      const odd = topicName('..A-z0_9');
+      // The topics are really created if they can be deleted. Version 0 has no validate_only.
+      const validateOnly = version >= 1 && !client.versions('DeleteTopics');
+      if (!validateOnly) taken.push(long, odd);
+      const made = await create(
         client,
         version,
-        refused.map((name) => aTopic(name)),
-      ),
-    );
-    for (const name of refused) {
-      const errorCode = results.get(name)?.errorCode;
-      // The tests of all versions send the same names.
-      const remark = errorCode === TOPIC_ALREADY_EXISTS ? ', which an earlier request may have created' : '';
-      const about = `error code of ${JSON.stringify(name).slice(0, 20)}${remark}`;
-      expect('TOP-001', errorCode, about).isError('INVALID_TOPIC_EXCEPTION');
-      evidence('names');
-    }
-    const long = topicName('x').padEnd(249, 'x');
-    const odd = topicName('..A-z0_9');
-    // The topics are really created if they can be deleted. Version 0 has no validate_only.
-    const validateOnly = version >= 1 && !client.versions('DeleteTopics');
-    const made = await create(
-      client,
-      version,
-      [aTopic(long), aTopic(odd)],
-      validateOnly ? { validateOnly } : {},
-    );
-    for (const name of [long, odd]) {
-      expect(
-        'TOP-001.2',
-        made.get(name)?.errorCode,
-        `error code of a name of ${name.length} characters`,
-      ).isError('NONE');
-      evidence('names');
-    }
-    const wrong = refused.filter((name) => results.get(name)?.errorCode === NONE);
-    const taken = validateOnly ? wrong : [...wrong, long, odd];
+        [aTopic(long), aTopic(odd)],
+        validateOnly ? { validateOnly } : {},
+      );
+      for (const name of [long, odd]) {
+        expect(
+          'TOP-001.2',
+          made.get(name)?.errorCode,
+          `error code of a name of ${name.length} characters`,
+        ).isError('NONE');
+        evidence('names');
+      }
+    };
+    await independently(context, createInvalid, createValid);
+
     if (taken.length > 0 && client.versions('DeleteTopics'))
       await deleteByName(client, client.version('DeleteTopics'), taken);
     await client.expectAlive();

@@ -5,8 +5,17 @@ import {
   UNKNOWN_TOPIC_OR_PARTITION,
 } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { eventualPartition, partitionState } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, uuidOf } from '../../testkit/peers/fake-broker.ts';
+
+type Assignment = readonly [
+  what: string,
+  directoryId: string,
+  topicId: string,
+  partitionIndex: number,
+  errorCode: number,
+];
 
 export default defineCase({
   id: 'directories/assigned-replicas',
@@ -36,23 +45,39 @@ export default defineCase({
       return await broker.call('AssignReplicasToDirs', { brokerId: broker.id, brokerEpoch, directories });
     };
 
-    for (const [what, id, topicId, partitionIndex, errorCode] of [
+    const valid: readonly Assignment[] = [
       ['a replica', failing, early.id, 0, NONE],
       ['a replica in another directory', working, spared.id, 0, NONE],
+    ];
+    const invalid: readonly Assignment[] = [
       ['an unknown topic', working, uuidOf('no topic'), 0, UNKNOWN_TOPIC_ID],
       ['an unknown partition', working, early.id, 1, UNKNOWN_TOPIC_OR_PARTITION],
       ['a partition of another broker', working, foreign.id, 0, NOT_LEADER_OR_FOLLOWER],
-    ] as const) {
+    ];
+    const expectResult = async ([
+      what,
+      id,
+      topicId,
+      partitionIndex,
+      errorCode,
+    ]: Assignment): Promise<void> => {
       const answer = await assign(id, topicId, partitionIndex);
-      expect('DIR-029', answer.errorCode, `error code for ${what}`).equals(NONE).orStop();
+      const outcome = expect('DIR-029', answer.errorCode, `error code for ${what}`).equals(NONE);
+      // The checks of DIR-030 rely on the valid assignments.
+      if (errorCode === NONE) outcome.orStop();
+      if (!outcome.passed) return;
       expect('DIR-029', answer.directories, `result for ${what}`).equals([
         { id, topics: [{ topicId, partitions: [{ partitionIndex, errorCode }] }] },
       ]);
-    }
-    const stale = await assign(failing, spared.id, 0, broker.epoch - 1n);
-    expect('DIR-029', stale.errorCode, 'error code for an earlier broker epoch').isError(
-      'STALE_BROKER_EPOCH',
-    );
+    };
+    await context.eachRequiredExample(valid, expectResult);
+    await context.eachExample(invalid, expectResult);
+    await independently(context, async () => {
+      const stale = await assign(failing, spared.id, 0, broker.epoch - 1n);
+      expect('DIR-029', stale.errorCode, 'error code for an earlier broker epoch').isError(
+        'STALE_BROKER_EPOCH',
+      );
+    });
 
     const reported = await broker.heartbeat({ offlineLogDirs: [empty, failing] });
     expect(

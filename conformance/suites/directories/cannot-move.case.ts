@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { atLeaderOf, describe, move, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { served, writtenTopic } from '../../testkit/records/log-contents.ts';
 
 export default defineCase({
@@ -22,21 +23,26 @@ export default defineCase({
         .map((one) => one.path);
     const path = (await places())[0] ?? untestable(`no log directory lists ${topic}-0`);
 
-    const strange = await invalidRequest(
-      'DIR-015',
-      'AlterReplicaLogDirs',
-      move(broker, `${path}-that-is-not-there`, topic, [0], version),
-    );
-    expect('DIR-015', strange.get(0), 'error code for an invalid path').isError('LOG_DIR_NOT_FOUND');
-    const missing = await invalidRequest(
-      'DIR-015',
-      'AlterReplicaLogDirs',
-      move(broker, path, topic, [0, 7], version),
-    );
-    expect('DIR-015.2', missing.get(0), 'error code for the current directory').isError('NONE');
-    expect('DIR-015', missing.get(7), 'error code for a partition that does not exist').isError(
-      'UNKNOWN_TOPIC_OR_PARTITION',
-    );
+    const moveToInvalidPath = async (): Promise<void> => {
+      const strange = await invalidRequest(
+        'DIR-015',
+        'AlterReplicaLogDirs',
+        move(broker, `${path}-that-is-not-there`, topic, [0], version),
+      );
+      expect('DIR-015', strange.get(0), 'error code for an invalid path').isError('LOG_DIR_NOT_FOUND');
+    };
+    const moveMissingPartition = async (): Promise<void> => {
+      const missing = await invalidRequest(
+        'DIR-015',
+        'AlterReplicaLogDirs',
+        move(broker, path, topic, [0, 7], version),
+      );
+      expect('DIR-015.2', missing.get(0), 'error code for the current directory').isError('NONE');
+      expect('DIR-015', missing.get(7), 'error code for a partition that does not exist').isError(
+        'UNKNOWN_TOPIC_OR_PARTITION',
+      );
+    };
+    await independently(context, moveToInvalidPath, moveMissingPartition);
     expect('DIR-015.2', await places(), 'directories of the partition').equals([path]);
     expect('DIR-015.2', await served(context, topic), 'records').equals(before);
   },

@@ -123,13 +123,17 @@ export default defineCase({
   async run(context) {
     const { client, cluster } = context;
     const node = cluster.nodes[0]!;
-    const whole = [
+    const planned = [
       await written(context, 'transactions', transactions),
       await written(context, 'inside', plain, 25n),
       await written(context, 'emptied', 'p3 p3', 6n),
       await written(context, 'empty', ''),
     ];
-    for (const moving of whole) await ask(context, moving);
+    const whole: Moving[] = [];
+    await context.eachExample(planned, async (moving) => {
+      await ask(context, moving);
+      whole.push(moving);
+    });
     await expectStates(context, whole, 'after the move');
 
     await errorsOf(client, [[BROKER, `${node}`, [[rate, SET, '1']]]]);

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { atLeaderOf, describe, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { partitionState } from '../../testkit/cluster/replicas.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 
@@ -54,22 +55,27 @@ export default defineCase({
       expect('DIR-012.2', isRoom, `${usableBytes} of ${totalBytes} bytes are left in ${path}`).equals(true);
     }
 
-    const asked = [
-      { topic, partitions: [hosted.at(-1)!, 77] },
-      { topic: `${topic}-none`, partitions: [0] },
-    ];
-    const some = (await describe(broker, asked, version)).flatMap(({ replicas }) => replicas);
-    expect(
-      'DIR-011.1',
-      some.map((one) => `${one.topic}-${one.partition}`),
-      'replicas in a request for one that exists and two that do not',
-    ).equals([`${topic}-${hosted.at(-1)}`]);
-    const none = await describe(broker, [], version);
-    expect('DIR-011.1', none.length, 'directories in a request without topics').equals(count);
-    expect(
-      'DIR-011.1',
-      none.flatMap(({ replicas }) => replicas).length,
-      'replicas in a request without topics',
-    ).equals(0);
+    const describeSome = async (): Promise<void> => {
+      const asked = [
+        { topic, partitions: [hosted.at(-1)!, 77] },
+        { topic: `${topic}-none`, partitions: [0] },
+      ];
+      const some = (await describe(broker, asked, version)).flatMap(({ replicas }) => replicas);
+      expect(
+        'DIR-011.1',
+        some.map((one) => `${one.topic}-${one.partition}`),
+        'replicas in a request for one that exists and two that do not',
+      ).equals([`${topic}-${hosted.at(-1)}`]);
+    };
+    const describeNone = async (): Promise<void> => {
+      const none = await describe(broker, [], version);
+      expect('DIR-011.1', none.length, 'directories in a request without topics').equals(count);
+      expect(
+        'DIR-011.1',
+        none.flatMap(({ replicas }) => replicas).length,
+        'replicas in a request without topics',
+      ).equals(0);
+    };
+    await independently(context, describeSome, describeNone);
   },
 });

@@ -2,6 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { describe, directoryNumber, move, threeDirectories } from '../../testkit/admin/log-dirs.ts';
 import { aTopic, create } from '../../testkit/admin/topics.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
@@ -62,10 +63,16 @@ async function expectNoMoves(
       );
     },
   );
-  const { errorCode } = await client.fetch(topic, gone, 0n, { version: 5 });
-  expect('DIR-026', errorCode, 'error code of Fetch v5').isError('NOT_LEADER_OR_FOLLOWER');
-  const later = await client.fetch(topic, gone, 0n, { version: 6 });
-  expect('DIR-026', later.errorCode, 'error code of Fetch v6').isError('KAFKA_STORAGE_ERROR');
+  await eachExample(
+    [
+      [5, 'NOT_LEADER_OR_FOLLOWER'],
+      [6, 'KAFKA_STORAGE_ERROR'],
+    ] as const,
+    async ([version, error]) => {
+      const { errorCode } = await client.fetch(topic, gone, 0n, { version });
+      expect('DIR-026', errorCode, `error code of Fetch v${version}`).isError(error);
+    },
+  );
 }
 
 async function expectCreatedAgain(
@@ -117,8 +124,10 @@ export default defineCase({
     await cluster.failDirectory(node!, lost);
     await untilOffline(context, topic, gone);
     evidence('refused');
-    const fetched = await client.fetch(topic, gone, 0n);
-    expect('RCV-011', fetched.errorCode, 'error code of Fetch').isError('KAFKA_STORAGE_ERROR');
+    await independently(context, async () => {
+      const fetched = await client.fetch(topic, gone, 0n);
+      expect('RCV-011', fetched.errorCode, 'error code of Fetch').isError('KAFKA_STORAGE_ERROR');
+    });
     for (const [directory, partitions] of places) {
       await context.eachExample(directory === lost ? [] : partitions, async (partition) => {
         const sent = await client.produce(topic, partition, bytes);

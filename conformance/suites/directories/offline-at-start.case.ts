@@ -1,6 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { describe, spreadTopic, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { expectAppended, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
@@ -29,17 +30,25 @@ export default defineCase({
     await cluster.stop(node!, 'clean');
     await cluster.failDirectory(node!, lost);
     await cluster.start(node!);
-    const answer = await client.fetch(topic, gone, 0n);
-    expect('DIR-017', answer.errorCode === NONE, `Fetch returns ${answer.errorCode}`).equals(false);
-    const listed = (await describe(client, [{ topic, partitions: [gone] }])).flatMap(
-      ({ replicas }) => replicas,
-    );
-    expect('DIR-017', listed.length, 'directories that list the lost partition').equals(0);
-    evidence('absent');
-    const fresh = topicName('fresh');
-    await client.createTopic(fresh, { partitions: 1 });
-    await expectAppended(context, 'DIR-017', fresh, bytes, { what: 'a batch to a new topic' });
-    evidence('made');
+
+    const fetchLost = async (): Promise<void> => {
+      const answer = await client.fetch(topic, gone, 0n);
+      expect('DIR-017', answer.errorCode === NONE, `Fetch returns ${answer.errorCode}`).equals(false);
+    };
+    const describeLost = async (): Promise<void> => {
+      const listed = (await describe(client, [{ topic, partitions: [gone] }])).flatMap(
+        ({ replicas }) => replicas,
+      );
+      expect('DIR-017', listed.length, 'directories that list the lost partition').equals(0);
+      evidence('absent');
+    };
+    const appendToNew = async (): Promise<void> => {
+      const fresh = topicName('fresh');
+      await client.createTopic(fresh, { partitions: 1 });
+      await expectAppended(context, 'DIR-017', fresh, bytes, { what: 'a batch to a new topic' });
+      evidence('made');
+    };
+    await independently(context, fetchLost, describeLost, appendToNew);
 
     await cluster.stop(node!, 'clean');
     await cluster.mendDirectory(node!, lost);

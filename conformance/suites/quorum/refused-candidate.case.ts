@@ -47,14 +47,15 @@ export default defineCase({
         .orStop();
     }
     // A voter that has led before its restart begins one epoch without an election.
-    expect(
-      'QUO-007',
-      await epochAt(context, behind),
-      'epoch of the voter whose pre-votes are refused',
-    ).atMost(Math.max(...epochs) + 1);
-    expect('QUO-007', await epochAt(context, refusing), 'epoch of the voter that refuses them').atMost(
-      Math.max(...epochs) + 1,
-    );
+    const voters = [
+      [behind, 'whose pre-votes are refused'],
+      [refusing, 'that refuses them'],
+    ] as const;
+    await context.eachExample(voters, async ([node, which]) => {
+      expect('QUO-007', await epochAt(context, node), `epoch of the voter ${which}`).atMost(
+        Math.max(...epochs) + 1,
+      );
+    });
 
     await cluster.start(away);
     const elected = await leaderAmong(context, cluster.controllers);

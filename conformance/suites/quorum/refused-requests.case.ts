@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { untilLed } from '../../testkit/cluster/controllers.ts';
+import { type Quorum, untilLed } from '../../testkit/cluster/controllers.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
 import type { FakeVoter, VoterAnswer } from '../../testkit/peers/fake-voter.ts';
 import { leaderOfLaterEpoch, patient, voterAt } from '../../testkit/peers/voters.ts';
@@ -30,29 +31,36 @@ export default defineCase({
   async run(context) {
     const { client, expect, evidence, axis } = context;
     const before = await leaderOfLaterEpoch(context);
-    const voter = await voterAt(context, before, axis.receiver === 'leader');
-    const ask = requests[String(axis.api)]!(voter, before.epoch, before.leader);
+    const ask = async (quorum: Quorum, partition: Tree, request?: Tree): Promise<VoterAnswer> => {
+      const voter = await voterAt(context, quorum, axis.receiver === 'leader');
+      return await requests[String(axis.api)]!(voter, quorum.epoch, quorum.leader)(partition, request);
+    };
 
-    const foreign = await ask({}, { clusterId: uuidOf('another cluster') });
-    expect('QUO-050', foreign.errorCode, 'error code for another cluster id').isError(
-      'INCONSISTENT_CLUSTER_ID',
-    );
-    const otherTopic = await ask({}, { topicName: 'another-topic' });
-    expect('QUO-050', otherTopic.errorCode, 'error code for another topic').isError('INVALID_REQUEST');
-    const otherPartition = await ask({ partitionIndex: 1 });
-    expect('QUO-050', otherPartition.errorCode, 'error code for another partition').isError(
-      'INVALID_REQUEST',
-    );
-    evidence('refused', 3);
+    const misdirected = [
+      ['another cluster id', {}, { clusterId: uuidOf('another cluster') }, 'INCONSISTENT_CLUSTER_ID'],
+      ['another topic', {}, { topicName: 'another-topic' }, 'INVALID_REQUEST'],
+      ['another partition', { partitionIndex: 1 }, {}, 'INVALID_REQUEST'],
+    ] as const;
+    await context.eachExample(misdirected, async ([what, partition, request, error]) => {
+      const { errorCode } = await ask(before, partition, request);
+      expect('QUO-050', errorCode, `error code for ${what}`).isError(error);
+      evidence('refused');
+    });
 
-    const earlier = await ask({ [axis.api === 'Vote' ? 'replicaEpoch' : 'leaderEpoch']: before.epoch - 1 });
-    expect('QUO-051', earlier.errorCode, 'error code for an earlier epoch').isError('FENCED_LEADER_EPOCH');
-    const { leaderId, leaderEpoch } = earlier.partition;
-    expect('QUO-051', [leaderId, leaderEpoch], 'leader and epoch in the response', 'cluster-state').equals([
-      before.leader,
-      before.epoch,
-    ]);
-    evidence('refused');
+    await independently(context, async () => {
+      // A request that was wrongly accepted may have caused an election.
+      const quorum = await untilLed(context);
+      const earlier = await ask(quorum, {
+        [axis.api === 'Vote' ? 'replicaEpoch' : 'leaderEpoch']: quorum.epoch - 1,
+      });
+      expect('QUO-051', earlier.errorCode, 'error code for an earlier epoch').isError('FENCED_LEADER_EPOCH');
+      const { leaderId, leaderEpoch } = earlier.partition;
+      expect('QUO-051', [leaderId, leaderEpoch], 'leader and epoch in the response', 'cluster-state').equals([
+        quorum.leader,
+        quorum.epoch,
+      ]);
+      evidence('refused');
+    });
 
     const after = await untilLed(context);
     expect('QUO-050', [after.leader, after.epoch], 'leader and epoch afterwards', 'cluster-state').equals([

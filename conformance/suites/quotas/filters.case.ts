@@ -40,32 +40,29 @@ export default defineCase({
 
     const found = async (strict: boolean, ...components: Component[]): Promise<string[]> =>
       entitiesIn(await describeQuotas(client, components, { strict, over }));
-    const texts = (...entities: Entity[]): string[] => entities.map(entityText).sort();
     const ofUser = component('user', byName, user);
     const ofClientId = component('client-id', byName, clientId);
+    const foundForAnyName = async (): Promise<string[]> =>
+      (await found(false, ofUser, component('client-id', byAnyName))).filter(
+        (text) => text !== entityText(withDefault),
+      );
 
-    expect('QTA-028', await found(true, ofUser, ofClientId), 'entities for both names').equals(texts(named));
-    expect(
-      'QTA-028',
-      await found(true, ofUser, component('client-id', byDefault)),
-      'entities for the default client id',
-    ).equals(texts(withDefault));
-    const anyName = await found(false, ofUser, component('client-id', byAnyName));
-    expect(
-      'QTA-028',
-      anyName.filter((text) => text !== entityText(withDefault)),
-      'entities for any client id',
-    ).equals(texts(named));
-
-    expect('QTA-029.2', await found(true, ofUser), 'entities for the user, strict').equals(texts(alone));
-    expect('QTA-029.1', await found(false, ofUser), 'entities for the user').equals(
-      texts(alone, named, withDefault),
-    );
-    expect('QTA-029.2', await found(true, ofClientId), 'entities for the client id, strict').equals(
-      texts(ofClient(clientId)),
-    );
-    expect('QTA-029.1', await found(false, ofClientId), 'entities for the client id').equals(
-      texts(ofClient(clientId), named),
-    );
+    const filters = [
+      ['QTA-028', 'both names', () => found(true, ofUser, ofClientId), [named]],
+      [
+        'QTA-028',
+        'the default client id',
+        () => found(true, ofUser, component('client-id', byDefault)),
+        [withDefault],
+      ],
+      ['QTA-028', 'any client id', foundForAnyName, [named]],
+      ['QTA-029.2', 'the user, strict', () => found(true, ofUser), [alone]],
+      ['QTA-029.1', 'the user', () => found(false, ofUser), [alone, named, withDefault]],
+      ['QTA-029.2', 'the client id, strict', () => found(true, ofClientId), [ofClient(clientId)]],
+      ['QTA-029.1', 'the client id', () => found(false, ofClientId), [ofClient(clientId), named]],
+    ] as const;
+    await context.eachExample(filters, async ([id, what, find, entities]) => {
+      expect(id, await find(), `entities for ${what}`).equals(entities.map(entityText).sort());
+    });
   },
 });

@@ -1,5 +1,6 @@
 import type { ProduceResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import {
   burstBytes,
   isThrottled,
@@ -38,14 +39,19 @@ export default defineCase({
       await asAnn.overdraw(topicName('first'));
       return await asAnn.produce(topicName('second'), smallBytes);
     };
-    let shared = await ofAnotherId();
-    for (let tries = 1; tries < 3 && !isThrottled(shared); tries++) shared = await ofAnotherId();
-    expect('QTA-014', throttleOf(shared), 'throttle time of another client id of the user').atLeast(1);
-    expect(
-      'QTA-014',
-      throttleOf(await asBob.produce(topicName('first'), smallBytes)),
-      'throttle time of another user',
-    ).equals(0);
+    const asSameUser = async (): Promise<void> => {
+      let shared = await ofAnotherId();
+      for (let tries = 1; tries < 3 && !isThrottled(shared); tries++) shared = await ofAnotherId();
+      expect('QTA-014', throttleOf(shared), 'throttle time of another client id of the user').atLeast(1);
+    };
+    const asAnotherUser = async (): Promise<void> => {
+      expect(
+        'QTA-014',
+        throttleOf(await asBob.produce(topicName('first'), smallBytes)),
+        'throttle time of another user',
+      ).equals(0);
+    };
+    await independently(context, asSameUser, asAnotherUser);
 
     const entities: Entity[] = [
       ...[user, null].flatMap((name) => [

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { partitionState } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -10,7 +11,8 @@ export default defineCase({
   nodes: 3,
   apis: { AlterPartitionReassignments: 0 },
 
-  async run({ client, cluster, expect, topicName }) {
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
     const [first, second, third] = cluster.nodes as [number, number, number];
     const [topic, missing] = [topicName(), topicName('missing')];
     await client.createTopic(topic, { partitions: 3, replicas: [first] });
@@ -38,30 +40,34 @@ export default defineCase({
         (replicas) => replicas.join() === String(broker),
       );
 
-    const codes = await reassign([
-      { name: missing, partitions: [entry(0, second)] },
-      { name: topic, partitions: [entry(3, second), entry(0, second), entry(1, third)] },
-    ]);
-    expect('RAS-013.1', codes, 'error codes', 'error')
-      .equals({ [`${missing}-0`]: 3, [`${topic}-3`]: 3, [`${topic}-0`]: 0, [`${topic}-1`]: 0 })
-      .orStop();
-    const moved = await client.eventually(
-      async () => [await replicasOf(0), await replicasOf(1), await replicasOf(2)],
-      ([one, two]) => `${one} ${two}` === `${second} ${third}`,
-    );
-    expect('RAS-013.2', moved, 'replicas of the three partitions').equals([[second], [third], [first]]);
-    if (version < 1) return;
-
-    const kept = await reassign([{ name: topic, partitions: [entry(2, first, second), entry(0, third)] }], {
-      allowReplicationFactorChange: false,
-    });
-    expect('RAS-013.1', kept, 'error codes when the replication factor must stay', 'error').equals({
-      [`${topic}-2`]: 38,
-      [`${topic}-0`]: 0,
-    });
-    expect('RAS-013.2', [await untilOn(0, third), await replicasOf(2)], 'replicas after it').equals([
-      [third],
-      [first],
-    ]);
+    const withMissingPartitions = async (): Promise<void> => {
+      const codes = await reassign([
+        { name: missing, partitions: [entry(0, second)] },
+        { name: topic, partitions: [entry(3, second), entry(0, second), entry(1, third)] },
+      ]);
+      expect('RAS-013.1', codes, 'error codes', 'error')
+        .equals({ [`${missing}-0`]: 3, [`${topic}-3`]: 3, [`${topic}-0`]: 0, [`${topic}-1`]: 0 })
+        .orStop();
+      const moved = await client.eventually(
+        async () => [await replicasOf(0), await replicasOf(1), await replicasOf(2)],
+        ([one, two]) => `${one} ${two}` === `${second} ${third}`,
+      );
+      expect('RAS-013.2', moved, 'replicas of the three partitions').equals([[second], [third], [first]]);
+    };
+    const withFixedFactor = async (): Promise<void> => {
+      if (version < 1) return;
+      const kept = await reassign([{ name: topic, partitions: [entry(2, first, second), entry(0, third)] }], {
+        allowReplicationFactorChange: false,
+      });
+      expect('RAS-013.1', kept, 'error codes when the replication factor must stay', 'error').equals({
+        [`${topic}-2`]: 38,
+        [`${topic}-0`]: 0,
+      });
+      expect('RAS-013.2', [await untilOn(0, third), await replicasOf(2)], 'replicas after it').equals([
+        [third],
+        [first],
+      ]);
+    };
+    await independently(context, withMissingPartitions, withFixedFactor);
   },
 });

@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import { eachRefusal } from '../../testkit/cluster/independent-refusals.ts';
 import { partitionState, sorted } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
@@ -11,18 +12,22 @@ export default defineCase({
   apis: { AlterPartitionReassignments: 0 },
   minEvidence: { refused: 3 },
 
-  async run({ client, cluster, expect, evidence, topicName, eachExample }) {
+  async run(context) {
+    const { client, cluster, expect, evidence } = context;
     const first = cluster.nodes[0]!;
-    const topic = topicName();
-    await client.createTopic(topic);
-    const before = await partitionState(client, topic);
-    await eachExample(
+    const prepare = async (topic: string): Promise<{ topic: string; before: readonly number[] }> => {
+      await client.createTopic(topic);
+      return { topic, before: (await partitionState(client, topic)).replicas };
+    };
+    const intact = await eachRefusal(
+      context,
+      prepare,
       [
         ['no replicas', []],
         ['a broker twice', [first, first]],
         ['an unknown broker', [first, 4_711]],
       ] as const,
-      async ([what, replicas]) => {
+      async ([what, replicas], { topic }) => {
         const errorCode = await invalidRequest(
           'RAS-001',
           'AlterPartitionReassignments',
@@ -30,11 +35,10 @@ export default defineCase({
         );
         expect('RAS-001', errorCode, `error code for ${what}`).isError('INVALID_REPLICA_ASSIGNMENT');
         evidence('refused');
+        return errorCode;
       },
     );
-    const { replicas } = await partitionState(client, topic);
-    expect('RAS-001', sorted(replicas), 'replicas after the refused requests').equals(
-      sorted(before.replicas),
-    );
+    const { replicas } = await partitionState(client, intact.topic);
+    expect('RAS-001', sorted(replicas), 'replicas after the refused requests').equals(sorted(intact.before));
   },
 });

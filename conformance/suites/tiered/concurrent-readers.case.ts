@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { expectRows } from '../../testkit/tiered/rows.ts';
 import { mostlyRemote, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { expectCommitted, writeTransactions } from './transactions.ts';
@@ -57,6 +58,6 @@ export default defineCase({
           ),
       );
     }
-    await Promise.all(readers.map(async (read) => await read()));
+    await Promise.all(readers.map((read) => independently(context, read)));
   },
 });

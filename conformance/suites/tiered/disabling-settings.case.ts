@@ -31,18 +31,19 @@ export default defineCase({
     await client.createTopic(plain);
     await expectTrials(context, 'TIR-003', plain, [...trialsIn('ms'), ...trialsIn('bytes')]);
 
-    const { name } = await TieredTopic.create(context);
     const off = [enable, SET, 'false'] as const;
     const deleting = (value: string) => ['remote.log.delete.on.disable', SET, value] as const;
-    for (const [what, changes, error] of [
+    const attempts = [
       ['set to false', [off], 'INVALID_CONFIG'],
       ['removed', [[enable, DELETE, null]], 'INVALID_CONFIG'],
       ['set to false without deletion', [off, deleting('false')], 'INVALID_CONFIG'],
       ['set to false with deletion', [off, deleting('true')], 'NONE'],
-    ] as const) {
+    ] as const;
+    await context.eachExample(attempts.entries(), async ([at, [what, changes, error]]) => {
+      const { name } = await TieredTopic.create(context, { suffix: `${at}` });
       const [code] = await errorsOf(client, [[TOPIC, name, changes]]);
       expect('TIR-004', code, `error code when ${enable} is ${what}`).isError(error);
-    }
+    });
     await client.expectAlive();
   },
 });

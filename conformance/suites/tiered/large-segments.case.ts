@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
@@ -14,10 +15,14 @@ export default defineCase({
     const topic = await TieredTopic.create(context, { isLarge: true });
     await topic.write(6, { recordsEach: 2 });
     await topic.untilRemote(10n);
-    await topic.expectRead('TIR-020', 'the records from inside a batch on, with a limit below its size', 7n, {
-      partitionMaxBytes: 1_000,
-    });
-    await topic.expectRead('TIR-020', 'the records from the second batch on', 2n);
+    await independently(
+      context,
+      () =>
+        topic.expectRead('TIR-020', 'the records from inside a batch on, with a limit below its size', 7n, {
+          partitionMaxBytes: 1_000,
+        }),
+      () => topic.expectRead('TIR-020', 'the records from the second batch on', 2n),
+    );
     await context.eachExample([3, 9], async (index) => {
       expect(
         'TIR-031',

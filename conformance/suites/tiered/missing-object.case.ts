@@ -1,5 +1,6 @@
 import { NONE, OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { fetchMany, partitionsOf } from '../../testkit/records/fetches.ts';
 import { rowsOf } from '../../testkit/tiered/rows.ts';
 import { boundaryOf, tieringPauses } from '../../testkit/tiered/tier.ts';
@@ -9,26 +10,32 @@ import { allKeys, objectsWith, segmentObjects } from './objects.ts';
 
 /** The Fetch may fail, wait, or be served from a cache. */
 async function expectNoSkip(
-  { client, expect }: CaseContext,
+  context: CaseContext,
   topic: TieredTopic,
   index: number,
   lost: string,
 ): Promise<void> {
+  const { client, expect } = context;
   const offset = BigInt(index);
-  const { errorCode, batches } = await client.fetch(topic.name, 0, offset);
-  expect('TIR-034.1', errorCode, `error code of a Fetch without ${lost}`, 'error').notEquals(
-    OFFSET_OUT_OF_RANGE,
-  );
-  const rows = rowsOf(batches);
-  expect('TIR-034.1', rows, `records without ${lost}`, 'records').equals(
-    topic.written(offset).slice(0, rows.length),
-  );
-  const found = await client.listOffset(topic.name, 0, topic.timestampOf(index));
-  expect('TIR-034.1', found.errorCode, `error code of a lookup by time without ${lost}`, 'error').notEquals(
-    OFFSET_OUT_OF_RANGE,
-  );
-  if (found.errorCode === NONE)
-    expect('TIR-034.1', found.offset, `offset of a lookup by time without ${lost}`).equals(offset);
+  const fetch = async (): Promise<void> => {
+    const { errorCode, batches } = await client.fetch(topic.name, 0, offset);
+    expect('TIR-034.1', errorCode, `error code of a Fetch without ${lost}`, 'error').notEquals(
+      OFFSET_OUT_OF_RANGE,
+    );
+    const rows = rowsOf(batches);
+    expect('TIR-034.1', rows, `records without ${lost}`, 'records').equals(
+      topic.written(offset).slice(0, rows.length),
+    );
+  };
+  const lookUp = async (): Promise<void> => {
+    const found = await client.listOffset(topic.name, 0, topic.timestampOf(index));
+    expect('TIR-034.1', found.errorCode, `error code of a lookup by time without ${lost}`, 'error').notEquals(
+      OFFSET_OUT_OF_RANGE,
+    );
+    if (found.errorCode === NONE)
+      expect('TIR-034.1', found.offset, `offset of a lookup by time without ${lost}`).equals(offset);
+  };
+  await independently(context, fetch, lookUp);
 }
 
 /** Partition 0 needs the missing object, partition 1 is local. */
@@ -58,9 +65,6 @@ async function expectOthersServed(
     'records of the other partition',
     'records',
   ).equals(local.written());
-  if (boundaryOf(context) === 'none') return;
-  await topic.write(1);
-  await topic.expectRead('TIR-036', 'a new record of the same partition', 23n);
 }
 
 /** The batch may be served as it is stored: its checksum tells the consumer. */
@@ -72,22 +76,27 @@ async function expectNoSkipOfDamage(
 ): Promise<void> {
   const { client, expect } = context;
   const offset = BigInt(index);
-  const { errorCode, batches } = await client.fetch(topic.name, 0, offset);
-  expect('TIR-057', errorCode, `error code of a Fetch with ${damage}`, 'error').notEquals(
-    OFFSET_OUT_OF_RANGE,
-  );
-  const offsets = rowsOf(batches)
-    .map((row) => row.offset)
-    .filter((each) => each >= offset);
-  expect('TIR-057', offsets, `offsets of a Fetch with ${damage}`, 'records').equals(
-    offsets.map((_, at) => offset + BigInt(at)),
-  );
-  const found = await client.listOffset(topic.name, 0, topic.timestampOf(index));
-  expect('TIR-057', found.errorCode, `error code of a lookup by time with ${damage}`, 'error').notEquals(
-    OFFSET_OUT_OF_RANGE,
-  );
-  if (found.errorCode === NONE)
-    expect('TIR-057', found.offset, `offset of a lookup by time with ${damage}`).equals(offset);
+  const fetch = async (): Promise<void> => {
+    const { errorCode, batches } = await client.fetch(topic.name, 0, offset);
+    expect('TIR-057', errorCode, `error code of a Fetch with ${damage}`, 'error').notEquals(
+      OFFSET_OUT_OF_RANGE,
+    );
+    const offsets = rowsOf(batches)
+      .map((row) => row.offset)
+      .filter((each) => each >= offset);
+    expect('TIR-057', offsets, `offsets of a Fetch with ${damage}`, 'records').equals(
+      offsets.map((_, at) => offset + BigInt(at)),
+    );
+  };
+  const lookUp = async (): Promise<void> => {
+    const found = await client.listOffset(topic.name, 0, topic.timestampOf(index));
+    expect('TIR-057', found.errorCode, `error code of a lookup by time with ${damage}`, 'error').notEquals(
+      OFFSET_OUT_OF_RANGE,
+    );
+    if (found.errorCode === NONE)
+      expect('TIR-057', found.offset, `offset of a lookup by time with ${damage}`).equals(offset);
+  };
+  await independently(context, fetch, lookUp);
 }
 
 /** Each damage is in another segment, which the broker has not read yet. */
@@ -135,7 +144,13 @@ export default defineCase({
     const lost = await objectsWith(context, topic, 7, older);
     for (const { key } of lost) await cluster.remote.remove(key);
     await expectNoSkip(context, topic, 7, 'the object of the records');
-    await expectOthersServed(context, topic, local);
+    await independently(context, () => expectOthersServed(context, topic, local));
+    if (boundaryOf(context) !== 'none') {
+      await topic.write(1);
+      await independently(context, () =>
+        topic.expectRead('TIR-036', 'a new record of the same partition', 23n),
+      );
+    }
     for (const { key, bytes } of lost) await cluster.remote.write(key, bytes);
 
     for (const { key, baseOffset, suffix } of await segmentObjects(context, topic)) {
@@ -145,7 +160,7 @@ export default defineCase({
       await expectNoSkip(context, topic, Number(baseOffset) + 3, `the ${suffix}`);
       await cluster.remote.write(key, bytes);
     }
-    await topic.expectRead('TIR-034', 'records when the objects are back');
+    await independently(context, () => topic.expectRead('TIR-034', 'records when the objects are back'));
     await expectDamageNotSkipped(context);
   },
 });

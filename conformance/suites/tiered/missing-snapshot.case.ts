@@ -63,15 +63,16 @@ export default defineCase({
     const other = await mostlyRemote(context, { suffix: 'other', replicas: [leader] });
     await errorOfReassignment(client, other.name, [leader, added]);
     await untilInSync(client, other.name, [leader, added]);
-    for (const { harm, topic, originals } of harmed) {
+    await context.eachExample(harmed, async ({ harm, topic }) => {
       expect(
         harm.id,
         (await partitionState(client, topic.name)).isr,
         `ISR while ${harm.what}`,
         'cluster-state',
       ).equals([leader]);
+    });
+    for (const { originals } of harmed)
       for (const [key, bytes] of originals) await cluster.remote.write(key, bytes);
-    }
     await context.eachRequiredExample(harmed, async ({ harm, topic }) => {
       const { isr } = await eventualIsr(client, topic.name, [leader, added]);
       expect(harm.id, isr, `ISR when it is no longer true that ${harm.what}`, 'cluster-state').equals(

@@ -65,7 +65,7 @@ export default defineCase({
       }
       await expectNoPartialAnswer(context, whole, 12);
       await afterTiering(context);
-      await context.eachRequiredExample(
+      await context.eachExample(
         [
           [whole, 0n],
           [trimmed, 7n],

@@ -55,10 +55,11 @@ export default defineCase({
     }
 
     // The first epoch goes, and then the first two of the three segments that are left.
-    for (const [start, left] of [
+    const deletions = [
       [8n, [5n, 10n, 15n]],
       [15n, [15n]],
-    ] as const) {
+    ] as const;
+    await context.eachExample(deletions, async ([start, left]) => {
       await deleteRecords(client, topic.name, start);
       await untilRemovedBelow(context, topic, left[0]);
       await afterTiering(context);
@@ -68,6 +69,6 @@ export default defineCase({
         `remote segments after DeleteRecords to ${start}`,
       ).equals(left);
       await topic.expectRead('TIR-015', `the records from ${start} on`, start);
-    }
+    });
   },
 });

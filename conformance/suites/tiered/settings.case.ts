@@ -55,15 +55,18 @@ export default defineCase({
     await expectTrials(context, 'TIR-001', plain, policies);
     await expectTrials(context, 'TIR-002', plain, [...retentionsIn('ms'), ...retentionsIn('bytes')]);
 
-    const { name } = await TieredTopic.create(context, { configs: { [localBytes]: '1000' } });
-    const compacted = await errorsOf(client, [[TOPIC, name, [['cleanup.policy', SET, 'compact']]]]);
-    expect('TIR-001', compacted[0], 'error code of cleanup.policy=compact for a tiered topic').isError(
-      'INVALID_CONFIG',
-    );
-    const lowered = await errorsOf(client, [[TOPIC, name, [['retention.bytes', SET, '999']]]]);
-    expect('TIR-002', lowered[0], 'error code of retention.bytes below the stored local retention').isError(
-      'INVALID_CONFIG',
-    );
+    const changes = [
+      ['TIR-001', 'cleanup.policy', 'compact', 'cleanup.policy=compact for a tiered topic'],
+      ['TIR-002', 'retention.bytes', '999', 'retention.bytes below the stored local retention'],
+    ] as const;
+    await context.eachExample(changes.entries(), async ([at, [id, setting, value, what]]) => {
+      const { name } = await TieredTopic.create(context, {
+        suffix: `${at}`,
+        configs: { [localBytes]: '1000' },
+      });
+      const [code] = await errorsOf(client, [[TOPIC, name, [[setting, SET, value]]]]);
+      expect(id, code, `error code of ${what}`).isError('INVALID_CONFIG');
+    });
     await client.expectAlive();
   },
 });

@@ -54,8 +54,7 @@ export default defineCase({
       const objects = await objectsWith(context, topic, index, older);
       for (const { key, bytes, position } of objects)
         await remote.write(key, bytes.subarray(0, Math.max(0, position - earlier)));
-      await expectNoSkip(context, topic, BigInt(index));
-      await expectNoSkip(context, topic, BigInt(index + 2));
+      await context.eachExample([index, index + 2], (lost) => expectNoSkip(context, topic, BigInt(lost)));
       for (const { key, bytes } of objects) await remote.write(key, bytes);
     }
   },

@@ -2,6 +2,7 @@ import { MESSAGE_TOO_LARGE } from '../../../spec/protocol/generated/error-codes.
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { preparation, promised } from '../../driver/waits.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records, sizedBatch } from '../../testkit/records/batches.ts';
 
@@ -34,9 +35,11 @@ export default defineCase({
       );
 
     await setMaxBytes(500, { version: 1, entity_type: 'topics', entity_name: topic });
-    expect('MEM-014', await refusalOf(600), 'error code after a notification of version 1').isError(
-      'MESSAGE_TOO_LARGE',
-    );
+    await independently(context, async () => {
+      expect('MEM-014', await refusalOf(600), 'error code after a notification of version 1').isError(
+        'MESSAGE_TOO_LARGE',
+      );
+    });
 
     const server = cluster.zookeeper!;
     await cluster.cut(node, server);
