@@ -1,4 +1,6 @@
-/** Decides when the partitions of the load of a soak are read: while they grow, and again after all faults. */
+/**
+ * Decides when the partitions of the load of a soak are read: while they grow, and again after all faults.
+ */
 
 import { NONE } from '../../spec/protocol/generated/error-codes.ts';
 import { isTransient } from './enduring-client.ts';

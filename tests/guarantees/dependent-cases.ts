@@ -16,6 +16,9 @@ export const dependentCases: Readonly<Record<string, string>> = {
   'directories/longest-name': 'a later label names a directory, which depends on the first move',
   'election/eligible-replicas': 'it polls for a state that the next step starts from',
   'election/minimum-without-leader': 'it polls for the leaders after one restart',
+  'groups/silent-member': 'it polls until the member is removed, which the next step relies on',
+  'groups/slow-members':
+    'it polls for the removals, and its members would expire while a response is missing',
   'isr/below-minimum': 'the write that times out is appended',
   'leader-and-isr/newer-controller': 'the first request raises the epoch',
   'log/images-renamed-segment': 'the next image needs a broker that has started',
@@ -37,4 +40,6 @@ export const dependentCases: Readonly<Record<string, string>> = {
   'state-machines/proposals': 'its rows lead through the states of one recovery',
   'state-machines/topic-znodes': 'it polls to see whether the controller still works',
   'tiered/new-replica-producers': 'each Fetch begins where the preceding one has ended',
+  'transactions/offsets-of-two-producers':
+    'the first read decides whether the others can be judged, and it polls for the commit',
 };

@@ -49,52 +49,13 @@ describe('the search', () => {
   });
 });
 
-const folders = [
-  'produce',
-  'fetch',
-  'fetch-sessions',
-  'validation',
-  'records',
-  'idempotence',
-  'offsets',
-  'election',
-  'membership',
-  'leader-and-isr',
-  'state-machines',
-  'controller-election',
-  'requests',
-  'purgatory',
-  'markers',
-  'retention',
-  'index',
-  'isr',
-  'replication',
-  'log',
-  'compaction',
-  'controller',
-  'config',
-  'reassignment',
-  'quorum',
-  'metadata-snapshots',
-  'zookeeper-membership',
-  'authentication',
-  'authorization',
-  'quotas',
-  'directories',
-  'tiered',
-  'migration',
-];
-
 test(
   `no input of a case hides a later one: ${repeating('tests/guarantees/wrong-steps.long.test.ts')}`,
   limits,
   async () => {
     const cases = (await briefSuite()).filter(
       ({ id, isDrawn }) =>
-        folders.includes(id.split('/')[0]) &&
-        !isDrawn &&
-        !id.endsWith('known-clients') &&
-        !(id in dependentCases),
+        !isDrawn && !id.startsWith('situations/') && !id.endsWith('known-clients') && !(id in dependentCases),
     );
     const sample = cases.filter((each) => isThorough || lotOf(each, 'wrong steps', 25) === 0);
     const found = [];
