@@ -28,26 +28,28 @@ export default defineCase({
       ).isError('GROUP_ID_NOT_FOUND');
     });
     await untilAssigned(context, [a!], 2);
-    const { epoch } = a!;
-    await independently(
-      context,
-      async () => {
-        const nobody = await a!.beat({ memberId: memberId(context, 1) });
-        expect('CGP-004', nobody.errorCode, 'heartbeat of an unknown member').isError('UNKNOWN_MEMBER_ID');
-      },
-      async () => {
-        const later = await a!.beat({ memberEpoch: epoch + 1 });
-        expect('CGP-004', later.errorCode, `heartbeat with epoch ${epoch + 1} instead of ${epoch}`).isError(
-          'FENCED_MEMBER_EPOCH',
-        );
-      },
-    );
-    expect('CGP-004.1', (await a!.beat()).errorCode, 'heartbeat with the epoch of the member').isError(
-      'NONE',
-    );
-    a!.begin();
-    expect('CGP-004.2', (await a!.beat()).errorCode, 'second join').isError('NONE');
-    await settle(context, [a!], 2);
-    expect('CGP-004.2', a!.has(), 'partitions after the second join').equals(partitionsOf(topic, 2));
+
+    const beatWithLaterEpoch = async (): Promise<void> => {
+      const { epoch } = a!;
+      const later = await a!.beat({ memberEpoch: epoch + 1 });
+      expect('CGP-004', later.errorCode, `heartbeat with epoch ${epoch + 1} instead of ${epoch}`).isError(
+        'FENCED_MEMBER_EPOCH',
+      );
+    };
+    const joinAgain = async (): Promise<void> => {
+      expect('CGP-004.1', (await a!.beat()).errorCode, 'heartbeat with the epoch of the member').isError(
+        'NONE',
+      );
+      a!.begin();
+      expect('CGP-004.2', (await a!.beat()).errorCode, 'second join').isError('NONE');
+      await settle(context, [a!], 2);
+      expect('CGP-004.2', a!.has(), 'partitions after the second join').equals(partitionsOf(topic, 2));
+    };
+    const beatAsUnknownMember = async (): Promise<void> => {
+      const nobody = await a!.beat({ memberId: memberId(context, 1) });
+      expect('CGP-004', nobody.errorCode, 'heartbeat of an unknown member').isError('UNKNOWN_MEMBER_ID');
+    };
+    // The unknown member comes last, because it takes a partition if the broker admits it.
+    await independently(context, beatWithLaterEpoch, joinAgain, beatAsUnknownMember);
   },
 });
