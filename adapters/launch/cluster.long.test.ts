@@ -378,6 +378,13 @@ test('behind one address, a start after the exit of one node leaves the others r
   expect([startsOf(1), startsOf(2), await alive()]).toEqual([1, 2, true]);
 });
 
+test('behind one address, the exit of a node goes with a stop of the visible broker', async () => {
+  const launch = { argv, cwd, env: { SHOWN: '1' } };
+  const subject = await open({ launch, control: ['kill'], sizes: [2], oneAddress: true });
+  await perform(subject, 'cluster.start', { config: {} });
+  expect(subject.outputs(0).map(({ stoppedWith }) => stoppedWith)).toEqual([[0], [0]]);
+});
+
 test('reaches members at their own ports, whatever they advertise', async () => {
   const members = { brokers: [{ advertised: 'k.invalid:9092' }, { advertised: 'k.invalid:9093' }] };
   const launch = { argv, cwd, env: { NAMED: '1' } };

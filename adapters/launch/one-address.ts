@@ -12,6 +12,7 @@ import {
 import type {
   Answer,
   Capability,
+  NodeOutput,
   OperationName,
   Subject,
 } from '../../conformance/driver/subject/operations.ts';
@@ -33,6 +34,8 @@ class OneAddress {
   #serving = 0;
   /** The node that a fault has killed or paused. */
   #away: number | undefined;
+  /** The id of the visible broker, once a cluster has started. */
+  #shownIds: readonly number[] = [];
 
   constructor(subject: Subject, cluster: () => LaunchedCluster) {
     this.#subject = subject;
@@ -70,6 +73,13 @@ class OneAddress {
     return answers.find((answer) => !isSuccess(answer)) ?? success;
   }
 
+  /** Returns the output of all processes. A stop of the visible broker explains the exit of a node. */
+  outputs(sinceMs: number): NodeOutput[] {
+    return (this.#subject.outputs?.(sinceMs) ?? []).map((output) =>
+      typeof output.node === 'number' ? { ...output, stoppedWith: this.#shownIds } : output,
+    );
+  }
+
   #hasEnded(node: number): boolean {
     return !this.#cluster().member(node).node.isRunning;
   }
@@ -78,7 +88,9 @@ class OneAddress {
   #showNewCluster(): AnyAnswer {
     this.#serving = 0;
     this.#away = undefined;
-    return { ok: { nodes: [this.#cluster().shownBroker!] } };
+    const shown = this.#cluster().shownBroker!;
+    this.#shownIds = [shown.id];
+    return { ok: { nodes: [shown] } };
   }
 
   /** Kills or pauses the node that has the connections, and gives new ones to the next node. */
@@ -119,6 +131,7 @@ export function behindOneAddress(subject: Subject, cluster: () => LaunchedCluste
     capabilities: new Set([...capabilities].filter((each) => !ofSingleNodes.includes(each))),
     mostBrokers: 1,
     offeredFaults: faults,
+    outputs: (sinceMs) => address.outputs(sinceMs),
     call: ((operation, args) => address.call(operation, args as Partial<BoundaryFault>)) as Subject['call'],
   };
 }

@@ -49,9 +49,9 @@ export function exitEvents(
   { node, lines, stoppedWith = [] }: NodeOutput,
   faults: readonly FaultEvent[],
 ): FaultEvent[] {
-  const stops = faults.filter(
-    (fault) => fault.endsProcess && ([node, ...stoppedWith].includes(fault.node) || node === wholeSubject),
-  );
+  const stops = faults
+    .filter(({ endsProcess, endsHiddenProcess }) => endsProcess || endsHiddenProcess)
+    .filter((fault) => [node, ...stoppedWith].includes(fault.node) || node === wholeSubject);
   return lines.flatMap(({ atMs, text, isExit }, at): FaultEvent[] => {
     if (!isExit || stops.some((stop) => stop.atMs <= atMs && atMs <= stop.untilMs!)) return [];
     const printed = lines.slice(Math.max(0, at - 200), at).filter((line) => !line.isExit && line.text.trim());

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { keepSecret } from '../../driver/security/secrets.ts';
 import { ScriptedCluster } from '../acknowledged/scripted-cluster.ts';
+import { faultEvents } from '../acknowledged/state/faults.ts';
 import { accountText } from './account.ts';
 import type { Suspicion } from './focus.ts';
 import { exitEvents, outputText } from './node-output.ts';
@@ -128,6 +129,15 @@ test('a process that the runner has stopped with a node has not crashed', () => 
   const output = { node: 'proxy-1', lines: [{ atMs: 2, text: 'ended by SIGKILL', isExit: true }] };
   const kill = { node: 1, atMs: 1, untilMs: 9, endsProcess: true };
   expect([1, 2].map((node) => exitEvents({ ...output, stoppedWith: [node] }, [kill]).length)).toEqual([0, 1]);
+});
+
+test.each([
+  ['hidden-kill', 0],
+  ['hidden-pause', 1],
+])('during a %s, the exit of a node behind the address counts as %i crashes', (kind, crashes) => {
+  const output = { node: 2, stoppedWith: [0], lines: [{ atMs: 2, text: 'ended by SIGKILL', isExit: true }] };
+  const faults = faultEvents([{ operation: 'fault.begin', args: { kind, node: 0 }, atMs: 1 }]);
+  expect(exitEvents(output, faults)).toHaveLength(crashes);
 });
 
 const compaction = { topics: [{ name: 't', configs: [{ name: 'cleanup.policy', value: 'compact' }] }] };

@@ -11,6 +11,8 @@ export interface FaultEvent extends TimelineEvent {
   /** Of a fault that lasts; `Infinity` if it was not undone. */
   readonly untilMs?: number;
   readonly endsProcess?: boolean;
+  /** It ends one of the processes behind a single address, so the broker itself goes on. */
+  readonly endsHiddenProcess?: boolean;
 }
 
 /** Calls of one row follow each other within this time. */
@@ -33,7 +35,12 @@ export function faultEvents(calls: readonly ControlCall[]): FaultEvent[] {
     const target = targetOf(call);
     if (target === undefined) return event;
     const next = calls.find((each) => each.atMs > row.at(-1)!.atMs && targetOf(each) === target);
-    return { ...event, untilMs: next?.atMs ?? Infinity, endsProcess: operation === 'node.stop' };
+    return {
+      ...event,
+      untilMs: next?.atMs ?? Infinity,
+      endsProcess: operation === 'node.stop',
+      ...(call.args.kind === 'hidden-kill' && { endsHiddenProcess: true }),
+    };
   });
 }
 
