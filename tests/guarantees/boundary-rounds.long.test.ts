@@ -73,6 +73,30 @@ test.each([
   expect(result.verdict).toBe(verdict);
 });
 
+test('the kill behind one address hits three nodes in turn, each after new consumers have started', async () => {
+  const inner = await openSimulated(isrClaims, '', seed);
+  const startsAtKills = [];
+  let starts = 0;
+  const call = async (name, args) => {
+    if (name === 'fault.begin') startsAtKills.push(starts);
+    if (name === 'fault.end') starts = 0;
+    return name.startsWith('fault.') ? { ok: {} } : await inner.call(name, args);
+  };
+  const request = (sent) => {
+    if (sent.body.topics[0].partitions[0].timestamp === -2n) starts++;
+    return sent;
+  };
+  const subject = {
+    ...withLimitations({ ...inner, call }, [{ apis: ['ListOffsets'], request }]),
+    offeredFaults: [{ kind: 'hidden-kill' }],
+  };
+
+  const definition = savedCase('own/boundary', faultRounds.at(-1), stepsOf('hidden-kill'));
+  const { results } = await simRun(subject, [definition], {}, { claims: isrClaims });
+  expect(results[0].verdict).toBe('pass');
+  expect(startsAtKills.map((count) => count >= 6)).toEqual([true, true, true]);
+});
+
 test('a node that exits because of a held connection has crashed', async () =>
   expect((await play('held-connection', {}, exit)).verdict).toBe('crash'));
 

@@ -32,6 +32,8 @@ export interface BoundaryEntry {
   readonly losesData?: true;
   /** It comes before the others, so that a short run has it. */
   readonly isEarly?: true;
+  /** It waits for progress only once, unless time is left. So it fits wherever a plain kill does. */
+  readonly isShort?: true;
   /** It ends with a restart of all nodes, so it also suits the rounds that leave no single node out. */
   readonly restartsAll?: true;
   play(steps: BoundarySteps, cast: Cast): Promise<unknown>;
@@ -42,6 +44,8 @@ const briefMs = 1_500;
 /** Longer than short timeouts and leases. */
 const longMs = 6_000;
 const killsInRound = 3;
+/** Enough to reach each node, if a proxy passes connections to the nodes in turn. */
+const newConsumers = 6;
 
 const hasPeers: NonNullable<BoundaryEntry['suits']> = ({ cluster }) => cluster.nodes.length > 1;
 
@@ -96,18 +100,28 @@ const atServices = (kind: BoundaryKind, place: Placement, durationMs: number): B
   },
 });
 
-/** Takes away the node that has the connections of a single broker, so that the next one must serve. */
-const behindAddress = (kind: BoundaryKind): BoundaryEntry => ({
+/**
+ * Takes away the node that has the connections of a single broker, so that the next one must serve. A node may
+ * pass requests on to the owner of a partition, so `turns` nodes are taken away one after another.
+ */
+const behindAddress = (kind: BoundaryKind, turns: number): BoundaryEntry => ({
   kind,
+  isShort: true,
   async play(steps, { node, choice }) {
-    await steps.clients.keepBusy(node, 5);
-    await steps.withFaults([{ kind, node, choice }], async () => {
-      await steps.session.disconnect(node);
-      steps.clients.consumers.rewind(node);
-      if (await steps.serveWithout([])) await steps.compare();
-    });
+    const { clients, progress } = steps;
+    for (let turn = 0; turn < turns; turn++) {
+      // The nodes that serve these consumers may remember a state that the next writes make outdated.
+      for (let count = 0; count < newConsumers; count++) await clients.consumers.startAnew(node);
+      await clients.keepBusy(node, 5);
 
-    await steps.settle();
+      await steps.withFaults([{ kind, node, choice }], async () => {
+        await steps.session.disconnect(node);
+        clients.consumers.rewind(node);
+        if (await steps.serveWithout([])) await steps.compare();
+      });
+      await steps.settle();
+      if (progress.hasWrongData || progress.leftMs() < progress.patienceMs) return;
+    }
   },
 });
 
@@ -243,8 +257,8 @@ const boundaryTable = {
     },
   },
 
-  'hidden-kill': { ...behindAddress('hidden-kill'), isEarly: true },
-  'hidden-pause': behindAddress('hidden-pause'),
+  'hidden-kill': { ...behindAddress('hidden-kill', 3), isEarly: true },
+  'hidden-pause': behindAddress('hidden-pause', 1),
 } as const satisfies Readonly<Record<string, BoundaryEntry>>;
 
 export type BoundaryName = keyof typeof boundaryTable;

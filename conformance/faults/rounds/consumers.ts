@@ -28,6 +28,15 @@ export class Consumers {
     this.#positions.delete(node);
   }
 
+  /** Starts as a new consumer does: it connects, asks for the earliest offset, and reads from the beginning. */
+  async startAnew(node: number): Promise<void> {
+    const session = this.#session;
+    await session.disconnect(node);
+    await session.ask(node, session.partition.listRequest(-2n));
+    this.rewind(node);
+    await this.read(node);
+  }
+
   /**
    * Fetches all that the node has not served yet, except bursts. It notes errors and the last stable offset.
    */

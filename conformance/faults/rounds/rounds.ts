@@ -13,7 +13,7 @@ import { situations } from '../situations.ts';
 import type { Judge } from '../workload/judge.ts';
 import { BoundaryRounds } from './boundary-rounds.ts';
 import { BoundarySteps } from './boundary-steps.ts';
-import type { Cast } from './boundary-table.ts';
+import { type Cast, entryOf } from './boundary-table.ts';
 import { Clients } from './clients.ts';
 import { type Aftermath, faultTable, offeredRound, type Roles } from './faults.ts';
 import { Progress } from './progress.ts';
@@ -123,7 +123,8 @@ export class Rounds {
       };
     };
 
-    if (this.#hasTimeForLongRound && (await this.#boundaries.play(fault, castFor))) return;
+    const hasTime = entryOf(fault).isShort || this.#hasTimeForLongRound;
+    if (hasTime && (await this.#boundaries.play(fault, castFor))) return;
     await (this.progress.hasFailover ? this.play(plain) : this.restartAll(plain));
   }
 
