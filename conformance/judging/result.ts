@@ -255,7 +255,7 @@ export interface CaseResult {
   readonly expectation: 'expected' | 'unexpected' | 'stale' | 'new';
   /** The known failure that was expected, with its reason. */
   readonly baselineRow?: string;
-  /** It fails, and had no result when the baseline was written. That leaves the run undecided. */
+  /** It fails, and had not finished when the baseline was written. That leaves the run undecided. */
   readonly isUnrecorded?: true;
   /** What the baseline says about each failure that it has. */
   readonly explanations?: readonly Explanation[];
@@ -297,6 +297,8 @@ export interface CaseResult {
   readonly held?: Readonly<Record<string, number>>;
   /** Of a case that has a violation or unread data, and did not run to its end. */
   readonly endedEarly?: true;
+  /** Of a fixed case that has failed: the end of the run came before its remaining checks. */
+  readonly isCutOff?: true;
   readonly vacuity: {
     readonly need: Readonly<Record<string, number>>;
     readonly got: Readonly<Record<string, number>>;

@@ -174,6 +174,14 @@ describe('a case that is cut off keeps', () => {
     expect([exitCode, report.summary.leftOut.partly]).toEqual([0, ['a/restart']]);
   });
 
+  test('a failed check, and says that its other checks were cut off', async () => {
+    const rest = async (context) => {
+      context.expect('PRD-007', 1).equals(2);
+      await untilTheEnd(context);
+    };
+    expect((await run({ budgetS: 8, rest })).result).toMatchObject({ verdict: 'fail', isCutOff: true });
+  });
+
   test('one entry for a late wait whose requirement has then failed', async () => {
     const rest = async (context) => {
       context.openEnded.noteLate({ requirement: 'GUA-003', text: 'has waited' });

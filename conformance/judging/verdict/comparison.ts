@@ -33,6 +33,8 @@ export interface Conditions {
   readonly rounds?: number;
   /** The violated requirements that the case does not declare. A pass does not name them. */
   readonly undeclared?: readonly string[];
+  /** No recorded run has had the time to finish the case, so it may have further failures. */
+  readonly isCutOff?: true;
 }
 
 /** The failed checks of one requirement in one case, or the early end of the case. */

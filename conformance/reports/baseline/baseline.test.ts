@@ -255,3 +255,25 @@ test('a failure is new only if its test had a result, or the baseline covers all
   for (const fields of [{}, { tested: [crash.caseId] }, { tested: [], coversAllTests: true }])
     expect(kindWith(fields)).toBe('new');
 });
+
+describe('a test that the end of the run has cut off after a failed check', () => {
+  const firstCheck = (expect, code = 3) => expect('PRD-009', code, 'the first code').isError('NONE');
+  const finished = checked(firstCheck);
+  const cutOff = { ...finished, endedEarly: true, isCutOff: true };
+  const otherCode = checked((expect) => firstCheck(expect, 6));
+  const later = checked((expect) => {
+    firstCheck(expect);
+    expect('PRD-009', 1n, 'a later offset', 'offset').equals(2n);
+  });
+
+  test.each([
+    ['a later check is undecided', [cutOff], later, 2],
+    ['a later check is undecided after two such runs', [cutOff, cutOff], later, 2],
+    ['another result of the recorded check fails the run', [cutOff], otherCode, 1],
+    ['a later check is new once a run has finished the test', [cutOff, finished], later, 1],
+    ['a later check is new if an earlier run has finished the test', [finished, cutOff], later, 1],
+  ])('%s', (_, runs, now, exitCode) => {
+    const update = (baseline, each) => changed(baseline, { results: [each], exists, reason: 'a bug' });
+    expect(assess({ cases: [marked(runs.reduce(update, none), now)] }).exitCode).toBe(exitCode);
+  });
+});

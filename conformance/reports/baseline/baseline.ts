@@ -91,8 +91,8 @@ export type Comparison =
    */
   | { readonly kind: 'undecided'; readonly rows: readonly BaselineRow[]; readonly why: string }
   /**
-   * `rows` are the failures that were expected in place of these. A test is `unrecorded` if it had no result
-   * when the baseline was written, so that its failure may be older than the baseline.
+   * `rows` are the failures that were expected in place of these. A test is `unrecorded` if it had no result,
+   * or was cut off, when the baseline was written, so that its failure may be older than the baseline.
    */
   | {
       readonly kind: 'new' | 'changed' | 'unrecorded';
@@ -127,7 +127,8 @@ export function compare(baseline: Baseline, result: CaseResult): Comparison | un
   if (!hasFailed(result)) return { kind: 'undecided', rows, why: causeOfVerdict(result) };
   if (unknown.every(isOfPreparation))
     return { kind: 'undecided', rows: covering.filter((row) => row !== undefined), why: unknown[0]!.cause! };
-  if (!hadResult(baseline, rows, result)) return { kind: 'unrecorded', rows: [], failures: unknown };
+  if (!hadResult(baseline, rows, result) || wasNotReached(baseline, unknown, result))
+    return { kind: 'unrecorded', rows: [], failures: unknown };
 
   const isNew = result.isDrawn || unknown.some((failure) => isRegression(baseline, failure, result));
   const replaced = isNew ? [] : rows.filter((row) => !covering.includes(row));
@@ -145,6 +146,19 @@ function hadResult(
   if (tested === undefined || coversAllTests) return true;
   if (rows.length > 0) return rows.some((row) => !isOfPreparation(row) || row.intermittent);
   return tested.some((name) => standsFor(name, result));
+}
+
+/** Whether the recorded run has cut the test off, so that it may never have made the checks that fail now. */
+function wasNotReached(baseline: Baseline, failures: readonly FoundFailure[], result: CaseResult): boolean {
+  const { isCutOff = false } = baseline.conditions?.[caseName(result.caseId, result.axes)] ?? {};
+  const recorded = recordedFor(baseline, result);
+  const isOfLaterCheck = ({ checks }: FoundFailure): boolean => {
+    const repeated = Object.entries(checks).filter(([name]) => name in recorded);
+    return (
+      repeated.length < Object.keys(checks).length && !hasWorsened(recorded, Object.fromEntries(repeated))
+    );
+  };
+  return isCutOff && !baseline.coversAllTests && failures.every(isOfLaterCheck);
 }
 
 /** Whether an entry of `tested` names this test. A case that could not start has no axis values. */

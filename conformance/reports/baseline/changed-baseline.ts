@@ -96,10 +96,15 @@ function recordOf(
   const isCurrent = adds && !isOpen && failures.some((each) => !isOfPreparation(each));
   const ofCase = declared?.(result.caseId) ?? result.reqs;
   const undeclared = [...new Set(rows.map((row) => row.requirement))].filter((id) => !ofCase.includes(id));
+  const isCutOff = result.isCutOff && (former.length === 0 || before.conditions.isCutOff);
   return {
     checks: changedChecks(before.checks, result, { adds, mayVary }),
     conditions: isCurrent
-      ? { ...conditionsOf(result), ...(undeclared.length > 0 && { undeclared }) }
+      ? {
+          ...conditionsOf(result),
+          ...(undeclared.length > 0 && { undeclared }),
+          ...(isCutOff && { isCutOff }),
+        }
       : before.conditions,
   };
 }

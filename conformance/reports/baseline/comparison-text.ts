@@ -25,7 +25,7 @@ import {
 import { inWords, keyOf } from './diagnoses.ts';
 
 const shownLines = 20;
-const noEarlierResult = 'the test had no result when the baseline was written';
+const noEarlierResult = 'the test had not finished when the baseline was written';
 
 /** The requirements that are fixed, those with a new failure, and those that the run has not decided. */
 export function baselineChanges(baseline: Baseline, results: readonly CaseResult[]): string[] {

@@ -52,7 +52,7 @@ export function exitOf(run: RunFacts, features: readonly FeatureResult[], demand
     [70, tests('hit an error in your own case (--cases)', ({ verdict }) => verdict === 'kit-fault')],
     [1, tests('failed', (each) => hasFailed(each) && !each.isUnrecorded)],
     [1, unmet && `the feature ${unmet.feature?.id} is claimed, but ${unmet.reason}`],
-    [2, tests('failed, but had no result when the baseline was written', (each) => each.isUnrecorded)],
+    [2, tests('failed, but had not finished when the baseline was written', (each) => each.isUnrecorded)],
     [2, tests('ended with an error of the adapter', ({ verdict }) => verdict === 'harness-fault')],
     [2, tests('remained inconclusive', ({ verdict }) => verdict === 'inconclusive')],
     [
