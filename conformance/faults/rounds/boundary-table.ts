@@ -101,8 +101,8 @@ const atServices = (kind: BoundaryKind, place: Placement, durationMs: number): B
 });
 
 /**
- * Takes away the node that has the connections of a single broker, so that the next one must serve. A node may
- * pass requests on to the owner of a partition, so `turns` nodes are taken away one after another.
+ * Takes away the node that has the connections of a single broker, so that the next one must serve. A node
+ * may pass requests on to the owner of a partition, so `turns` nodes are taken away one after another.
  */
 const behindAddress = (kind: BoundaryKind, turns: number): BoundaryEntry => ({
   kind,

@@ -28,7 +28,9 @@ export class Consumers {
     this.#positions.delete(node);
   }
 
-  /** Starts as a new consumer does: it connects, asks for the earliest offset, and reads from the beginning. */
+  /**
+   * Starts as a new consumer does: it connects, asks for the earliest offset, and reads from the beginning.
+   */
   async startAnew(node: number): Promise<void> {
     const session = this.#session;
     await session.disconnect(node);

@@ -195,6 +195,9 @@ async function playRounds(context: CaseContext, model: Model): Promise<void> {
   const { client, axis, evidence, openEnded } = context;
   const firstRound = openEnded?.firstRound ?? 1;
   const steps = roundsOf(context, model).slice(firstRound - 1);
+  // The one broker that clients see behind a single address is a cluster, and has failovers.
+  const hidesNodes = context.cluster.design.offeredFaults.some(({ kind }) => kind === 'hidden-kill');
+  const limitMs = roundLimits[hidesNodes ? 3 : (model.nodes ?? 1)]!.ms;
   const timesMs: number[] = [];
   let hasEnded = false;
   let hasWrongData = false;
@@ -215,7 +218,7 @@ async function playRounds(context: CaseContext, model: Model): Promise<void> {
       context.leaveOut(`the rounds after round ${played}, for lack of time`, 'time');
       return true;
     }
-    return spentMs > roundLimits[model.nodes ?? 1]!.ms && played >= (openEnded?.leastRounds ?? 0);
+    return spentMs > limitMs && played >= (openEnded?.leastRounds ?? 0);
   };
   const beforeStep = (index: number): void => {
     if (index > 0) evidence('rounds');
