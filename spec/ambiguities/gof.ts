@@ -38,7 +38,7 @@ export const gofAmbiguities = [
     ],
     rationale: `The coordinator of Apache Kafka 4.x reads at its high watermark, which can lag on a new leader. With
       RequireStable it waits until the high watermark reaches the log end offset. The Java consumer always sets
-      RequireStable.`,
-    requirements: ['GOF-001', 'GUA-030'] satisfies readonly RequirementId[],
+      RequireStable. ConsumerGroupDescribe may lag in the same way, and then lacks the last change of a member.`,
+    requirements: ['GOF-001', 'GUA-030', 'CGP-026'] satisfies readonly RequirementId[],
   },
 ];

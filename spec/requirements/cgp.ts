@@ -338,6 +338,7 @@ export const cgp = area('CGP', {
     applies: applies,
     seenBy: ['wire', 'lifecycle'],
     source: [MANAGER, 'KIP-848'],
+    ambiguity: 'AMB-GOF-2',
   }),
   'CGP-027': must({
     title: 'Members with the classic protocol get the errors of that protocol',

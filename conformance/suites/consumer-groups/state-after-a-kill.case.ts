@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { fetchStableOffset } from '../../testkit/groups/committed-offsets.ts';
 import {
   type Consumer,
   consumerApis,
@@ -38,6 +39,8 @@ export default defineCase({
 
     await cluster.restart(await client.coordinatorOf('group', groupId), 'kill');
     for (const member of [a, b, gone]) member.followCoordinator();
+    // A new coordinator may describe an older state until it has answered with RequireStable (AMB-GOF-2).
+    await fetchStableOffset(client, groupId, topic);
     expect(
       'CGP-026.1',
       await describeConsumers(client, groupId),
