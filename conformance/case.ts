@@ -44,7 +44,7 @@ export interface CaseFacts<Id = RequirementId> {
    */
   readonly mayCrash?: boolean;
   /**
-   * A broker that wrongly accepts its requests may stay damaged. It runs last, or on a cluster of its own.
+   * A broker that handles its requests wrongly may stay damaged. It runs last, or on a cluster of its own.
    */
   readonly mayDamage?: boolean;
   /**

@@ -26,6 +26,7 @@ export default defineCase({
   controllers: 1,
   config: fakeBrokerConfig,
   destructive: true,
+  mayDamage: true,
 
   async run(context) {
     const brokers = new Map<number, FakeBroker>();

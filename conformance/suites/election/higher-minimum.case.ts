@@ -40,6 +40,7 @@ export default defineCase({
   axes: { removedBy: ['leader', 'controller'] },
   config: { 'replica.lag.time.max.ms': '2000' },
   destructive: true,
+  mayDamage: true,
 
   async run(context) {
     const { client, cluster, axis, expect, topicName, untestable } = context;

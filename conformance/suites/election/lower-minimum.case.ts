@@ -12,6 +12,7 @@ export default defineCase({
   nodes: 3,
   apis: { IncrementalAlterConfigs: 0 },
   destructive: true,
+  mayDamage: true,
 
   async run(context) {
     const { client, cluster, expect, topicName, untestable } = context;

@@ -14,6 +14,7 @@ export default defineCase({
   needs: ['lifecycle'],
   apis: { IncrementalAlterConfigs: 0 },
   destructive: true,
+  mayDamage: true,
 
   async run({ client, cluster, expect, topicName, untestable }) {
     const replica = cluster.nodes.at(-1)!;
