@@ -72,7 +72,9 @@ export function factsOf(
   recorded: Recorded,
 ): Facts {
   const { nodes } = recorded;
-  const atMs = wrong?.event.atMs ?? checked?.atMs ?? Number.MAX_VALUE;
+  // A process closes its connections before its exit is seen.
+  const last = checked && (nodes.nextExit(checked.node, checked.atMs) ?? checked);
+  const atMs = wrong?.event.atMs ?? last?.atMs ?? Number.MAX_VALUE;
   const facts = clusterFacts(atMs, wrong, recorded);
 
   // With one topic, a fault may also have taken the leaders and the ISRs of all others.

@@ -40,6 +40,13 @@ export class NodeStates {
     return this.#exits.find(({ atMs, untilMs }) => atMs <= ms && ms < untilMs!);
   }
 
+  /** Returns the exit of the node that follows this time, if it comes before any fault or repair. */
+  nextExit(node: Node, ms: number): FaultEvent | undefined {
+    return this.#exits.find(
+      (each) => each.node === node && each.atMs > ms && this.lastChangeMs(each.atMs) <= ms,
+    );
+  }
+
   /** Whether the node had no process at some time in this period. */
   wasStopped(node: Node, fromMs: number, toMs: number): boolean {
     return [...this.#faults, ...this.#exits].some(

@@ -216,3 +216,15 @@ test('the chapters, files and requirements of the tables exist', () => {
   ]);
   expect(named.filter((name) => !requirementIds.some((id) => id.startsWith(name)))).toEqual([]);
 });
+
+test('an exit just after the checked response is named, although the node was started again', async () => {
+  const lines = [];
+  const cluster = await afterFailover({ clock: 'real', outputs: () => [{ node: 1, lines }] });
+  cluster.leads(2, 't', 1, [2, 3]);
+  const exchanges = [cluster.lists(1, 't', -1, 6)];
+  lines.push({ atMs: performance.now(), text: 'ended with code 1', isExit: true });
+  await cluster.call('node.start', { node: 1 });
+
+  const { facts } = entryOf(cluster, { ...stall, exchanges });
+  expect([facts.exited, facts.notRejoined]).toEqual([expect.stringContaining('node 1'), undefined]);
+});
