@@ -46,7 +46,7 @@ import { ZkCluster } from './zk-cluster.ts';
  */
 export const apacheKafkaWith = (flags: readonly string[], logLevel: LogLevel = 'WARN'): Adapter => ({
   scheme: 'apache-kafka',
-  open: async (address, { workDirectory, progress, outputFile }): Promise<Subject> => {
+  open: async (address, { workDirectory, progress, outputFile, hurry }): Promise<Subject> => {
     const parsed = parseApacheAddress(address);
     if (typeof parsed === 'string') throw new SubjectUnavailable(parsed);
     const { release } = parsed;
@@ -58,6 +58,7 @@ export const apacheKafkaWith = (flags: readonly string[], logLevel: LogLevel = '
       release,
       directory: join(workDirectory, 'jvms'),
       reuse: isKraft,
+      hurry,
       flags,
       logLevel,
     });

@@ -34,6 +34,8 @@ export interface JvmOptions {
   readonly logLevel?: LogLevel;
   /** Whether a JVM runs several brokers, one after the other. */
   readonly reuse: boolean;
+  /** Once it is aborted, no further broker needs a JVM. */
+  readonly hurry?: AbortSignal | undefined;
 }
 
 interface Jvm {
@@ -58,7 +60,7 @@ export class BrokerJvms {
 
   /** Whether brokers after the first one start much faster. */
   get reuse(): boolean {
-    return this.#isHost;
+    return this.#isHost && !this.#options.hurry?.aborted;
   }
 
   /** Starts a broker with this configuration file. */

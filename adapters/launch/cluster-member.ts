@@ -26,10 +26,12 @@ import { filesIn, removeRanges, syncFiles, unsyncedRanges } from './unsynced-dat
 
 const defaultReadyTimeoutMs = 30_000;
 const defaultStopTimeoutMs = 10_000;
+/** Enough for a command such as `docker run` to pass the signal on. */
+const hurriedStopMs = 200;
 const emptyDirectory = 'KTCK_DATA_DIR was empty. If a node keeps data elsewhere, move it there';
 const noLocalState = 'KTCK_DATA_DIR was empty, as is right for a node whose services keep all its data';
 
-export interface Surroundings extends Pick<AdapterOptions, 'outputFile'> {
+export interface Surroundings extends Pick<AdapterOptions, 'outputFile' | 'hurry'> {
   readonly options: LaunchOptions;
   readonly timeoutScale: number;
 }
@@ -43,6 +45,7 @@ export class ClusterMember {
   readonly stopMs: number;
   readonly hasFixedAddress: boolean;
   readonly #options: LaunchOptions;
+  readonly #hurry: AbortSignal | undefined;
   #config: Config = {};
   #isNew = true;
   #hasUnsyncedFormat = false;
@@ -62,12 +65,13 @@ export class ClusterMember {
   /** It was started, and has not stopped in good order since. */
   mayHaveSession = false;
 
-  constructor(plan: NodePlan, starter: Starter, { options, timeoutScale, outputFile }: Surroundings) {
+  constructor(plan: NodePlan, starter: Starter, { options, timeoutScale, outputFile, hurry }: Surroundings) {
     const { readyTimeoutMs = defaultReadyTimeoutMs, stopTimeoutMs = defaultStopTimeoutMs } =
       settingsOf(starter);
     this.readyMs = readyTimeoutMs * Math.max(1, timeoutScale);
     this.stopMs = stopTimeoutMs * Math.max(1, timeoutScale);
     this.plan = plan;
+    this.#hurry = hurry;
     this.hasFixedAddress = settingsOf(starter).addresses !== undefined;
     this.node =
       'launch' in starter
@@ -141,7 +145,7 @@ export class ClusterMember {
     if (how === 'clean') await this.resume();
     await this.#stopWatching();
     const wasRunning = this.node.isRunning;
-    const stopped = await this.node.stop(how, graceMs);
+    const stopped = await this.node.stop(how, this.#hurry?.aborted ? hurriedStopMs : graceMs);
     const bySignal = stopped.bySignal || this.hasFailingWrites;
 
     if (wasRunning && !bySignal) this.mayHaveSession = false;

@@ -123,6 +123,16 @@ const openWith = async (starter, more = {}) =>
     ...more,
   });
 
+test('in a hurry, a broker that ignores SIGTERM does not get its time to stop', async () => {
+  const argv = [process.execPath, '-e', `process.on('SIGTERM', () => {}); ${program}`];
+  const hurry = new AbortController();
+  const launch = { argv, cwd: folder, stopTimeoutMs: 600_000 };
+  const subject = await openWith({ launch }, { hurry: hurry.signal });
+  hurry.abort();
+  await subject.stop();
+  expect(await Promise.all(pids().map(lives))).toEqual([false]);
+});
+
 test.each([
   ['#!/bin/sh\r\n', 0o755, 'has CRLF line ends'],
   ['#!/usr/bin/env sh\r\n', 0o755, 'has CRLF line ends'],

@@ -142,9 +142,11 @@ export class LaunchedCluster {
     return await this.#exitDetection.exitOf(this.member(id));
   }
 
-  /** Adds to `exits` each node that has ended, even if that has not been reported yet. */
+  /** Adds to `exits` each node that has ended. Unless the run is in a hurry, it waits for late reports. */
   async settleExits(): Promise<void> {
-    await Promise.all(this.#nodes.map(async (member) => await this.#exitDetection.settle(member)));
+    const settle = (member: ClusterMember): Promise<void> =>
+      this.request.hurry?.aborted ? member.noteExit() : this.#exitDetection.settle(member);
+    await Promise.all(this.#nodes.map(settle));
   }
 
   async stopNode(id: number, how: 'clean' | 'kill'): Promise<{ bySignal: boolean }> {

@@ -257,6 +257,7 @@ export function surroundingsOfNext(
     connectTo,
     login: access?.login ?? {},
     timeoutScale,
+    hurry: adapterOptions.hurry,
     ...(outputFile && { outputFile: (name) => outputFile(`cluster-${number}-${name}`) }),
   };
 }

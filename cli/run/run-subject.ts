@@ -54,7 +54,7 @@ import { runWithControl } from './upstream-control.ts';
 
 export type { RunRequest };
 
-type WatchedRequest = RunRequest & { readonly machine: MachineWatch };
+type WatchedRequest = RunRequest & { readonly machine: MachineWatch; readonly onHurry: () => void };
 
 /**
  * Determines the profiles, release, features and mode that a subject claims. The default profiles are
@@ -95,6 +95,7 @@ export async function runSubject(request: RunRequest): Promise<SubjectRun> {
   if (isClient) requireTemporarySpace();
   const adapter = isClient ? undefined : (request.adapter ?? (await anyAdapterFor(request.address)));
   const { path: workDirectory, remove: removeFiles } = temporaryDirectory('ktck-');
+  const hurry = new AbortController();
   const options: AdapterOptions = {
     seed: request.seed ?? 1,
     release: claimsOf(request).release,
@@ -103,6 +104,7 @@ export async function runSubject(request: RunRequest): Promise<SubjectRun> {
     workDirectory,
     outputFile: request.outputFile ?? outputFilesIn(reportPath(request)),
     progress: (line) => request.progress.note(line),
+    hurry: hurry.signal,
   };
   try {
     if (adapter === undefined)
@@ -115,7 +117,7 @@ export async function runSubject(request: RunRequest): Promise<SubjectRun> {
       if ('operations' in subject) return await runOnLibrary(request, { ...subject, name, version }, options);
       return await watchingMachine(subject, options.progress, (machine) =>
         runOnBroker(
-          { ...request, machine, ...(request.hold && { jobs: 1 }) },
+          { ...request, machine, onHurry: () => hurry.abort(), ...(request.hold && { jobs: 1 }) },
           { ...subject, name, version },
           options,
         ),
@@ -178,6 +180,7 @@ async function runOnBroker(
     seed,
     timeoutScale: request.timeoutScale ?? 1,
     failFast: request.failFast ?? false,
+    onHurry: request.onHurry,
     skipsRestarts: request.few !== undefined,
     existingTopics: request.topic ?? [],
     openReference: referenceFor(request.address),

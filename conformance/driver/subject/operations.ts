@@ -515,6 +515,11 @@ export interface AdapterOptions {
    */
   readonly outputFile?: (name: string) => string | undefined;
   readonly progress: (line: string) => void;
+  /**
+   * Is aborted when `--fail-fast` ends the run. From then on the adapter should not wait for nodes to stop in
+   * good order.
+   */
+  readonly hurry?: AbortSignal | undefined;
 }
 
 /** An adapter throws this if its subject cannot be started or reached. The run ends with the message. */

@@ -79,6 +79,8 @@ export interface RunOptions {
   readonly seed: number;
   readonly timeoutScale: number;
   readonly failFast: boolean;
+  /** Is called when `failFast` cuts off the cases under way. */
+  readonly onHurry?: () => void;
   /** Shared clusters are discarded without the restarts of restarts.ts. */
   readonly skipsRestarts?: boolean;
   /** Empty topics, each for one case whose topic the subject does not create. */

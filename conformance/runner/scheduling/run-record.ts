@@ -260,12 +260,15 @@ export class RunRecord {
    * where the user wants their data or their cluster.
    */
   #noteFailure(): void {
-    const { failFast, subject, debugging } = this.#options;
+    const { failFast, subject, debugging, onHurry } = this.#options;
     if (!failFast || this.#stoppedEarly !== undefined) return;
 
     this.#stoppedEarly = failedFast;
-    if (subject.clock === 'real' && !debugging)
-      setTimeout(() => this.#afterFailure.abort(failedFast), afterFailureMs).unref();
+    if (subject.clock !== 'real' || debugging) return;
+    setTimeout(() => {
+      this.#afterFailure.abort(failedFast);
+      onHurry?.();
+    }, afterFailureMs).unref();
   }
 
   /** Whether the test is complete, and has passed or warned. Its result may still await its cluster's end. */
