@@ -220,6 +220,8 @@ export interface Explanation {
   readonly issue?: string;
   /** The subject differs by design. Otherwise it is a known bug. */
   readonly onPurpose?: boolean;
+  /** The row covers acknowledged records that stay unreadable. */
+  readonly isUnreadable?: boolean;
 }
 
 /** The result of one case with one combination of axis values. */

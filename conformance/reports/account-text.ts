@@ -1,18 +1,30 @@
 /** The account of a result, and its frames' node and time, as text for every format. */
-import type { Attempt, Evidence } from '../judging/result.ts';
+import type { Attempt, CaseResult, Evidence } from '../judging/result.ts';
 import { type Account, accountText, secondsText } from '../judging/timeline/account.ts';
 import { harmless } from '../wire/harmless.ts';
 
-/** Finds the events that led to a failure of this requirement, or without one to the worst failure. */
-export const accountOf = (
-  { evidence }: Pick<Attempt, 'evidence'>,
-  requirement?: string,
-  symptom?: string,
-): Account | undefined =>
+const accountsIn = ({ evidence }: Pick<Attempt, 'evidence'>, requirement?: string): Account[] =>
   evidence
     .flatMap(({ account }) => account ?? [])
-    .filter((each) => symptom === undefined || each.symptom === symptom)
-    .find(({ reqs }) => requirement === undefined || reqs.includes(requirement));
+    .filter(({ reqs }) => requirement === undefined || reqs.includes(requirement));
+
+/**
+ * Finds the events that led to a failure of this requirement, or without one to the worst failure. A failure
+ * with a symptom may come from another attempt. Reports of earlier releases name fewer symptoms.
+ */
+export function accountOf(
+  result: Pick<CaseResult, 'evidence' | 'otherAttempts'>,
+  requirement?: string,
+  symptom?: string,
+): Account | undefined {
+  const own = accountsIn(result, requirement);
+  if (requirement === undefined) return own[0];
+
+  const general = own.find((each) => each.symptom === undefined);
+  if (symptom === undefined) return general ?? own[0];
+  const others = (result.otherAttempts ?? []).flatMap((each) => accountsIn(each, requirement));
+  return [...own, ...others].find((each) => each.symptom === symptom) ?? general;
+}
 
 /** Returns the events that led to a failure, as lines that are safe to print. */
 export function accountLines(...wanted: Parameters<typeof accountOf>): string[] {

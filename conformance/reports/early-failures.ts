@@ -5,6 +5,7 @@
  *
  * Shape   details are results; single lines are progress. Each kind of line appears once for a requirement.
  */
+import { unreadableKey } from '../judging/acknowledged/unreadable.ts';
 import { failedChecks } from '../judging/attempts.ts';
 import { showsWrongData } from '../judging/diagnosis/checks.ts';
 import { type CaseResult, caseName, type Header, type OpenWait } from '../judging/result.ts';
@@ -92,11 +93,14 @@ export class EarlyFailures {
 }
 
 /**
- * Returns the keys by which a failure counts as new. A loss is new also under a requirement that has failed
- * in a milder way.
+ * Returns the keys by which a failure counts as new. Lost or unreadable records are new also under a requirement that has failed
+ * in another way.
  */
 function causesOf(result: CaseResult): string[] {
   const checks = failedChecks(result).filter((check) => result.verdict === 'fail' || showsWrongData(check));
-  const causes = checks.map(({ req, consequence }) => (consequence === 'lost' ? `${req} lost` : req));
+  const causes = checks.map(({ req, consequence, key }) => {
+    if (key === unreadableKey) return `${req} ${key}`;
+    return consequence === 'lost' ? `${req} lost` : req;
+  });
   return result.verdict === 'fail' ? causes : [result.verdict, ...causes];
 }

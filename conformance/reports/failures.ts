@@ -2,7 +2,7 @@
  * The failures of a run, each with its trigger and its consequence: those of the cases, and those of the
  * emulated clients.
  *
- * Shape   one for each requirement that a result violates, with the worst of its checks. Failures with the
+ * Shape   one for each requirement that a result violates and each symptom, with the worst of its checks. Failures with the
  *         same `key` have one cause. Labels and reasons are only shown: nothing here reads them.
  */
 
@@ -114,6 +114,12 @@ export function failuresOfCell(cell: ClientCell): Failure[] {
   ];
 }
 
+const showsUnreadable = (check: CheckResult): boolean => isOfChecker(check) && check.key === unreadableKey;
+
+/** Names the way in which a check fails, if that may have another cause than the rest of its requirement. */
+const symptomOf = (check: CheckResult): string | undefined =>
+  showsUnreadable(check) ? unreadableKey : check.symptom;
+
 /** It explains whatever else its case has seen after the fault. */
 const lostTopic: RequirementId = 'ACK-001';
 
@@ -131,7 +137,9 @@ export function failuresOf(result: CaseResult): Failure[] {
   const byRequirement = grouped(
     broken.filter((check) => !(isFollowUp(check) && causes.has(check.req))),
     (check) =>
-      isCutShort(check) ? `${check.req} ${check.diag} ${check.exchange?.api}` : (check.symptom ?? check.req),
+      isCutShort(check)
+        ? `${check.req} ${check.diag} ${check.exchange?.api}`
+        : (symptomOf(check) ?? check.req),
   );
   const failures: Failure[] = [
     ...[...byRequirement.values()].map((own) => ({
@@ -238,7 +246,7 @@ function failureOf(result: CaseResult, checks: readonly CheckResult[]): Failure 
   const isRefusalLacking = accepted && (worst!.trigger === 'invalid' || worst!.consequence === 'state');
   const { check, consequence, trigger } = isRefusalLacking ? rated[acceptedAt]! : worst!;
   const { exchange, req, diag, symptom } = check;
-  const isUnreadable = isOfChecker(check) && check.key === unreadableKey;
+  const isUnreadable = showsUnreadable(check);
   return {
     key: symptom ?? keyOf(check, consequence) ?? req,
     symptom,
@@ -252,7 +260,7 @@ function failureOf(result: CaseResult, checks: readonly CheckResult[]): Failure 
     difference: check.difference,
     afterErrors: check.afterErrors,
     isAfterFault: check.isAfterFault,
-    account: accountLines(result, req, symptom),
+    account: accountLines(result, req, symptomOf(check)),
     requirement: req,
     followsFrom: [
       ...(checks[0]!.followsFrom ? [checks[0]!.followsFrom] : []),
@@ -270,7 +278,7 @@ function failureOf(result: CaseResult, checks: readonly CheckResult[]): Failure 
     call: check.call,
     exchange,
     timeline: timelineOf(result, check),
-    facts: accountOf(result, req, symptom)?.facts,
+    facts: accountOf(result, req, symptomOf(check))?.facts,
     ...adviceFor(check),
     alsoViolates: result.checks
       .filter((each) => isViolation(each) && checks.includes(ownCheckFor(each, result)!))
@@ -283,11 +291,9 @@ function failureOf(result: CaseResult, checks: readonly CheckResult[]): Failure 
  * Returns the events before a failure, if they help to explain it. One wrong response needs only its
  * exchange. What a client does, and what follows a fault or contradicts an earlier response, needs more.
  */
-function timelineOf(
-  result: CaseResult,
-  { req, symptom, exchange, isAfterFault, diag }: CheckResult,
-): Account | undefined {
-  const account = accountOf(result, req, symptom);
+function timelineOf(result: CaseResult, check: CheckResult): Account | undefined {
+  const { req, exchange, isAfterFault, diag } = check;
+  const account = accountOf(result, req, symptomOf(check));
   const hasContradiction = account?.lines.some(({ mark }) => mark === 'contradiction');
   const isOfOneResponse =
     exchange !== undefined &&

@@ -216,7 +216,7 @@ test('crashes with the same exit are one cause', () => {
   ]);
 });
 
-test('what breaks an emulated client comes first', () => {
+test('what breaks an emulated client comes first, unless the loss of a node does harm', () => {
   const cell = (client, feature, state, ...lacks) => ({
     client,
     feature,
@@ -234,6 +234,10 @@ test('what breaks an emulated client comes first', () => {
     'Advertise and serve InitProducerId.',
     'produce for kafka-python 3.0',
   ]);
+
+  const stall = refuses('GUA-008', 15, 'NONE');
+  const afterLoss = findingsOf({ cases: [silentMember, stall], summary: { clients } });
+  expect(afterLoss.map(({ requirement }) => requirement)).toEqual(['GUA-008', undefined, 'GRP-007']);
 });
 
 test('the printed command repeats the case in a clone with the options of the run', () => {

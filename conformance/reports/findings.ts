@@ -109,7 +109,9 @@ export function findingsOf({ cases, header, summary }: Findable): Finding[] {
   ]);
   const decided = new Set(cases.flatMap(({ checks }) => checks.map(({ req }) => req)));
   const broken = brokenFeatures(cases);
-  const byCause = groupedByCause(withListed(failures, cases, header?.baseline?.wholeRows));
+  const byCause = groupedByCause(
+    withListed(withUnreadableApart(failures), cases, header?.baseline?.wholeRows),
+  );
   const violatedAlone = new Set(
     failures.flatMap(({ requirement = [], followUpOf }) => (followUpOf ? [] : requirement)),
   );
@@ -129,10 +131,14 @@ export function findingsOf({ cases, header, summary }: Findable): Finding[] {
   });
 }
 
+/** Whether the loss of a node triggers a failure that an application notices, such as a stall. */
+const followsNodeLoss = ({ trigger, consequence }: Unranked): boolean =>
+  trigger === 'node-loss' && consequence !== undefined && !isHarmless(consequence);
+
 /**
  * Returns the comparator for findings. Lost records come first, then other harm to acknowledged data, missing
- * features, wrong data, crashes, what breaks the most clients, and the rest by severity; warnings and known
- * failures come last. A bug in ktck puts everything else in doubt, and so precedes it.
+ * features, wrong data, crashes, other harm after the loss of a node, what breaks the most clients, and the
+ * rest by severity; warnings and known failures come last. A bug in ktck puts everything else in doubt, and so precedes it.
  */
 function worstFirst(broken: readonly Feature[]): (a: Unranked, b: Unranked) => number {
   const firstTestOf = ({ cases }: Unranked): number =>
@@ -146,6 +152,7 @@ function worstFirst(broken: readonly Feature[]): (a: Unranked, b: Unranked) => n
     firstTestOf,
     ({ showsWrongData }) => !showsWrongData,
     ({ verdict }) => verdict !== 'crash',
+    (finding) => !followsNodeLoss(finding),
     ({ cells }) => -cells.length,
     severityOf,
     ({ call }) => call?.steps ?? 0,
@@ -169,6 +176,18 @@ function underOwnRules(failures: readonly Failure[]): Failure[] {
   const hasOwnRule = ({ key, endedBy, symptom }: Failure): boolean =>
     rules.get(key)?.size === 1 && !apart.has(key) && endedBy !== 'undecodable' && symptom === undefined;
   return failures.map((each) => (hasOwnRule(each) ? { ...each, key: each.requirement ?? each.key } : each));
+}
+
+/**
+ * Gives unreadable records a key of their own if their requirement is also violated in another way. One entry
+ * would show only one of the two bugs.
+ */
+function withUnreadableApart(failures: readonly Failure[]): Failure[] {
+  const otherKeys = new Set(failures.flatMap(({ key, isUnreadable }) => (isUnreadable ? [] : key)));
+  const heading = 'Acknowledged records cannot be read';
+  return failures.map((each) =>
+    each.isUnreadable && otherKeys.has(each.key) ? { ...each, key: heading, heading } : each,
+  );
 }
 
 const requirementsIn = (failures: readonly Failure[]): string[] => [
@@ -199,7 +218,8 @@ function findingOf(
   ];
   const cases = casesOf(group, example);
   const named = group.filter((each) => !each.followUpOf || !violatedAlone.has(each.requirement ?? ''));
-  const requirement = example.symptom ? example.requirement : requirementsIn(group).find((id) => id === key);
+  const isApart = example.symptom !== undefined || example.isUnreadable;
+  const requirement = isApart ? example.requirement : requirementsIn(group).find((id) => id === key);
   const ofSameTest = example.result ? failuresOf(example.result) : [];
   const lacks = cells.flatMap((cell) => cell.lacks ?? []);
   return {

@@ -63,6 +63,26 @@ test('a follow-up is named only if its requirement has no entry of its own', () 
   expect(findings(both, alone).map(({ followers }) => followers)).toEqual([[], []]);
 });
 
+test('unreadable records keep their entry beside replaced ones, in one test or in two', () => {
+  const ofChecker = (...keys) => {
+    const exchange = { api: 'Fetch', version: 4 };
+    const reads = keys.map((key) =>
+      differs('ACK-002', key, 'kept', { key, consequence: 'lost' }, { exchange }),
+    );
+    const read = { ...reads[0], checks: reads.flatMap(({ checks }) => checks) };
+    return { ...read, checks: asDataChecks({ id: read.caseId }, read.checks) };
+  };
+
+  for (const cases of [
+    [ofChecker('replaced', 'unreadable')],
+    [ofChecker('replaced'), ofChecker('unreadable')],
+  ])
+    expect(findings(...cases)).toMatchObject([
+      { requirement: 'ACK-002', found: expect.stringContaining('replaced') },
+      { requirement: 'ACK-002', found: expect.stringContaining('unreadable') },
+    ]);
+});
+
 test.each([
   ['records without a leader', 'unreadable', undefined, ['GUA-013']],
   ['records that the leader refuses', 'unreadable', { api: 'Fetch', version: 4 }, ['ACK-002', 'GUA-013']],

@@ -31,8 +31,8 @@ export type Detail = 'brief' | 'usual' | 'all';
 /**
  * Returns a name that identifies a finding during the run and at its end, when more tests may have joined it.
  */
-export const nameOfFinding = ({ verdict, requirement, title }: Finding): string =>
-  `${verdict} ${requirement ?? title}`;
+export const nameOfFinding = ({ verdict, requirement, title, sample }: Finding): string =>
+  `${verdict} ${requirement ?? title}${sample?.isUnreadable ? ' unreadable' : ''}`;
 
 /**
  * Formats the findings for the terminal, the first ones in detail. `shown` has the names of the failures that

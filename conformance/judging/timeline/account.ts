@@ -24,7 +24,7 @@ export interface AccountLine {
 export interface Account {
   /** The violated requirements that it explains; none for a case that ended without a failed check. */
   readonly reqs: readonly string[];
-  /** Of a client: the symptom of the checks that it explains. */
+  /** The symptom of the checks that it explains: that of a client, or unreadable records. */
   readonly symptom?: string;
   /** The partition, group or transactional id, or `the cluster`. */
   readonly about: string;

@@ -23,6 +23,8 @@ import type { NodeStates } from './node-states.ts';
 /** What is known of a failure. A case that has passed has none of it. */
 export interface Suspicion {
   readonly requirement?: string | undefined;
+  /** Tells it from the other failures of its requirement. */
+  readonly symptom?: string | undefined;
   readonly consequence?: Consequence | undefined;
   readonly difference?: Difference | undefined;
   /** If the check names it. */

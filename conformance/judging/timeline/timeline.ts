@@ -30,6 +30,13 @@ export interface Observed {
   readonly session: Pick<Session, 'nodes' | 'controllers' | 'zookeeper'>;
 }
 
+/** A focus, with the requirements of the failures that have it and the symptom of the first one. */
+interface SharedFocus {
+  readonly focus: Focus;
+  readonly reqs: string[];
+  readonly symptom: string | undefined;
+}
+
 const mostAccounts = 8;
 /** The characters of output for each node: without an account, with one, and if everything is wanted. */
 const [briefOutput, usualOutput, fullOutput] = [8_000, 48_000, 256_000];
@@ -51,14 +58,19 @@ export function timelineOf(
   const treatment = treatmentOf(journal, session);
   const focuses = distinctFocuses(suspicions, (each) => focusOf(journal, each, treatment, nodes));
 
-  const accounts = focuses.flatMap(({ focus, reqs }) => {
+  const accounts = focuses.flatMap(({ focus, reqs, symptom }) => {
     const events = markedEvents(focus, [...faults, ...exits]);
     const chosen = chosenEvents(events);
     if (chosen.length === 0 || !(everything || isTelling(chosen))) return [];
     const drawn = { focus, events, chosen, brokers, nameOf };
     const wrong = focus.confirmation ?? focus.contradiction;
     const facts = factsOf(focus.scope, wrong, focus.checked, { scopes: journal.scopes(), nodes, nameOf });
-    return [{ account: { ...accountOf(drawn, reqs, outputs), facts }, picture: pictureOf(drawn) }];
+    return [
+      {
+        account: { ...accountOf(drawn, reqs, outputs), ...(symptom && { symptom }), facts },
+        picture: pictureOf(drawn),
+      },
+    ];
   });
   const anchors = [
     ...accounts.flatMap(({ account }) => account.lines),
@@ -87,12 +99,12 @@ function presentable(key: string, value: unknown): unknown {
 function distinctFocuses(
   suspicions: readonly Suspicion[],
   focusFor: (suspicion: Suspicion) => Focus,
-): { focus: Focus; reqs: string[] }[] {
-  const found = new Map<unknown, { focus: Focus; reqs: string[] }>();
+): SharedFocus[] {
+  const found = new Map<unknown, SharedFocus>();
   for (const suspicion of suspicions) {
     const focus = focusFor(suspicion);
     const key = focus.contradiction ?? focus.checked?.atMs;
-    if (!found.has(key)) found.set(key, { focus, reqs: [] });
+    if (!found.has(key)) found.set(key, { focus, reqs: [], symptom: suspicion.symptom });
     if (suspicion.requirement) found.get(key)!.reqs.push(suspicion.requirement);
   }
   return [...found.values()].slice(0, mostAccounts);

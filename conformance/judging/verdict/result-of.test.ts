@@ -150,3 +150,9 @@ test('a loss is kept behind many other failures of its requirement', () => {
   });
   expect(checks.at(-1).consequence).toBe('lost');
 });
+
+test('unreadable records of one attempt stay beside the lost ones of another', () => {
+  const lost = (key) => checked((check) => check('ACK-002', 1, 'x', { consequence: 'lost', key }).equals(0));
+  const { checks } = resultOf(numbered([{ own: lost('unreadable') }, { own: lost('replaced') }]));
+  expect(checks.map(({ key }) => key).sort()).toEqual(['replaced', 'unreadable']);
+});

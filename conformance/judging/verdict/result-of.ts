@@ -7,6 +7,7 @@
  */
 
 import type { Cause } from '../../driver/endings.ts';
+import { unreadableKey } from '../acknowledged/unreadable.ts';
 import { attemptOf, attemptsOf, failedChecks, hasFailed, isGone, totalReadBack } from '../attempts.ts';
 import { consequenceOfCheck, showsWrongData } from '../diagnosis/checks.ts';
 import type { Attempt, CaseResult } from '../result.ts';
@@ -191,7 +192,8 @@ function rankOf(result: CaseResult): number {
  * Adds the failed checks that only other attempts have, and removes the passed checks of their requirements.
  */
 function withFailuresOf(shown: CaseResult, others: readonly CaseResult[]): CaseResult {
-  const keyOf = (check: CaseResult['checks'][number]): string => `${check.req} ${consequenceOfCheck(check)}`;
+  const keyOf = (check: CaseResult['checks'][number]): string =>
+    `${check.req} ${check.key === unreadableKey ? check.key : consequenceOfCheck(check)}`;
   const own = new Set(failedChecks(shown).map(keyOf));
   const added = others.flatMap(failedChecks).filter((check) => !own.has(keyOf(check)));
   const violated = added.map(({ req }) => req);

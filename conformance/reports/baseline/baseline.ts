@@ -421,7 +421,8 @@ export function marked(baseline: Baseline, stored: CaseResult): CaseResult {
     if (covering === undefined) return [];
     const { api, reason, issue, onPurpose } = covering;
     const optional = { ...(api && { api }), ...(issue && { issue }), ...(onPurpose && { onPurpose }) };
-    return [{ requirement: failure.requirement, reason, ...optional }];
+    const kind = isOfUnreadable(failure) && { isUnreadable: true };
+    return [{ requirement: failure.requirement, reason, ...optional, ...kind }];
   });
   return {
     ...result,

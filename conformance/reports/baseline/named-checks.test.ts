@@ -9,6 +9,7 @@ import resultSchema from '../../../spec/schemas/result.schema.json' with { type:
 import { promised } from '../../driver/waits.ts';
 import { verdicts } from '../../judging/result.ts';
 import { assess } from '../../judging/verdict/assessment.ts';
+import { asDataChecks } from '../../judging/verdict/data.ts';
 import { checked, ended } from '../../runner/testing/made-results.ts';
 import { differencesOf, exitCodeOfDifferences } from '../diff/differences.ts';
 import { differencesText } from '../diff/differences-text.ts';
@@ -109,6 +110,26 @@ test.each([
 
   expect(exitCode(changed(record(before), { results: [now], exists, reason: 'r' }), now)).toBe(0);
   expect(differencesOf(report(now), report(now)).failures).toEqual([]);
+});
+
+test.each([
+  ['missing', 'unreadable'],
+  ['unreadable', 'missing'],
+])('beside known %s records, %s ones are the first entry, and the only new one', (known, added) => {
+  const resultWith = (...keys) => {
+    const reads = keys.map((key) =>
+      checked((check) => check('ACK-002', key, 'x', { key, consequence: 'lost' }).equals('kept')),
+    );
+    const read = { ...reads[0], checks: reads.flatMap(({ checks }) => checks) };
+    return { ...read, checks: asDataChecks({ id: read.caseId }, read.checks) };
+  };
+  const now = marked(record(resultWith(known)), resultWith(known, added));
+
+  expect(isResult(now)).toBe(true);
+  expect(findingsOf({ cases: [now] })).toMatchObject([
+    { isListed: false, found: expect.stringContaining(added) },
+    { isListed: true, found: expect.stringContaining(known) },
+  ]);
 });
 
 test('a fix in another case does not change what diff says about a refusal', () => {

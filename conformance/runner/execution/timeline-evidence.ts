@@ -4,6 +4,7 @@ import { consequenceOfObservation } from '../../driver/checks/consequences.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
 import { consequences } from '../../driver/checks/meaning.ts';
 import { grouped } from '../../driver/grouped.ts';
+import { unreadableKey } from '../../judging/acknowledged/unreadable.ts';
 import { checkedFrames } from '../../judging/diagnosis/checked-field.ts';
 import { isCutShort } from '../../judging/diagnosis/checks.ts';
 import { failedObservations, wrongResponse } from '../../judging/diagnosis/first-cause.ts';
@@ -49,7 +50,7 @@ export function storedTimeline({ accounts, outputs }: Timeline, store: FrameStor
 
 export const isOfTimeline = ({ kind, of }: Evidence): boolean => kind === 'plot' || of !== undefined;
 
-/** The worst failure of each requirement, the worst first, and then the early end of the case. */
+/** The worst failure of each requirement and symptom, the worst first, and then the early end of the case. */
 function suspicionsOf({ executed: { trace }, judgement: { checks } }: JudgedRun): Suspicion[] {
   const counts = ({ passed, requirement }: Observation): boolean =>
     !passed && checks.some(({ req, verdict }) => req === requirement && !withoutFailure.includes(verdict));
@@ -58,8 +59,8 @@ function suspicionsOf({ executed: { trace }, judgement: { checks } }: JudgedRun)
   const failed = failedObservations(trace, checks)
     .filter(counts)
     .sort((a, b) => severityOf(a) - severityOf(b));
-  const ofChecks = [...grouped(failed, ({ requirement }) => requirement).values()].map(([worst]) =>
-    suspicionOf(worst!),
+  const ofChecks = [...grouped(failed, (each) => symptomOf(each) ?? each.requirement).values()].map(
+    ([worst]) => suspicionOf(worst!),
   );
   const { ending, after = [] } = trace;
   if (ofChecks.length > 0 && (ending === undefined || ending.kind === 'stopped')) return ofChecks;
@@ -68,9 +69,12 @@ function suspicionsOf({ executed: { trace }, judgement: { checks } }: JudgedRun)
   return [...ofChecks, { requirement: cutShort?.req, consequence: cutShort?.consequence, exchanges }];
 }
 
+const symptomOf = ({ key }: Observation): string | undefined => (key === unreadableKey ? key : undefined);
+
 /** Extracts from a failed check the facts by which the timeline chooses its focus. */
 const suspicionOf = (observation: Observation): Suspicion => ({
   requirement: observation.requirement,
+  symptom: symptomOf(observation),
   consequence: consequenceOfObservation(observation),
   difference: observation.difference,
   partition: observation.partition,
