@@ -160,7 +160,7 @@ export interface OpenEnded {
   readonly leftMs: (() => number) | undefined;
   /** Without a budget it plays at least so many rounds, however long they take. */
   readonly leastRounds?: number | undefined;
-  /** The number of the round with which it begins, from 1. A crash has ended the round before it. */
+  /** The number of the round with which it begins, from 1. The earlier ones ran on other clusters. */
   readonly firstRound: number;
   /** The real time until `--budget` ends the run. */
   runLeftMs(): number;
@@ -178,6 +178,8 @@ export interface OpenEnded {
    * The case sets it while further rounds remain. After a crash they go on with this one, on a new cluster.
    */
   nextRound?: number | undefined;
+  /** The case sets it if a failure has left its cluster unusable. The rounds then go on as after a crash. */
+  needsNewCluster?: true;
 }
 
 /** The argument of a case's `run`: a client, the cluster, `expect`, and seeded names and random numbers. */

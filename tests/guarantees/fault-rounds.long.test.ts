@@ -3,6 +3,8 @@ import { describe, expect, test } from 'vitest';
 import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
+import { CaseEnded } from '../../conformance/driver/endings.ts';
+import { thresholds } from '../../conformance/driver/thresholds.ts';
 import { drawRoundGroups, outdatedVoter, roundValues } from '../../conformance/faults/rounds/round.ts';
 import { failedChecks, isIntermittent } from '../../conformance/judging/attempts.ts';
 import { faultsText } from '../../conformance/judging/timeline/fault-counts.ts';
@@ -28,12 +30,13 @@ const playing = (...rounds) =>
 /** `limitationOf` gets a function that says whether a node has been stopped. */
 async function run(definition, limitationOf = () => ({ apis: [] }), more = {}) {
   const inner = await openSimulated(isrClaims, '?brokers=3&combined', seed);
-  let stops = 0;
+  const stopsMs = [];
   const call = (name, args) => {
-    if (name === 'node.stop') stops++;
+    if (name === 'node.stop') stopsMs.push(inner.virtualMs());
     return inner.call(name, args);
   };
-  const subject = withLimitations({ ...inner, call }, [limitationOf((least = 1) => stops >= least)], 3);
+  const hasStopped = (least = 1) => stopsMs.length >= least;
+  const subject = withLimitations({ ...inner, call }, [limitationOf(hasStopped)], 3);
   const scenarios = [];
   const lateWaits = [];
   const keepEvidence = ({ executed }) => {
@@ -47,7 +50,7 @@ async function run(definition, limitationOf = () => ({ apis: [] }), more = {}) {
     { claims: isrClaims },
   );
   const failed = results[0].checks.filter(({ verdict }) => verdict === 'fail').map(({ req }) => req);
-  return { ...results[0], failed: [...new Set(failed)], scenarios, faults, lateWaits };
+  return { ...results[0], failed: [...new Set(failed)], scenarios, faults, lateWaits, stopsMs };
 }
 
 test('the first rounds have every kind of fault', () => {
@@ -224,7 +227,7 @@ describe('a wrong answer that a lag may explain', () => {
 
   test.each([
     ['after a failover', playing({}, {}, {}, {})],
-    ['before any failover', playing({ out: 'last' }, { out: 'last' }, {}, {})],
+    ['before any failover', playing({ out: 'last' }, { out: 'next' }, {}, {})],
   ])('delays no fault %s, and fails after the last one', async (_, definition) => {
     const wrong = hidingPartition((hasStopped) => hasStopped());
     const { failed, faults, lateWaits } = await run(definition, wrong);
@@ -233,17 +236,56 @@ describe('a wrong answer that a lag may explain', () => {
   });
 
   test('has no verdict if a later fault corrects it', async () => {
-    const wrong = hidingPartition((hasStopped) => hasStopped() && !hasStopped(2));
+    const wrong = hidingPartition((hasStopped) => hasStopped() && !hasStopped(4));
     expect(await run(rounds, wrong)).toMatchObject({
       verdict: 'pass',
       leftOut: [expect.stringContaining('a later fault may have corrected')],
     });
   });
 
-  test('fails if it comes again, although each further fault would correct it', async () => {
-    const inTwoRounds = (hasStopped) => [1, 4].some((stops) => hasStopped(stops) && !hasStopped(stops + 1));
-    const { failed } = await run(playing({}, {}, {}, {}, {}), hidingPartition(inTwoRounds));
-    expect(failed).toEqual(['GUA-010']);
+  test('leaves the time between the faults as it is', async () => {
+    const gapsOf = ({ stopsMs }) => stopsMs.slice(1).map((ms, at) => ms - stopsMs[at]);
+    const usual = gapsOf(await run(rounds));
+    const wrong = gapsOf(
+      await run(
+        rounds,
+        hidingPartition((hasStopped) => hasStopped()),
+      ),
+    );
+    expect(Math.max(...wrong)).toBeLessThan(Math.max(...usual) + thresholds.settleMs / 2);
+  });
+});
+
+describe('a wrong answer that no lag explains', () => {
+  /** The response is wrong from the first stop until the second one, which would hide it. */
+  const untilNextStop = (api, change) => (hasStopped) => ({
+    apis: [api],
+    response: (body) => (hasStopped() && !hasStopped(2) ? change(body) : body),
+  });
+  const inRows = (path, fields) => (body) => withRows(body, path, (row) => ({ ...row, ...fields }));
+  const missTime = (row) => (row.timestamp > 0n ? { ...row, offset: -1n } : row);
+
+  test.each([
+    ['LOF-003', 'leader', 'ListOffsets', (body) => withRows(body, 'topics.partitions', missTime)],
+    ['GOF-004', 'group coordinator', 'OffsetFetch', inRows('topics.partitions', { metadata: '' })],
+    ['TXN-006', 'transaction coordinator', 'EndTxn', (body) => ({ ...body, errorCode: 48 })],
+  ])('fails %s before the next fault, once the %s has proved its role', async (requirement, _, ...wrong) => {
+    expect((await run(playing({}, {}), untilNextStop(...wrong))).failed).toEqual([requirement]);
+  });
+
+  test('passes if the node acknowledges no write, and a later fault corrects it', async () => {
+    const { verdict } = await run(playing({}, {}), (hasStopped) => {
+      const stale = untilNextStop('OffsetFetch', inRows('topics.partitions', { metadata: '' }))(hasStopped);
+      const refusing = untilNextStop(
+        'OffsetCommit',
+        inRows('topics.partitions', { errorCode: 15 }),
+      )(hasStopped);
+      return {
+        apis: ['OffsetFetch', 'OffsetCommit'],
+        response: (body, { api }) => (api === 'OffsetFetch' ? stale : refusing).response(body),
+      };
+    });
+    expect(verdict).toBe('pass');
   });
 });
 
@@ -256,6 +298,28 @@ test('the rounds go on after lost records, and find a second bug', async () => {
     response: (body) => (hasStopped() && body.groups ? forget(body) : body),
   }));
   expect(failed.sort()).toEqual(['ACK-002', 'GRP-022']);
+});
+
+test('after lost records, the rounds do not wait again for clients that were never served', async () => {
+  const request = (sent) => (sent.api === 'Produce' ? { ...sent, body: { ...sent.body, acks: 1 } } : sent);
+  const groupsIn = async (...rounds) => {
+    const groups = new Set();
+    const response = (body, sent) => {
+      if (sent.api !== 'JoinGroup') return body;
+      groups.add(sent.body.groupId);
+      return { ...body, errorCode: 15 };
+    };
+    const { failed } = await run(playing(...rounds), () => ({
+      apis: ['Produce', 'JoinGroup'],
+      request,
+      response,
+    }));
+    expect(failed).toEqual(['ACK-002']);
+    return groups.size;
+  };
+
+  const loss = { how: 'cut', writes: 1 };
+  expect(await groupsIn(loss, { out: 'last' })).toBe(await groupsIn(loss));
 });
 
 /** Plays four rounds. A node is found dead before the second one, and `limitationOf` can depend on that. */
@@ -293,6 +357,40 @@ test('rounds that pass after a crash neither clear it nor make it intermittent',
   const result = await runWithCrash(() => ({ apis: [] }));
   expect([result.verdict, isIntermittent(result)]).toEqual(['crash', false]);
   expect(otherAttemptLines(result)).toEqual(['Attempt 2, from round 3 on a new cluster: passed']);
+});
+
+test('the rounds go on with a new cluster if the old one does not recover, and find a second bug', async () => {
+  const inner = await openSimulated(isrClaims, '?brokers=3&combined', seed);
+  let [clusters, faults] = [0, 0];
+  const call = (name, args) => {
+    if (name === 'cluster.start') [clusters, faults] = [clusters + 1, 0];
+    if (['node.stop', 'node.pause', 'link.set'].includes(name)) faults++;
+    return inner.call(name, args);
+  };
+  const bugs = [
+    changing('Produce', 'responses.partitionResponses', { errorCode: 6 })(() => clusters === 1 && faults > 8),
+    changing('OffsetFetch', 'topics.partitions', { metadata: '' })(() => clusters > 1 && faults > 0),
+  ];
+  const subject = withLimitations({ ...inner, call }, bugs, 3);
+  const { results } = await simRun(subject, [roundsCase(onThree)], {}, { claims: isrClaims });
+
+  const failed = failedChecks(results[0]).map(({ req }) => req);
+  expect(failed).toEqual(expect.arrayContaining(['GUA-003', 'GOF-004']));
+});
+
+test('the rounds also go on after a crash before their first fault', async () => {
+  let starts = 0;
+  const begin = async (stage) => {
+    if (starts++ === 0) throw new CaseEnded({ kind: 'gone', how: 'crash', message: 'x' });
+    return await onThree.begin(stage);
+  };
+  const { results } = await simRun(
+    await openSimulated(isrClaims, '?brokers=3&combined', seed),
+    [roundsCase({ ...onThree, begin })],
+    {},
+    { claims: isrClaims, select: ['properties/fault-rounds[form=short]'] },
+  );
+  expect(otherAttemptLines(results[0])).toEqual(['Attempt 2, from round 2 on a new cluster: passed']);
 });
 
 test('with --fail-fast a crash ends the rounds', async () => {

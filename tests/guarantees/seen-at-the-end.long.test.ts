@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { unexpected } from '../../conformance/driver/endings.ts';
+import { CaseEnded, unexpected } from '../../conformance/driver/endings.ts';
 import { asReal } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
@@ -153,6 +153,19 @@ test('a final read does not wait for a node that has ended', async () => {
   const rest = async (_, inner) => await inner.call('node.stop', { node: 1, how: 'kill' });
   const { exitCode, tookS } = await run({ rest });
   expect([exitCode > 0, tookS < 30]).toEqual([true, true]);
+});
+
+test.each([
+  ['NOT_LEADER_OR_FOLLOWER', []],
+  ['KAFKA_STORAGE_ERROR', ['unreadable']],
+])('a final read after a crash in the rounds waits only for one failover, with %s', async (error, keys) => {
+  const rest = () => {
+    throw new CaseEnded({ kind: 'gone', how: 'crash', node: 1, exit: 'ended with code 2', message: 'x' });
+  };
+  const { result, tookS } = await run({ rest, error });
+  const failed = result.checks.filter(({ verdict }) => verdict === 'fail');
+  expect([result.verdict, failed.map(({ key }) => key)]).toEqual(['crash', keys]);
+  expect(tookS).toBeLessThan(30);
 });
 
 describe('a case that is cut off keeps', () => {

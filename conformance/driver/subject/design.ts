@@ -1,5 +1,5 @@
 /** What a subject states about its design, as far as that decides which faults it gets and must survive. */
-import type { OfferedFault } from './boundary-faults.ts';
+import { boundaryFaults, type OfferedFault } from './boundary-faults.ts';
 import type { Subject } from './operations.ts';
 
 export interface Design {
@@ -8,6 +8,8 @@ export interface Design {
   readonly hasSharedStorage: boolean | undefined;
   /** The only replication factor that topics may have, if the subject states one. */
   readonly replicationFactor: number | undefined;
+  /** Whether clients see several nodes as one broker, behind a single address. */
+  readonly hidesNodes: boolean;
   readonly survivesWipedVoter: boolean;
   readonly hasCaseInsensitiveFiles: boolean;
 }
@@ -16,6 +18,7 @@ export const designOf = (subject: Subject): Design => ({
   offeredFaults: subject.offeredFaults ?? [],
   hasSharedStorage: subject.hasSharedStorage ?? (subject.linksCarryMetadata ? false : undefined),
   replicationFactor: subject.limits?.replicationFactor,
+  hidesNodes: subject.offeredFaults?.some(({ kind }) => boundaryFaults[kind].boundary === 'address') === true,
   survivesWipedVoter: subject.survivesWipedVoter === true,
   hasCaseInsensitiveFiles: subject.hasCaseInsensitiveFiles === true,
 });

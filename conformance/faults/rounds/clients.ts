@@ -7,6 +7,7 @@ import { createTopic, durability, tryCreateTopic } from '../../testkit/cluster/d
 import { type ClientState, clientTable, cycleTable, type RoundClient, works } from './client-table.ts';
 import { Consumers } from './consumers.ts';
 import { StaggeredClients } from './cycles/staggered-clients.ts';
+import type { Trials } from './cycles/trial.ts';
 import { LogStates } from './log-states.ts';
 import { Producers } from './producers.ts';
 import { type RoundSession, secondTopicLimitBytes } from './session.ts';
@@ -28,8 +29,10 @@ export class Clients implements ClientState {
   served: ClientState['served'] = new Set();
   readonly #session: RoundSession;
   readonly #all: readonly RoundClient[];
+  readonly #trials: Trials;
 
-  constructor(session: RoundSession) {
+  constructor(session: RoundSession, trials: Trials = new Map()) {
+    this.#trials = trials;
     this.#session = session;
     this.states = new LogStates(session);
     this.producers = new Producers(session, this.states);
@@ -83,7 +86,7 @@ export class Clients implements ClientState {
     this.staggered = cycleTable
       .filter(({ needs, apis = {} }) => (!needs || working[needs]) && session.offers(apis))
       .filter(({ knownBug }) => !knownBug || !judge.cluster.hasKnownBug(knownBug))
-      .map((kind) => new StaggeredClients(session, kind));
+      .map((kind) => new StaggeredClients(session, kind, this.#trials));
 
     // Groups commit offsets for two partitions.
     const partitions = Math.max(2, session.secondTopicPartitions);

@@ -1,19 +1,19 @@
 /**
  * Compares the state of the stepping clients at each serving node, before the next fault can heal it.
  *
- * Shape   a node that lags, or has not noticed its replacement, may answer from an old state. So a wrong
- *         answer counts only if it lasts after all faults have ended: for a few seconds at the leader or
- *         coordinator that all nodes name, and otherwise for as long as a stall. That long wait comes after
- *         the remaining faults. A fenced write that was accepted counts at once.
+ * Shape   no wrong answer delays the next fault. It counts at once if its node proves its role by
+ *         acknowledging a write, and then repeats it. So does a fenced write that was accepted. Any other one
+ *         is postponed, and counts if it outlasts a wait after the last fault.
  */
 import { show } from '../../driver/checks/values.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { promised } from '../../driver/waits.ts';
+import { provesRole } from './cycles/proving-writes.ts';
 import { Routes } from './cycles/routes.ts';
 import type { StaggeredClients } from './cycles/staggered-clients.ts';
 import { type Answer, isRight, type SteppingClient } from './cycles/stepping-client.ts';
 import { lastingAnswers } from './lasting-answers.ts';
-import { PostponedAnswers } from './postponed-answers.ts';
+import { answersOf, lastedMsOf, type Postponed, PostponedAnswers } from './postponed-answers.ts';
 import type { RoundSession } from './session.ts';
 import type { Stalls } from './stalls.ts';
 
@@ -27,7 +27,7 @@ interface Recovery {
 }
 
 /**
- * A role may have no holder while a node is away. After so many rounds the faults end, and one is required.
+ * A role may have no holder while a node is away. After so many rounds that is postponed as a wrong answer.
  */
 const mostUnservedRounds = 3;
 const longestPauseMs = 1_000;
@@ -51,58 +51,110 @@ export class StateComparison {
   async compareAndAdvance(nodes: readonly number[]): Promise<void> {
     const session = this.#session;
     this.#nodes = nodes;
-    await this.#followPostponed();
+    await this.#follow(this.#postponed.all);
 
-    let routes = new Routes(session, nodes);
+    const routes = new Routes(session, nodes);
     const answers = await this.#ask(routes);
     for (const answer of answers.filter(isRight)) this.#report(answer);
+    const postponed = await this.#postpone(answers.filter((answer) => this.#isWrong(answer)));
 
-    const wrong = this.#ofActiveKinds(answers).filter((answer) => this.#isWrong(answer));
-    if (wrong.length > 0) {
-      await this.#decide(wrong);
-      routes = new Routes(session, this.#nodes);
-    }
+    const stepping = this.#stepping;
+    await this.#advance(stepping, routes, answers);
 
-    // A slow step goes on into the next fault.
-    const isDone = session.spawn(() =>
-      Promise.all(this.#stepping.map((kind) => kind.advance(routes, answers))),
-    );
-    await session.within(longestPauseMs, isDone);
+    // Most lags have ended while the other kinds took their steps.
+    await this.#follow(postponed);
+    const late = this.#stepping.filter((kind) => !stepping.includes(kind));
+    if (late.length > 0) await this.#advance(late, routes, answers);
 
-    // The time that is left suffices for the long wait now, but not after another round.
-    const spareMs = await this.#spareMs();
-    if (spareMs > 0 && spareMs < waitsInRound * this.#recovery.patienceMs) await this.decidePostponed();
+    const lasting = this.#postponed.all.filter((each) => each.lasting);
+    if (await this.#isLastChanceFor(lasting)) await this.decidePostponed(lasting);
   }
 
-  /** Ends all faults, and reports the postponed answers that stay wrong until a stall is certain. */
-  async decidePostponed(): Promise<void> {
-    const wrong = this.#postponed.all;
-    if (wrong.length === 0 || this.#recovery.hasWrongData) return;
-    await this.#repair();
+  /**
+   * Ends all faults, and reports the postponed answers that stay wrong: for a few seconds where no lag
+   * explains them, and otherwise until a stall is certain.
+   */
+  async decidePostponed(entries = this.#postponed.all): Promise<void> {
+    if (entries.length === 0 || this.#recovery.hasWrongData) return;
+    await this.#recovery.repair();
+    this.#nodes = this.#session.judge.cluster.nodes;
 
-    const lastedMs = this.#postponed.lastedMs(await this.#session.nowMs());
-    this.#retire(await this.#outlastingStall(wrong, lastedMs));
-    this.#postponed.keepOnly([]);
+    const unsettled = await this.#unsettled(answersOf(entries));
+    this.#retire(unsettled.filter(({ isFinal }) => isFinal));
+    const wrong = this.#ofActiveKinds(unsettled);
+    const lastedMs = lastedMsOf(entries, await this.#session.nowMs());
+    if (wrong.length > 0) this.#retire(await this.#outlastingStall(wrong, lastedMs));
+    this.#postponed.update(entries, []);
   }
 
-  /** Returns the time that would be left for rounds after the wait for the postponed answers. */
-  async #spareMs(): Promise<number> {
+  /** Lets the clients of these kinds take their next steps. A slow step goes on into the next fault. */
+  async #advance(
+    kinds: readonly StaggeredClients[],
+    routes: Routes,
+    answers: readonly Answer[],
+  ): Promise<void> {
+    const isDone = this.#session.spawn(() => Promise.all(kinds.map((kind) => kind.advance(routes, answers))));
+    await this.#session.within(longestPauseMs, isDone);
+  }
+
+  /** Whether the time that is left suffices to decide these entries now, but not after another round. */
+  async #isLastChanceFor(entries: readonly Postponed[]): Promise<boolean> {
+    const { stalls, patienceMs } = this.#recovery;
     const leftMs = this.#recovery.leftMs();
-    if (leftMs === Infinity || this.#postponed.all.length === 0) return Infinity;
+    if (leftMs === Infinity || entries.length === 0) return false;
 
-    const lastedMs = this.#postponed.lastedMs(await this.#session.nowMs());
-    return leftMs - this.#recovery.stalls.certainMs({ lastedMs });
+    const lastedMs = lastedMsOf(entries, await this.#session.nowMs());
+    const spareMs = leftMs - this.#settleMs - stalls.certainMs({ lastedMs });
+    return spareMs > 0 && spareMs < waitsInRound * patienceMs;
+  }
+
+  /** Reports the wrong answers that their nodes confirm, postpones the others, and returns their entries. */
+  async #postpone(wrong: readonly Answer[]): Promise<Postponed[]> {
+    await this.#retireConfirmed(this.#ofActiveKinds(wrong));
+    const earlier = this.#postponed.all;
+    const nowMs = await this.#session.nowMs();
+    for (const kind of this.#stepping) this.#postponed.add(kind, wrong, nowMs);
+    return this.#postponed.all.filter((each) => !earlier.includes(each));
   }
 
   /** Repeats the postponed questions once. A kind whose answers have become right takes part again. */
-  async #followPostponed(): Promise<void> {
-    const wrong = this.#postponed.all;
-    if (wrong.length === 0) return;
+  async #follow(entries: readonly Postponed[]): Promise<void> {
+    if (entries.length === 0) return;
+    const before = answersOf(entries);
+    const remaining = await this.#askAgain(before);
+    await this.#retireConfirmed(remaining);
 
-    for (const { question } of this.#postponed.keepOnly(await this.#askAgain(wrong)))
+    const emptied = this.#postponed.update(entries, this.#ofActiveKinds(remaining));
+    const corrected = emptied.flatMap(({ lasting, answers }) => (lasting ? answers.slice(0, 1) : []));
+    for (const { question } of this.#ofActiveKinds(corrected).filter(isServed))
       this.#session.judge.leaveOut(
         `the verdict on one wrong answer about ${question.what}, which a later fault may have corrected`,
       );
+
+    const nowMs = await this.#session.nowMs();
+    for (const entry of entries.filter((each) => !emptied.includes(each) && !each.lasting))
+      if (nowMs - entry.sinceMs >= this.#settleMs) this.#noteLasting(entry);
+  }
+
+  /** Says that the run is waiting for the right answer, unless only the silence of a node keeps it open. */
+  #noteLasting(entry: Postponed): void {
+    const first = entry.answers.find(({ isUnconfirmed }) => !isUnconfirmed);
+    if (!first) return;
+
+    const text = `lacks the right answer about ${subjectOf(first)} (${differenceOf(first)}), and goes on with its faults`;
+    // A role may have no holder for as long as the faults go on.
+    const endNotice = isServed(first) ? this.#recovery.onStall?.(requirementOf(first), text) : undefined;
+    entry.lasting = { endNotice };
+  }
+
+  /** Reports each kind's first provable answer, if its node proves its role and then answers wrongly again. */
+  async #retireConfirmed(wrong: readonly Answer[]): Promise<void> {
+    const confirm = async (kind: StaggeredClients): Promise<Answer[]> => {
+      const first = wrong.find((each) => kind.has(each.client) && isProvable(each));
+      if (!first || !(await provesRole(this.#session, first.node!, first.question.at))) return [];
+      return (await this.#askAgain([first])).filter((each) => isProvable(each) && each.node === first.node);
+    };
+    this.#retire((await Promise.all(this.#active.map(confirm))).flat());
   }
 
   /** Asks the questions of all clients or of the given ones, and reports the fenced writes that succeed. */
@@ -124,6 +176,11 @@ export class StateComparison {
     );
   }
 
+  /** The longest usual lag. */
+  get #settleMs(): number {
+    return Math.max(thresholds.settleMs, this.#session.judge.cluster.scaled(thresholds.settleMs));
+  }
+
   /** The active kinds without a postponed answer. */
   get #stepping(): StaggeredClients[] {
     return this.#active.filter((kind) => !this.#postponed.has(kind));
@@ -143,39 +200,6 @@ export class StateComparison {
     return client.unservedRounds >= mostUnservedRounds && !mayStayUnserved;
   }
 
-  /**
-   * Waits briefly for the wrong answers to become right, and ends all faults if they do not. It reports those
-   * that no lag explains, and postpones the others.
-   */
-  async #decide(wrong: readonly Answer[]): Promise<void> {
-    const duringFault = await this.#unsettled(wrong);
-    if (duringFault.length === 0) return;
-    await this.#repair();
-    const lasting = await this.#unsettled(duringFault);
-
-    this.#retire(lasting.filter(({ isFinal }) => isFinal));
-    const kinds = this.#stepping.filter((kind) => lasting.some(({ client }) => kind.has(client)));
-    for (const kind of kinds) await this.#postpone(kind, lasting);
-
-    // Faults that correct such an answer each time would hide it for good.
-    const isRepeated = kinds.some((kind) => this.#postponed.wasCleared(kind));
-    if (isRepeated && (await this.#spareMs()) > 0) await this.decidePostponed();
-  }
-
-  async #repair(): Promise<void> {
-    await this.#recovery.repair();
-    this.#nodes = this.#session.judge.cluster.nodes;
-  }
-
-  /** Postpones the lasting answers of this kind, and says that the run is waiting for the right ones. */
-  async #postpone(kind: StaggeredClients, lasting: readonly Answer[]): Promise<void> {
-    const answers = lasting.filter(({ client }) => kind.has(client));
-    const first = answers[0]!;
-    const text = `lacks the right answer about ${subjectOf(first)} (${differenceOf(first)}), and goes on with its faults`;
-    const endNotice = this.#recovery.onStall?.(requirementOf(first), text);
-    this.#postponed.add(kind, { answers, sinceMs: await this.#session.nowMs(), endNotice });
-  }
-
   /** Reports the first of these answers for each kind of client, and retires that kind. */
   #retire(wrong: readonly Answer[]): void {
     for (const kind of this.#active) {
@@ -192,9 +216,8 @@ export class StateComparison {
    */
   async #unsettled(wrong: readonly Answer[]): Promise<readonly Answer[]> {
     const session = this.#session;
-    const limitMs = Math.max(thresholds.settleMs, session.judge.cluster.scaled(thresholds.settleMs));
     let lasting = wrong;
-    for (let pausedMs = 0; pausedMs < limitMs && lasting.length > 0; ) {
+    for (let pausedMs = 0; pausedMs < this.#settleMs && lasting.length > 0; ) {
       const pauseMs = Math.min(2 * session.intervalMs + Math.floor(pausedMs / 2), longestPauseMs);
       await session.sleep(pauseMs);
       pausedMs += pauseMs;
@@ -245,6 +268,11 @@ export class StateComparison {
     });
   }
 }
+
+const isServed = ({ node }: Answer): boolean => node !== undefined;
+
+/** Whether a write that the node acknowledges leaves no excuse for this wrong answer. */
+const isProvable = ({ isFinal, question }: Answer): boolean => isFinal === true && !question.mayLag;
 
 const requirementOf = ({ node, question }: Answer): Answer['question']['requirement'] =>
   node === undefined ? 'GUA-096' : question.requirement;

@@ -14,7 +14,9 @@ function remainderOf(wrong: Answer, answers: readonly Answer[]): Answer[] {
   const served = repeated.filter(
     (each) => each.node !== undefined && (question.at !== 'broker' || each.node === node),
   );
-  return served.length > 0 ? served.filter((each) => !isRight(each)) : [{ ...wrong, isFinal: false }];
+  return served.length > 0
+    ? served.filter((each) => !isRight(each))
+    : [{ ...wrong, isFinal: false, isUnconfirmed: node !== undefined }];
 }
 
 /** Returns the answers that are still wrong. Neither silence nor a new holder of the role clears one. */

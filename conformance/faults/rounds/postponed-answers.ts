@@ -7,52 +7,53 @@
 import type { StaggeredClients } from './cycles/staggered-clients.ts';
 import type { Answer } from './cycles/stepping-client.ts';
 
-interface Postponed {
+/** The wrong answers of one kind of client. */
+export interface Postponed {
   answers: readonly Answer[];
   readonly sinceMs: number;
-  /** Withdraws the notice that the run is waiting for them. */
-  readonly endNotice: (() => void) | undefined;
+  /** Present once they have outlasted the usual lag. */
+  lasting?: { readonly endNotice: (() => void) | undefined };
 }
 
 export class PostponedAnswers {
   readonly #byKind = new Map<StaggeredClients, Postponed>();
-  readonly #cleared = new Set<StaggeredClients>();
 
-  get all(): Answer[] {
-    return [...this.#byKind.values()].flatMap(({ answers }) => answers);
+  get all(): Postponed[] {
+    return [...this.#byKind.values()];
   }
 
   has(kind: StaggeredClients): boolean {
     return this.#byKind.has(kind);
   }
 
-  /** Whether answers of this kind were postponed before, and a later fault may have corrected them. */
-  wasCleared(kind: StaggeredClients): boolean {
-    return this.#cleared.has(kind);
+  /** Adds those of the answers that belong to this kind, if there are any. */
+  add(kind: StaggeredClients, wrong: readonly Answer[], sinceMs: number): void {
+    const answers = wrong.filter(({ client }) => kind.has(client));
+    if (answers.length > 0) this.#byKind.set(kind, { answers, sinceMs });
   }
 
-  /** Returns the time for which all of them have been wrong. */
-  lastedMs(nowMs: number): number {
-    return Math.min(...[...this.#byKind.values()].map(({ sinceMs }) => nowMs - sinceMs));
-  }
-
-  add(kind: StaggeredClients, postponed: Postponed): void {
-    this.#byKind.set(kind, postponed);
-  }
-
-  /** Keeps only these answers, and returns the first former answer of each kind that has none left. */
-  keepOnly(lasting: readonly Answer[]): Answer[] {
-    const cleared: Answer[] = [];
+  /** Replaces the answers of the repeated entries by those that remain, and returns the emptied entries. */
+  update(repeated: readonly Postponed[], remaining: readonly Answer[]): Postponed[] {
+    const emptied: Postponed[] = [];
     for (const [kind, postponed] of this.#byKind) {
-      const first = postponed.answers[0]!;
-      postponed.answers = lasting.filter(({ client }) => kind.has(client));
-      if (postponed.answers.length > 0) continue;
+      if (!repeated.includes(postponed)) continue;
 
-      postponed.endNotice?.();
+      const answers = remaining.filter(({ client }) => kind.has(client));
+      if (answers.length > 0) {
+        postponed.answers = answers;
+        continue;
+      }
+      postponed.lasting?.endNotice?.();
       this.#byKind.delete(kind);
-      this.#cleared.add(kind);
-      cleared.push(first);
+      emptied.push(postponed);
     }
-    return cleared;
+    return emptied;
   }
 }
+
+export const answersOf = (entries: readonly Postponed[]): Answer[] =>
+  entries.flatMap(({ answers }) => answers);
+
+/** Returns the time for which all these entries have been wrong. */
+export const lastedMsOf = (entries: readonly Postponed[], nowMs: number): number =>
+  Math.min(...entries.map(({ sinceMs }) => nowMs - sinceMs));

@@ -171,7 +171,7 @@ export class Progress {
   }
 
   /**
-   * Compares the state at the serving nodes, and lets the clients change it. A wrong answer ends all faults.
+   * Compares the state at the serving nodes, and lets the clients change it.
    */
   async finishRound(
     { until, hasBurst }: Pick<Round, 'until' | 'hasBurst'>,

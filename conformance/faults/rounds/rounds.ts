@@ -15,6 +15,7 @@ import { BoundaryRounds } from './boundary-rounds.ts';
 import { BoundarySteps } from './boundary-steps.ts';
 import { type Cast, entryOf } from './boundary-table.ts';
 import { Clients } from './clients.ts';
+import type { Trials } from './cycles/trial.ts';
 import { type Aftermath, faultTable, offeredRound, type Roles } from './faults.ts';
 import { Progress } from './progress.ts';
 import { type Round, simplestRound } from './round.ts';
@@ -38,12 +39,12 @@ export class Rounds {
   #lastOut: readonly number[] = [];
   #replicas: readonly number[] = [];
 
-  /** `findings` counts those of the checker of acknowledged data. */
-  constructor(judge: Judge, findings: () => number) {
+  /** `findings` counts those of the checker of acknowledged data. `trials` are those of earlier rounds. */
+  constructor(judge: Judge, findings: () => number, trials?: Trials) {
     this.#judge = judge;
     this.#nodes = judge.cluster.nodes;
     this.#session = new RoundSession(judge, findings);
-    this.#clients = new Clients(this.#session);
+    this.#clients = new Clients(this.#session, trials);
     this.#faults = new LastingFaults(judge, this.#session);
     this.progress = new Progress(this.#session, this.#clients, this.#faults);
     this.#faults.mayExit = (node) => this.#session.storage.excusesExit(node);

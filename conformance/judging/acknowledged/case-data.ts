@@ -59,6 +59,8 @@ export class CaseData {
   readonly #controlNames: string[] = [];
   /** The topics and groups that the cluster did not return before its restart. */
   #unserved = 0;
+  /** The read waits only for one failover. */
+  #isBrief = false;
 
   /** Each read may create a control topic, whose name `controlName` returns. */
   constructor(session: Session, journal: Journal, demands: Demands, controlName: (number: number) => string) {
@@ -75,7 +77,8 @@ export class CaseData {
 
   /**
    * Ends the faults, starts the node that has crashed, and reads the data back. It waits for a recovery only
-   * if all nodes run. It does nothing if no topic is acknowledged.
+   * if all nodes run. It does nothing if no topic is acknowledged. After a crash in rounds of faults it waits
+   * only for one failover, because the remaining rounds cannot begin before it ends.
    */
   async readAfterFaults(crashed: number | undefined): Promise<void> {
     if (this.acknowledged.topics.length === 0) return;
@@ -85,6 +88,7 @@ export class CaseData {
       crashed === undefined ? [] : [crashed],
     );
     const mayRecover = refusal === undefined && (await absence(this.#session)) === undefined;
+    this.#isBrief = crashed !== undefined && this.#demands.playsRounds === true;
     await this.read(mayRecover ? this.#deadlineMs : 0);
   }
 
@@ -213,7 +217,14 @@ export class CaseData {
 
   /** The time by which the cluster must have recovered, counted from the last fault or repair. */
   get #deadlineMs(): number {
-    return Math.max(...this.journal.calls.map(({ doneMs = 0 }) => doneMs)) + this.#recoveryMs;
+    const lastCallMs = Math.max(...this.journal.calls.map(({ doneMs = 0 }) => doneMs));
+    return lastCallMs + (this.#isBrief ? this.#failoverMs : this.#recoveryMs);
+  }
+
+  get #failoverMs(): number {
+    const { subject, deadlines } = this.#session;
+    const waitMs = subject.waits?.failoverMs ?? thresholds.failoverMs;
+    return Math.max(waitMs, deadlines.scaled(waitMs));
   }
 
   /** How long the cluster may take to recover: at least twice the subject's failover time. */
@@ -241,6 +252,7 @@ export class CaseData {
 
     await read.until(deadlineMs).catch(withoutResult);
     if (mayRecover && !failedFault(this.journal.calls)) {
+      if (!this.#isBrief) await read.outlastElections(this.#recoveryMs).catch(withoutResult);
       const unreadable = await read.findUnreadable(this.#recoveryMs).catch(withoutResult);
       if (unreadable && (await absence(this.#session)) === undefined) this.unreadable = unreadable;
     }

@@ -130,15 +130,20 @@ export class FinalRead {
   }
 
   /**
-   * After the deadline, returns a partition that has stayed without a leader, or whose leader has kept
-   * refusing Fetch although that works otherwise. An election may have begun only just before this read, so
-   * after such errors it goes on reading for up to `recoveryMs`.
+   * Goes on reading for up to `recoveryMs` after the errors of an election, which may have begun only just
+   * before this read.
    */
-  async findUnreadable(recoveryMs: number): Promise<Unreadable | undefined> {
+  async outlastElections(recoveryMs: number): Promise<void> {
     const elections = this.refusals.filter(mayBeElection);
     if (elections.length > 0)
       await this.until(Math.min(...elections.map(({ firstMs }) => firstMs)) + recoveryMs);
+  }
 
+  /**
+   * After the deadline, returns a partition that has stayed without a leader, or whose leader has kept
+   * refusing Fetch although that works otherwise. The errors of an election must have lasted for `recoveryMs`.
+   */
+  async findUnreadable(recoveryMs: number): Promise<Unreadable | undefined> {
     const lasting = this.refusals.find(
       (each) => each.lastMs - each.firstMs >= (mayBeElection(each) ? recoveryMs : this.#settleMs),
     );

@@ -6,6 +6,7 @@
  */
 import { CaseEnded } from '../../driver/endings.ts';
 import { thresholds } from '../../driver/thresholds.ts';
+import type { Trials } from '../../faults/rounds/cycles/trial.ts';
 import { Rounds } from '../../faults/rounds/rounds.ts';
 import type { Stage } from '../scenarios/model.ts';
 import { Violation } from '../scenarios/play-steps.ts';
@@ -14,10 +15,11 @@ import { Violation } from '../scenarios/play-steps.ts';
 const mostNewStarts = { real: 8, virtual: 2 };
 
 export class RoundSeries {
-  /** Whether the remaining rounds cannot be played. */
+  /** Whether the remaining rounds cannot be played on this cluster. */
   isOver = false;
   readonly #stage: Stage;
   readonly #hasFailover: boolean;
+  readonly #trials: Trials = new Map();
   #rounds: Rounds;
   #newStarts = 0;
   #hasStalled = false;
@@ -77,10 +79,12 @@ export class RoundSeries {
     }
   }
 
-  /** Ends the series, and notes in the result why its remaining rounds are left out. */
+  /** Ends the series on this cluster, asks for a new one, and notes the reason in the result. */
   #giveUp(reason: string): void {
+    const { openEnded, leaveOut } = this.#stage;
     this.isOver = true;
-    this.#stage.leaveOut(`the remaining rounds, because ${reason}`);
+    if (openEnded) openEnded.needsNewCluster = true;
+    leaveOut(`further rounds on the same cluster, because ${reason}`);
   }
 
   /** Ends all faults after a failure, and begins the rounds anew. */
@@ -108,7 +112,7 @@ export class RoundSeries {
       offers: (capability) => capability !== 'wipe' && capability !== 'powerLoss' && stage.offers(capability),
     };
 
-    const rounds = new Rounds(start === 0 ? stage : later, () => openEnded?.findings() ?? 0);
+    const rounds = new Rounds(start === 0 ? stage : later, () => openEnded?.findings() ?? 0, this.#trials);
     rounds.progress.leftMs = () => openEnded?.leftMs?.() ?? openEnded?.runLeftMs() ?? Infinity;
     rounds.progress.isShortOfTime = () => (openEnded?.leftMs?.() ?? Infinity) < 3 * thresholds.recoveryMs;
     rounds.onRound = (how, { out, restarted }) =>

@@ -196,7 +196,7 @@ async function playRounds(context: CaseContext, model: Model): Promise<void> {
   const firstRound = openEnded?.firstRound ?? 1;
   const steps = roundsOf(context, model).slice(firstRound - 1);
   // The one broker that clients see behind a single address is a cluster, and has failovers.
-  const hidesNodes = context.cluster.design.offeredFaults.some(({ kind }) => kind === 'hidden-kill');
+  const { hidesNodes } = context.cluster.design;
   const limitMs = roundLimits[hidesNodes ? 3 : (model.nodes ?? 1)]!.ms;
   const timesMs: number[] = [];
   let hasEnded = false;
@@ -231,5 +231,7 @@ async function playRounds(context: CaseContext, model: Model): Promise<void> {
     hasEnded = await isOver();
     return hasEnded;
   };
+  // A crash while the clients make their first state costs only the first round.
+  if (openEnded && steps.length > 1) openEnded.nextRound = firstRound + 1;
   await playOnce(venueOf(context, model), steps, { isOver: noteEnd, beforeStep });
 }

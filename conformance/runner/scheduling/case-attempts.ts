@@ -34,7 +34,7 @@ export interface Planned {
   readonly isWorkload?: boolean;
   /** See overdue-states.ts. */
   readonly needsFullWaits?: boolean;
-  /** For rounds of faults that go on after a crash. */
+  /** For rounds of faults that go on with a new cluster. */
   readonly firstRound?: number | undefined;
 }
 
@@ -47,7 +47,7 @@ export interface FinishedAttempt extends Planned, Suspected {
   readonly leavesFault: boolean;
   /** Present if it has kept its topics. */
   readonly kept: DataAttempt | undefined;
-  /** The first round of faults that it has not begun, if any remain. */
+  /** The round of faults with which a new cluster can go on, after a crash or an unusable cluster. */
   readonly nextRound: number | undefined;
 }
 
@@ -282,7 +282,9 @@ export class CaseAttempts {
     // An attempt that is cut off and has seen nothing gets no result, and so no later exit either.
     if (cutOff.isDue && this.#parts.record.isTimeUp) await host.subject.exits?.settle();
     const trace = withExit(executed.trace, host.exits.afterFinalRead());
-    return { executed: { ...executed, trace, scenarios }, recorder, data, nextRound: openEnded.nextRound };
+    const isClusterLost = trace.ending?.kind === 'gone' || openEnded.needsNewCluster;
+    const nextRound = isClusterLost ? openEnded.nextRound : undefined;
+    return { executed: { ...executed, trace, scenarios }, recorder, data, nextRound };
   }
 
   /**

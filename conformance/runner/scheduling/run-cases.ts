@@ -35,8 +35,8 @@ import { runInCohorts } from './run-cohorts.ts';
 const casesPerJob = 16;
 /** A broker that cannot delete topics keeps replicating them, and gets slower with each case. */
 const mostLeftovers = 100;
-/** The rounds of faults go on after a crash until they have had so many attempts. */
-const mostAttemptsOfRounds = 4;
+/** The rounds of faults go on with a new cluster until they have had so many attempts. */
+const mostAttemptsOfRounds = 8;
 
 /** The ways to run cases on another cluster of the same kind. */
 export interface Elsewhere {
@@ -230,12 +230,25 @@ export class CaseRunner {
   ): void {
     const { record } = this.#parts;
     const withFullWaits = { ...again(found), needsFullWaits: true };
+    const canReplace = host.subject.capabilities.has('lifecycle') && spoilsCluster(found);
+    if (canReplace && this.#queueFurtherRounds({ queue }, found)) return;
+
     if (found.needsFullWaits && postpone) postpone(withFullWaits);
     else if (found.needsFullWaits) queue.unshift(withFullWaits);
     else if (width > 1 && isCrowded(found.result)) crowded.push(again(found));
     else if (!record.needsRetry(found.result)) record.complete(found.definition.id, found.axis);
     else if (postpone && failedSlowly(found.result, host.session)) postpone(again(found));
     else repetitions.push(found);
+  }
+
+  /** Queues the rounds of faults that a failed attempt has left, and returns whether there are any. */
+  #queueFurtherRounds({ queue }: Pick<Work, 'queue'>, found: FinishedAttempt): boolean {
+    const { nextRound, result } = found;
+    if (nextRound === undefined || result.attempt >= mostAttemptsOfRounds) return false;
+
+    this.#parts.record.announceFailureOf(result);
+    queue.unshift({ ...again(found), firstRound: nextRound });
+    return true;
   }
 
   /**
@@ -316,12 +329,7 @@ export class CaseRunner {
     if (isUnclear && refused === undefined) return await this.#repeatAlone(work, suspects, isRepetition);
 
     const blamed = mostLikely(suspects);
-    const hasFurtherRounds = blamed.nextRound !== undefined && blamed.result.attempt < mostAttemptsOfRounds;
-    if (hasFurtherRounds && refused === undefined) {
-      record.announceFailureOf(blamed.result);
-      work.queue.unshift({ ...again(blamed), firstRound: blamed.nextRound });
-      return undefined;
-    }
+    if (refused === undefined && this.#queueFurtherRounds(work, blamed)) return undefined;
 
     record.complete(blamed.definition.id, blamed.axis);
     if (refused === undefined) return undefined;

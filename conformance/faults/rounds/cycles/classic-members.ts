@@ -118,6 +118,7 @@ class Membership implements Cycle {
       requirement: 'GRP-022',
       what: 'the state of a group that is rebalancing or empty',
       at: this.#at,
+      mayLag: 'briefly',
       request: this.#describeRequest,
       read: ({ groups: [group] }) => (groupStates.includes(group?.groupState) ? expected : group?.groupState),
       expected,
@@ -142,6 +143,7 @@ class Membership implements Cycle {
       requirement: 'GRP-034',
       what: 'the client id and the host of a member',
       at: this.#at,
+      mayLag: 'briefly',
       request: this.#describeRequest,
       read: originsIn,
       expected: this.#origins,
@@ -156,6 +158,7 @@ class Membership implements Cycle {
       requirement: 'GRP-022',
       what: 'the description of a stable group',
       at: this.#at,
+      mayLag: 'briefly',
       request: this.#describeRequest,
       read: ({ groups: [group] }) => ({
         state: group?.groupState,

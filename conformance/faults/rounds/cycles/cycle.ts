@@ -42,8 +42,8 @@ export interface Question<Name extends Api = Api> {
    */
   read(response: ResponseOf<Name>): unknown;
   readonly expected: unknown;
-  /** The cluster may acknowledge the step before this answer is right. */
-  readonly mayLag?: true;
+  /** The cluster may acknowledge the step before this answer is right; `briefly` means a few seconds. */
+  readonly mayLag?: true | 'briefly';
   /** It must be refused, and a node has to store it to accept it. So no old state explains a success. */
   readonly isFencedWrite?: true;
 }

@@ -9,7 +9,7 @@ import type { Role } from './cycle.ts';
 
 interface Holders {
   readonly nodes: readonly number[];
-  /** Every node of the cluster names the same one, so it has not been replaced without noticing. */
+  /** Every serving node names the same one. */
   readonly isAgreed: boolean;
 }
 
@@ -27,18 +27,18 @@ export class Routes {
   /** Returns each serving node that one of them names for the role. */
   holdersOf(role: Role): Promise<Holders> {
     return entryOf(this.#holders, role, async () => {
-      const named = await Promise.all(this.#serving.map((node) => this.#namedBy(node, role)));
+      const named = await Promise.all(this.#serving.map((node) => this.namedBy(node, role)));
       const votes = named.filter((node) => node === named[0]).length;
 
       const nodes: number[] = [];
       for (const node of this.#serving)
         if (named.includes(node) && (await this.#isReady(node, role))) nodes.push(node);
-      return { nodes, isAgreed: votes === this.#session.judge.cluster.nodes.length };
+      return { nodes, isAgreed: votes === this.#serving.length };
     });
   }
 
   /** Returns the holder of the role according to this node, or the node itself where any broker will do. */
-  async #namedBy(node: number, role: Role): Promise<number | undefined> {
+  async namedBy(node: number, role: Role): Promise<number | undefined> {
     const session = this.#session;
     if (role === 'broker') return node;
     if (role !== 'controller' && 'key' in role) {

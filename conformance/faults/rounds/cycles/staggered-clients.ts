@@ -5,11 +5,13 @@
  *         then are left out, because other cases report them.
  */
 import { endingOf } from '../../../driver/endings.ts';
+import { entryOf } from '../../../driver/map-entries.ts';
 import { thresholds } from '../../../driver/thresholds.ts';
 import type { RoundSession } from '../session.ts';
 import type { CycleKind } from './cycle.ts';
 import { Routes } from './routes.ts';
 import { type Answer, isRight, SteppingClient } from './stepping-client.ts';
+import type { Trial, Trials } from './trial.ts';
 
 /** A simulation spends its time on requests, and not on failovers. */
 const simulatedClients = 2;
@@ -21,11 +23,11 @@ export class StaggeredClients {
   readonly #session: RoundSession;
   readonly #stepping: SteppingClient[];
   readonly #all: SteppingClient[];
-  /** The questions that were answered wrongly before the first fault. */
-  readonly #skipped = new Set<string>();
+  readonly #trial: Trial;
 
-  constructor(session: RoundSession, kind: CycleKind) {
+  constructor(session: RoundSession, kind: CycleKind, trials: Trials) {
     this.kind = kind;
+    this.#trial = entryOf(trials, kind, () => ({ hasFailed: false, skipped: new Set() }));
     this.#session = session;
 
     const first = this.#newClient(0);
@@ -44,22 +46,27 @@ export class StaggeredClients {
     return this.kind.needs === 'commits' || this.kind.needs === 'transactions';
   }
 
-  /** Tries a whole cycle, and brings the other clients to their steps. */
+  /**
+   * Tries a whole cycle, and brings the other clients to their steps. It does not wait again for what has
+   * failed in an earlier trial.
+   */
   async begin(): Promise<void> {
+    if (this.#trial.hasFailed) return;
     const [first, ...others] = this.#all;
     const tasks = [this.#tryCycle(first!), ...others.map((client) => this.#reachDueStep(client))];
     const [works] = await Promise.all(tasks.map((task) => task.catch(asUnserved)));
 
     const { leaveOut } = this.#session.judge;
     this.isActive = works!;
+    this.#trial.hasFailed = !works;
     if (!works) leaveOut(`${this.kind.name}, which the subject did not serve before the first fault`);
-    for (const what of this.#skipped) leaveOut(`${what}, which was not right before the first fault`);
+    for (const what of this.#trial.skipped) leaveOut(`${what}, which was not right before the first fault`);
   }
 
   /** Asks the questions of its clients, or of those among the given ones. */
   async ask(routes: Routes, among: readonly SteppingClient[] = this.#all): Promise<Answer[]> {
     const clients = this.#all.filter((client) => among.includes(client));
-    return (await Promise.all(clients.map((client) => client.ask(routes, this.#skipped)))).flat();
+    return (await Promise.all(clients.map((client) => client.ask(routes, this.#trial.skipped)))).flat();
   }
 
   /** Lets each client take its next step. One whose cycle has failed returns to its place in a new one. */
@@ -101,10 +108,10 @@ export class StaggeredClients {
 
       let wrong: Answer[] = [];
       await this.#retry(async (routes) => {
-        wrong = (await client.ask(routes, this.#skipped)).filter((answer) => !isRight(answer));
+        wrong = (await client.ask(routes, this.#trial.skipped)).filter((answer) => !isRight(answer));
         return wrong.every(({ isFinal }) => isFinal);
       });
-      for (const { question } of wrong) this.#skipped.add(question.what);
+      for (const { question } of wrong) this.#trial.skipped.add(question.what);
     }
     return true;
   }

@@ -16,8 +16,10 @@ export interface Answer {
   /** Absent if no node has served the question. */
   readonly node?: number;
   readonly actual?: unknown;
-  /** No lag explains a wrong answer: every node names this one for the role. */
+  /** At most a brief lag explains a wrong answer: every serving node names this one for the role. */
   readonly isFinal?: boolean;
+  /** The question was repeated, and its node has not answered it again. */
+  readonly isUnconfirmed?: boolean;
   readonly after?: RecentExchanges;
 }
 
@@ -105,7 +107,7 @@ export class SteppingClient {
       // The rule for retries would take an error in the exchange for a passing one, although it has lasted.
       const after = error ? [] : this.#session.exchangeOf(node, request[0]);
       const actual = question.read(response);
-      const isFinal = isAgreed && !mayLag && error !== UNKNOWN_SERVER_ERROR;
+      const isFinal = isAgreed && mayLag !== true && error !== UNKNOWN_SERVER_ERROR;
       return actual === undefined ? [] : [{ client: this, question, node, actual, isFinal, after }];
     };
 
