@@ -93,8 +93,8 @@ export class EarlyFailures {
 }
 
 /**
- * Returns the keys by which a failure counts as new. Lost or unreadable records are new also under a requirement that has failed
- * in another way.
+ * Returns the keys by which a failure counts as new. Lost or unreadable records are new also under a
+ * requirement that has failed in another way.
  */
 function causesOf(result: CaseResult): string[] {
   const checks = failedChecks(result).filter((check) => result.verdict === 'fail' || showsWrongData(check));

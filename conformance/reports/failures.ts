@@ -2,8 +2,9 @@
  * The failures of a run, each with its trigger and its consequence: those of the cases, and those of the
  * emulated clients.
  *
- * Shape   one for each requirement that a result violates and each symptom, with the worst of its checks. Failures with the
- *         same `key` have one cause. Labels and reasons are only shown: nothing here reads them.
+ * Shape   one for each requirement that a result violates and each symptom, with the worst of its checks.
+ *         Failures with the same `key` have one cause. Labels and reasons are only shown: nothing here reads
+ *         them.
  */
 
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';

@@ -138,7 +138,8 @@ const followsNodeLoss = ({ trigger, consequence }: Unranked): boolean =>
 /**
  * Returns the comparator for findings. Lost records come first, then other harm to acknowledged data, missing
  * features, wrong data, crashes, other harm after the loss of a node, what breaks the most clients, and the
- * rest by severity; warnings and known failures come last. A bug in ktck puts everything else in doubt, and so precedes it.
+ * rest by severity; warnings and known failures come last. A bug in ktck puts everything else in doubt, and
+ * so precedes it.
  */
 function worstFirst(broken: readonly Feature[]): (a: Unranked, b: Unranked) => number {
   const firstTestOf = ({ cases }: Unranked): number =>

@@ -147,7 +147,9 @@ export class StateComparison {
     entry.lasting = { endNotice };
   }
 
-  /** Reports each kind's first provable answer, if its node proves its role and then answers wrongly again. */
+  /**
+   * Reports each kind's first provable answer, if its node proves its role and then answers wrongly again.
+   */
   async #retireConfirmed(wrong: readonly Answer[]): Promise<void> {
     const confirm = async (kind: StaggeredClients): Promise<Answer[]> => {
       const first = wrong.find((each) => kind.has(each.client) && isProvable(each));

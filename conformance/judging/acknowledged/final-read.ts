@@ -141,7 +141,8 @@ export class FinalRead {
 
   /**
    * After the deadline, returns a partition that has stayed without a leader, or whose leader has kept
-   * refusing Fetch although that works otherwise. The errors of an election must have lasted for `recoveryMs`.
+   * refusing Fetch although that works otherwise. The errors of an election must have lasted for
+   * `recoveryMs`.
    */
   async findUnreadable(recoveryMs: number): Promise<Unreadable | undefined> {
     const lasting = this.refusals.find(

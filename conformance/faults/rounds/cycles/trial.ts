@@ -1,4 +1,6 @@
-/** What the cycle without a fault has shown about each kind of client. It outlives a new start of the rounds. */
+/**
+ * What the cycle without a fault has shown about each kind of client. It outlives a new start of the rounds.
+ */
 import type { CycleKind } from './cycle.ts';
 
 export interface Trial {
