@@ -31,7 +31,7 @@ export function attemptOf(result: Attempt): Attempt {
 export const attemptsOf = (result: CaseResult): Attempt[] =>
   [result, ...(result.otherAttempts ?? [])].sort((a, b) => a.attempt - b.attempt);
 
-/** Whether the case has also passed. Rounds of faults that go on after a crash do not repeat its round. */
+/** Whether the case has also passed. Rounds of faults that go on with a new cluster repeat nothing. */
 export const isIntermittent = ({ verdict, otherAttempts = [] }: CaseResult): boolean =>
   verdict !== 'pass' &&
   otherAttempts.some((each) => each.verdict === 'pass' && each.firstRound === undefined);

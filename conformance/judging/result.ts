@@ -277,7 +277,7 @@ export interface CaseResult {
   /** An election or a stall during the attempt that the case had not caused. */
   readonly disturbance?: string;
   /**
-   * The round of faults, from 1, with which the attempt has gone on after a crash in the attempt before it.
+   * The round of faults, from 1, with which the attempt has gone on after a failure in the attempt before it.
    */
   readonly firstRound?: number;
   /** Why acknowledged data could not be read back. */

@@ -19,6 +19,7 @@ export class LateWaits {
   onLate: (() => void) | undefined;
   readonly #options: RunOptions;
   readonly #open = new Set<OpenWait>();
+  #isClosed = false;
 
   constructor(options: RunOptions) {
     this.#options = options;
@@ -43,13 +44,18 @@ export class LateWaits {
         const facts = subject.clock === 'real' && factsNow?.();
         const wait = { test, requirements: ids.filter(canFail), text, ...(facts && { facts }) };
         this.onLate?.();
-        if (wait.requirements.length > 0) {
+        if (wait.requirements.length > 0 && !this.#isClosed) {
           this.#open.add(wait);
           listener.late?.(wait);
         }
         return () => void this.#open.delete(wait);
       },
     };
+  }
+
+  /** Reports no further wait. A case that the end of the run has cut off may still be waiting. */
+  close(): void {
+    this.#isClosed = true;
   }
 
   /** Closes the late waits of a test whose attempt has ended. */

@@ -354,6 +354,7 @@ export class RunRecord {
    */
   close(): NotRun | undefined {
     this.laterExits.close();
+    this.lateWaits.close();
     for (const attempts of this.#attempts.values()) this.#finalizeUnfinished([...attempts.values()]);
     this.#isClosed = true;
     const decided = new Set(this.results.map(({ caseId }) => caseId));
