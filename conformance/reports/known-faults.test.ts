@@ -117,7 +117,7 @@ const anyHeader = headerOf(
 );
 
 describe.each(knownFaults)('$id', async (fault) => {
-  const { default: definition } = await import(`../suites/${fault.case}.case.ts`);
+  const [definition] = await loadCases([fault.case]);
   const observations = fault.failures.map(({ req, key, difference, actual }) => ({
     requirement: req,
     passed: false,

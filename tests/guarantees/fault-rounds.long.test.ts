@@ -115,6 +115,28 @@ test.each([
   expect((await running.finally(() => subject.stop())).results[0].verdict).toBe(verdict);
 });
 
+test.each([
+  ['any broker', undefined, ['ListOffsets'], undefined],
+  ['a release that is known for it', 'apache-kafka@4.3.1', ['ListOffsets'], 'FAULT-32'],
+  ['that release, beside another bug', 'apache-kafka@4.3.1', ['ListOffsets', 'OffsetFetch'], undefined],
+])('one latest offset that goes back on %s (%s, %j) is the known bug %s', async (_, knownAs, apis, id) => {
+  let left = 1;
+  const change = (row, { api }) => {
+    if (api === 'OffsetFetch') return { ...row, metadata: '' };
+    return row.errorCode === 0 && left-- > 0 ? { ...row, offset: 0n } : row;
+  };
+  const { failed, knownFault } = await run(
+    { ...playing({ out: 'last' }), id: 'properties/fault-rounds' },
+    (hasStopped) => ({
+      apis,
+      response: (body, sent) =>
+        hasStopped() ? withRows(body, 'topics.partitions', (row) => change(row, sent)) : body,
+    }),
+    { knownAs },
+  );
+  expect([failed.includes('GUA-022'), knownFault?.id]).toEqual([true, id]);
+});
+
 test('leaders that take writes and refuse Fetch are a late wait before the final read', async () => {
   const refuse = (row) => ({ ...row, errorCode: 56 });
   const { failed, lateWaits } = await run(playing({}, {}, {}), (hasStopped) => ({

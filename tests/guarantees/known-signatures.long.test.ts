@@ -30,6 +30,7 @@ const sameCause = {
   'ELE-035-a': 'FAULT-26',
   'ELE-036-a': 'FAULT-27',
   'GUA-064-o': 'FAULT-28',
+  'GUA-022-a': 'FAULT-32',
 };
 
 const mutants = (await loadMutants()).filter(

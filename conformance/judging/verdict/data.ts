@@ -10,7 +10,7 @@ import { hasFailed, isGone } from '../attempts.ts';
 import type { CaseResult, CheckResult, Evidence, ReadBack } from '../result.ts';
 import { caseName } from '../result.ts';
 import { withVerdict } from './changed-verdict.ts';
-import { faultBehind } from './known-faults.ts';
+import { faultBehind, withKnownFault } from './known-faults.ts';
 
 export interface DataFacts {
   /** See `Observed` in rule.ts. */
@@ -33,6 +33,8 @@ export interface DataFacts {
   readonly refusal?: { readonly message: string; readonly otherCases: number } | undefined;
   /** Its topics wait for the restart of the cluster. */
   readonly isPending: boolean;
+  /** The address whose known bugs may explain a wrong answer in the journal. */
+  readonly knownAs?: string;
 }
 
 const mark = '#acknowledged-';
@@ -108,6 +110,8 @@ export function withData(own: CaseResult, data: DataFacts | undefined): CaseResu
   };
 
   if (refusal && !isOwn) return asFailedRestart(result, refusal);
+  if (data.knownAs !== undefined && result.verdict === 'fail' && !result.whyUnread && !result.endedEarly)
+    return withKnownFault(result, data.knownAs);
   if (hasFailed(result) || result.verdict === 'kit-fault' || result.verdict === 'harness-fault')
     return result;
   if (result.whyUnread !== undefined) return asUnread(result, result.whyUnread);

@@ -7,6 +7,7 @@ import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import { requirements } from '../../../spec/requirements/index.ts';
 import { consequenceOfObservation, isAboutData } from '../../driver/checks/consequences.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
+import { addressOfKnownBugs } from '../../driver/subject/apache-release.ts';
 import type { Subject } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import type { WaitWatcher } from '../../driver/waits.ts';
@@ -273,7 +274,8 @@ export class DataAttempt {
    */
   facts(isPending: boolean): DataFacts {
     const { definition } = this.#attempted;
-    const { claims, listener } = this.#surroundings.options;
+    const { options } = this.#surroundings;
+    const { claims, listener } = options;
     const { readBack, whyUnread, isAvailable, journal, leftOut } = this.data;
     const { outcome, observations } = this.#verdict;
     const trace: Trace = { observations, counters: {} };
@@ -311,6 +313,7 @@ export class DataAttempt {
       noEffect: idle && `the ${kindOf(idle)} removed nothing: ${idle.noEffect}`,
       refusal: this.refusal,
       isPending,
+      knownAs: addressOfKnownBugs({ ...this.observed.session, subject: options.subject }),
     };
   }
 }
