@@ -37,7 +37,7 @@ export const timeIsUp = 'the --budget time ran out';
 const interrupted = 'interrupted';
 const failedFast = 'the first failure (--fail-fast)';
 /** With `--fail-fast`, the cases under way get this time to end by themselves. */
-const afterFailureMs = 1_000;
+const afterFailureMs = 250;
 
 /** Why a run was stopped by its signal. */
 export const stopReason = ({ reason }: AbortSignal): string =>
