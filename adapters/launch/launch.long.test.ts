@@ -123,6 +123,28 @@ const openWith = async (starter, more = {}) =>
     ...more,
   });
 
+test('in a hurry, a broker that is still starting is stopped too', async () => {
+  const hangs = `require('node:fs').appendFileSync('pids', process.pid + '\\n'); setInterval(() => {}, 1_000);`;
+  const argv = [
+    process.execPath,
+    '-e',
+    `if (require('node:fs').existsSync('pids')) { ${hangs} } else { ${program} }`,
+  ];
+  const hurry = new AbortController();
+  const subject = await openWith(
+    { launch: { argv, cwd: folder, readyTimeoutMs: 600_000 } },
+    { hurry: hurry.signal },
+  );
+  await perform(subject, 'cluster.stop', {});
+  const starting = subject.call('cluster.start', { config: {} }).catch(() => undefined);
+  await expect.poll(pids, { timeout: 20_000 }).toHaveLength(2);
+
+  hurry.abort();
+  await subject.stop();
+  expect(await Promise.all(pids().map(lives))).toEqual([false, false]);
+  await starting;
+});
+
 test('in a hurry, a broker that ignores SIGTERM does not get its time to stop', async () => {
   const argv = [process.execPath, '-e', `process.on('SIGTERM', () => {}); ${program}`];
   const hurry = new AbortController();

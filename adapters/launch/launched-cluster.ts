@@ -91,9 +91,12 @@ export class LaunchedCluster {
 
   /**
    * Starts all nodes at once, and waits until each names all brokers. After a failure it discards the cluster
-   * and throws.
+   * and throws. `onPlanned` gets the cluster before its first node starts.
    */
-  static async start(request: ClusterRequest): Promise<LaunchedCluster> {
+  static async start(
+    request: ClusterRequest,
+    onPlanned?: (cluster: LaunchedCluster) => void,
+  ): Promise<LaunchedCluster> {
     const { options, size, controllers, addresses } = request;
     const stated = statedAddresses(options).flatMap((each) =>
       permittedAddresses(`tcp:${each}`, { allowRemote: request.allowRemote }),
@@ -103,6 +106,7 @@ export class LaunchedCluster {
     const hasLinks = options.control.includes('partition') && (size + controllers > 1 || options.zookeeper);
     const links = hasLinks ? new Links(hasKafkaPeers(options) ? 'kafka' : 'any protocol') : undefined;
     const cluster = new LaunchedCluster(request, await planCluster(request, links), links);
+    onPlanned?.(cluster);
     try {
       await cluster.#startAll();
       return cluster;

@@ -268,6 +268,7 @@ class Clusters {
   readonly #adapterOptions: AdapterOptions;
   #sizes: readonly number[];
   #cluster: LaunchedCluster | undefined;
+  #starting: LaunchedCluster | undefined;
   /** The cluster of `startFirst` serves the first cases. */
   #isUnused = false;
 
@@ -349,10 +350,14 @@ class Clusters {
     return await this.#start(config, size, controllers);
   }
 
-  /** Stops the current cluster and removes its data. A command that fails only causes a warning. */
+  /**
+   * Stops the current cluster and removes its data. In a hurry it also stops one that is still starting, whose
+   * nodes would slow down the report. A command that fails only causes a warning.
+   */
   async stop(): Promise<void> {
-    const cluster = this.#cluster;
+    const cluster = this.#cluster ?? (this.#adapterOptions.hurry?.aborted ? this.#starting : undefined);
     this.#cluster = undefined;
+    this.#starting = undefined;
     await cluster?.discard('clean').catch((error: unknown) => {
       if (!(error instanceof Refused)) throw error;
       this.#adapterOptions.progress(`Nodes may be left running. ${error.message}`);
@@ -403,14 +408,14 @@ class Clusters {
     await this.stop();
     const { options, addresses } = this.#launch;
     const surroundings = surroundingsOfNext(this.#adapterOptions);
-    this.#cluster = await LaunchedCluster.start({
-      ...surroundings,
-      options,
-      size,
-      controllers,
-      config,
-      addresses,
-    });
+    const request = { ...surroundings, options, size, controllers, config, addresses };
+    try {
+      this.#cluster = await LaunchedCluster.start(request, (planned) => {
+        this.#starting = planned;
+      });
+    } finally {
+      this.#starting = undefined;
+    }
     return this.#cluster;
   }
 }
