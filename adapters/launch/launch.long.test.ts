@@ -145,6 +145,18 @@ test('in a hurry, a broker that is still starting is stopped too', async () => {
   await starting;
 });
 
+test('in a hurry, no broker starts after the end of the subject', async () => {
+  const hurry = new AbortController();
+  const subject = await openWith({ launch: { argv: behindShell, cwd: folder } }, { hurry: hurry.signal });
+  const starting = subject
+    .call('cluster.start', { config: {}, nodes: 1 })
+    .then(() => subject.call('cluster.start', { config: {} }));
+
+  hurry.abort();
+  await Promise.allSettled([subject.stop(), starting]);
+  expect(await Promise.all(pids().map(lives))).toEqual([false]);
+});
+
 test('in a hurry, a broker that ignores SIGTERM does not get its time to stop', async () => {
   const argv = [process.execPath, '-e', `process.on('SIGTERM', () => {}); ${program}`];
   const hurry = new AbortController();

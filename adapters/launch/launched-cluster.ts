@@ -106,8 +106,8 @@ export class LaunchedCluster {
     const hasLinks = options.control.includes('partition') && (size + controllers > 1 || options.zookeeper);
     const links = hasLinks ? new Links(hasKafkaPeers(options) ? 'kafka' : 'any protocol') : undefined;
     const cluster = new LaunchedCluster(request, await planCluster(request, links), links);
-    onPlanned?.(cluster);
     try {
+      onPlanned?.(cluster);
       await cluster.#startAll();
       return cluster;
     } catch (error) {

@@ -145,10 +145,6 @@ function subjectOn(
     },
     (node) => backingAddress(clusters.current, node),
   );
-  const stop = async (): Promise<void> => {
-    sockets.closeAll();
-    await clusters.stop();
-  };
 
   const hasPeers = hasSeveralNodes(options);
   const faults = launch.faults.filter(({ kind }) => hasPeers || boundaryFaults[kind].boundary !== 'peer');
@@ -188,7 +184,8 @@ function subjectOn(
         return nodesOf(await clusters.provide(config, nodes, controllers));
       },
       'cluster.stop': async () => {
-        await stop();
+        sockets.closeAll();
+        await clusters.stop();
         return {};
       },
     },
@@ -197,7 +194,10 @@ function subjectOn(
     exits: exitReportsOf(() => clusters.running),
     describeNodes: () =>
       [...clusters.current.members, ...clusters.current.backing.all].map((each) => each.description),
-    stop,
+    stop: async () => {
+      sockets.closeAll();
+      await clusters.close();
+    },
     ...(dependence === undefined && {
       openAnother: async () => subjectOn(clusters.another(), first, launch, adapterOptions),
     }),
@@ -269,6 +269,8 @@ class Clusters {
   #sizes: readonly number[];
   #cluster: LaunchedCluster | undefined;
   #starting: LaunchedCluster | undefined;
+  #discarding: Promise<void> | undefined;
+  #isClosed = false;
   /** The cluster of `startFirst` serves the first cases. */
   #isUnused = false;
 
@@ -350,15 +352,28 @@ class Clusters {
     return await this.#start(config, size, controllers);
   }
 
-  /**
-   * Stops the current cluster and removes its data. In a hurry it also stops one that is still starting, whose
-   * nodes would slow down the report. A command that fails only causes a warning.
-   */
+  /** Stops the current cluster and removes its data. A command that fails only causes a warning. */
   async stop(): Promise<void> {
-    const cluster = this.#cluster ?? (this.#adapterOptions.hurry?.aborted ? this.#starting : undefined);
+    const cluster = this.#cluster;
     this.#cluster = undefined;
-    this.#starting = undefined;
-    await cluster?.discard('clean').catch((error: unknown) => {
+    if (cluster)
+      this.#discarding = this.#discard(cluster).finally(() => {
+        this.#discarding = undefined;
+      });
+    await this.#discarding;
+  }
+
+  /**
+   * Stops the current cluster. In a hurry it also stops one that is starting, and lets no other start: their
+   * nodes would slow down the report and the removal of the files.
+   */
+  async close(): Promise<void> {
+    this.#isClosed = this.#adapterOptions.hurry?.aborted === true;
+    await Promise.all([this.stop(), this.#isClosed && this.#starting && this.#discard(this.#starting)]);
+  }
+
+  async #discard(cluster: LaunchedCluster): Promise<void> {
+    await cluster.discard('clean').catch((error: unknown) => {
       if (!(error instanceof Refused)) throw error;
       this.#adapterOptions.progress(`Nodes may be left running. ${error.message}`);
     });
@@ -411,6 +426,7 @@ class Clusters {
     const request = { ...surroundings, options, size, controllers, config, addresses };
     try {
       this.#cluster = await LaunchedCluster.start(request, (planned) => {
+        if (this.#isClosed) throw new SubjectUnavailable('The run has ended.');
         this.#starting = planned;
       });
     } finally {
