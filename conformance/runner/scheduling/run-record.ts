@@ -261,9 +261,10 @@ export class RunRecord {
    */
   #noteFailure(): void {
     const { failFast, subject, debugging, onHurry } = this.#options;
-    if (!failFast || this.#stoppedEarly !== undefined) return;
+    if (!failFast) return;
 
-    this.#stoppedEarly = failedFast;
+    // The failure may come while the end of the budget is already ending the run.
+    this.#stoppedEarly ??= failedFast;
     if (subject.clock !== 'real' || debugging) return;
     setTimeout(() => {
       this.#afterFailure.abort(failedFast);

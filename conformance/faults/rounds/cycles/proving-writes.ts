@@ -33,16 +33,12 @@ async function provesCoordinator(session: RoundSession, node: number, role: Coor
   if (key === undefined) return false;
 
   const { judge, partition } = session;
-  const commit = commitRequest(judge, key, offsetsOf(partition.topic, 0, 1n));
-  const response =
-    role.keyType === 'group'
-      ? session.succeed(node, commit, thresholds.stallMs)
-      : session.succeed(
-          node,
-          new TransactionalProducer(judge.client, key, {}).initRequest(),
-          thresholds.stallMs,
-        );
-  return (await response) !== undefined;
+  if (role.keyType === 'group') {
+    const commit = commitRequest(judge, key, offsetsOf(partition.topic, 0, 1n));
+    return (await session.succeed(node, commit, thresholds.stallMs)) !== undefined;
+  }
+  const newEpoch = new TransactionalProducer(judge.client, key, {}).initRequest();
+  return (await session.succeed(node, newEpoch, thresholds.stallMs)) !== undefined;
 }
 
 /** Returns another group or transactional id for which the node names itself as the coordinator. */

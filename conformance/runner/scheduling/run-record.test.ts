@@ -1,6 +1,6 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { newestRelease } from '../../../spec/protocol/releases.ts';
-import { RunRecord } from './run-record.ts';
+import { RunRecord, timeIsUp } from './run-record.ts';
 
 test('a wait that becomes late after the end of the run is not reported', () => {
   const reported = [];
@@ -17,4 +17,15 @@ test('a wait that becomes late after the end of the run is not reported', () => 
   record.close();
   noteLate({ text: 'after' });
   expect(reported).toEqual(['before']);
+});
+
+test('with --fail-fast, a failure after the end of the budget also hurries the adapter', async () => {
+  const onHurry = vi.fn();
+  const signal = AbortSignal.abort(timeIsUp);
+  const record = new RunRecord({ subject: { clock: 'real' }, failFast: true, listener: {}, signal, onHurry });
+  record.mayGoOn();
+
+  record.announce({});
+  await expect.poll(() => onHurry.mock.calls.length, { timeout: 20_000 }).toBe(1);
+  expect(record.stoppedEarly).toBe(timeIsUp);
 });
