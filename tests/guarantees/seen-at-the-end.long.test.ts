@@ -14,6 +14,9 @@ import { statementOf } from '../../conformance/reports/statement.ts';
 import { endedInTime } from '../../conformance/runner/scheduling/left-out.ts';
 import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
 import { summarise } from '../../conformance/runner/summary.ts';
+import { Brokers } from '../../conformance/testkit/cluster/brokers.ts';
+import { Partition } from '../../conformance/testkit/cluster/partition-requests.ts';
+import { commitRequest, offsetsOf } from '../../conformance/testkit/groups/commits.ts';
 import { wallClock } from '../../conformance/testkit/records/appends.ts';
 import { batch, records } from '../../conformance/testkit/records/batches.ts';
 import { errorCodes } from '../../spec/protocol/errors.ts';
@@ -54,6 +57,7 @@ async function run({
   rest,
   listener = {},
   troubleBetween,
+  staleCommitsS = 0,
 }) {
   const inner = await openSimulated(allProfiles);
   const budget = new AbortController();
@@ -68,9 +72,15 @@ async function run({
     elapsedS() >= 0 && elapsedS() < leaderlessS
       ? withRows(body, 'topics.partitions', (row) => ({ ...row, leaderId: -1, errorCode: 5 }))
       : body;
+  const withoutCommit = (body, sent) =>
+    sent.body.groupId === 'g' && elapsedS() >= 0 && elapsedS() < staleCommitsS
+      ? withRows(body, 'topics.partitions', (row) => ({ ...row, committedOffset: -1n }))
+      : body;
   const limited = withLimitations(inner, [
     { apis: ['Fetch'], response },
     { apis: ['Metadata'], response: withoutLeader },
+    // Without RequireStable, a new coordinator may answer from an old state.
+    { apis: ['OffsetFetch'], versions: { OffsetFetch: { min: 1, max: 6 } }, response: withoutCommit },
   ]);
   const call = async (operation, args) => {
     if (operation === 'node.stop') stoppedMs = Math.min(stoppedMs, inner.virtualMs());
@@ -166,6 +176,32 @@ test.each([
   const failed = result.checks.filter(({ verdict }) => verdict === 'fail');
   expect([result.verdict, failed.map(({ key }) => key)]).toEqual(['crash', keys]);
   expect(tookS).toBeLessThan(30);
+});
+
+test('a final read after a crash in the rounds does not call a late commit lost', async () => {
+  const rest = async (context) => {
+    const partition = new Partition(new Brokers(context), context.topicName());
+    const request = commitRequest(context, 'g', offsetsOf(partition.topic, 0, 1n));
+    await partition.brokers.firstUse(() => partition.brokers.findCoordinator('group', 'g'));
+    const isCommitted = ({ topics }) => topics[0].partitions[0].errorCode === 0;
+    await context.client.within(20_000, () => context.client.call(...request), isCommitted);
+    await context.cluster.restart(1, 'clean');
+    throw new CaseEnded({ kind: 'gone', how: 'crash', node: 1, exit: 'ended with code 2', message: 'x' });
+  };
+  const { result } = await run({ rest, staleCommitsS: 50 });
+  expect([result.verdict, result.checks.filter(({ verdict }) => verdict === 'fail')]).toEqual(['crash', []]);
+  expect(result.whyUnread).toMatch(/group g/);
+});
+
+test('a final read after a crash in the rounds still finds lost records', async () => {
+  const rest = async ({ cluster, topicName }, inner) => {
+    await cluster.stop(1, 'kill');
+    await inner.call('disk.remove', { node: 1, path: `${topicName()}-0` });
+    await cluster.start(1);
+    throw new CaseEnded({ kind: 'gone', how: 'crash', node: 1, exit: 'ended with code 2', message: 'x' });
+  };
+  const { report } = await run({ rest });
+  expect(headline(report).text).toMatch(/^Acknowledged records were LOST/);
 });
 
 describe('a case that is cut off keeps', () => {

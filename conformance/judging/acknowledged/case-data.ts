@@ -250,7 +250,7 @@ export class CaseData {
       return mayRecover;
     };
 
-    await read.until(deadlineMs).catch(withoutResult);
+    await read.until(deadlineMs, { isEarly: this.#isBrief }).catch(withoutResult);
     if (mayRecover && !failedFault(this.journal.calls)) {
       if (!this.#isBrief) await read.outlastElections(this.#recoveryMs).catch(withoutResult);
       const unreadable = await read.findUnreadable(this.#recoveryMs).catch(withoutResult);

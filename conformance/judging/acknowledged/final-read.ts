@@ -156,13 +156,15 @@ export class FinalRead {
 
   /**
    * Reads in passes until all data is found or shown to be lost, the deadline passes, or `afterPass` returns
-   * `false`. Even with a deadline in the past there is time for a control.
+   * `false`. Even with a deadline in the past there is time for a control. If the deadline `isEarly`, the
+   * cluster may still recover, so what is only wrong until then stays undecided.
    */
-  async until(deadlineMs: number): Promise<void> {
+  async until(deadlineMs: number, { isEarly = false } = {}): Promise<void> {
     let mayRecover = true;
     const endMs = (): number => Math.max(mayRecover ? deadlineMs : 0, this.beganMs + 2 * this.#settleMs);
 
-    await this.#repeatPasses(endMs, async (isLast) => {
+    await this.#repeatPasses(endMs, async (isLastPass) => {
+      const isLast = isLastPass && !isEarly;
       const { topics, partitions, groups } = this.open;
       for (const topic of topics) if (await this.#decideTopic(topic, isLast)) topics.delete(topic);
       for (const scope of partitions) if (await this.#decideRecords(scope, isLast)) partitions.delete(scope);
