@@ -5,7 +5,6 @@
  *         then are left out, because other cases report them.
  */
 import { endingOf } from '../../../driver/endings.ts';
-import { entryOf } from '../../../driver/map-entries.ts';
 import { thresholds } from '../../../driver/thresholds.ts';
 import type { RoundSession } from '../session.ts';
 import type { CycleKind } from './cycle.ts';
@@ -27,7 +26,9 @@ export class StaggeredClients {
 
   constructor(session: RoundSession, kind: CycleKind, trials: Trials) {
     this.kind = kind;
-    this.#trial = entryOf(trials, kind, () => ({ hasFailed: false, skipped: new Set() }));
+    // Only the first trial is kept. A later one may fail because the cluster is still recovering.
+    this.#trial = structuredClone(trials.get(kind)) ?? { hasFailed: false, skipped: new Set() };
+    if (!trials.has(kind)) trials.set(kind, this.#trial);
     this.#session = session;
 
     const first = this.#newClient(0);
@@ -48,7 +49,7 @@ export class StaggeredClients {
 
   /**
    * Tries a whole cycle, and brings the other clients to their steps. It does not wait again for what has
-   * failed in an earlier trial.
+   * failed in the first trial.
    */
   async begin(): Promise<void> {
     if (this.#trial.hasFailed) return;
