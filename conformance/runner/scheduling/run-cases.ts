@@ -231,7 +231,8 @@ export class CaseRunner {
     const { record } = this.#parts;
     const withFullWaits = { ...again(found), needsFullWaits: true };
     const canReplace = host.subject.capabilities.has('lifecycle') && spoilsCluster(found);
-    if (canReplace && this.#queueFurtherRounds({ queue }, found)) return;
+    // Other rounds would clear a transient failure without repeating it.
+    if (canReplace && !record.needsRetry(found.result) && this.#queueFurtherRounds({ queue }, found)) return;
 
     if (found.needsFullWaits && postpone) postpone(withFullWaits);
     else if (found.needsFullWaits) queue.unshift(withFullWaits);
