@@ -167,6 +167,22 @@ test.each([
   expect(check.isTransient).toBeUndefined();
 });
 
+test('a wrong description is not forgotten while heartbeats keep its member', async () => {
+  const oldGroups = new Set();
+  const rounds = Array.from({ length: 20 }, () => ({}));
+  const { failed, stopsMs } = await run(playing(...rounds), (hasStopped) => ({
+    apis: ['DescribeGroups'],
+    response(body) {
+      const [{ groupId }] = body.groups;
+      if (!hasStopped()) oldGroups.add(groupId);
+      const isWrong = hasStopped() && oldGroups.has(groupId);
+      return isWrong ? withRows(body, 'groups.members', (row) => ({ ...row, clientId: '' })) : body;
+    },
+  }));
+  expect(stopsMs.at(-1) - stopsMs[0]).toBeGreaterThan(160_000);
+  expect(failed).toEqual(['GRP-034']);
+});
+
 test('a group that has become empty must keep a valid state', async () => {
   const forget = (row) => (row.groupState === 'Stable' ? row : { ...row, groupState: '' });
   const { failed } = await run(playing({}), (hasStopped) => ({

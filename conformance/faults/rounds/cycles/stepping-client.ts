@@ -85,7 +85,10 @@ export class SteppingClient {
         .questions()
         .filter(({ what, requirement }) => !skipped.has(what) && this.#session.judge.enforces(requirement));
       for (const question of questions) answers.push(...(await this.#answersTo(question, routes)));
-      if (answers.length > 0 && answers.every(isRight)) this.#heardMs = nowMs;
+      // A wrong description does not keep a heartbeat from extending the session.
+      const isHeard = (answer: Answer): boolean =>
+        isRight(answer) || (answer.node !== undefined && answer.question.mayLag === 'briefly');
+      if (answers.length > 0 && answers.every(isHeard)) this.#heardMs = nowMs;
     });
     return answers;
   }
