@@ -22,7 +22,7 @@ import {
   otherNodeIds,
   refusedAssignments,
 } from './placement.ts';
-import { clampedSetting, ignoredSetting, refusedSetting } from './settings.ts';
+import { clampedSetting, ignoredSetting, refusedBrokerSettings, refusedSetting } from './settings.ts';
 import { wrongResponseForms, wrongResponseNamed } from './wrong-responses.ts';
 
 const release = newestRelease;
@@ -50,6 +50,7 @@ const fixed = new Map<string, Limitation>([
       response: (body) => ('finalizedFeatures' in body ? { ...body, finalizedFeatures: [] } : body),
     },
   ],
+  ['refuses-broker-settings', refusedBrokerSettings],
   ...Object.entries(placements),
   ...Object.entries(ids),
   ...Object.entries(designs),

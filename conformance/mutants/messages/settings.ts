@@ -1,4 +1,5 @@
-/** Brokers that refuse, ignore or raise a topic setting. */
+/** Brokers that refuse, ignore or raise a setting. */
+import { INVALID_CONFIG } from '../../../spec/protocol/generated/error-codes.ts';
 import { rowsOf } from '../../driver/client/destinations.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import { type Limitation, withRows } from './limitation.ts';
@@ -26,6 +27,23 @@ const inRequests = (setting: string, change: Parameters<typeof withSetting>[2]):
 
 export const refusedSetting = (setting: string): Limitation =>
   inRequests(setting, (config) => [{ ...config, name: `unsupported.${setting}` }]);
+
+const brokerResource = 4;
+
+/** No setting of a broker changes while it runs. A request that names one is refused as a whole. */
+export const refusedBrokerSettings: Limitation = {
+  apis: ['AlterConfigs', 'IncrementalAlterConfigs'],
+  answer({ body }) {
+    const resources = rowsOf(body.resources);
+    if (!resources.some(({ resourceType }) => resourceType === brokerResource)) return undefined;
+    const responses = resources.map(({ resourceType, resourceName }) => ({
+      errorCode: INVALID_CONFIG,
+      resourceType: resourceType!,
+      resourceName: resourceName!,
+    }));
+    return { responses };
+  },
+};
 
 export const ignoredSetting = (setting: string): Limitation => inRequests(setting, () => []);
 

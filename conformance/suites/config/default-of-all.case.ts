@@ -1,11 +1,11 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
+  allBrokers,
   BROKER,
   DELETE,
   described,
   errorsOf,
-  SET,
+  setBrokerConfigs,
   TOPIC,
   waitForConfig,
 } from '../../testkit/admin/configs.ts';
@@ -38,14 +38,7 @@ export default defineCase({
     };
     const before = (await described(client, TOPIC, plain, [name])).get(name)?.value;
     const limit = String(bytes.length - 1);
-    expect(
-      'CFG-022.1',
-      await errorsOf(client, [[BROKER, '', [[broker, SET, limit]]]]),
-      'error codes',
-      'error',
-    )
-      .equals([NONE])
-      .orStop();
+    await setBrokerConfigs(client, allBrokers, { [broker]: limit });
     await waitForConfig(client, 'CFG-022', [TOPIC, plain, name], limit);
     await independently(
       context,

@@ -3,6 +3,7 @@ import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
 import type { ConfigEntry } from '../../testkit/admin/configs.ts';
 import {
+  allBrokers,
   BROKER,
   type Change,
   DELETE,
@@ -10,6 +11,7 @@ import {
   errorsOf,
   requireSettings,
   SET,
+  setBrokerConfigs,
   TOPIC,
   until,
 } from '../../testkit/admin/configs.ts';
@@ -75,7 +77,7 @@ export default defineCase({
     };
 
     await inForce(topic, firstValue, firstSource);
-    await change(BROKER, '', [broker, SET, '800000']);
+    await setBrokerConfigs(client, allBrokers, { [broker]: '800000' });
     await inForce(topic, '800000', 3);
     await client.createTopic(other, { subjectDefaults: true });
     const elsewhere = await until(client, [TOPIC, other, name], (row) => row?.value === '800000');
@@ -86,7 +88,7 @@ export default defineCase({
     expect('CFG-022.2', added, 'new settings of all brokers').equals([[broker, '800000', 3]]);
     const notForAll = others.filter(([, , source]) => source !== 3);
     expect('CFG-022.2', notForAll, 'settings of all brokers that were made elsewhere').equals([]);
-    await change(BROKER, node, [broker, SET, '700000']);
+    await setBrokerConfigs(client, Number(node), { [broker]: '700000' });
     await inForce(topic, '700000', 2);
     await change(TOPIC, topic, [name, SET, '600000']);
     const entry = await inForce(topic, '600000', 1);

@@ -1,16 +1,21 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
+  allBrokers,
   BROKER,
+  type Change,
   createWithSomeSetting,
   described,
   errorsOf,
   SET,
+  setTopicConfigs,
   TOPIC,
   until,
   untilValue,
 } from '../../testkit/admin/configs.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
+
+const backoff = 'log.cleaner.backoff.ms';
 
 export default defineCase({
   id: 'config/survives',
@@ -21,23 +26,22 @@ export default defineCase({
   axes: { how: ['clean', 'kill'] },
   destructive: true,
 
-  async run({ client, cluster, expect, axis, topicName }) {
+  async run({ client, cluster, expect, axis, topicName, untestable }) {
     const topic = topicName();
     const node = cluster.nodes[0]!;
     const setting = await createWithSomeSetting(client, topic, { subjectDefaults: true });
-    const codes = await errorsOf(client, [
-      [TOPIC, topic, [[setting, SET, '8000']]],
-      [BROKER, String(node), [['log.cleaner.backoff.ms', SET, '12345']]],
-      [BROKER, '', [['log.retention.ms', SET, '7654321']]],
-    ]);
-    expect
-      .undeclared('PIPE-011', codes, 'error codes of the changes', 'error')
-      .equals([NONE, NONE, NONE])
-      .orStop();
-    const applied = (await untilValue(client, [TOPIC, topic, 'retention.ms'], '7654321')) === '7654321';
+    await setTopicConfigs({ client, untestable }, topic, { [setting]: '8000' });
+    // The requirement is about changes that have succeeded, and a subject may refuse those of brokers.
+    const accepts = async (broker: string, line: Change): Promise<boolean> =>
+      (await errorsOf(client, [[BROKER, broker, [line]]]))[0] === NONE;
+    const hasOwnValue = await accepts(String(node), [backoff, SET, '12345']);
+    const hasDefault =
+      (await accepts(allBrokers, ['log.retention.ms', SET, '7654321'])) &&
+      (await untilValue(client, [TOPIC, topic, 'retention.ms'], '7654321')) === '7654321';
+
     await cluster.restart(node, axis.how === 'kill' ? 'kill' : 'clean');
     await untilServed(client, topic);
-    if (applied) {
+    if (hasDefault) {
       const retention = await until(
         client,
         [TOPIC, topic, 'retention.ms'],
@@ -48,9 +52,8 @@ export default defineCase({
     }
     const own = await described(client, TOPIC, topic, [setting]);
     expect('CFG-015', own.get(setting)?.value, 'the setting of the topic').equals('8000');
-    const broker = (await described(client, BROKER, String(node), ['log.cleaner.backoff.ms'])).get(
-      'log.cleaner.backoff.ms',
-    );
+    if (!hasOwnValue) return;
+    const broker = (await described(client, BROKER, String(node), [backoff])).get(backoff);
     expect('CFG-015', [broker?.value, broker?.configSource], 'the setting of the broker').equals([
       '12345',
       2,

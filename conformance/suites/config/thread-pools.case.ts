@@ -3,7 +3,7 @@ import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { preparation, promised } from '../../driver/waits.ts';
-import { BROKER, type Change, errorsOf, SET } from '../../testkit/admin/configs.ts';
+import { allBrokers, BROKER, setBrokerConfigs } from '../../testkit/admin/configs.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createTopic } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
@@ -22,7 +22,7 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
-    const { client, expect, topicName, untestable } = context;
+    const { client, expect, topicName } = context;
     const brokers = new Brokers(context);
     const name = topicName();
     await createTopic(brokers, {
@@ -36,9 +36,11 @@ export default defineCase({
       await partition.deliver(partition.produceRequest(await partition.batchOf('before')));
 
     for (const count of [4, 2]) {
-      const changes = names.map((setting): Change => [setting, SET, String(count)]);
-      const [errorCode] = await errorsOf(client, [[BROKER, '', changes]]);
-      if (errorCode !== NONE) untestable('the subject refuses to change its thread counts');
+      await setBrokerConfigs(
+        client,
+        allBrokers,
+        Object.fromEntries(names.map((each) => [each, String(count)])),
+      );
       for (const node of brokers.running) {
         await untilApplied(brokers, node, String(count));
         const served = await brokers.eventually(

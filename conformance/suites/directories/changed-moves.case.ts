@@ -1,5 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { BROKER, DELETE, errorsOf, SET, waitForConfig } from '../../testkit/admin/configs.ts';
+import { BROKER, DELETE, errorsOf, setBrokerConfigs, waitForConfig } from '../../testkit/admin/configs.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import {
   anotherThan,
@@ -136,7 +136,7 @@ export default defineCase({
     });
     await expectStates(context, whole, 'after the move');
 
-    await errorsOf(client, [[BROKER, `${node}`, [[rate, SET, '1']]]]);
+    await setBrokerConfigs(client, node, { [rate]: '1' });
     await waitForConfig(client, 'CFG-017', [BROKER, `${node}`, rate], '1');
     const all = [...whole, ...(await interfere(context))];
     await cluster.restart(node, 'clean');

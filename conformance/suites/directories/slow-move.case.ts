@@ -1,6 +1,5 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { BROKER, DELETE, errorsOf, SET, waitForConfig } from '../../testkit/admin/configs.ts';
+import { BROKER, DELETE, errorsOf, setBrokerConfigs, waitForConfig } from '../../testkit/admin/configs.ts';
 import {
   anotherThan,
   describe,
@@ -35,8 +34,7 @@ export default defineCase({
     await untilInSync(client, topic, [first, second]);
     const before = valuesOf(await readUpTo(client, topic, BigInt(batches)));
     // Before release 3.9 the rate for all brokers has no effect.
-    const codes = await errorsOf(client, [[BROKER, `${first}`, [[rate, SET, '1000']]]]);
-    expect('DIR-022', codes, 'error code of setting the rate', 'error').equals([NONE]).orStop();
+    await setBrokerConfigs(client, first, { [rate]: '1000' });
     await waitForConfig(client, 'CFG-017', [BROKER, `${first}`, rate], '1000');
 
     // Requests go to the first broker, which leads or follows.

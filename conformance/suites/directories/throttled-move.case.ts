@@ -1,6 +1,5 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { BROKER, errorsOf, SET, waitForConfig } from '../../testkit/admin/configs.ts';
+import { BROKER, setBrokerConfigs, waitForConfig } from '../../testkit/admin/configs.ts';
 import { anotherThan, hasMoved, move, placeOf, threeDirectories } from '../../testkit/admin/log-dirs.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 
@@ -19,11 +18,10 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;
-    const rate = ['replica.alter.log.dirs.io.max.bytes.per.second', SET, `${bytesPerSecond}`] as const;
-    const broker = `${cluster.nodes[0]}`; // Before release 3.9 the rate for all brokers has no effect.
-    const codes = await errorsOf(client, [[BROKER, broker, [rate]]]);
-    expect('DIR-021', codes, 'error code of setting the rate', 'error').equals([NONE]).orStop();
-    await waitForConfig(client, 'CFG-017', [BROKER, broker, rate[0]], rate[2]);
+    const rate = 'replica.alter.log.dirs.io.max.bytes.per.second';
+    const broker = cluster.nodes[0]!; // Before release 3.9 the rate for all brokers has no effect.
+    await setBrokerConfigs(client, broker, { [rate]: `${bytesPerSecond}` });
+    await waitForConfig(client, 'CFG-017', [BROKER, `${broker}`, rate], `${bytesPerSecond}`);
     const topic = topicName();
     await client.createTopic(topic);
     await fill(client, topic, { batches, recordsEach: 1, valueBytes });

@@ -1,6 +1,5 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { BROKER, errorsOf, SET } from '../../testkit/admin/configs.ts';
+import { allBrokers, setBrokerConfigs } from '../../testkit/admin/configs.ts';
 import { partitionState, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
@@ -19,9 +18,8 @@ export default defineCase({
 
   async run({ client, cluster, expect, evidence, topicName, untestable }) {
     const sides = ['leader', 'follower'] as const;
-    const rates = sides.map((side) => [`${side}.replication.throttled.rate`, SET, '1'] as const);
-    const codes = await errorsOf(client, [[BROKER, '', rates]]);
-    expect('RAS-008', codes, 'error code of setting the rates', 'error').equals([NONE]).orStop();
+    const rates = Object.fromEntries(sides.map((side) => [`${side}.replication.throttled.rate`, '1']));
+    await setBrokerConfigs(client, allBrokers, rates);
     const topic = topicName();
     const configs = Object.fromEntries(sides.map((side) => [`${side}.replication.throttled.replicas`, '*']));
     const other = topicName('not-throttled');

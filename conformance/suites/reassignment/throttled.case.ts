@@ -1,7 +1,6 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
-import { BROKER, errorsOf, SET } from '../../testkit/admin/configs.ts';
+import { allBrokers, setBrokerConfigs } from '../../testkit/admin/configs.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { eventualIsr, sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { fill } from '../../testkit/records/fetches.ts';
@@ -25,9 +24,9 @@ export default defineCase({
   async run({ client, cluster, expect, axis, topicName }) {
     const [first, second] = cluster.nodes as [number, number, number];
     const { side } = axis;
-    const rate = [`${side}.replication.throttled.rate`, SET, `${bytesPerSecond}`] as const;
-    const codes = await errorsOf(client, [[BROKER, '', [rate]]]);
-    expect('RAS-007.1', codes, 'error code of setting the rate', 'error').equals([NONE]).orStop();
+    await setBrokerConfigs(client, allBrokers, {
+      [`${side}.replication.throttled.rate`]: `${bytesPerSecond}`,
+    });
     const topic = topicName();
     const throttled = {
       [`${side}.replication.throttled.replicas`]: `0:${side === 'leader' ? first : second}`,

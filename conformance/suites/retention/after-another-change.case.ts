@@ -1,6 +1,5 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { BROKER, errorsOf, SET, TOPIC, waitForConfig } from '../../testkit/admin/configs.ts';
+import { allBrokers, setBrokerConfigs, TOPIC, waitForConfig } from '../../testkit/admin/configs.ts';
 import { afterRetention, dayMs, earliest, produceAged } from '../../testkit/records/retention.ts';
 
 const limit = '2000000';
@@ -17,14 +16,12 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
-    const { client, expect, topicName, untestable } = context;
+    const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { subjectDefaults: true });
     await produceAged(context, topic, [10n * dayMs]);
 
-    const [errorCode] = await errorsOf(client, [[BROKER, '', [['message.max.bytes', SET, limit]]]]);
-    if (errorCode !== NONE)
-      untestable('the subject does not change message.max.bytes for all brokers (CFG-022)');
+    await setBrokerConfigs(client, allBrokers, { 'message.max.bytes': limit });
     await waitForConfig(client, 'CFG-022', [TOPIC, topic, 'max.message.bytes'], limit);
     await afterRetention(context);
     expect(

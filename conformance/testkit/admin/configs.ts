@@ -22,6 +22,9 @@ import { errorOfValidation } from '../records/segments.ts';
 export const TOPIC = 2;
 export const BROKER = 4;
 
+/** The name of the broker resource that holds the defaults of all brokers. */
+export const allBrokers = '';
+
 /** Operations. */
 export const SET = 0;
 export const DELETE = 1;
@@ -151,6 +154,26 @@ export async function setTopicConfigs(
     untestable(
       `the subject refuses to change ${Object.keys(configs).join(', ')}: ${errorName(errorCode) ?? errorCode}`,
     );
+}
+
+/**
+ * Sets configurations of one broker, or with `allBrokers` the defaults of all. The case is untestable if the
+ * subject refuses them.
+ */
+export async function setBrokerConfigs(
+  client: Client,
+  broker: number | typeof allBrokers,
+  configs: Readonly<Record<string, string>>,
+): Promise<void> {
+  const changes = Object.entries(configs).map(([name, value]): Change => [name, SET, value]);
+  const node = broker === allBrokers ? undefined : broker;
+  const [errorCode = UNKNOWN_SERVER_ERROR] = await errorsOf(client, [[BROKER, String(broker), changes]], {
+    node,
+  });
+  if (errorCode === NONE) return;
+
+  const settings = `${Object.keys(configs).join(' and ')} of ${node === undefined ? 'all brokers' : 'a broker'}`;
+  untestable('setting', `the subject refuses to change ${settings}: ${errorName(errorCode) ?? errorCode}`);
 }
 
 /** Ends the case as untestable unless the subject has these topic settings. */
