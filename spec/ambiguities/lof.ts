@@ -36,10 +36,10 @@ export const lofAmbiguities = [
         answer: '−3 to −7 are treated as times in the past: no error, and the first offset of the log',
       },
     ],
-    permitted: ['for releases before 3.9: either', 'from 3.9 on: UNSUPPORTED_VERSION only'],
-    rationale: `Release 2.8 has the problem that LOF-006 prevents: a client that requests the largest timestamp gets the
+    permitted: ['for releases before 3.9: yes', 'from 3.9 on: no'],
+    rationale: `Release 2.8 has the problem that LOF-022 prevents: a client that requests the largest timestamp gets the
       oldest record. The requirement therefore applies from 3.9 on.`,
-    requirements: ['LOF-006'] satisfies readonly RequirementId[],
+    requirements: ['LOF-006', 'LOF-022'] satisfies readonly RequirementId[],
   },
   {
     id: 'AMB-LOF-3',

@@ -84,8 +84,7 @@ export const lof = area('LOF', {
     title: 'Special timestamps need a minimum version',
     text: `ListOffsets SHOULD return UNSUPPORTED_VERSION (35), for that partition only, for timestamp −3 below version 7,
       −4 below version 8, −5 below version 9, and any other undefined negative timestamp.`,
-    why: `Treated as a time, such a value returns a wrong offset without an error. The Java client sends a special
-      timestamp only in a version that defines it.`,
+    why: 'This error tells the application that the broker lacks the feature. LOF-022 says what every broker has to do.',
     profile: 'protocol',
     harm: 'client',
     trigger: 'invalid',
@@ -280,5 +279,20 @@ export const lof = area('LOF', {
     seenBy: ['wire'],
     source: [`${partition}#fetchOffsetForTimestamp`],
     splitFrom: ['LOF-001', 'LOF-002'],
+  }),
+  'LOF-022': must({
+    title: 'A special timestamp of a later version gets no wrong offset',
+    text: `For timestamp −3 below version 7, −4 below version 8 and −5 below version 9, ListOffsets MUST return an error,
+      or the offset that the later version defines.`,
+    why: `The admin clients of librdkafka (−3) and franz-go (all three) send these timestamps in whichever version the
+      broker offers. If it takes them for a time, the application gets the oldest record without an error.`,
+    profile: 'protocol',
+    harm: 'data',
+    trigger: 'fault',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: [`${replicaManager}#fetchOffset`],
+    ambiguity: 'AMB-LOF-2',
+    splitFrom: ['LOF-006'],
   }),
 });

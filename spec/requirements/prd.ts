@@ -462,7 +462,8 @@ export const prd = area('PRD', {
     title: 'The Produce response contains the log start offset',
     text: `From version 5 on, the log start offset in a successful Produce response SHOULD be the one that ListOffsets
       returns for −2.`,
-    why: 'The Java producer and franz-go read this field only after an error, and librdkafka ignores it.',
+    why: `The Java producer, franz-go and kafka-python read this field only after an error. kafka-go and aiokafka pass it
+      on to the application, and librdkafka and Sarama ignore it.`,
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',

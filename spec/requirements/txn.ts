@@ -743,17 +743,30 @@ export const txn = area('TXN', {
     seenBy: ['wire'],
     source: [`${COORDINATOR}#endTxnEpochBumped`, 'KIP-890'],
   }),
-  'TXN-056': should({
-    title: 'InitProducerId counts the epochs of a transactional id from 0',
-    text: `The first epoch of a transactional id SHOULD be 0. While no transaction is open, InitProducerId SHOULD raise it
-      by 1.`,
-    why: `Producers use the epoch of the response, whatever it is. With the smallest steps a producer id lasts longest.`,
+  'TXN-056': must({
+    title: 'The first epoch of a transactional id is 0',
+    text: 'The first InitProducerId for a transactional id MUST return epoch 0.',
+    why: `At its start, the exactly-once sink of Apache Flink initialises one transactional id after the other until one
+      has epoch 0, which shows that it was never used. With another first epoch the sink never writes a record.`,
+    profile: 'protocol',
+    harm: 'client',
+    trigger: 'ordinary',
+    applies: always,
+    seenBy: ['wire'],
+    source: [`${COORDINATOR}#prepareInitProducerIdTransit`, 'KIP-98'],
+    splitFrom: ['TXN-002'],
+  }),
+  'TXN-057': should({
+    title: 'InitProducerId raises the epoch by 1',
+    text: 'While no transaction is open, InitProducerId SHOULD raise the epoch of a transactional id by 1.',
+    why: `Producers use the epoch of the response, and Flink only compares it with 0 (TXN-056). With the smallest steps
+      a producer id lasts longest.`,
     profile: 'protocol',
     harm: 'other',
     trigger: 'ordinary',
     applies: always,
     seenBy: ['wire'],
     source: [`${COORDINATOR}#prepareInitProducerIdTransit`, 'KIP-98'],
-    splitFrom: ['TXN-002', 'TXN-014'],
+    splitFrom: ['TXN-002', 'TXN-014', 'TXN-056'],
   }),
 });

@@ -59,7 +59,7 @@ test.each([
   ['retention/delete-records-internal', 'DRC-011', error('DeleteRecords', partitions, 17)(42)],
   ['legacy/checksums', 'OLD-032', error('Produce', produced, 2)(87)],
   ['offsets/end-of-an-epoch', 'OLE-008', ofUnknownEpoch('leaderEpoch')(1)],
-  ['offsets/names-by-version', 'LOF-006', error('ListOffsets', partitions, 35)(0)],
+  ['offsets/names-by-version', 'LOF-006', error('ListOffsets', partitions, 35)(42)],
 ])('a harmless difference in %s violates only %s', async (caseId, id, limitation) => {
   expect(await violatedIn(caseId, limitation)).toEqual([id]);
   expect(failsEveryBroker(id)).toBe(false);
@@ -73,6 +73,7 @@ test.each([
   ['retention/delete-records-internal', 'DRC-005', error('DeleteRecords', partitions, 17)(0)],
   ['legacy/checksums', 'OLD-005', error('Produce', produced, 2)(0)],
   ['offsets/end-of-an-epoch', 'OLE-004', ofUnknownEpoch('endOffset')(0n)],
+  ['transactions/epochs', 'TXN-056', firstEpoch(1)],
 ])('a harmful difference in %s violates %s', async (caseId, id, limitation) => {
   expect(await violatedIn(caseId, limitation)).toContain(id);
   expect(failsEveryBroker(id)).toBe(true);

@@ -15,10 +15,17 @@ const since: readonly (readonly [bigint, number])[] = [
   [-9_223_372_036_854_775_808n, Number.POSITIVE_INFINITY],
 ];
 
+/** The offsets that the special timestamps mean in a local log of two records with rising timestamps. */
+const meant: ReadonlyMap<bigint, bigint> = new Map([
+  [-3n, 1n],
+  [-4n, 0n],
+  [-5n, -1n],
+]);
+
 export default defineCase({
   id: 'offsets/names-by-version',
   why: `Treated as a time, an unsupported special timestamp would return a wrong offset without an error.`,
-  checks: ['LOF-006'],
+  checks: ['LOF-006', 'LOF-022'],
   axes: { version: { api: 'ListOffsets', from: 1 } },
   minEvidence: { refused: 3 },
 
@@ -27,7 +34,9 @@ export default defineCase({
     const topic = topicName();
     const { others } = await createWithOneLeader(context, topic, 2);
     const version = Number(axis.version);
-    await client.store(topic, 0, timed([await wallClock(client)]));
+    const now = await wallClock(client);
+    await client.store(topic, 0, timed([now]));
+    await client.store(topic, others[0]!, timed([now - 1n, now]));
     await context.eachExample(since, async ([timestamp, first]) => {
       const wanted = [
         { topic, partition: 0, timestamp: -1n },
@@ -43,6 +52,11 @@ export default defineCase({
           -1n,
         );
         evidence('refused');
+        if (meant.has(timestamp)) {
+          const isWrong = named?.errorCode === NONE && named.offset !== meant.get(timestamp);
+          const wrongOffsets = isWrong ? [named.offset] : [];
+          expect('LOF-022', wrongOffsets, `wrong offset for ${timestamp}, without an error`).equals([]);
+        }
       } else {
         expect('LOF-006', named?.errorCode, `error code of ${timestamp}`).isError('NONE');
       }

@@ -12,7 +12,7 @@ import type { Tree } from '../../wire/tree.ts';
 export default defineCase({
   id: 'transactions/epochs',
   why: 'A producer that is presumed dead may still write. Only its epoch shows that another one has taken its place.',
-  checks: ['TXN-002', 'TXN-003', 'TXN-056'],
+  checks: ['TXN-002', 'TXN-003', 'TXN-056', 'TXN-057'],
   apis: { ...transactionApis, AddOffsetsToTxn: 0 },
   axes: { version: [0, 1, 2, 3] },
   minEvidence: { fenced: 4 },
@@ -31,7 +31,7 @@ export default defineCase({
     const first = await init();
     expect('TXN-002.1', first.producerId, 'producer id', 'other').atLeast(0n);
     expect('TXN-002.1', first.producerEpoch, 'first epoch').atLeast(0);
-    expect('TXN-056.1', first.producerEpoch, 'first epoch').equals(0);
+    expect('TXN-056', first.producerEpoch, 'first epoch').equals(0);
     const old = new TransactionalProducer(client, current.transactionalId, {
       connection: current.connection,
     });
@@ -44,7 +44,7 @@ export default defineCase({
       expect('TXN-002.2', next.producerId, `producer id ${after}`, 'other').equals(first.producerId);
       // The later checks need an epoch that is older than the current one.
       expect('TXN-002.2', next.producerEpoch, `epoch ${after}`).atLeast(least).orStop();
-      expect('TXN-056.2', next.producerEpoch, `epoch ${after}`).equals(least);
+      expect('TXN-057', next.producerEpoch, `epoch ${after}`).equals(least);
       current.take(next);
     }
 

@@ -22,7 +22,7 @@ export default defineCase({
       const found = await ask(epoch);
       const raised = { errorCode: 0, producerId, producerEpoch: Math.max(epoch + 1, found.producerEpoch) };
       if (expect('TXN-014.1', found, what).equals(raised).passed)
-        expect.undeclared('TXN-056.2', found.producerEpoch, `epoch in the ${what}`).equals(epoch + 1);
+        expect.undeclared('TXN-057', found.producerEpoch, `epoch in the ${what}`).equals(epoch + 1);
       return raised;
     };
     const next = await raise(producerEpoch, 'response with the current epoch');

@@ -83,7 +83,7 @@ export const isExhausted = (epoch: number): boolean => epoch >= GREATEST_EPOCH -
 export const firstOf = (producerId: Int64, timeoutMs: number, nowMs: number): Transaction => ({
   state: 'Empty',
   producerId,
-  producerEpoch: 0,
+  producerEpoch: 0, // TXN-056
   lastProducerEpoch: NONE,
   previousProducerId: NONE,
   nextProducerId: NONE,

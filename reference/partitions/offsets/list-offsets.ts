@@ -81,7 +81,7 @@ export const offsetError = (errorCode: number): OffsetAnswer => ({ ...NOTHING, e
  * must begin in the remote tier.
  */
 export function listOffset(replicas: ReplicaManager, query: OffsetQuery): OffsetAnswer | RemoteLookup {
-  // LOF-006
+  // LOF-006, LOF-022
   if (!isKnownTimestamp(query.timestamp, query.version)) return offsetError(errorCodes.UNSUPPORTED_VERSION);
   const partition = replicas.find(query.topic, query.partition);
   if (!(partition instanceof Partition)) return offsetError(partition); // LOF-013
