@@ -20,9 +20,9 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { stringify } from 'yaml';
-import { collectLedger } from '../conformance/reports/traceability/collect.ts';
 import type { Ledger } from '../conformance/reports/traceability/model.ts';
 import { flagsOf, refuse } from '../tools/flags.ts';
+import { publishedLedger } from '../tools/products/published-ledger.ts';
 import { writeScripts, writeSearchIndex } from './builder/assets.ts';
 import { crawlSite } from './builder/crawl.ts';
 import { formerPages } from './builder/former-pages.ts';
@@ -177,7 +177,7 @@ function finishPages(
 }
 
 begin('Collecting the requirements, guides and results');
-const ledger = await collectLedger(root);
+const ledger = await publishedLedger(root);
 const pages = await sitePages(root, ledger);
 const documents = stagePages(ledger, pages);
 begin(`Reading ${pages.length} pages${hasCode ? ' and the code' : ''}`);

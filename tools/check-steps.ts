@@ -39,8 +39,8 @@ export function checkSteps(root: string, changed: Changed): Step[] {
 }
 
 function ownSteps(root: string, changed: Changed): Step[] {
-  const ledger: Promise<Ledger> = import('../conformance/reports/traceability/collect.ts').then(
-    ({ collectLedger }) => collectLedger(root),
+  const ledger: Promise<Ledger> = import('./products/published-ledger.ts').then(({ publishedLedger }) =>
+    publishedLedger(root),
   );
   return [
     {

@@ -9,7 +9,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { scenarioSchema } from '../conformance/properties/scenarios/models.ts';
 import { chapterPages } from '../conformance/reports/traceability/chapter-text.ts';
-import { collectLedger, lockPath } from '../conformance/reports/traceability/collect.ts';
+import { lockPath } from '../conformance/reports/traceability/collect.ts';
 import { renewLock } from '../conformance/reports/traceability/lock.ts';
 import type { Ledger } from '../conformance/reports/traceability/model.ts';
 import { chapterIndex } from '../conformance/reports/traceability/parts.ts';
@@ -24,6 +24,7 @@ import { buildGuidePath, featuresJson, withStageFacts } from './feature-files.ts
 import { findsFile } from './mutants/finds.ts';
 import { typeFiles } from './operations/type-files.ts';
 import { libraryExamples, libraryLineSchema, requirementsJson } from './operations-page.ts';
+import { publishedLedger } from './products/published-ledger.ts';
 import { schemaFiles } from './schemas/index.ts';
 
 export interface Generator {
@@ -37,7 +38,7 @@ export interface Generator {
 const ledger: Generator = {
   name: 'ledger',
   async generate(root, { relock, ledger: given }) {
-    const collected = given ?? (await collectLedger(root));
+    const collected = given ?? (await publishedLedger(root));
     const lock = renewLock(collected.requirements, collected.lock, relock);
     const pages = [
       ...chapterPages(collected),

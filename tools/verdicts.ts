@@ -17,14 +17,15 @@ import { digest } from '../conformance/driver/chance.ts';
 import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
 import { withKnownFault } from '../conformance/judging/verdict/known-faults.ts';
 import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
-import { collectLedger } from '../conformance/reports/traceability/collect.ts';
 import { isApacheKafka } from '../conformance/reports/traceability/matrix.ts';
 import { currentCommit } from '../conformance/reports/traceability/measured-commit.ts';
 import { isSameProduct, staleCases } from '../conformance/reports/traceability/renewed-verdicts.ts';
 import { committedResults } from './derived-pages.ts';
 import { flagsOf, refuse } from './flags.ts';
-import { caseDigests, commitVerdicts } from './products/commit-verdicts.ts';
+import { caseDigests } from './products/case-digests.ts';
+import { commitVerdicts } from './products/commit-verdicts.ts';
 import { type ExternalSubject, externalSubjects } from './products/external-subjects.ts';
+import { publishedLedger } from './products/published-ledger.ts';
 import { readVerdicts, verdictsFolder } from './products/verdict-files.ts';
 
 const help = `Measures products, and writes docs/generated/verdicts, the matrix and the page of known bugs.
@@ -122,7 +123,7 @@ function keepReport(subject: ExternalSubject, out: string): string {
 }
 
 async function writePages(): Promise<void> {
-  const ledger = await collectLedger(root);
+  const ledger = await publishedLedger(root);
   for (const { path, text } of committedResults(ledger)) writeFileSync(join(root, path), text);
   say(
     `Wrote docs/generated/matrix.md and faults.md. npm run docs builds the pages of the ${ledger.products.length} products.`,

@@ -4,11 +4,11 @@
  */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { collectLedger } from '../conformance/reports/traceability/collect.ts';
 import { productPages } from '../conformance/reports/traceability/product-page.ts';
+import { publishedLedger } from './products/published-ledger.ts';
 
 const root = join(import.meta.dirname, '..');
-const pages = productPages(await collectLedger(root));
+const pages = productPages(await publishedLedger(root));
 const products = join(root, 'docs/generated/products');
 rmSync(products, { recursive: true, force: true });
 mkdirSync(products);

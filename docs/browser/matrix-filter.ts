@@ -50,9 +50,9 @@ function filterRows(table: HTMLTableElement, columns: ReadonlySet<number>, onlyD
   for (const row of table.rows) {
     const cells = [...row.cells].slice(1);
     for (const cell of cells) cell.hidden = !columns.has(cell.cellIndex);
-    const marks = cells.filter((cell) => !cell.hidden && verdicts.includes(cell.textContent));
-    row.hidden =
-      onlyDifferences && row.rowIndex > 0 && new Set(marks.map((cell) => cell.textContent)).size < 2;
+    const shown = cells.filter((cell) => !cell.hidden);
+    const marks = verdicts.filter((mark) => shown.some((cell) => cell.textContent.startsWith(mark)));
+    row.hidden = onlyDifferences && row.rowIndex > 0 && marks.length < 2;
   }
   return [...table.rows].slice(1).filter((row) => !row.hidden).length;
 }

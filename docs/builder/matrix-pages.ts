@@ -29,7 +29,7 @@ const classes: Readonly<Record<string, string>> = {
   '·': 'unchecked',
   'not ': 'unchecked',
 };
-const markedCell = /(?<=\| )\[?(✓|✗|K(?=[ \]])|!|○|·|works|breaks|not (?=run|offered|tested))[^|]*?(?= \|)/g;
+const markedCell = /(?<=\| )\[?(✓|✗|K(?=[ \]†])|!|○|·|works|breaks|not (?=run|offered|tested))[^|]*?(?= \|)/g;
 
 /** Gives each verdict in the body of a table its class. */
 export const inColour = (text: string): string =>

@@ -2,37 +2,21 @@
  * Commits what a report says about a product. Each case gets the commit and the day of this run, and a
  * digest. Committed results of other cases stay.
  *
- * Shape   a digest covers the file of the case and the facts of its requirements. A case gets none if it did
- *         not run whole, or if its result is worth a repetition.
+ * Shape   a case gets no digest if it did not run whole, or if its result is worth a repetition.
  */
 import { join } from 'node:path';
-import type { CaseDefinition } from '../../conformance/case.ts';
-import { digest } from '../../conformance/driver/chance.ts';
 import type { CaseResult, Report, Verdict } from '../../conformance/judging/result.ts';
 import { type CaseOrigin, noDigest } from '../../conformance/reports/traceability/case-line.ts';
 import { isSameProduct, renewedVerdicts } from '../../conformance/reports/traceability/renewed-verdicts.ts';
 import { committedVerdicts } from '../../conformance/reports/traceability/verdict-file.ts';
-import { canonical } from '../../conformance/runner/canonical.ts';
 import { caseDigest } from '../../conformance/runner/case-result.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { requirements } from '../../spec/requirements/index.ts';
-import { caseCode } from '../case-sources.ts';
+import { caseDigests } from './case-digests.ts';
 import type { ExternalSubject } from './external-subjects.ts';
 import { versionsServedBy } from './served-versions.ts';
 import { readVerdicts, verdictsFolder, writeVerdicts } from './verdict-files.ts';
 
 const root = join(import.meta.dirname, '../..');
-
-/** By the id of each case. */
-export async function caseDigests(): Promise<Map<string, string>> {
-  const digestOf = ({ id, checks }: CaseDefinition): string => {
-    const facts = checks
-      .map((each) => requirements[each])
-      .map((one) => [one.level, one.profile, one.applies]);
-    return digest(canonical([facts, caseCode(id)])).slice(0, 12);
-  };
-  return new Map((await loadSuite()).map((definition) => [definition.id, digestOf(definition)]));
-}
 
 /** Another product would fail again; Apache Kafka and the reference should not. */
 function isSettled({ verdict, knownFault }: CaseResult, { mayFail }: ExternalSubject): boolean {

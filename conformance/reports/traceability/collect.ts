@@ -15,6 +15,7 @@ import type { Ambiguity, CaseEntry, Ledger, Product, VerdictEntry } from './mode
 import { productName } from './product-page.ts';
 import { reassessed } from './renewed-verdicts.ts';
 import { readChapters, readMarks } from './sources.ts';
+import { hasResult, staleResults } from './stale-results.ts';
 import { fromStored } from './stored-verdicts.ts';
 
 export const lockPath = 'spec/requirements/lock.json';
@@ -63,23 +64,31 @@ function readProducts(root: string, folder: string): Product[] {
   }));
 }
 
-const verdictsOf = ({ verdicts }: Product): VerdictEntry[] =>
+const verdictsOf = ({ verdicts, stale }: Product): VerdictEntry[] =>
   Object.entries(verdicts.requirements).map(([requirement, state]) => ({
     subject: productName(verdicts),
     requirement,
     state,
+    isStale: hasResult(state) && stale?.requirements.has(requirement) === true,
   }));
 
-/** Collects the whole ledger of the clone at `root`. */
-export async function collectLedger(root: string): Promise<Ledger> {
-  const products = readProducts(root, verdictsPath);
+/**
+ * Collects the whole ledger of the clone at `root`. Given the digests of today's cases, it also finds the
+ * stale results of each product.
+ */
+export async function collectLedger(root: string, digests?: ReadonlyMap<string, string>): Promise<Ledger> {
+  const cases = await readCases(root);
+  const products = readProducts(root, verdictsPath).map((product) => ({
+    ...product,
+    ...(digests && { stale: staleResults(product, cases, digests) }),
+  }));
   const clients = readProducts(root, clientVerdictsPath);
   const lock = existsSync(join(root, lockPath)) ? JSON.parse(readFileSync(join(root, lockPath), 'utf8')) : {};
   return {
     requirements: new Map(Object.entries(requirements)),
     chapters: readChapters(root),
     marks: readMarks(root),
-    cases: await readCases(root),
+    cases,
     vectors: JSON.parse(readFileSync(join(root, 'spec/vectors/evidence.json'), 'utf8')),
     mutants: readMutants(),
     exemptions: new Map(Object.entries(exemptions)),

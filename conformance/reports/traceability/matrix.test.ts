@@ -6,6 +6,7 @@ import { checkedState } from '../../judging/verdict/case-outcomes.ts';
 import { matrixPage } from './matrix.ts';
 import { productPages } from './product-page.ts';
 import { setupOf } from './product-setups.ts';
+import { staleResults } from './stale-results.ts';
 
 const ids = ['PRD-001', 'PRD-002', 'PRD-007'];
 const product = (name, states, more = {}) => ({
@@ -47,6 +48,33 @@ test('a requirement that a run left out is shown as not run, and does not count 
   expect(text).toContain(
     '| [✓ 1/1 <small>1 not run</small>](#records) | [not run](#records) | [✗ 1/2](#records) |',
   );
+});
+
+test.each([
+  ['is unchanged', { 'a/one': 'd1', 'a/two': 'd2' }, '✓', '✓ 2/2'],
+  ['has changed', { 'a/one': 'd1', 'a/two': 'other' }, '✓†', '✓ 2/2 <small>1†</small>'],
+  ['was removed', { 'a/one': 'd1' }, '✓†', '✓ 2/2 <small>1†</small>'],
+  ['has a new sibling', { 'a/one': 'd1', 'a/two': 'd2', 'a/new': 'd3' }, '✓†', '✓ 2/2 <small>1†</small>'],
+])('the digests decide the mark of a result whose case %s', (_, digests, mark, summary) => {
+  const measured = product(
+    'tansu',
+    { 'PRD-001': 'covered-pass', 'PRD-002': 'covered-pass' },
+    {
+      cases: {
+        'a/one': 'd1 2026-12-20 0123abcd pass=1; PRD-001',
+        'a/two': 'd2 2026-12-20 0123abcd pass=1; PRD-002',
+      },
+      clients: [{ client: 'kcat', feature: 'groups', state: 'works', case: 'a/two[client=kcat]' }],
+    },
+  );
+  const cases = Object.keys(digests).map((id) => ({ id, checks: [id === 'a/one' ? 'PRD-001' : 'PRD-002'] }));
+  const stale = staleResults(measured, cases, new Map(Object.entries(digests)));
+
+  const page = matrixPage({ ...ledger, cases, products: [{ ...measured, stale }] }).text;
+  expect(page).toMatch(/PRD-001.* \| ✓ \|$/m);
+  expect(page).toMatch(new RegExp(`PRD-002.* \\| ${mark} \\|$`, 'm'));
+  expect(page).toContain(`| [${summary}](#records) |`);
+  expect(page.includes('| ✓ 1/1† |')).toBe(digests['a/two'] !== 'd2');
 });
 
 test('a run of one case does not make the other verdicts look newer', () => {

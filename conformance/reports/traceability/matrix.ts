@@ -22,6 +22,7 @@ import {
 import { setupOf } from './product-setups.ts';
 import { cell, flowed, type Page, requirementLink } from './render.ts';
 import { runsOf } from './renewed-verdicts.ts';
+import { hasResult, staleMark } from './stale-results.ts';
 
 const symbol: Readonly<Record<string, string>> = {
   'covered-pass': '✓',
@@ -40,7 +41,8 @@ const verdictMarks = ['✗', 'K', '!', '✓'];
 export const symbolOf = (state = ''): string => symbol[state] ?? state;
 
 export const legend = `✓ met; ✗ a MUST is violated; K a [known bug](faults.md) of the release; ! a SHOULD is violated;
-? undecided, for the reason on the page of the product; ○ not testable on this product; \`·\` does not apply, or has no case for brokers; *${NOT_RUN}*: the run left it out, used a weaker form of its case, or is older than the case.`;
+? undecided, for the reason on the page of the product; ○ not testable on this product; \`·\` does not apply, or has no case for brokers; *${NOT_RUN}*: the run left it out, used a weaker form of its case, or is older than the requirement;
+${staleMark} stale: one of its cases was changed, added or removed since the run, or has to run again.`;
 
 /**
  * The matrix once had a section for each chapter. Links to it now lead to the first feature of that chapter.
@@ -80,11 +82,20 @@ function markOf(ledger: Ledger, product: Product, id: string): string {
   return applies && ledger.cases.some(({ checks }) => checks.includes(id)) ? NOT_RUN : '·';
 }
 
+const isStale = ({ verdicts, stale }: Product, id: string): boolean =>
+  hasResult(verdicts.requirements[id] ?? 'not-selected') && stale?.requirements.has(id) === true;
+
 /** The marks of a product in some features. */
 function tally(ledger: Ledger, product: Product, some: readonly Feature[]) {
-  const marks = some.flatMap((feature) => idsOf(ledger, feature).map((id) => markOf(ledger, product, id)));
+  const ids = some.flatMap((feature) => idsOf(ledger, feature));
+  const marks = ids.map((id) => markOf(ledger, product, id));
   const count = (...wanted: string[]): number => marks.filter((mark) => wanted.includes(mark)).length;
-  return { count, worst: verdictMarks.find((mark) => marks.includes(mark)), checked: count(...verdictMarks) };
+  return {
+    count,
+    worst: verdictMarks.find((mark) => marks.includes(mark)),
+    checked: count(...verdictMarks),
+    stale: ids.filter((id) => isStale(product, id)).length,
+  };
 }
 
 /** Has a version only if the matrix has several of this product. */
@@ -116,22 +127,26 @@ function tableHead(ledger: Ledger, first: string, products: readonly Product[]):
 type Address = (feature: Feature, product?: Product) => string;
 
 function overviewCell(ledger: Ledger, product: Product, feature: Feature, address: Address): string {
-  const { count, worst, checked } = tally(ledger, product, [feature]);
-  const link = (text: string): string => `[${text}](${address(feature, product)})`;
+  const { count, worst, checked, stale } = tally(ledger, product, [feature]);
   const notRun = count(NOT_RUN);
-  if (worst === undefined) return link([NOT_RUN, '?', '○'].find((mark) => count(mark) > 0) ?? '·');
-  return link(`${worst} ${count('✓')}/${checked}${notRun > 0 ? ` <small>${notRun} ${NOT_RUN}</small>` : ''}`);
+  const result = worst
+    ? `${worst} ${count('✓')}/${checked}`
+    : ([NOT_RUN, '?', '○'].find((mark) => count(mark) > 0) ?? '·');
+  const notes = [worst && notRun > 0 && `${notRun} ${NOT_RUN}`, stale > 0 && `${stale}${staleMark}`].filter(
+    Boolean,
+  );
+  return `[${result}${notes.length > 0 ? ` <small>${notes.join(', ')}</small>` : ''}](${address(feature, product)})`;
 }
 
 function runTable(ledger: Ledger): string {
   const rows = inColumnOrder(ledger).map((product) => {
-    const { count, checked } = tally(ledger, product, brokerFeatures);
+    const { count, checked, stale } = tally(ledger, product, brokerFeatures);
     const runs = runsOf(product.verdicts).map(
       ({ date, commit, cases }) => `${date}&nbsp;\`${commit}\`&nbsp;(${cases})`,
     );
     const name = `[${productName(product.verdicts)}](${productPath(product)})`;
     const others = ['✗', 'K', '!', '?', '○', NOT_RUN].map((mark) => count(mark) || '');
-    return row([name, runs.join('<br>'), `${count('✓')}&nbsp;of&nbsp;${checked}`, ...others]);
+    return row([name, runs.join('<br>'), `${count('✓')}&nbsp;of&nbsp;${checked}`, ...others, stale || '']);
   });
   const heads = [
     'met of checked',
@@ -141,6 +156,7 @@ function runTable(ledger: Ledger): string {
     'undecided',
     'not testable',
     NOT_RUN,
+    `stale (${staleMark})`,
   ];
   return [
     row(['product', 'measured (cases)', ...heads]),
@@ -185,6 +201,10 @@ function clientSummaryCell(cells: readonly ClientCell[]): string {
   return inPart === 0 ? share : `${share}<br><small>+${inPart} in part</small>`;
 }
 
+/** Returns the mark of stale results if the case of one of these cells has changed since its run. */
+const staleMarkOf = ({ stale }: Product, cells: readonly ClientCell[]): string =>
+  cells.some((each) => each.case && stale?.cases.has(each.case.split('[')[0]!)) ? staleMark : '';
+
 /** Returns a table with a row for each product, and a column for each thing that clients do. */
 function clientSummary(products: readonly Product[]): string {
   const cellsOf = ({ verdicts }: Product): readonly ClientCell[] => verdicts.clients ?? [];
@@ -193,20 +213,21 @@ function clientSummary(products: readonly Product[]): string {
     row([
       `[${productName(product.verdicts)}](${productPath(product)})`,
       setupOf(product).storage,
-      ...uses.map((use) => clientSummaryCell(cellsOf(product).filter(({ feature }) => feature === use))),
+      ...uses
+        .map((use) => cellsOf(product).filter(({ feature }) => feature === use))
+        .map((cells) => clientSummaryCell(cells) + staleMarkOf(product, cells)),
     ]),
   );
   return [row(['product', 'storage', ...uses]), `|---|---|${':-:|'.repeat(uses.length)}`, ...rows].join('\n');
 }
 
 function clientTables(ledger: Ledger): string[] {
-  const tables = inColumnOrder(ledger).flatMap(({ verdicts }) =>
-    verdicts.clients
-      ? [
-          `<details><summary>${flowed(productName(verdicts))}</summary>\n\n${clientFeatureTable(verdicts.clients)}\n\n</details>`,
-        ]
-      : [],
-  );
+  const tables = inColumnOrder(ledger).flatMap((product) => {
+    const { clients } = product.verdicts;
+    if (!clients) return [];
+    const name = flowed(productName(product.verdicts)) + staleMarkOf(product, clients);
+    return [`<details><summary>${name}</summary>\n\n${clientFeatureTable(clients)}\n\n</details>`];
+  });
   const lead =
     'The runner replays the requests of known clients against each product; see [Read a report](../guides/read-a-report.md).';
   return tables.length === 0 ? [] : ['## What works for which client', lead, ...tables];
@@ -250,7 +271,7 @@ export function matrixOverview(ledger: Ledger, address: Address): string {
     clientSummary(doubles),
     ...clientTables(ledger),
     '## Runs',
-    '`npm run verdicts -- --all` repeats these runs. Each verdict is a measurement at one commit of this project; cases and runner may have changed since. A run of some cases keeps the verdicts of the others. Compare two products only where both were checked.',
+    '`npm run verdicts -- --all` repeats these runs. Each verdict is a measurement at one commit of this project; the runner and the helpers of a case may have changed since without a mark. A run of some cases keeps the verdicts of the others. Compare two products only where both were checked.',
     runTable(ledger),
     apacheCoverage(ledger),
     '## Known bugs of Apache Kafka',
@@ -262,12 +283,13 @@ export function matrixOverview(ledger: Ledger, address: Address): string {
 export function requirementTable(ledger: Ledger, feature: Feature): string {
   const verdict = (product: Product, id: string): string => {
     const mark = markOf(ledger, product, id);
-    if (mark === '?') return `[?](${productPath(product)}#undecided)`;
+    const text = isStale(product, id) ? mark + staleMark : mark;
+    if (mark === '?') return `[${text}](${productPath(product)}#undecided)`;
     const hasEvidence =
       mark !== '✓' &&
       verdictMarks.includes(mark) &&
       product.verdicts.failures.some(({ requirement }) => requirement === id);
-    return hasEvidence ? `[${mark}](${productPath(product)}#${id})` : mark;
+    return hasEvidence ? `[${text}](${productPath(product)}#${id})` : text;
   };
   const products = inColumnOrder(ledger);
   const rows = idsOf(ledger, feature).map((id) => {

@@ -52,12 +52,22 @@ export interface VerdictEntry {
   readonly subject: string;
   readonly requirement: string;
   readonly state: string;
+  /** One of the cases of the requirement has changed since. */
+  readonly isStale: boolean;
+}
+
+/** The ids of the cases that have not run on a product in today's form, and of their requirements. */
+export interface StaleResults {
+  readonly cases: ReadonlySet<string>;
+  readonly requirements: ReadonlySet<string>;
 }
 
 /** A product with its committed verdicts; `file` is the name of their file without `.json`. */
 export interface Product {
   readonly file: string;
   readonly verdicts: CommittedVerdicts;
+  /** Absent if the ledger was collected without the digests of the cases. */
+  readonly stale?: StaleResults;
 }
 
 export interface Chapter {

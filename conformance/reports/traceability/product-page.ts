@@ -18,6 +18,7 @@ import type { Ledger, Product } from './model.ts';
 import { setupOf } from './product-setups.ts';
 import { flowed, type Page, requirementLink } from './render.ts';
 import { runsOf } from './renewed-verdicts.ts';
+import { staleMark } from './stale-results.ts';
 import type { ApiFacts, CommittedFailure } from './verdict-file.ts';
 
 /** As Markdown names a heading. */
@@ -85,14 +86,17 @@ ${profiles} [${claims.profiles.join(', ')}](../../verdicts.md#profiles). The num
 }
 
 /** The commits of the runs, and how many of today's requirements they cover. */
-function measuredText({ requirements }: Ledger, { verdicts }: Product): string {
+function measuredText({ requirements }: Ledger, { verdicts, stale }: Product): string {
   const inForce = [...requirements].filter(([, { status, profile }]) => !status && profile !== 'client');
   const known = inForce.filter(([id]) => id in verdicts.requirements).length;
   const runs = runsOf(verdicts).map(
     ({ commit, cases }) => `${commit} (${cases} ${cases === 1 ? 'case' : 'cases'})`,
   );
   const newer = known < inForce.length ? ' The others are newer, and count as not run.' : '';
-  return `Measured at commit ${runs.join(', ')}; see the [runs](../matrix.md#runs). The results cover ${known} of the ${inForce.length} requirements for brokers.${newer}`;
+  const changed = stale?.cases.size
+    ? ` Since then ${stale.cases.size} of the cases have changed or have to run again; the matrix marks their results with ${staleMark}.`
+    : '';
+  return `Measured at commit ${runs.join(', ')}; see the [runs](../matrix.md#runs). The results cover ${known} of the ${inForce.length} requirements for brokers.${newer}${changed}`;
 }
 
 /** A row for each name that has a requirement with a verdict. */

@@ -3,10 +3,12 @@
  * mutants and verdicts. These are built with the site (`npm run docs`). Pure: ledger in, files out; links are
  * relative to their file.
  */
+
 import type { Requirement } from '../../../spec/requirements/define.ts';
 import { caseIndex } from '../../runner/case-index.ts';
 import type { CaseEntry, Chapter, Ledger } from './model.ts';
 import { casesOfRequirement } from './own-cases.ts';
+import { staleMark } from './stale-results.ts';
 
 export interface Page {
   readonly path: string;
@@ -139,7 +141,9 @@ ${bullets(
 ${excused}
 ## Last verdicts
 ${bullets(
-  verdicts.map((verdict) => `${verdict.subject}: **${verdict.state}**`),
+  verdicts.map(
+    (verdict) => `${verdict.subject}: **${verdict.state}**${verdict.isStale ? ', older than a case' : ''}`,
+  ),
   'none',
 )}
 `;
@@ -160,7 +164,10 @@ function ledgerRow(
   const cases = ledger.cases.filter((one) => one.checks.includes(id));
   const mutants = ledger.mutants.filter((one) => one.requirement === id);
   const verdicts = ledger.verdicts.filter((verdict) => verdict.requirement === id);
-  const state = (subject: string) => verdicts.find((verdict) => verdict.subject === subject)?.state ?? '';
+  const state = (subject: string): string => {
+    const verdict = verdicts.find((each) => each.subject === subject);
+    return verdict ? `${verdict.state}${verdict.isStale ? staleMark : ''}` : '';
+  };
   const cells = [
     `[${id}](requirements/${id}.md)`,
     cell(requirement.title),
@@ -185,7 +192,7 @@ export function ledgerPage(ledger: Ledger): Page {
   ];
   const live = [...ledger.requirements].filter(([, requirement]) => !requirement.status);
   parts.push(
-    `${live.length} requirements, ${ledger.cases.length} cases, ${ledger.mutants.length} mutants.`,
+    `${live.length} requirements, ${ledger.cases.length} cases, ${ledger.mutants.length} mutants. ${staleMark} marks a result that is older than one of its cases.`,
     '',
   );
   for (const chapter of ledger.chapters) {
