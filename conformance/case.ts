@@ -15,6 +15,7 @@ import type { OwnRequirementId, OwnRequirements } from '../spec/requirements/own
 import type { CaseExpect } from './driver/checks/expect.ts';
 import type { Client } from './driver/client/client.ts';
 import type { RecentExchanges } from './driver/client/transcript.ts';
+import type { NoteGap } from './driver/gaps.ts';
 import type { Security } from './driver/security/security.ts';
 import { type ControlName, capabilityNamed } from './driver/subject/capability-names.ts';
 import type { Cluster } from './driver/subject/cluster.ts';
@@ -211,10 +212,9 @@ export interface CaseContext<Id = RequirementId> {
   readonly eachRequiredExample: CaseContext['eachExample'];
   /** Increases an evidence counter. */
   evidence(counter: string, amount?: number): void;
-  /**
-   * Says in the result that a part of the case did not run, as in `12 of 63 steps, for lack of time`. A case
-   * that is cut for `time` meets no requirement.
-   */
+  /** Says in the result that a part of the case did not run, why, and which requirements need that part. */
+  readonly noteGap: NoteGap;
+  /** @deprecated Use `noteGap`. With `time` the case meets no requirement, and otherwise all of them. */
   leaveOut(part: string, cause?: 'time'): void;
   /** A topic name with the run's prefix; unique per run, case and suffix. */
   topicName(suffix?: string): string;

@@ -4,6 +4,7 @@
  *
  * Shape   pure functions. The file stays as it is.
  */
+
 import {
   isCutShort,
   isViolation,
@@ -12,6 +13,7 @@ import {
 } from '../../conformance/judging/diagnosis/checks.ts';
 import type { CaseResult, CheckResult, Report } from '../../conformance/judging/result.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
+import { withGaps, withRequiredGap } from '../../conformance/judging/verdict/result-gaps.ts';
 
 /**
  * Converts a report of an earlier release. The states of the requirements follow today's rule. The verdicts
@@ -23,7 +25,8 @@ export function upgraded(report: Report): Report {
     .map((result) => (stored.has(readableResponse) ? result : withEnding(withOwnRequirement(result))))
     .map(
       (result): CaseResult => (mayLackParameters(result, report) ? { ...result, isShortened: true } : result),
-    );
+    )
+    .map(withFormerGaps);
   const requirements = assess({ ...report, cases }).requirements.filter(
     ({ id, state }) => stored.has(id) || (id === readableResponse && state === 'covered-fail'),
   );
@@ -78,4 +81,20 @@ function withEnding(result: CaseResult): CaseResult {
   return ending === undefined && hasRun && lacksEvidence
     ? { ...result, ending: { cause: 'too-little-evidence' } }
     : result;
+}
+
+/**
+ * Converts the fields that earlier releases had in place of gaps. They did not record why a part was left
+ * out, or which part the requirements of `cannotMeet` have needed.
+ */
+function withFormerGaps(result: CaseResult): CaseResult {
+  const { gaps, leftOut, cannotMeet, claimedNotExercised, reason = 'it could not be decided' } = result;
+  if (gaps !== undefined) return result;
+
+  const texts = leftOut ?? (cannotMeet ? ['the stricter variant of the case'] : []);
+  const parts = texts.map(
+    (text) => ({ cause: 'not-offered', text, requirements: cannotMeet ?? [] }) as const,
+  );
+  const partial = withGaps(result, parts);
+  return claimedNotExercised ? withRequiredGap(partial, 'not-occurred', reason) : partial;
 }

@@ -78,8 +78,10 @@ export async function play(
 /** Retires the partitions that need a complete ISR, and reports that their checks are left out. */
 function doWithoutIsr({ logs, judge }: Workload): void {
   for (const log of logs) log.isRetired ||= needsIsr(log.state);
-  judge.leaveOut(
+  judge.noteGap(
+    'not-offered',
     'the checks of failovers and followers, because Metadata does not show all replicas in sync',
+    ['GUA-009', 'GUA-064', 'ISR-004'],
   );
 }
 

@@ -123,7 +123,7 @@ export class Scene {
   /** Notes that the event of a situation has not happened. */
   miss(what: string): void {
     this.missed = what;
-    this.judge.leaveOut(what);
+    this.judge.noteGap('not-occurred', what, 'all');
   }
 
   /** Applies the fault to the nodes, and remembers how to bring them back. */

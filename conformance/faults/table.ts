@@ -133,10 +133,10 @@ export async function playCells(
  * Selects the states for the case's parameters. The first one always stays, because it shows when the cluster
  * has failed over. The short form has a drawn quarter of the others.
  */
-function wantedStates({ axis, random, leaveOut }: CaseContext, offered: readonly State[]): State[] {
+function wantedStates({ axis, random, noteGap }: CaseContext, offered: readonly State[]): State[] {
   if (axis.form !== 'short' || axis.state !== undefined)
     return offered.filter(({ name }, at) => at === 0 || name === (axis.state ?? name));
-  leaveOut('three quarters of the states, because the case was shortened');
+  noteGap('time', 'three quarters of the states, because the case was shortened', []);
   const quarter = random(4);
   return offered.filter((_, at) => at === 0 || at % 4 === quarter);
 }
@@ -149,7 +149,11 @@ function reportUnanswered({ questions: asked, answered, judge }: Scene): void {
     )
     .map(([name]) => name);
   if (names.length > 0)
-    judge.leaveOut(`these checks, because there was no response to compare: ${names.join(', ')}`);
+    judge.noteGap(
+      'not-occurred',
+      `these checks, because there was no response to compare: ${names.join(', ')}`,
+      [],
+    );
 }
 
 /**
@@ -203,7 +207,7 @@ async function dropLogsIfSlow({ judge, plain, logs }: Workload): Promise<void> {
   const { length } = logs;
   const dropped = logs.splice(Math.max(fewestLogs, Math.floor((length * longestWriteMs) / fastestMs)));
   if (dropped.length > 0)
-    judge.leaveOut(`${dropped.length} of ${length} partitions, because writes are slow`);
+    judge.noteGap('time', `${dropped.length} of ${length} partitions, because writes are slow`, []);
 }
 
 /**

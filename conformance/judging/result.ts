@@ -12,6 +12,7 @@ import type { OwnRequirements } from '../../spec/requirements/own.ts';
 import type { Difference } from '../driver/checks/difference.ts';
 import type { Consequence, Excuse } from '../driver/checks/meaning.ts';
 import type { Cause } from '../driver/endings.ts';
+import type { Gap } from '../driver/gaps.ts';
 import type { LogContradiction } from '../driver/responses/contradictions.ts';
 import type { Derivation } from '../driver/subject/apache-release.ts';
 import { type ClientFeature, clientFeatures } from '../testkit/emulated-clients/columns.ts';
@@ -237,10 +238,7 @@ export interface CaseResult {
   readonly parameterSets?: number;
   /** A parameter has limited the case to a part of its work. */
   readonly isShortened?: true;
-  /**
-   * Requirements that it cannot meet on this subject, because it ran as a fallback or had no time for all its
-   * steps.
-   */
+  /** The requirements of its `gaps`, except of those that are required. */
   readonly cannotMeet?: readonly string[];
   /**
    * How its logs have differed from what the broker had acknowledged. Failures with the same one share an
@@ -272,7 +270,9 @@ export interface CaseResult {
   readonly replaces?: Attempt;
   /** Its steps depend on the seed. */
   readonly isDrawn?: true;
-  /** The parts of the case that did not run, each with its reason. */
+  /** What the test could not do or decide. */
+  readonly gaps?: readonly Gap[];
+  /** The texts of its `gaps`, except those that are required. */
   readonly leftOut?: readonly string[];
   /** An election or a stall during the attempt that the case had not caused. */
   readonly disturbance?: string;
@@ -317,7 +317,7 @@ export interface CaseResult {
   readonly lacks?: readonly string[];
   /** The last exchange of an inconclusive case. */
   readonly exchange?: Exchange;
-  /** Set if the case could not test something that the subject claims to support. */
+  /** One of its `gaps` is required. */
   readonly claimedNotExercised?: boolean;
   /** Set if the case ran in another mode or release of the subject than the header names. */
   readonly testedAs?: { readonly address: string; readonly release: string; readonly mode: Mode };

@@ -125,7 +125,8 @@ export function formFor(definition: CaseDefinition, subject: Subject): CaseDefin
   const lack = fallback && lackOf(definition, subject);
   if (fallback === undefined || lack === undefined) return definition;
   const run: CaseDefinition['run'] = async (context) => {
-    if (fallback.run) context.leaveOut(`the stricter variant of the case: ${lack}`);
+    if (fallback.run || fallback.cannotMeet)
+      context.noteGap('not-offered', `the stricter variant of the case: ${lack}`, fallback.cannotMeet ?? []);
     await (fallback.run ?? definition.run)(context);
   };
   const form = { id, why, ...(since && { since }), ...(until && { until }), checks, ...fallback, run };

@@ -3,6 +3,7 @@
 import type { CaseFacts, CaseOutline } from '../case.ts';
 import { isOwnCase } from '../case.ts';
 import { digest } from '../driver/chance.ts';
+import type { Cause } from '../driver/endings.ts';
 import { withoutSecrets } from '../driver/security/secrets.ts';
 import { addressOfKnownBugs, type Identifiable } from '../driver/subject/apache-release.ts';
 import type { Claims } from '../judging/claims.ts';
@@ -10,6 +11,7 @@ import { type CaseResult, type CheckResult, caseName, type Evidence } from '../j
 import type { Judgement } from '../judging/verdict/attempt.ts';
 import { attributionOf } from '../judging/verdict/changed-verdict.ts';
 import { recognisedFaults } from '../judging/verdict/known-faults.ts';
+import { withGaps, withRequiredGap } from '../judging/verdict/result-gaps.ts';
 import { originalOf } from './case-needs.ts';
 import { quoted } from './command-line.ts';
 import { type AxisValues, extentOf, type Refusal } from './plan.ts';
@@ -23,7 +25,6 @@ export interface ResultParts {
   readonly evidence: readonly Evidence[];
   readonly timing: { readonly startedAt: number; readonly durationMs: number; readonly attempt: number };
   readonly counters: Readonly<Record<string, number>>;
-  readonly leftOut?: readonly string[] | undefined;
   readonly run: RunFacts;
 }
 
@@ -32,6 +33,14 @@ export interface RunFacts extends Identifiable {
   readonly seed: number;
   readonly claims: Claims;
 }
+
+/** A test that is skipped for one of these causes applies to the subject, so the run needs its result. */
+const causesOfMissedTests: readonly (Cause | undefined)[] = [
+  'evidence',
+  'too-little-evidence',
+  'throttled',
+  'subject-gone',
+];
 
 /**
  * Builds the result of one attempt from its judgement, without secrets. A failure that a known bug explains
@@ -44,14 +53,13 @@ export function caseResult({
   evidence,
   timing,
   counters,
-  leftOut = [],
   run,
 }: ResultParts): CaseResult {
-  const { verdict, checks, reason, claimedNotExercised, exchange, ending, held } = judgement;
+  const { verdict, checks, reason, exchange, ending, held, gaps = [] } = judgement;
   const faults = recognisedFaults({ caseId: definition.id, verdict, checks }, addressOfKnownBugs(run));
   const fine = verdict === 'pass' || verdict === 'inapplicable' || faults.knownFault !== undefined;
 
-  return {
+  const result: CaseResult = {
     caseId: definition.id,
     caseDigest: caseDigest(definition),
     reqs: [...new Set([...definition.checks, ...checks.map(({ req }) => req)])],
@@ -74,11 +82,12 @@ export function caseResult({
     ...(judgement.lacks && { lacks: judgement.lacks }),
     ...(ending && { ending: { ...ending, ...(ending.exit && { exit: withoutSecrets(ending.exit) }) } }),
     ...(definition.isDrawn && !isOwnCase(definition.id) && { isDrawn: true }),
-    ...(leftOut.length > 0 && { leftOut }),
     ...(exchange && { exchange }),
-    ...(claimedNotExercised ? { claimedNotExercised } : {}),
     ...faults,
   };
+  const partial = withGaps(result, gaps);
+  const wasDue = verdict === 'untestable' && causesOfMissedTests.includes(ending?.cause);
+  return wasDue ? withRequiredGap(partial, 'not-occurred', result.reason!) : partial;
 }
 
 export const checkWithoutSecrets = ({
@@ -115,7 +124,6 @@ export function refusedResult(
     checks: [],
     reason,
     ...(cause && { ending: { cause } }),
-    ...(cause === 'subject-gone' ? { claimedNotExercised: true } : {}),
   };
   const timing = { startedAt, durationMs: 0, attempt: 1 };
   return caseResult({ definition, axis, judgement, evidence: [], timing, counters: {}, run });

@@ -186,7 +186,7 @@ export class SoakSituations {
     if (requirement) this.workload!.violated.add(requirement);
     if (requirement && this.judge.enforces(requirement))
       history.note({ requirement, consequence: 'stall', message });
-    else this.judge.leaveOut(`${part}: ${message}`);
+    else this.judge.noteGap('not-occurred', `${part}: ${message}`, []);
   }
 
   async close(): Promise<void> {
@@ -226,9 +226,13 @@ export class SoakSituations {
       },
     );
     const leftOut = new Set<string>();
+    const tellOnce = (part: string): void => {
+      if (!leftOut.has(part)) tell(`left out ${part}`);
+      leftOut.add(part);
+    };
     return {
       client: client.client,
-      cluster: makeCluster(session, () => undefined),
+      cluster: makeCluster({ ...session, addGap: ({ text }) => tellOnce(text) }, () => undefined),
       config: session.config ?? {},
       check,
       advise: check,
@@ -237,10 +241,7 @@ export class SoakSituations {
       eventually: async (read, isDone) => await client.lastWithin(recoveryTimeoutMs / 4, read, isDone),
       topicName: (suffix = 'clients') => `${topic}-${this.#opened}-${suffix}`,
       recentExchanges: () => client.recentExchanges,
-      leaveOut(part) {
-        if (!leftOut.has(part)) tell(`left out ${part}`);
-        leftOut.add(part);
-      },
+      noteGap: (_cause, part) => tellOnce(part),
     };
   }
 }

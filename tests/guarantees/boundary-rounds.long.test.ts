@@ -45,7 +45,7 @@ test('each entry is drawn once before any is repeated', () => {
   const cluster = {
     nodes: [1, 2, 3],
     design: { offeredFaults, survivesWipedVoter: true },
-    hasKnownBug: () => false,
+    avoidsKnownBug: () => false,
   };
   const drawn = drawSequence({ cluster, offers: () => true }, true, chanceOf(seed, 'rounds')).flatMap(
     ({ fault }) => fault ?? [],

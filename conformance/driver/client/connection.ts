@@ -18,7 +18,7 @@ import { responsesOf } from '../responses/response-checks.ts';
 import type { Sent } from '../security/refusals.ts';
 import type { Restrictions } from '../security/restrictions.ts';
 import { keepSecret } from '../security/secrets.ts';
-import { hasKnownBug } from '../subject/known-bugs.ts';
+import { avoidsKnownBug, hasKnownBug } from '../subject/known-bugs.ts';
 import type { Operations, Subject } from '../subject/operations.ts';
 import { fromBase64, perform, toBase64 } from '../subject/perform.ts';
 import { apiNameOf } from '../subject/ranges.ts';
@@ -246,6 +246,8 @@ export class WireConnection implements Connection {
   /** Gets the reply to one request, after the write that a coordinator with FAULT-30 may need. */
   async #ask(api: string, body: Tree, ask: (request: Tree) => Promise<Reply>): Promise<Reply> {
     const write = this.#stuck?.writeBefore(api, body);
+    if (write)
+      avoidsKnownBug(this.#session, 'FAULT-30', 'the wait for a group coordinator that gets no write');
     const written = write && (await this.tryRequest(write[0], write[1], write[2] as Tree));
     if (written && written.kind !== 'answer') return written;
 

@@ -37,7 +37,12 @@ export interface Cluster {
   readonly remoteTier?: RemoteTier;
   /** Needs the capability `objects`. */
   readonly remote: RemoteObjects;
-  /** Whether the subject is a release of Apache Kafka with this known bug. Only then may a case avoid it. */
+  /**
+   * Whether the subject is a release of Apache Kafka with this known bug. Only then may a case leave out
+   * `part`, which the result then lists with the bug.
+   */
+  avoidsKnownBug(id: KnownBugId, part: string): boolean;
+  /** @deprecated Use `avoidsKnownBug`, so that the result says what was left out. */
   hasKnownBug(id: KnownBugId): boolean;
   /**
    * Stops a node. A kill with `powerLoss` also takes unsynced data. `bySignal` is true after a kill: the case

@@ -1,7 +1,9 @@
 /** Tells generators which known bugs of Apache Kafka a subject has, so that they avoid a bug only there. */
+
 import knownBugs from '../../../spec/known-faults.json' with { type: 'json' };
 import { derivationOf, type Identifiable } from './apache-release.ts';
 import { appliesTo } from './releases.ts';
+import type { Session } from './session.ts';
 
 export type KnownBugId = `FAULT-${number}`;
 
@@ -12,4 +14,22 @@ export function hasKnownBug(session: Identifiable, id: KnownBugId): boolean {
 
   const release = derivationOf(session)?.release;
   return release !== undefined && appliesTo(release, bug.since, bug.until);
+}
+
+/**
+ * Returns whether the subject has the bug. If so, the result says that `part` was left out because of it, and
+ * the test meets none of the requirements that the bug violates.
+ */
+export function avoidsKnownBug(
+  session: Identifiable & Pick<Session, 'addGap'>,
+  id: KnownBugId,
+  part: string,
+): boolean {
+  if (!hasKnownBug(session, id)) return false;
+
+  const { failures } = knownBugs.find((each) => each.id === id)!;
+  const requirements = [...new Set(failures.map(({ req }) => req))];
+  const text = `${part}, because of the known bug ${id}`;
+  session.addGap?.({ cause: 'known-bug', text, requirements, knownBug: id });
+  return true;
 }

@@ -9,7 +9,7 @@
 import { CaseEnded, type Ending, OperationFailed, untestable } from '../endings.ts';
 import type { Cluster, NodeDisk, RemoteObjects } from './cluster.ts';
 import { designOf } from './design.ts';
-import { hasKnownBug } from './known-bugs.ts';
+import { avoidsKnownBug, hasKnownBug } from './known-bugs.ts';
 import { fromBase64, perform, toBase64 } from './perform.ts';
 import { goneEnding, probe, runningNodes, type Session } from './session.ts';
 
@@ -62,6 +62,7 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
     burst: session.limits?.burst,
     ...(remoteTier && { remoteTier }),
     remote: remoteObjects(session),
+    avoidsKnownBug: (id, part) => avoidsKnownBug(session, id, part),
     hasKnownBug: (id) => hasKnownBug(session, id),
     stop,
     start,

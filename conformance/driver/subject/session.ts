@@ -14,6 +14,7 @@ import type { MissingResponses } from '../client/missing-responses.ts';
 import type { ExchangeObserver } from '../client/transcript.ts';
 import type { Deadlines } from '../deadlines.ts';
 import { type Ending, OperationFailed } from '../endings.ts';
+import type { Gap } from '../gaps.ts';
 import { thresholds } from '../thresholds.ts';
 import type { Learnt, Roles } from '../topics/preconditions.ts';
 import type { Overdue } from '../waits.ts';
@@ -44,6 +45,8 @@ export interface Session {
   readonly mayBeCutOff?: () => boolean;
   /** Only the session of a running case or soak has one. */
   readonly journal?: ExchangeObserver | undefined;
+  /** Adds a gap to the result of the running case. */
+  readonly addGap?: (gap: Gap) => void;
   /** Only the session of a running case has them. */
   readonly missing?: MissingResponses;
   /**

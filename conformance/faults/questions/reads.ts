@@ -128,9 +128,11 @@ export async function timestampLookups({
   sample,
   compare,
 }: Asked): Promise<void> {
-  const { client, hasKnownBug } = log.partition.brokers;
+  const { client, avoidsKnownBug } = log.partition.brokers;
   const hasRemoved = start > 0n || log.state.cleanup === 'compaction';
-  const mayFindNothing = hasRemoved && hasKnownBug('FAULT-8');
+  const mayFindNothing =
+    hasRemoved &&
+    avoidsKnownBug('FAULT-8', 'the lookups by time that may end in a segment without its newest record');
   const kept = new Set(records.map(({ value }) => value));
   const removed = [...new Set(log.sent.values())]
     .flatMap((sent) => sent.records)

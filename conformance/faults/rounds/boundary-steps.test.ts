@@ -13,7 +13,7 @@ async function reportOf(closedAtMs: number, leftMs: number) {
     client: { within },
     cluster: { hasStruck: async () => nowMs >= closedAtMs },
     advise: (requirement) => reported.push(requirement),
-    leaveOut: () => reported.push('left out'),
+    noteGap: () => reported.push('left out'),
   };
   const steps = new BoundarySteps({ judge }, undefined, undefined, { leftMs: () => leftMs });
   await steps.untilGivenUp([{ kind: 'silent-connections', node: 1, service: 'store' }]);

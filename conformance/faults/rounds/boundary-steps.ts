@@ -57,7 +57,7 @@ export class BoundarySteps {
     for (const fault of this.cluster.design.offeredFaults.filter((each) => each.kind === kind)) {
       const why = await this.cluster.whyUnused(fault);
       if (why === undefined) usable.push(fault);
-      else this.session.judge.leaveOut(`the ${boundaryFaults[kind].name}, because ${why}`);
+      else this.session.judge.noteGap('not-offered', `the ${boundaryFaults[kind].name}, because ${why}`, []);
     }
     return usable;
   }
@@ -180,7 +180,7 @@ export class BoundarySteps {
     const open = await session.judge.client.within(timeoutMs, stillOpen, (fault) => !fault, limits);
     if (!open) return;
     if (timeoutMs < silenceMs)
-      return session.judge.leaveOut('the end of a silent connection, for lack of time');
+      return session.judge.noteGap('time', 'the end of a silent connection, for lack of time', ['GUA-100']);
 
     const what = `a silent connection of node ${open.node} to ${open.service}`;
     session.judge.advise('GUA-100', what, `open after ${silenceMs / 1000} s`, 'closed', { after: [] });

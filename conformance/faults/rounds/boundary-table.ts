@@ -227,7 +227,9 @@ const boundaryTable = {
   'power-loss-in-burst': {
     kind: 'file-event',
     suits: (subject) =>
-      hasPeers(subject) && subject.offers('powerLoss') && !subject.cluster.hasKnownBug('FAULT-25'),
+      hasPeers(subject) &&
+      subject.offers('powerLoss') &&
+      !subject.cluster.avoidsKnownBug('FAULT-25', 'a power loss during a burst of writes'),
     losesData: true,
     async play(steps, cast) {
       const { node, choice } = cast;

@@ -124,7 +124,12 @@ const commits: ClientKind = (session, state) => {
       const hasApis = session.offers({ FindCoordinator: 3, OffsetCommit: 8, OffsetFetch: 7 });
       if (hasApis && (await canCommit(session, groups.idle)) && (await canCommit(session, groups.busy)))
         state.groups = groups;
-      else session.judge.leaveOut('commits, which the subject did not serve before the first fault');
+      else
+        session.judge.noteGap(
+          'not-offered',
+          'commits, which the subject did not serve before the first fault',
+          ['GUA-030'],
+        );
       state.coordinator = await state.groups?.busy.coordinator.find();
     },
 
@@ -160,7 +165,10 @@ const idempotentProducers: ClientKind = (session, state) => ({
       session.offers({ InitProducerId: 4 }) &&
       (await works(session, () => state.producers.addIdempotent(leader)));
     if (state.hasProducers) await state.producers.sendAgain(leader, [0]);
-    else session.judge.leaveOut('idempotent producers, which got no id before the first fault');
+    else
+      session.judge.noteGap('not-offered', 'idempotent producers, which got no id before the first fault', [
+        'GUA-011',
+      ]);
   },
 
   send(node, writes) {
@@ -187,7 +195,12 @@ const transactions: ClientKind = (session, state) => {
 
       const hasBegun = state.hasProducers && hasApis && (await works(session, () => tried.advance(leader)));
       if (hasBegun && (await tried.advance(leader))) working = tried;
-      else session.judge.leaveOut('transactions, which the subject did not complete before the first fault');
+      else
+        session.judge.noteGap(
+          'not-offered',
+          'transactions, which the subject did not complete before the first fault',
+          ['GUA-035', 'GUA-036', 'GUA-037'],
+        );
       state.hasTransactions = working !== undefined;
     },
 
@@ -198,8 +211,10 @@ const transactions: ClientKind = (session, state) => {
       if (!tried.reachesStates) return;
       if (working && session.keepsCoordinatedState && (await works(session, () => tried.abortAll()))) return;
       state.states.retireTransactional();
-      session.judge.leaveOut(
+      session.judge.noteGap(
+        'not-occurred',
         'the lookups in topics with transactions, because one of these may still be open',
+        [],
       );
     },
   };

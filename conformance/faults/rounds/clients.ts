@@ -85,7 +85,7 @@ export class Clients implements ClientState {
     };
     this.staggered = cycleTable
       .filter(({ needs, apis = {} }) => (!needs || working[needs]) && session.offers(apis))
-      .filter(({ knownBug }) => !knownBug || !judge.cluster.hasKnownBug(knownBug))
+      .filter(({ name, knownBug }) => !knownBug || !judge.cluster.avoidsKnownBug(knownBug, name))
       .map((kind) => new StaggeredClients(session, kind, this.#trials));
 
     // Groups commit offsets for two partitions.
@@ -98,7 +98,11 @@ export class Clients implements ClientState {
       (await tryCreateTopic(partition.brokers, { name, partitions, replicationFactor, optionalConfigs })) !==
       NONE
     )
-      return judge.leaveOut('the clients that take one step in each round, whose topic was not created');
+      return judge.noteGap(
+        'not-offered',
+        'the clients that take one step in each round, whose topic was not created',
+        [],
+      );
 
     session.durableTopics.push(name);
     await Promise.all(this.staggered.map((kind) => kind.begin()));

@@ -127,8 +127,10 @@ export class StateComparison {
     const emptied = this.#postponed.update(entries, this.#ofActiveKinds(remaining));
     const corrected = emptied.flatMap(({ lasting, answers }) => (lasting ? answers.slice(0, 1) : []));
     for (const { question } of this.#ofActiveKinds(corrected).filter(isServed))
-      this.#session.judge.leaveOut(
+      this.#session.judge.noteGap(
+        'not-occurred',
         `the verdict on one wrong answer about ${question.what}, which a later fault may have corrected`,
+        [],
       );
 
     const nowMs = await this.#session.nowMs();
@@ -196,10 +198,10 @@ export class StateComparison {
     const { node, client, question } = answer;
     if (node !== undefined) return !isRight(answer);
 
-    const mayStayUnserved =
-      typeof question.at === 'string' ||
-      ('key' in question.at && this.#session.judge.cluster.hasKnownBug('FAULT-30'));
-    return client.unservedRounds >= mostUnservedRounds && !mayStayUnserved;
+    if (client.unservedRounds < mostUnservedRounds || typeof question.at === 'string') return false;
+
+    const part = 'the verdict on a coordinator that has not answered for several rounds';
+    return !('key' in question.at && this.#session.judge.cluster.avoidsKnownBug('FAULT-30', part));
   }
 
   /** Reports the first of these answers for each kind of client, and retires that kind. */

@@ -60,7 +60,11 @@ export class LogStates {
     workload.rules = afterLoss();
     if (workload.endings.size === 0) return;
     workload.logs.length = 0;
-    judge.leaveOut('topics with other settings, which the subject did not serve before the first fault');
+    judge.noteGap(
+      'not-offered',
+      'topics with other settings, which the subject did not serve before the first fault',
+      [],
+    );
   }
 
   /** Takes the partitions with transactions out of the rounds. Only the final read still has them. */
@@ -104,7 +108,8 @@ export class LogStates {
     const [durable, others] = [ofRounds.filter(isDurable), ofRounds.filter((state) => !isDurable(state))];
     if (!hasFailover) return durable.map((state) => onOneBroker(state, {}));
 
-    const mayLoseSegment = offers('powerLoss') && cluster.hasKnownBug('FAULT-25');
+    const mayLoseSegment =
+      offers('powerLoss') && cluster.avoidsKnownBug('FAULT-25', 'topics with small segments');
     return [...durable, ...others].filter((state) => !(mayLoseSegment && hasSmallSegments(state)));
   }
 
@@ -126,7 +131,7 @@ export class LogStates {
 
     if (phase === 0) {
       this.#wrongWithoutFault.add(requirement);
-      judge.leaveOut(`${what}, which was not right before the first fault`);
+      judge.noteGap('not-occurred', `${what}, which was not right before the first fault`, []);
     } else if (this.#isJudging && !hasWrongData) judge.advise(named, what, actual, expected, meaning);
   };
 }

@@ -72,7 +72,7 @@ export class Producers {
     const { log } = session;
     if (this.#writtenBursts >= mostBursts || log.sent.size > mostRecords) return;
 
-    const { client, cluster, leaveOut } = session.judge;
+    const { client, cluster, noteGap } = session.judge;
     const { writes = client.clock === 'real' ? 1_280 : 64, bytes = 1_200_000 } = cluster.burst ?? {};
     const start = Number(log.end);
     const count = Math.max(writes, Math.ceil(bytes / largestBurstRecordBytes));
@@ -86,7 +86,7 @@ export class Producers {
     );
     await session.within(cluster.burst ? 120_000 : 8_000, () => writers.every((hasEnded) => hasEnded()));
     if (left > 0 && isWanted())
-      leaveOut('a part of a burst of writes, which the leader did not acknowledge in time');
+      noteGap('time', 'a part of a burst of writes, which the leader did not acknowledge in time', []);
 
     this.#writtenBursts += 1 - left / count;
     left = 0;

@@ -62,7 +62,11 @@ export class Rounds {
     if (!hasFailover) return;
 
     if (!this.progress.showsReplicas && (this.#judge.offers('wipe') || this.#judge.offers('powerLoss')))
-      this.#judge.leaveOut('wipes and power losses, because Metadata does not show three replicas in sync');
+      this.#judge.noteGap(
+        'not-offered',
+        'wipes and power losses, because Metadata does not show three replicas in sync',
+        [],
+      );
     await this.#faults.tryLinks();
   }
 
@@ -177,7 +181,11 @@ export class Rounds {
   async close(): Promise<void> {
     const { excusedExits } = this.#faults;
     if (excusedExits > 0)
-      this.#judge.leaveOut(`the verdict on exits of nodes (${excusedExits}), because a service had failed`);
+      this.#judge.noteGap(
+        'not-occurred',
+        `the verdict on exits of nodes (${excusedExits}), because a service had failed`,
+        [],
+      );
     this.progress.report();
     await this.#session.close();
   }

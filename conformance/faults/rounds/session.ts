@@ -201,9 +201,12 @@ export class RoundSession extends ConcurrentClient {
     if (api === 'Produce' && !code) this.storage.noteWrite(node);
     if (this.phase === 0) this.#usualErrors.add(`${api} ${code}`);
     if (!code || this.storage.excusesError(node) || this.#usualErrors.has(`${api} ${code}`)) return;
-    if (api === 'SyncGroup' && this.judge.cluster.hasKnownBug('FAULT-23')) return;
 
     const actual = errorName(Number(code)) ?? code;
+    const isLoading = api === 'SyncGroup' && actual === 'COORDINATOR_LOAD_IN_PROGRESS';
+    if (isLoading && this.judge.cluster.avoidsKnownBug('FAULT-23', `the verdict on ${actual} of ${api}`))
+      return;
+
     const isListed = [...listed, ...errorsOfLostState].includes(actual);
     const expected = isListed ? actual : 'an error after which clients go on';
     this.compare('GUA-094', {

@@ -49,14 +49,14 @@ export class Transactions {
   readonly #short: RoundTransactor | undefined;
 
   constructor(session: RoundSession, consumers: Consumers, states: LogStates) {
-    const { hasKnownBug } = session.judge.cluster;
+    const { avoidsKnownBug } = session.judge.cluster;
     this.#session = session;
     this.#consumers = consumers;
     this.#states = states;
-    this.#mayLoseMarker = hasKnownBug('FAULT-14');
+    this.#mayLoseMarker = avoidsKnownBug('FAULT-14', 'faults while the marker of a transaction is pending');
     this.#long = new RoundTransactor(session, 'long', 2);
     // Behind the open transaction of another producer, the last stable offset does not show a marker.
-    const mustBeAlone = hasKnownBug('FAULT-9') || this.#mayLoseMarker;
+    const mustBeAlone = avoidsKnownBug('FAULT-9', 'a second transactional producer') || this.#mayLoseMarker;
     this.#short = mustBeAlone ? undefined : new RoundTransactor(session, 'short', 5);
   }
 

@@ -106,7 +106,7 @@ async function probeCoordinators(scene: Scene): Promise<void> {
   });
   scene.coordinatorsFailOver = areServing !== undefined;
   if (!scene.coordinatorsFailOver)
-    judge.leaveOut('groups and transactions during a failover, for lack of coordinators');
+    judge.noteGap('not-occurred', 'groups and transactions during a failover, for lack of coordinators', []);
 }
 
 /**
@@ -142,6 +142,10 @@ export async function mayHold(scene: Scene): Promise<boolean> {
     scene.workload.intact.filter(({ state }) => state.replicas > 1),
   );
   if (!isLed)
-    scene.judge.leaveOut('the checks on the new leaders, because the cluster waited for the former ones');
+    scene.judge.noteGap(
+      'not-occurred',
+      'the checks on the new leaders, because the cluster waited for the former ones',
+      ['GUA-013', 'ELE-033'],
+    );
   return isLed;
 }

@@ -59,7 +59,11 @@ function cutMsOf({ judge }: Scene, lagMs: number | undefined, failoverMs: number
     ? lagsUntilShrunk * lagMs
     : Math.max(shortestCutMs, failoversUntilExpired * failoverMs);
   if (wantedMs > longestCutMs)
-    judge.leaveOut(`the timers of a leader that expire more than ${longestCutMs / 1000} s after a cut`);
+    judge.noteGap(
+      'time',
+      `the timers of a leader that expire more than ${longestCutMs / 1000} s after a cut`,
+      [],
+    );
   return Math.min(wantedMs, longestCutMs) + reactionMs;
 }
 

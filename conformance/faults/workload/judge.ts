@@ -29,7 +29,7 @@ export interface Judge
   extends Checks,
     Pick<
       CaseContext,
-      'client' | 'cluster' | 'config' | 'topicName' | 'offers' | 'enforces' | 'leaveOut' | 'recentExchanges'
+      'client' | 'cluster' | 'config' | 'topicName' | 'offers' | 'enforces' | 'noteGap' | 'recentExchanges'
     > {
   /** Reads until `isDone` accepts the value, and returns the last one for a check. */
   eventually<Value>(read: () => Promise<Value>, isDone: (value: Value) => boolean): Promise<Value>;

@@ -46,7 +46,9 @@ export async function advance(workload: Workload, logs: Logs, withCoordinators: 
   const before = new Map(logs.map((log) => [log, log.end]));
   if (withCoordinators) {
     await endTransactions(workload, 'abort');
-    if (!workload.judge.cluster.hasKnownBug('FAULT-9')) {
+    if (
+      !workload.judge.cluster.avoidsKnownBug('FAULT-9', 'two aborted transactions of one producer in a row')
+    ) {
       // A replica that catches up gets two aborts of one producer, and then a transaction of another.
       await openTransactions(workload, 1);
       await endTransactions(workload, 'abort');
@@ -117,8 +119,14 @@ export async function deleteRecords(
     if (!writer.open && writer.lastOffsetIn(log) !== undefined) writer.dropEpoch();
 
   const lastBatches = [...idempotent, ...transactional].flatMap((one) => one.lastOffsetIn(log) ?? []);
-  const mayPassDivergence = percent === 100 || !workload.judge.cluster.hasKnownBug('FAULT-12');
-  const common = log.divergesAt === undefined || mayPassDivergence ? stable : log.divergesAt - 1n;
+  const mayPassDivergence =
+    percent === 100 ||
+    log.divergesAt === undefined ||
+    !workload.judge.cluster.avoidsKnownBug(
+      'FAULT-12',
+      'a deletion of records past the point where replicas diverge',
+    );
+  const common = mayPassDivergence ? stable : log.divergesAt! - 1n;
   const limit = [stable, common, log.end, workload.stableFrom(log) ?? stable, ...lastBatches].reduce(lower);
   const first = lower(from, limit);
   let offset = first + ((limit - first) * BigInt(percent)) / 100n;

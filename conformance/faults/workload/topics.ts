@@ -63,7 +63,7 @@ export class Topics {
    * refused.
    */
   async create(states: readonly State[], shapeOf: (state: State) => TopicShape): Promise<StateTopic[]> {
-    const { topicName, enforces, leaveOut } = this.#judge;
+    const { topicName, enforces, noteGap } = this.#judge;
     const made: State[] = [];
     for (const state of states.filter((each) => !needsIsr(each) || enforces('ELE-033'))) {
       const refusal = await this.#tryCreate(state, shapeOf(state)).catch((error: unknown) => {
@@ -71,7 +71,7 @@ export class Topics {
         return 'its topic is refused';
       });
       if (refusal === undefined) made.push(state);
-      else leaveOut(`the state ${state.name}, because ${refusal}`);
+      else noteGap('not-offered', `the state ${state.name}, because ${refusal}`, []);
     }
 
     const topics: StateTopic[] = [];
@@ -84,7 +84,12 @@ export class Topics {
       );
       const hasFactor = partitions[0]!.replicas.length === shapeOf(state).replicationFactor;
       if (hasFactor || state.replicas === states[0]!.replicas) topics.push({ state, name, partitions });
-      else leaveOut(`the state ${state.name}, because its topic gets another number of replicas`);
+      else
+        noteGap(
+          'not-offered',
+          `the state ${state.name}, because its topic gets another number of replicas`,
+          [],
+        );
     }
     return topics;
   }
@@ -99,7 +104,9 @@ export class Topics {
       ...usualConfigs,
       ...minimum,
       ...state.configs,
-      ...(state.unlessBug && !this.#judge.cluster.hasKnownBug(state.unlessBug.id) && state.unlessBug.configs),
+      ...(state.unlessBug &&
+        !this.#judge.cluster.avoidsKnownBug(state.unlessBug.id, `some settings of the state ${state.name}`) &&
+        state.unlessBug.configs),
       ...state.requiredConfigs,
     });
     for (const [key, value] of wanted.filter((entry) => !this.#isAccepted.has(entry.join('=')))) {

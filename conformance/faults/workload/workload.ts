@@ -96,9 +96,10 @@ export class Workload {
       this.transactional.push(new TransactionalWriter(brokers, judge.check, id, () => this.logs[0]!.rules));
 
     if (this.idempotent.length === 0)
-      judge.leaveOut('idempotent producers, which the subject does not serve');
-    if (isWanted && !ofTransactions) judge.leaveOut('transactions, which the subject does not serve');
-    if (!ofGroup) judge.leaveOut('groups, which the subject does not serve');
+      judge.noteGap('not-offered', 'idempotent producers, which the subject does not serve', []);
+    if (isWanted && !ofTransactions)
+      judge.noteGap('not-offered', 'transactions, which the subject does not serve', []);
+    if (!ofGroup) judge.noteGap('not-offered', 'groups, which the subject does not serve', []);
   }
 
   /**
@@ -192,7 +193,11 @@ export class Workload {
     for (const log of this.logs) log.isRetired ||= log.state !== this.logs[0]!.state;
     this.idempotent.length = 0;
     this.transactional.length = 0;
-    this.judge.leaveOut('all states but the first, because the clients stalled before the fault');
+    this.judge.noteGap(
+      'not-occurred',
+      'all states but the first, because the clients stalled before the fault',
+      [],
+    );
   }
 
   /**

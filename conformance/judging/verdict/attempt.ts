@@ -13,6 +13,7 @@ import { type RequirementId, requirements } from '../../../spec/requirements/ind
 import type { CaseFacts } from '../../case.ts';
 import type { RecentExchanges } from '../../driver/client/transcript.ts';
 import type { Ending, UntestableCause } from '../../driver/endings.ts';
+import type { Gap } from '../../driver/gaps.ts';
 import type { Awaited } from '../../driver/waits.ts';
 import { type Claims, isEnforced } from '../claims.ts';
 import { checksOf, heldNames, showsWrongData, triggerIn } from '../diagnosis/checks.ts';
@@ -23,10 +24,9 @@ import type { CaseResult, CheckResult, Verdict } from '../result.ts';
 /** The observations of one run of a case, and how it ended. */
 export interface Trace extends Observations {
   readonly counters: Readonly<Record<string, number>>;
-  readonly extent?: Pick<CaseResult, 'parameterSets' | 'isShortened' | 'cannotMeet'>;
+  readonly extent?: Pick<CaseResult, 'parameterSets' | 'isShortened'>;
   readonly contradictions?: CaseResult['contradictions'];
-  /** The parts of the case that did not run. */
-  readonly leftOut?: readonly string[];
+  readonly gaps?: readonly Gap[];
   /** Declared requirements that the case could not check on this subject. */
   readonly unchecked?: readonly RequirementId[];
   /** The awaited states that came. */
@@ -40,8 +40,8 @@ export interface Trace extends Observations {
 }
 
 /** The verdict with its checks and reason. */
-export type Judgement = Pick<Trace, 'extent' | 'contradictions'> &
-  Pick<CaseResult, 'verdict' | 'checks' | 'held' | 'reason' | 'lacks' | 'claimedNotExercised'> &
+export type Judgement = Pick<Trace, 'extent' | 'contradictions' | 'gaps'> &
+  Pick<CaseResult, 'verdict' | 'checks' | 'held' | 'reason' | 'lacks'> &
   Pick<CaseResult, 'endedEarly' | 'ending' | 'exchange'>;
 
 /** Decides the verdict of one run of a case. */
@@ -51,11 +51,11 @@ export function judge(definition: CaseFacts, trace: Trace, claims: Claims): Judg
   const checked = { ...trace, definition, ending, enforces };
   const checks = checksOf(checked);
 
-  const { extent, contradictions } = trace;
-  const decided = { ...verdictOf(checked, checks), checks, ...(extent && { extent }), contradictions };
+  const { extent, contradictions, gaps = [] } = trace;
+  const decided = { ...verdictOf(checked, checks), checks, ...(extent && { extent }), contradictions, gaps };
   const hasNoVerdict = decided.verdict === 'untestable' || decided.verdict === 'inconclusive';
   if (hasNoVerdict && trace.unsettledError) decided.ending &&= { ...decided.ending, isTransient: true };
-  if (decided.verdict === 'pass' && !trace.leftOut?.length) return decided;
+  if (decided.verdict === 'pass' && gaps.length === 0) return decided;
 
   const hasEnded = ['fail', 'warn'].includes(decided.verdict) && (ending ?? trace.fault) !== undefined;
   const judgement: Judgement = { ...decided, ...(hasEnded && { endedEarly: true }) };
@@ -125,12 +125,11 @@ function enforcedEnding(
 const reasonOf = (ending: Ending | undefined): Pick<Judgement, 'reason' | 'ending'> =>
   ending?.kind === 'unexpected' ? { reason: ending.message, ending: { cause: ending.diagnosis } } : {};
 
-/** Builds the verdict `untestable`, marked as `claimedNotExercised` if the cause leaves a claim untested. */
-function untestable(cause: UntestableCause, reason: string): Omit<Judgement, 'checks'> {
-  const isClaimed = ['evidence', 'too-little-evidence', 'throttled', 'subject-gone'].includes(cause);
-  const claim = isClaimed && { claimedNotExercised: true };
-  return { verdict: 'untestable', reason, ending: { cause }, ...claim };
-}
+const untestable = (cause: UntestableCause, reason: string): Omit<Judgement, 'checks'> => ({
+  verdict: 'untestable',
+  reason,
+  ending: { cause },
+});
 
 /** Maps an early ending to its verdict. For a crash or a hang it also names the likely trigger. */
 function verdictOfEnding(

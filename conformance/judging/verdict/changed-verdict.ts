@@ -3,6 +3,7 @@
 import type { Cause } from '../../driver/endings.ts';
 import { failedChecks } from '../attempts.ts';
 import type { Attribution, CaseResult, CheckResult, Verdict } from '../result.ts';
+import { withoutRequiredGaps } from './result-gaps.ts';
 
 /**
  * Returns the party that is responsible for a verdict: the kit, the adapter, the environment or the subject.
@@ -15,10 +16,10 @@ export function attributionOf(verdict: Verdict): Attribution {
 
 /**
  * Copies the result with another verdict and the fields of `more`. Attribution and expectation follow the
- * verdict; the known bugs and `claimedNotExercised` are dropped.
+ * verdict; the known bugs and the required gaps are dropped.
  */
 export function withVerdict(result: CaseResult, verdict: Verdict, more: Partial<CaseResult>): CaseResult {
-  const { knownFault: _fault, shownFaults: _shown, claimedNotExercised: _claimed, ...rest } = result;
+  const { knownFault: _fault, shownFaults: _shown, ...rest } = withoutRequiredGaps(result);
   const expectation = verdict === 'pass' ? 'expected' : 'unexpected';
   return { ...rest, ...more, verdict, attribution: attributionOf(verdict), expectation };
 }

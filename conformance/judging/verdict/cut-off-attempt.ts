@@ -4,9 +4,11 @@
  * Shape   pure functions. The attempt keeps its violations and the rounds of faults that it has played. It
  *         meets no requirement, and has no result if it has neither of these.
  */
+
 import type { CaseResult } from '../result.ts';
 import type { Trace } from './attempt.ts';
 import { withVerdict } from './changed-verdict.ts';
+import { withGaps } from './result-gaps.ts';
 
 export interface CutOffFacts {
   /** What the case or its final read was waiting for, as a noun phrase. */
@@ -37,7 +39,7 @@ export function hasSeenAnything(trace: Trace): boolean {
  * no requirement; without them, or if a round was late, it is inconclusive.
  */
 export function resultAtCutOff(result: CaseResult, { awaited, isLate }: CutOffFacts): CaseResult {
-  const { verdict, checks, reqs, vacuity, leftOut = [] } = result;
+  const { verdict, checks, reqs, vacuity } = result;
   const { ending, reason: _reason, exchange: _exchange, ...unended } = result;
   const isUnremarkable = ['pass', 'warn', 'inapplicable', 'untestable'].includes(verdict);
   if (verdict === 'fail' && result.endedEarly && !result.isDrawn) return { ...result, isCutOff: true };
@@ -52,9 +54,7 @@ export function resultAtCutOff(result: CaseResult, { awaited, isLate }: CutOffFa
     return withVerdict(result, 'inconclusive', { ending: { cause: 'dismissed' }, reason });
   if (rounds && isLate)
     return withVerdict(result, 'inconclusive', { ending: { cause: 'time-limit' }, reason });
-  return withVerdict(unended, hasWarning ? 'warn' : 'pass', {
-    endedEarly: true,
-    cannotMeet: reqs,
-    leftOut: [...leftOut, `the rest of the case, because ${reason}`],
-  });
+  const played = withVerdict(unended, hasWarning ? 'warn' : 'pass', { endedEarly: true });
+  const text = `the rest of the case, because ${reason}`;
+  return withGaps(played, [{ cause: 'time', text, requirements: reqs }]);
 }

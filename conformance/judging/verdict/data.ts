@@ -3,14 +3,17 @@
  *
  * Shape   pure functions.
  */
+
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { type CaseDefinition, type CaseFacts, isOwnCase } from '../../case.ts';
+import type { Gap } from '../../driver/gaps.ts';
 import { withoutSecrets } from '../../driver/security/secrets.ts';
 import { hasFailed, isGone } from '../attempts.ts';
 import type { CaseResult, CheckResult, Evidence, ReadBack } from '../result.ts';
 import { caseName } from '../result.ts';
 import { withVerdict } from './changed-verdict.ts';
 import { faultBehind, withKnownFault } from './known-faults.ts';
+import { withGaps } from './result-gaps.ts';
 
 export interface DataFacts {
   /** See `Observed` in rule.ts. */
@@ -23,8 +26,8 @@ export interface DataFacts {
   readonly readBack: ReadBack | undefined;
   /** The kinds of faults that the runner has performed since the attempt began. */
   readonly faults?: readonly string[];
-  /** The parts of the check that were not done, each with its reason. */
-  readonly leftOut: readonly string[];
+  /** The parts of the check that were not done. */
+  readonly gaps: readonly Gap[];
   /** Why the last read has left data undecided. */
   readonly whyUnread: string | undefined;
   /** Why no fault of a kind that the case has asked for could remove data. */
@@ -85,12 +88,15 @@ export function withData(own: CaseResult, data: DataFacts | undefined): CaseResu
 
   // A user's own case may lose data on purpose.
   const isOwn = isOwnCase(own.caseId);
-  const leftOut = [
-    ...(own.leftOut ?? []),
-    ...data.leftOut,
-    ...(isPending ? ['the restart with its data, because the run ended before it'] : []),
-    ...(isOwn && whyUnread ? [`the final read: ${whyUnread}`] : []),
-  ];
+  const gaps = [...data.gaps];
+  if (isPending)
+    gaps.push({
+      cause: 'time',
+      text: 'the restart with its data, because the run ended before it',
+      requirements: [],
+    });
+  if (isOwn && whyUnread)
+    gaps.push({ cause: 'not-occurred', text: `the final read: ${whyUnread}`, requirements: [] });
 
   // The later output of a node contains the earlier one.
   const earlier = own.evidence.filter(
@@ -98,7 +104,7 @@ export function withData(own: CaseResult, data: DataFacts | undefined): CaseResu
   );
   const result = {
     ...withDataChecks(
-      data.hasAllRecords ? { ...own, checks: own.checks.map(asWrongOffset) } : own,
+      withGaps(data.hasAllRecords ? { ...own, checks: own.checks.map(asWrongOffset) } : own, gaps),
       data.checks,
       data.held,
     ),
@@ -106,7 +112,6 @@ export function withData(own: CaseResult, data: DataFacts | undefined): CaseResu
     ...(readBack && { readBack }),
     ...(faults && { faults }),
     ...(whyUnread && !isOwn && { whyUnread }),
-    ...(leftOut.length > 0 && { leftOut }),
   };
 
   if (refusal && !isOwn) return asFailedRestart(result, refusal);

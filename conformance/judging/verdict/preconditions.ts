@@ -71,7 +71,11 @@ export function withUnmetPrecondition(trace: Trace, unmet: UnmetPrecondition): T
   );
 
   if (leftOut && !ending && !fault && observations.some((each) => !each.excusedBy))
-    return { ...trace, observations, leftOut: [...(trace.leftOut ?? []), leftOut] };
+    return {
+      ...trace,
+      observations,
+      gaps: [...(trace.gaps ?? []), { cause: 'not-offered', text: leftOut, requirements: [] }],
+    };
 
   const ended = { ...facts, observations, earlierEndings, ending: unmet.ending };
   if (ending?.kind === 'gone' || fault?.of === 'harness')

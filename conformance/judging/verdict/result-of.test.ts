@@ -24,7 +24,7 @@ const log = (actual) =>
   checked((check) => check('LOG-012', actual, 'x', 'log').equals(['a', 'b']), from('Fetch'));
 const offset = (actual, api) => checked((check) => check('FET-009', actual).equals(2n), from(api));
 
-const data = (more) => ({ isLogChecked: true, checks: [], evidence: [], leftOut: [], ...more });
+const data = (more) => ({ isLogChecked: true, checks: [], evidence: [], gaps: [], ...more });
 const observations = {
   nothing: { data: data() },
   'a shared fault': { data: data(), hasSharedFault: true },

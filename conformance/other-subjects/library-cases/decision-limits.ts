@@ -128,6 +128,6 @@ export async function limitsOf(context: ModelContext, operation: LibraryOperatio
   if (assumption === undefined || context.hasFeature(assumption.feature)) return {};
   const found = await context.once(operation, async () => await probe(context, operation, assumption));
   if (found === undefined) return {};
-  context.leaveOut(`${found.leftOut}; name the feature ${assumption.feature} to test them`);
+  context.noteGap('not-offered', `${found.leftOut}; name the feature ${assumption.feature} to test them`, []);
   return { [assumption.kind]: found.limit };
 }

@@ -103,9 +103,12 @@ export const givenLogOf = async (
 
 export async function directoryWith(context: ModelContext, batch: ParsedBatch): Promise<string | undefined> {
   const given = await givenLogOf(context);
-  if (given === undefined) return void context.leaveOut(`large offsets: ${withoutLargeOffsets}`);
+  if (given === undefined)
+    return void context.noteGap('not-offered', `large offsets: ${withoutLargeOffsets}`, []);
   if (given.hasInt64 || batch.baseOffset < 2n ** 53n) return write(context, given.file, batch);
-  return void context.leaveOut(
+  return void context.noteGap(
+    'not-offered',
     'offsets above 2^53, with which a given log fails; offer log.restartAt to test them',
+    [],
   );
 }

@@ -56,7 +56,7 @@ export interface FailureFacts {
 }
 
 /** What the runner adds for models, and for other cases that adapt to the library. */
-export interface ModelContext extends LibraryContext, Pick<CaseContext, 'random' | 'enforces' | 'leaveOut'> {
+export interface ModelContext extends LibraryContext, Pick<CaseContext, 'random' | 'enforces' | 'noteGap'> {
   readonly expect: CaseExpect;
   offers(operation: LibraryOperationName): boolean;
   hasFeature(feature: LibraryFeature): boolean;

@@ -60,7 +60,7 @@ export class Renumbering {
     operation: Name,
     args: LibraryArgs<Name>,
   ): Promise<LibraryOk<Name>> {
-    const { call, leaveOut } = this.#context;
+    const { call, noteGap } = this.#context;
     this.#amounts = await this.#amountsFor(operation, args);
     if (this.#amounts.size === 0) return await call(operation, args);
     try {
@@ -69,7 +69,7 @@ export class Renumbering {
       if (!isUnsupported(error)) throw error;
       this.#amounts = new Map();
       const answer = await call(operation, args);
-      leaveOut(`some large numbers: ${error.message}`);
+      noteGap('not-offered', `some large numbers: ${error.message}`, []);
       return answer;
     }
   }

@@ -12,7 +12,7 @@ import { type AnyModel, type Step, type StepKind, stepKind } from '../scenarios/
  * The sets in a decision are in ascending order. The play ends if `call` gets an `error`. After `unsupported`
  * the steps are played again without `optional` parts.
  */
-export interface LibraryStage extends Comparisons, LibraryCalls, Pick<CaseContext, 'enforces' | 'leaveOut'> {
+export interface LibraryStage extends Comparisons, LibraryCalls, Pick<CaseContext, 'enforces' | 'noteGap'> {
   /**
    * Like `call`, but returns `undefined` if the library does not offer or support it. The result of the case
    * says so.

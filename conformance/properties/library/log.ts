@@ -97,7 +97,11 @@ const damaging = (name: keyof typeof damages) =>
       damageFile(file, damages[name], last, bytes);
       stage.noteDamage(damages[name].event);
     } else
-      stage.leaveOut(`some ${title}: the last batch was not the end of a ${isBuffered ? '.log ' : ''}file`);
+      stage.noteGap(
+        'not-occurred',
+        `some ${title}: the last batch was not the end of a ${isBuffered ? '.log ' : ''}file`,
+        [],
+      );
     if (isDamaged && losesBatch) batches.pop();
     state.flushed = Math.min(state.flushed, batches.length);
     await open(state, isDamaged ? requirement : 'RCV-001');
@@ -113,7 +117,7 @@ const tearWrite = stepKind(2, { bytes: between(1, 100) }, async (state: State, {
   if (!lastWrite.hasBegun) await stage.ask('log.flush', {});
   if (await lastWrite.tear(async () => await crash(state), bytes))
     stage.noteDamage('the end of the last write is lost');
-  else stage.leaveOut('some torn writes: the library did more than append to a file');
+  else stage.noteGap('not-occurred', 'some torn writes: the library did more than append to a file', []);
   await open(state);
   await append(state);
 });

@@ -46,7 +46,8 @@ const isRefused = ({ body, outcome }: Exchange): boolean =>
  */
 async function perform(state: State, step: RequestStep): Promise<void> {
   const { stage, sender, sequence } = state;
-  if (sequence.hasHung) return stage.leaveOut('the steps after a request without a response');
+  if (sequence.hasHung)
+    return stage.noteGap('not-occurred', 'the steps after a request without a response', []);
   if (!serves(stage, step.do)) return;
   await sequence.prepare(step);
   const changes: Change[] = [];
@@ -69,7 +70,11 @@ async function checkDescribed(
   const isFinal = (now: unknown): boolean => now === value || now === undefined;
   if (setting && !effective.has(setting)) {
     if ((await stage.client.within(firstEffectMs, read, isFinal)) !== value)
-      return stage.leaveOut(`${setting}, which the subject has not described for any topic`);
+      return stage.noteGap(
+        'not-offered',
+        `${setting}, which the subject has not described for any topic`,
+        [],
+      );
     effective.add(setting);
   }
   const actual = await stage.eventually(read, isFinal);

@@ -81,17 +81,18 @@ export class RoundSeries {
 
   /** Ends the series on this cluster, asks for a new one, and notes the reason in the result. */
   #giveUp(reason: string): void {
-    const { openEnded, leaveOut } = this.#stage;
+    const { openEnded, noteGap } = this.#stage;
     this.isOver = true;
     if (openEnded) openEnded.needsNewCluster = true;
-    leaveOut(`further rounds on the same cluster, because ${reason}`);
+    noteGap('not-occurred', `further rounds on the same cluster, because ${reason}`, []);
   }
 
   /** Ends all faults after a failure, and begins the rounds anew. */
   async #startAgain(): Promise<void> {
-    const { openEnded, offers, leaveOut } = this.#stage;
+    const { openEnded, offers, noteGap } = this.#stage;
     openEnded?.announce();
-    if (offers('wipe') || offers('powerLoss')) leaveOut('wipes and power losses after the first failure');
+    if (offers('wipe') || offers('powerLoss'))
+      noteGap('not-occurred', 'wipes and power losses after the first failure', []);
 
     this.#newStarts++;
     await this.#rounds.progress.endFaults();

@@ -207,7 +207,11 @@ async function checkLookup(state: TieredState, time: bigint): Promise<void> {
   // or marker (FAULT-4).
   const deleted = log.filter(({ offset }) => offset < start);
   const mayMiss = BigInt(deleted.length) < start || deleted.some(({ timestamp }) => timestamp >= time);
-  if (expected === undefined || (mayMiss && stage.cluster.hasKnownBug('FAULT-4'))) return;
+  if (
+    expected === undefined ||
+    (mayMiss && stage.cluster.avoidsKnownBug('FAULT-4', 'the lookups by time after DeleteRecords'))
+  )
+    return;
   const isEarlierMarker = (offset: bigint | string): boolean =>
     typeof offset === 'bigint' &&
     offset >= start &&

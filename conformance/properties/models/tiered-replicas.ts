@@ -53,7 +53,7 @@ const killLeader = stepKind(1, {}, async (state: State) => {
   await prepareRestart(writers);
   await failover.lose(await stage.client.leaderOf(topic.name), 'kill');
   await verifyNewLeader(state);
-  if (!stage.cluster.hasKnownBug('FAULT-1')) {
+  if (!stage.cluster.avoidsKnownBug('FAULT-1', 'a replica that returns below the local log start offset')) {
     // The lost broker will have to begin at the local log start offset of the new leader.
     await writeBatches(state, { batches: 12, recordsEach: 1, olderBy: 0 });
     await untilRemote(state);

@@ -118,7 +118,10 @@ export class TransactionalWriter {
 
   /** Waits for the markers of the last transaction, on a release that can lose them in a restart. */
   async avoidLostMarker(): Promise<void> {
-    if (this.#stage.cluster.hasKnownBug('FAULT-14')) await this.untilCompleted();
+    if (
+      this.#stage.cluster.avoidsKnownBug('FAULT-14', 'restarts while the marker of a transaction is pending')
+    )
+      await this.untilCompleted();
   }
 
   /** Repeats the request after retriable errors. */

@@ -110,7 +110,11 @@ function venueOf(context: CaseContext, model: Model, isWhole = true): Venue {
     if (!model.faults?.needsFlush || !steps.some(isKill)) return steps;
     flushes ??= await flushesOnRequest(context);
     if (flushes) return steps;
-    context.leaveOut('kills, which became clean stops because the subject does not apply flush.messages');
+    context.noteGap(
+      'not-offered',
+      'kills, which became clean stops because the subject does not apply flush.messages',
+      [],
+    );
     return steps.map(withCleanStop);
   };
   const expect: Expect = (id, ...check) =>
@@ -134,11 +138,13 @@ function venueOf(context: CaseContext, model: Model, isWhole = true): Venue {
 }
 
 /** Cuts the steps after the first faults if the case runs in its short form, and says so in the result. */
-function inForm({ axis, leaveOut }: CaseContext, { faults }: Model, steps: readonly Step[]): readonly Step[] {
+function inForm({ axis, noteGap }: CaseContext, { faults }: Model, steps: readonly Step[]): readonly Step[] {
   if (axis.form !== 'short' || faults?.inShortForm === undefined) return steps;
   const places = steps.flatMap((step, at) => (step.do in faults.steps ? at : []));
-  leaveOut(
+  noteGap(
+    'time',
     `${places.length - faults.inShortForm} of its ${places.length} faults, because the case was shortened`,
+    [],
   );
   return steps.slice(0, places[faults.inShortForm]);
 }
@@ -215,7 +221,7 @@ async function playRounds(context: CaseContext, model: Model): Promise<void> {
     const neededMs = roundMs + Math.min(2 * roundMs, lastRepairMs);
     if (openEnded?.leftMs) return openEnded.leftMs() < neededMs;
     if (openEnded && openEnded.runLeftMs() < neededMs + finalReadMs) {
-      context.leaveOut(`the rounds after round ${played}, for lack of time`, 'time');
+      context.noteGap('time', `the rounds after round ${played}, for lack of time`, 'all');
       return true;
     }
     return spentMs > limitMs && played >= (openEnded?.leastRounds ?? 0);

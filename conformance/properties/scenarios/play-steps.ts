@@ -139,7 +139,7 @@ export const playSteps = async (context: CaseContext, play: Play): Promise<Playe
 
 /** Plays the steps from the state that `begin` makes. */
 export async function playFrom(
-  context: Pick<CaseContext, 'recentExchanges' | 'leaveOut'>,
+  context: Pick<CaseContext, 'recentExchanges' | 'noteGap'>,
   play: Play<AnyModel>,
   begin: (observer: Observer) => Promise<unknown>,
 ): Promise<Played> {
@@ -177,7 +177,7 @@ export async function playFrom(
     for (const step of steps) {
       if ((await play.isOver?.()) || model.isOver?.(state)) break;
       if (await play.isTimeUp?.()) {
-        context.leaveOut(`${shareText(model, steps.slice(begun), steps)}, for lack of time`, 'time');
+        context.noteGap('time', `${shareText(model, steps.slice(begun), steps)}, for lack of time`, 'all');
         break;
       }
       await beforeStep?.(begun);

@@ -5,9 +5,9 @@ import type { Stage, StepKind } from './model.ts';
  * Whether the subject offers the API in this version or later. If not, the result notes the steps that were
  * left out.
  */
-export function serves({ client, leaveOut }: Stage, api: string, since = 0): boolean {
+export function serves({ client, noteGap }: Stage, api: string, since = 0): boolean {
   const isServed = (client.versions(api)?.max ?? -1) >= since;
-  if (!isServed) leaveOut(`steps that need ${api}${since > 0 ? ` v${since}` : ''}`);
+  if (!isServed) noteGap('not-offered', `steps that need ${api}${since > 0 ? ` v${since}` : ''}`, []);
   return isServed;
 }
 

@@ -29,6 +29,7 @@ import {
 } from '../../judging/verdict/comparison.ts';
 import { isOfChecker } from '../../judging/verdict/data.ts';
 import { isSkipped } from '../../judging/verdict/first-tests.ts';
+import { withoutRequiredGaps, withRequiredGap } from '../../judging/verdict/result-gaps.ts';
 import { caseIndex } from '../../runner/case-index.ts';
 import { ownCheckFor } from '../same-cause.ts';
 import {
@@ -425,10 +426,9 @@ export function marked(baseline: Baseline, stored: CaseResult): CaseResult {
     return [{ requirement: failure.requirement, reason, ...optional, ...kind }];
   });
   return {
-    ...result,
+    ...(comparison.kind === 'undecided' ? withRequiredGap(result, 'not-occurred', comparison.why) : result),
     ...(explanations.length > 0 && { explanations }),
     expectation: expectations[comparison.kind],
-    ...(comparison.kind === 'undecided' && { claimedNotExercised: true }),
     ...(comparison.kind === 'unrecorded' && { isUnrecorded: true }),
     ...(row ? { baselineRow: `${keyOf(row)}: ${row.reason}` } : {}),
   };
@@ -441,7 +441,7 @@ export const isNoLongerTested = (result: CaseResult): boolean =>
 /** Removes the marks of a baseline. The result of a continued run may have been compared with another one. */
 function unmarked(stored: CaseResult): CaseResult {
   const { baselineRow, explanations: _explanations, isUnrecorded: _unrecorded, ...result } = stored;
-  const { claimedNotExercised: _mark, ...rest } = result;
+  const rest = withoutRequiredGaps(result);
   if (isNoLongerTested(result))
     return { ...rest, expectation: result.verdict === 'inapplicable' ? 'expected' : 'unexpected' };
   if (baselineRow === undefined) return result;

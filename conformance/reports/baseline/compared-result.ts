@@ -2,9 +2,11 @@
  * Marks a result with what the claims and the baseline have expected. `assess` derives the exit code from
  * these marks.
  */
+
 import type { Claims } from '../../judging/claims.ts';
 import type { CaseResult } from '../../judging/result.ts';
 import { isSkipped, provesClaim } from '../../judging/verdict/first-tests.ts';
+import { withRequiredGap } from '../../judging/verdict/result-gaps.ts';
 import { type Baseline, compare, marked } from './baseline.ts';
 import { markedIfUntested } from './tested-cases.ts';
 
@@ -22,10 +24,11 @@ export function compared(
   claims: Claims | undefined,
 ): CaseResult {
   if (claims && isSkipped(result) && provesClaim(result.caseId, claims))
-    return { ...result, claimedNotExercised: true };
+    return withRequiredGap(result, 'not-offered', result.reason ?? 'it was skipped');
   if (known === undefined) return result;
   const open = strict && result.verdict === 'pass' && compare(known.baseline, result);
-  if (open && open.kind === 'undecided') return { ...result, claimedNotExercised: true, reason: open.why };
+  if (open && open.kind === 'undecided')
+    return withRequiredGap({ ...result, reason: open.why }, 'not-occurred', open.why);
   const own = marked(known.baseline, result);
   return claims ? markedIfUntested(known.baseline, own, claims) : own;
 }

@@ -3,11 +3,13 @@
  *
  * Shape   pure functions. An id stands for all values of the case's axes.
  */
+
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { grouped } from '../../driver/grouped.ts';
 import { type Claims, isEnforced } from '../../judging/claims.ts';
 import type { CaseResult } from '../../judging/result.ts';
 import { caseName } from '../../judging/result.ts';
+import { withRequiredGap } from '../../judging/verdict/result-gaps.ts';
 import { type Baseline, type BaselineRow, idOf, standsFor } from './baseline.ts';
 
 const testNameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
@@ -48,7 +50,8 @@ export function markedIfUntested(
 
   const isByChance = (row: BaselineRow): boolean =>
     row.diagnosis === verdict && row.intermittent === true && row.cases.includes(testNameOf(result));
-  return failures.some(isByChance) ? result : { ...result, expectation: 'new', claimedNotExercised: true };
+  if (failures.some(isByChance)) return result;
+  return withRequiredGap({ ...result, expectation: 'new' }, 'not-offered', result.reason ?? 'it was skipped');
 }
 
 /**

@@ -2,13 +2,14 @@
 
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import type { CaseContext, CaseDefinition, Fallback } from '../../case.ts';
+import type { CaseContext, CaseDefinition } from '../../case.ts';
 import { isOwnCase } from '../../case.ts';
 import { chanceOf, digest } from '../../driver/chance.ts';
 import { makeExpect, type Observation } from '../../driver/checks/expectations.ts';
 import { KafkaClient } from '../../driver/client/kafka-client.ts';
 import { MissingResponses } from '../../driver/client/missing-responses.ts';
 import { CaseEnded, type Ending, type Unexpected, untestable } from '../../driver/endings.ts';
+import { Gaps } from '../../driver/gaps.ts';
 import { CheckedTranscript } from '../../driver/responses/response-checks.ts';
 import { CaseSecurity } from '../../driver/security/security.ts';
 import type { Cluster } from '../../driver/subject/cluster.ts';
@@ -87,14 +88,14 @@ export class CaseRun {
   renewTimeLimit = (): void => undefined;
   readonly #observations: Observation[] = [];
   readonly #counters: Record<string, number> = {};
-  readonly #leftOut = new Set<string>();
-  #wasCut = false;
+  readonly #gaps: Gaps;
   readonly #unchecked: RequirementId[] = [];
 
   constructor(execution: Execution, preconditions: Preconditions) {
     const { definition, session, loss } = execution;
     const { controllers = [], zookeeper, subject, overdue = {} } = session;
     this.execution = execution;
+    this.#gaps = new Gaps(definition.checks);
     // In ZooKeeper mode a case starts the controllers.
     this.caseSubject = new CaseSubject(subject, zookeeper === undefined ? [] : controllers, loss);
     const { isStopped, mayBeCutOff } = this.caseSubject;
@@ -106,7 +107,7 @@ export class CaseRun {
     };
 
     const missing = new MissingResponses();
-    this.session = { ...this.watched, subject: this.caseSubject.subject, missing };
+    this.session = { ...this.watched, subject: this.caseSubject.subject, missing, addGap: this.#gaps.add };
     this.transcript = new CheckedTranscript(session.nodes, () => this.caseSubject.hasDisturbed);
     this.client = new KafkaClient(this.session, this.transcript);
     this.client.preconditions = preconditions;
@@ -135,15 +136,14 @@ export class CaseRun {
   /** All that the case has observed so far. */
   get trace(): Trace {
     const { definition, axis, session } = this.execution;
-    const cannotMeet = this.#wasCut ? definition.checks : (definition as Fallback).cannotMeet;
     return {
-      extent: { ...extentOf(definition, axis, session), ...(cannotMeet && { cannotMeet }) },
+      extent: extentOf(definition, axis, session),
       contradictions: this.transcript.responses.contradictions,
       observations: [...this.#observations],
       wrongResponses: this.transcript.responses.found,
       refusals: this.transcript.responses.refusals,
       counters: this.#counters,
-      leftOut: [...this.#leftOut],
+      gaps: this.#gaps.all,
       unchecked: this.#unchecked,
       reached: this.client.waits.reached,
       ...this.#moment,
@@ -182,14 +182,12 @@ export class CaseRun {
       evidence: (counter, amount = 1) => {
         this.#counters[counter] = (this.#counters[counter] ?? 0) + amount;
       },
-      leaveOut: (part, cause) => {
-        this.#leftOut.add(part);
-        this.#wasCut ||= cause === 'time';
-      },
+      noteGap: this.#gaps.note,
+      leaveOut: (part, cause) => this.#gaps.note(cause ?? 'not-offered', part, cause ? 'all' : []),
       canCheck: (apis, ...ids) => {
         const missing = missingApi(apis, session);
         if (missing === undefined) return true;
-        this.#leftOut.add(`the checks that need ${missing}`);
+        this.#gaps.note('not-offered', `the checks that need ${missing}`, ids);
         this.#unchecked.push(...ids);
         return false;
       },
@@ -228,7 +226,11 @@ export class CaseRun {
         client.restrictions.hasUnaskedReplicas &&
         !(await returnLeadership(session, client, node, names.given))
       )
-        this.#leftOut.add('the responses of the restarted broker, because another replica has taken over');
+        this.#gaps.note(
+          'not-occurred',
+          'the responses of the restarted broker, because another replica has taken over',
+          [],
+        );
     };
     return { ...cluster, restart };
   }

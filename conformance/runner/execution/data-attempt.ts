@@ -7,6 +7,7 @@ import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import { requirements } from '../../../spec/requirements/index.ts';
 import { consequenceOfObservation, isAboutData } from '../../driver/checks/consequences.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
+import type { Gap } from '../../driver/gaps.ts';
 import { addressOfKnownBugs } from '../../driver/subject/apache-release.ts';
 import type { Subject } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
@@ -38,6 +39,9 @@ import type { JudgedRun, RunOptions } from './run-options.ts';
 
 /** In real time. A quicker read is awaited, because it tells whether records are lost or have only moved. */
 const slowReadMs = 1_000;
+
+/** The checker makes no check without its data, so its gaps need not name requirements. */
+const gapOfChecker = (text: string): Gap => ({ cause: 'not-occurred', text, requirements: [] });
 
 type Attempted = Pick<Execution, 'definition' | 'axis'> & { readonly isWorkload?: boolean };
 
@@ -309,7 +313,7 @@ export class DataAttempt {
       readBack,
       faults: [...faults, ...withoutEffect],
       whyUnread: this.data.unreadable && isWrong ? undefined : whyUnread,
-      leftOut: [...off, ...leftOut, ...incompleteFaults(journal.calls)],
+      gaps: [...off, ...leftOut, ...incompleteFaults(journal.calls)].map(gapOfChecker),
       noEffect: idle && `the ${kindOf(idle)} removed nothing: ${idle.noEffect}`,
       refusal: this.refusal,
       isPending,

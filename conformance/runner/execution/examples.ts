@@ -24,7 +24,7 @@ import { requirementOf } from '../../judging/diagnosis/checks.ts';
 import { changesNothing } from '../../judging/diagnosis/dependence.ts';
 import { exchangeOf, framesOfEnding } from '../../judging/diagnosis/exchanges.ts';
 
-interface Surroundings extends Pick<CaseContext, 'enforces' | 'leaveOut' | 'recentExchanges'> {
+interface Surroundings extends Pick<CaseContext, 'enforces' | 'noteGap' | 'recentExchanges'> {
   readonly definition: CaseFacts;
   readonly client: KafkaClient;
   readonly missing: MissingResponses;
@@ -137,10 +137,11 @@ export class Examples {
 
   /** Records and returns the ending of an example. It throws the error again if that ends the whole case. */
   #recordEnding(error: unknown): Ending {
-    const { client, observations, recentExchanges, leaveOut } = this.#case;
+    const { client, observations, recentExchanges, noteGap } = this.#case;
     const ending = endingOf(error);
     if (!ending || !endsOnlyExample(ending) || client.preconditions.again) throw error;
-    if (ending === cutShort) leaveOut('further steps that took long after an example had timed out', 'time');
+    if (ending === cutShort)
+      noteGap('time', 'further steps that took long after an example had timed out', 'all');
     const moment = { after: recentExchanges(), checksBefore: observations.length };
     this.#endings.push(ending.kind === 'unexpected' ? { ...moment, ...ending } : ending);
     return ending;
@@ -179,7 +180,7 @@ export class Examples {
       if (!(await wasAnswered())) continue;
       this.#case.truncate(checks);
       this.#endings.length = endings;
-      return this.#case.leaveOut('the steps after a request that was answered late', 'time');
+      return this.#case.noteGap('time', 'the steps after a request that was answered late', 'all');
     }
   }
 }

@@ -8,6 +8,7 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { makeExpect, type Observation } from '../../driver/checks/expectations.ts';
 import { CaseEnded, type Ending, unexpected } from '../../driver/endings.ts';
+import { Gaps } from '../../driver/gaps.ts';
 import { checkedAnswer, shown } from '../../driver/library/check-answer.ts';
 import type {
   LibraryAnswer,
@@ -57,7 +58,7 @@ interface Execution extends Pick<ModelContext, 'random' | 'enforces' | 'keepScen
 
 /** What one run of a case has asked and observed. */
 class CaseRun {
-  readonly leftOut = new Set<string>();
+  readonly gaps: Gaps;
   readonly observations: Observation[] = [];
   readonly exchanges = new Set<Exchange>();
   readonly checked = new Map<string | undefined, CheckedExchange>();
@@ -69,8 +70,9 @@ class CaseRun {
   #directory: unknown;
   readonly #subject: LibrarySubject;
 
-  constructor(subject: LibrarySubject) {
+  constructor(subject: LibrarySubject, declared: readonly string[]) {
     this.#subject = subject;
+    this.gaps = new Gaps(declared);
   }
 
   /**
@@ -122,7 +124,8 @@ class CaseRun {
       await work();
     } catch (error) {
       const { ending } = endingOf(error);
-      if (ending?.kind === 'inapplicable') this.leftOut.add(`some examples: ${ending.reason}`);
+      if (ending?.kind === 'inapplicable')
+        this.gaps.note('not-offered', `some examples: ${ending.reason}`, []);
       else if (ending?.kind === 'unexpected') {
         const { diagnosis, message: actual } = ending;
         const texts = { at: title, actual, expected: 'a result', message: `${actual}, for ${title}` };
@@ -178,7 +181,7 @@ function contextOf(run: CaseRun, { definition, subject, ...given }: Execution): 
     offers: (operation) => subject.operations.has(operation),
     hasFeature: (feature) => subject.features?.includes(feature) ?? false,
     once: onceFor(subject),
-    leaveOut: (part) => void run.leftOut.add(part),
+    noteGap: run.gaps.note,
     markExchange: () => {
       const marked = run.last;
       return (facts) => {
@@ -196,7 +199,7 @@ function contextOf(run: CaseRun, { definition, subject, ...given }: Execution): 
 /** Runs the case. Never throws. */
 export async function performCase(execution: Execution): Promise<Performed> {
   const { definition, subject } = execution;
-  const run = new CaseRun(subject);
+  const run = new CaseRun(subject, definition.checks);
   const ended = await definition.run(contextOf(run, execution)).then(() => undefined, endingOf);
   if (ended) run.keepLast();
   const {
@@ -207,7 +210,7 @@ export async function performCase(execution: Execution): Promise<Performed> {
   // A case whose examples are all unsupported is inapplicable.
   const ofExamples = ending && (observations.length === 0 ? { ending } : { unchecked: definition.checks });
   return {
-    trace: { observations, counters: {}, leftOut: [...run.leftOut], ...(ended ?? ofExamples) },
+    trace: { observations, counters: {}, gaps: run.gaps.all, ...(ended ?? ofExamples) },
     exchanges: [...run.exchanges],
     checked,
   };

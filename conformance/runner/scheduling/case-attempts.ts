@@ -124,7 +124,7 @@ export class CaseAttempts {
     const beganMs = performance.now();
     const startedAt = record.elapsedMs;
     const { executed, recorder, data, nextRound } = await this.#execute(host, planned, setting, attempt);
-    const { ending, counters, leftOut, isAfterFault } = executed.trace;
+    const { ending, counters, isAfterFault } = executed.trace;
     this.#noteEffects(host, definition, executed);
     listener.ended?.(definition, axis);
 
@@ -154,7 +154,6 @@ export class CaseAttempts {
       evidence,
       timing,
       counters,
-      leftOut,
       run: { ...options, advertised: recorder.session.advertised },
     });
 

@@ -115,8 +115,9 @@ export class KeptAttempts {
     await kept!.conclude();
 
     const facts = kept!.facts(false);
-    const leftOut = [...facts.leftOut, 'the restart with its data, because the cluster was replaced'];
-    this.#parts.record.add(own, { data: { ...facts, whyUnread, leftOut } });
+    const text = 'the restart with its data, because the cluster was replaced';
+    const gaps = [...facts.gaps, { cause: 'not-occurred', text, requirements: [] } as const];
+    this.#parts.record.add(own, { data: { ...facts, whyUnread, gaps } });
   }
 
   /**

@@ -159,7 +159,6 @@ class ClientRun {
       definition,
       axis,
       judgement: { ...judged, checks },
-      leftOut: attempt.trace.leftOut,
       evidence,
       timing,
       counters: attempt.trace.counters,

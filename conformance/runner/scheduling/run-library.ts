@@ -127,7 +127,6 @@ async function resultOf(
     evidence,
     timing,
     counters: {},
-    leftOut: trace.leftOut,
     run: options,
   });
   return claims === options.claims

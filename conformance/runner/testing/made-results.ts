@@ -32,9 +32,10 @@ export function checked(
   act(makeExpect(requirementIds, (observation) => observations.push(observation)));
   const checks = [...new Set(observations.map(({ requirement }) => requirement))];
   const definition: CaseFacts = { id: 'a/b', why: '', checks, run: async () => undefined, ...facts };
+  const gaps = leftOut.map((text) => ({ cause: 'not-offered', text, requirements: [] }) as const);
   const judged = judge(
     definition,
-    { observations, reached, leftOut, isAfterFault, counters: {}, ...(ending && { ending }) },
+    { observations, reached, gaps, isAfterFault, counters: {}, ...(ending && { ending }) },
     claims,
   );
   const judgement = exchange
@@ -42,7 +43,7 @@ export function checked(
     : judged;
   const timing = { startedAt: 0, durationMs: 1, attempt: 1 };
   const run = { subject: { address: 'tcp:127.0.0.1:9092' }, seed: 1, claims };
-  return caseResult({ definition, axis: {}, judgement, evidence: [], timing, counters: {}, leftOut, run });
+  return caseResult({ definition, axis: {}, judgement, evidence: [], timing, counters: {}, run });
 }
 
 /** Returns the judged result of a case that makes no check, and has this ending. */

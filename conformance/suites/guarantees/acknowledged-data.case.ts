@@ -26,7 +26,8 @@ export default defineCase({
     const holders = new Set<number>();
     try {
       const retry = await client.produce(topic, 0, batch);
-      if (retry.errorCode !== 0) context.leaveOut('the retry of a batch, which the broker did not accept');
+      if (retry.errorCode !== 0)
+        context.noteGap('not-offered', 'the retry of a batch, which the broker did not accept', []);
       if (canCheck({ CreatePartitions: 0 })) {
         await grow(client, [[topic, 2]]);
         await grown(client, topic, 2);
@@ -46,7 +47,7 @@ export default defineCase({
       }
     } catch (error) {
       if (!(error instanceof CaseEnded) || error.ending.kind === 'gone') throw error;
-      context.leaveOut('a part of its data, which the broker did not accept');
+      context.noteGap('not-offered', 'a part of its data, which the broker did not accept', []);
     }
     holders.add(await client.leaderOf(topic));
     for (const node of holders) await cluster.restart(node, 'clean');

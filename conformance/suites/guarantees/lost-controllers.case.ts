@@ -98,7 +98,11 @@ export default defineCase({
       const wasReached = isCutOff && node === active && (await controllerOf(client)) === node;
       await (isCutOff ? brokers.rejoin(node) : brokers.start(node));
       if (wasReached) {
-        context.leaveOut('the isolation of a controller: it had no effect, so the controller was killed');
+        context.noteGap(
+          'not-occurred',
+          'the isolation of a controller: it had no effect, so the controller was killed',
+          [],
+        );
         await brokers.kill(node);
         await changes.next();
         await brokers.start(node);

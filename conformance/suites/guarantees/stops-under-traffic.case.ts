@@ -73,7 +73,7 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
-    const { eachExample, evidence, leaveOut } = context;
+    const { eachExample, evidence, noteGap } = context;
     const sender = new Sender(context);
     const rows = Object.values(amounts).filter(({ acrossStops }) => acrossStops);
     const piles = await Pile.openAll(sender, rows);
@@ -87,7 +87,7 @@ export default defineCase({
       } while (++stops < mostStops && (await hasTime()));
 
       if (stops < mostStops)
-        leaveOut(`some of the ${mostStops} stops and of their traffic, for lack of time`);
+        noteGap('time', `some of the ${mostStops} stops and of their traffic, for lack of time`, []);
       for (const { amount, added } of piles) evidence(amount.noun, added.length);
       await eachExample(piles, (pile) => pile.expectOneMore('GUA-099.2'));
     } finally {

@@ -148,7 +148,11 @@ export class TopicChanges {
     this.#hasSetting ??=
       canCheck({ DescribeConfigs: 0 }) && (await client.within(shownWithinMs, isShown, Boolean));
     if (!this.#hasSetting)
-      this.#context.leaveOut(`${setting}, which the subject does not describe for a new topic`);
+      this.#context.noteGap(
+        'not-offered',
+        `${setting}, which the subject does not describe for a new topic`,
+        [],
+      );
     this.#topics.set(name, { ...this.#shapeOf(name, view), ...(this.#hasSetting && configs) });
   }
 

@@ -39,7 +39,7 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
-    const { cluster, expect, leaveOut, topicName } = context;
+    const { cluster, expect, noteGap, topicName } = context;
     const brokers = new Brokers(context);
     const partition = new Partition(brokers, topicName());
     // All nodes return, so it does not matter which replicas are in sync.
@@ -47,7 +47,7 @@ export default defineCase({
     await createTopic(brokers, { name: partition.topic, ...shape, optionalConfigs: durability });
     const traffic = await Traffic.begin(partition);
     const commits = await workingCommits(partition);
-    if (!commits) leaveOut('committed offsets, which the subject does not serve');
+    if (!commits) noteGap('not-offered', 'committed offsets, which the subject does not serve', []);
     await traffic.write();
 
     await brokers.kill(...cluster.nodes, ...cluster.controllers);

@@ -43,7 +43,7 @@ export default defineCase({
     // flight (KIP-360).
     const { errorCode } = await one.send(0, { epoch: one.producerEpoch + 1 });
     if (errorCode === NONE) await append(one, 1, 1);
-    else context.leaveOut('an epoch that the producer raises itself');
+    else context.noteGap('not-offered', 'an epoch that the producer raises itself', []);
     await client.expectAlive();
   },
 });

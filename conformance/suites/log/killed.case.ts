@@ -76,7 +76,12 @@ async function expectRecovered(
   await untilServed(client, topic);
   const found = await served(context, topic);
   if (isFlushed) expect('RCV-001', found.length, `records after the ${fault}`, 'log').atLeast(acknowledged);
-  else context.leaveOut('whether all acknowledged records are kept: flush.messages is not in effect');
+  else
+    context.noteGap(
+      'not-offered',
+      'whether all acknowledged records are kept: flush.messages is not in effect',
+      [],
+    );
   expect('RCV-001', found.length % 2, 'records of an incomplete batch', 'records').equals(0);
   // A segment that was not synced may be lost while a later one stays.
   const mayHaveGaps = fault === 'power loss' && !isFlushed;
@@ -103,7 +108,8 @@ export default defineCase({
     const small = await segmentSetting(client, topicName('probe'), regularSegmentBytes / 4);
     const segments = small ?? { 'segment.bytes': String(regularSegmentBytes) };
     await expectRecovered(context, await killWhileWriting(context, segments), 'kill');
-    if (!offers('powerLoss')) return context.leaveOut('a power loss: the subject offers no powerLoss');
+    if (!offers('powerLoss'))
+      return context.noteGap('not-offered', 'a power loss: the subject offers no powerLoss', []);
     // With large segments first, because a roll may sync the acknowledged batches.
     await expectRecovered(context, await killWhileWriting(context, {}, 'cut'), 'power loss');
     await expectRecovered(context, await killWhileWriting(context, segments, 'zeros'), 'power loss');

@@ -24,7 +24,7 @@ async function writeAfter(
   await crash(leader, topic);
   await untilServed(client, topic);
   if ((await served(context, topic)).length === tail.batches)
-    context.leaveOut(`a recovery after the fault "${name}", which has damaged no record`);
+    context.noteGap('not-occurred', `a recovery after the fault "${name}", which has damaged no record`, []);
   const content = records(1, await wallClock(client), 'after-recovery-');
   const { baseOffset: offset } = await client.store(topic, 0, batch(content));
   await cluster.restart(leader, 'clean');

@@ -219,7 +219,7 @@ export default defineCase({
   minEvidence: { versions: 1 },
 
   async run(context) {
-    const { axis, leaveOut } = context;
+    const { axis, noteGap } = context;
     const trials = new VersionTrials(context);
     if (axis.apis === 'coordinators') {
       trials.require('FindCoordinator');
@@ -237,7 +237,7 @@ export default defineCase({
       body: () => ({ transactionalId: null, transactionTimeoutMs: 60_000 }),
     });
     if (topic) await ofTopics(context, trials, topic);
-    else leaveOut('the requests about a topic, because it was not created');
+    else noteGap('not-occurred', 'the requests about a topic, because it was not created', []);
     await trials.finish();
   },
 });

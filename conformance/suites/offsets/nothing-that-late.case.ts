@@ -13,7 +13,7 @@ export default defineCase({
   minEvidence: { lookups: 5 },
 
   async run(context) {
-    const { client, expect, axis, evidence, topicName, untestable, canCheck, leaveOut } = context;
+    const { client, expect, axis, evidence, topicName, untestable, canCheck, noteGap } = context;
     const topic = topicName();
     await client.createTopic(topic);
     const version = Number(axis.version);
@@ -42,7 +42,11 @@ export default defineCase({
     if (!canCheck({ DeleteRecords: 0 })) return;
     const { errorCode, lowWatermark } = await deleteRecords(client, topic, 2n);
     if (errorCode !== NONE || lowWatermark !== 2n)
-      return leaveOut('the lookups in an emptied log, because DeleteRecords did not empty it');
+      return noteGap(
+        'not-occurred',
+        'the lookups in an emptied log, because DeleteRecords did not empty it',
+        [],
+      );
     await ask(0n, 'for time 0 in a log that DeleteRecords has emptied');
     await ask(now - 10n, 'for the time of a deleted record');
     await ask(now, 'for now in a log that DeleteRecords has emptied');

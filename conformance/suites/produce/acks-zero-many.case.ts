@@ -10,7 +10,7 @@ export default defineCase({
   why: 'A broker or proxy that keeps a place for each response stalls a producer with acks=0 after a while.',
   checks: ['PRD-001'],
 
-  async run({ client, expect, topicName, leaveOut }) {
+  async run({ client, expect, topicName, noteGap }) {
     const topic = topicName();
     await client.createTopic(topic);
     const timestamp = await wallClock(client);
@@ -26,7 +26,7 @@ export default defineCase({
       expect('PRD-001.3', stored, 'stored records', 'records').equals(sent).orStop();
     });
     if (sent < values.length)
-      leaveOut(`some of ${values.length} requests, which the subject stores too slowly`);
+      noteGap('time', `some of ${values.length} requests, which the subject stores too slowly`, []);
 
     const reply = await connection.tryRequest('Metadata', client.version('Metadata', 9), {
       topics: [{ name: topic }],

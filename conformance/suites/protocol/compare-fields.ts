@@ -68,7 +68,7 @@ async function compareField(
   { body, state = async () => [] }: PreparedRequest,
   [field, value]: [string, Value],
 ): Promise<void> {
-  const { expect, leaveOut, evidence } = context;
+  const { expect, noteGap, evidence } = context;
   const { api, rules = {} } = fieldState;
   const what = `${api} with ${field}=${value}`;
   const requests = combinedRequests({ ...body, [field]: value });
@@ -78,10 +78,12 @@ async function compareField(
   const expected: string[][] = [];
   for (const request of requests) {
     const results = await settledResults(context, fieldState, singleRequests(request));
-    if (results === undefined) return leaveOut(`${what}, which gets no final result for one entry`);
+    if (results === undefined)
+      return noteGap('not-occurred', `${what}, which gets no final result for one entry`, []);
     expected.push(results);
   }
-  if (!sameValue(await state(), before)) return leaveOut(`${what}, which changes the state with one entry`);
+  if (!sameValue(await state(), before))
+    return noteGap('not-occurred', `${what}, which changes the state with one entry`, []);
 
   for (const [at, request] of requests.entries()) {
     const results = await settledResults(context, fieldState, [request]);

@@ -90,7 +90,7 @@ async function confusionOf(
 }
 
 export async function compareNames(context: CaseContext, noun: string, kind: KindOfName): Promise<void> {
-  const { client, cluster, expect, leaveOut, topicName, untestable } = context;
+  const { client, cluster, expect, noteGap, topicName, untestable } = context;
   const { spellings } = kind;
   requireApis(client, kind.apis);
   const values = await kind.open(context);
@@ -120,12 +120,16 @@ export async function compareNames(context: CaseContext, noun: string, kind: Kin
   await context.eachExample(Object.entries(spellings.similar), async ([difference, end]) => {
     const spelling = `the ${noun} with ${difference}`;
     if (cluster.design.hasCaseInsensitiveFiles && asFileName(end) === asFileName(spellings.original))
-      return leaveOut(`${spelling}, because TMPDIR is on a file system that ignores letter case`);
+      return noteGap(
+        'not-offered',
+        `${spelling}, because TMPDIR is on a file system that ignores letter case`,
+        [],
+      );
     if (!isIntact && !lacksOriginal) {
       stem += 'x';
       lacksOriginal = !(await storesOriginal());
     }
-    if (lacksOriginal) return leaveOut(`${spelling}, for lack of a new ${noun}`);
+    if (lacksOriginal) return noteGap('not-occurred', `${spelling}, for lack of a new ${noun}`, []);
 
     isIntact = false;
     const confusion = await compareWith(end);

@@ -14,7 +14,7 @@ import { batch, contents, records } from '../../testkit/records/batches.ts';
 import { asciiSpellings, compareNames, type NamedValues } from './compare-names.ts';
 
 /** The value of a topic is the number of its records. */
-async function open({ client, expect, leaveOut }: CaseContext): Promise<NamedValues> {
+async function open({ client, expect, noteGap }: CaseContext): Promise<NamedValues> {
   // Later versions name a topic by its id.
   const version = client.version('Fetch', 12);
   const filled = new Set<string>();
@@ -31,8 +31,10 @@ async function open({ client, expect, leaveOut }: CaseContext): Promise<NamedVal
           .isError('NONE')
           .orStop();
       if (errorCode === INVALID_TOPIC_EXCEPTION)
-        leaveOut(
+        noteGap(
+          'not-offered',
           `the topic ${name}, which the broker refuses as invalid${errorMessage ? ` (${errorMessage})` : ''}`,
+          [],
         );
       if (errorCode !== NONE) return false;
 

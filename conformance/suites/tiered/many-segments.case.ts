@@ -30,7 +30,11 @@ export default defineCase({
       [55, 78],
     ] as const) {
       if (start > 0 && boundaryOf(context) === 'none')
-        return context.leaveOut('the deletion of whole segments, whose boundaries are unknown');
+        return context.noteGap(
+          'not-offered',
+          'the deletion of whole segments, whose boundaries are unknown',
+          [],
+        );
       const more = end - topic.written().length;
       await topic.write(more, { timestampOf });
       if (more > 0) await topic.untilRemote(BigInt(end - 3));

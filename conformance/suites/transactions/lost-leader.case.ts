@@ -81,7 +81,8 @@ export default defineCase({
     const hasReturned =
       (await tryMoveCoordinator(context, producer.transactionalId, third)) &&
       (await tryMoveCoordinator(context, producer.transactionalId, coordinator));
-    if (!hasReturned) context.leaveOut('a move of the coordinator while the marker is pending');
+    if (!hasReturned)
+      context.noteGap('not-occurred', 'a move of the coordinator while the marker is pending', []);
     producer.followCoordinator();
     await cluster.start(leader);
     await untilPartition(

@@ -40,7 +40,12 @@ export default defineCase({
         kept,
         'error code of EndTxn for an older transaction with a longer timeout',
       ).isError('NONE');
-    } else context.leaveOut('a transaction with a timeout of minutes, which the subject refuses');
+    } else
+      context.noteGap(
+        'not-offered',
+        'a transaction with a timeout of minutes, which the subject refuses',
+        [],
+      );
     const fenced = (api: string): string =>
       client.version(api) < 2 ? 'INVALID_PRODUCER_EPOCH' : 'PRODUCER_FENCED';
     // The coordinator completes the abort only after its markers.

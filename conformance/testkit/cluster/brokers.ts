@@ -50,6 +50,8 @@ export class Brokers extends FailoverClient {
   readonly #holders = new Map<string, number | undefined>();
   #lastReturn: 'start' | 'resume' | undefined;
 
+  readonly avoidsKnownBug: Cluster['avoidsKnownBug'] = (id, part) => this.#cluster.avoidsKnownBug(id, part);
+  /** @deprecated Use `avoidsKnownBug`. */
   readonly hasKnownBug: Cluster['hasKnownBug'] = (id) => this.#cluster.hasKnownBug(id);
 
   constructor({ client, cluster }: Pick<CaseContext, 'client' | 'cluster'>) {

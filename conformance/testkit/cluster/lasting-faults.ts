@@ -22,7 +22,7 @@ export class LastingFaults {
   mayExit = (_node: number): boolean => false;
   /** How often a node has made use of that. */
   excusedExits = 0;
-  readonly #context: Pick<CaseContext, 'offers' | 'leaveOut'>;
+  readonly #context: Pick<CaseContext, 'offers' | 'noteGap'>;
   readonly #cluster: Cluster;
   readonly #client: ConcurrentClient;
   readonly #delays = new Map<string, number>();
@@ -30,7 +30,7 @@ export class LastingFaults {
   #isolated: readonly number[] = [];
   #starts: (() => boolean)[] = [];
 
-  constructor(context: Pick<CaseContext, 'cluster' | 'offers' | 'leaveOut'>, client: ConcurrentClient) {
+  constructor(context: Pick<CaseContext, 'cluster' | 'offers' | 'noteGap'>, client: ConcurrentClient) {
     this.#context = context;
     this.#cluster = context.cluster;
     this.#client = client;
@@ -177,7 +177,7 @@ export class LastingFaults {
       return true;
     } catch (error) {
       if (!hasCause(error, 'capability')) throw error;
-      this.#context.leaveOut(`${faults}: ${(error as Error).message}`);
+      this.#context.noteGap('not-offered', `${faults}: ${(error as Error).message}`, []);
       return false;
     }
   }

@@ -69,7 +69,7 @@ export function recordedCase(feature: ClientFeature): CaseDefinition {
         if (fitting.length === 0)
           context.untestable('the requests need a topic with an id, and three partitions on one broker');
         if (fitting.length < requests.length)
-          context.leaveOut('the requests that need three partitions on one broker');
+          context.noteGap('not-offered', 'the requests that need three partitions on one broker', []);
         for (const [number, request] of fitting.entries()) {
           const scene = new Scene(player, topic, request, topicName(String(number)));
           await scene.replay().catch((error: unknown) => {

@@ -57,11 +57,13 @@ export class StaggeredClients {
     const tasks = [this.#tryCycle(first!), ...others.map((client) => this.#reachDueStep(client))];
     const [works] = await Promise.all(tasks.map((task) => task.catch(asUnserved)));
 
-    const { leaveOut } = this.#session.judge;
+    const { noteGap } = this.#session.judge;
     this.isActive = works!;
     this.#trial.hasFailed = !works;
-    if (!works) leaveOut(`${this.kind.name}, which the subject did not serve before the first fault`);
-    for (const what of this.#trial.skipped) leaveOut(`${what}, which was not right before the first fault`);
+    if (!works)
+      noteGap('not-offered', `${this.kind.name}, which the subject did not serve before the first fault`, []);
+    for (const what of this.#trial.skipped)
+      noteGap('not-occurred', `${what}, which was not right before the first fault`, []);
   }
 
   /** Asks the questions of its clients, or of those among the given ones. */

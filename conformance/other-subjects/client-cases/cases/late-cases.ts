@@ -24,7 +24,7 @@ async function holdDuring(
   const trials = events.flatMap((event) => {
     const lacking = event.needs?.find((operation) => !context.testBed.library.operations.has(operation));
     if (lacking === undefined) return [lateTrial(role, message, event)];
-    context.leaveOut(`${lacking}, which the adapter does not offer`);
+    context.noteGap('not-offered', `${lacking}, which the adapter does not offer`, []);
     return [];
   });
   const sweep = new Sweep(context, { role, api: apiOf(message), checks, newTopic: Topic.used });

@@ -72,7 +72,7 @@ export class Workload {
 
   /** Applies a step that changes the settings of the clients that start later. */
   configure(step: Step): void {
-    const { leaveOut, testBed } = this.#context;
+    const { noteGap, testBed } = this.#context;
     const variation = this.#variation;
     if (step.do === 'most-members') this.#mostMembers = step.count;
     if (step.do === 'metadata-age') this.#variation = { ...variation, metadataMaxAgeMs: step.ms };
@@ -81,7 +81,7 @@ export class Workload {
     const offered = new Map(Object.entries(testBed.library.settings[client] ?? {}));
     if (offered.get(name)?.includes(value))
       this.#variation = { ...variation, [client]: { ...variation[client], [name]: value } };
-    else leaveOut(`the setting ${name}=${value}, which the adapter does not offer`);
+    else noteGap('not-offered', `the setting ${name}=${value}, which the adapter does not offer`, []);
   }
 
   /** Starts another member, and waits until it has asked to join. */
@@ -133,10 +133,11 @@ export class Workload {
    * Lets the application of the oldest member make a call. A seek returns to a record that it has delivered.
    */
   async call(name: CallName): Promise<void> {
-    const { client, leaveOut, testBed, topicName } = this.#context;
+    const { client, noteGap, testBed, topicName } = this.#context;
     const needed = name === 'stay-paused' ? operationsOf.pause : operationsOf[name];
     const lacking = needed.find((operation) => !testBed.library.operations.has(operation));
-    if (lacking !== undefined) return leaveOut(`${lacking}, which the adapter does not offer`);
+    if (lacking !== undefined)
+      return noteGap('not-offered', `${lacking}, which the adapter does not offer`, []);
     const [member] = this.running;
     await member?.collect();
     const target = member?.named('record').at(-2);

@@ -28,7 +28,7 @@ export class FaultSeries {
     const { context, situation } = this.#sweep;
     for (const trial of trials) {
       if (context.signal?.aborted) {
-        context.leaveOut('the faults for which no time was left');
+        context.noteGap('time', 'the faults for which no time was left', []);
         context.testBed.isCutShort = true;
         break;
       }

@@ -353,7 +353,7 @@ const largeHeaders = largeLog(
       for (const boundary of [nearZero, ...boundaries]) {
         const batches = batchesAt(boundary);
         if (await accepts(context, batches.at(-1)!)) accepted.push(...batches);
-        else context.leaveOut(`${name} near ${boundary.int64}, which the log refuses`);
+        else context.noteGap('not-offered', `${name} near ${boundary.int64}, which the log refuses`, []);
       }
     await open(log);
     for (const batch of accepted) await appendBatch(log, batch);

@@ -32,12 +32,13 @@ const mostAttempts = 2_000;
 const shrinkingMs = { withoutKills: 5_000, withKills: 45_000 };
 
 const asking =
-  ({ call, offers, leaveOut }: ModelContext): LibraryStage['ask'] =>
+  ({ call, offers, noteGap }: ModelContext): LibraryStage['ask'] =>
   async (operation, args) => {
-    if (!offers(operation)) return void leaveOut(`${operation}, which the library does not offer`);
+    if (!offers(operation))
+      return void noteGap('not-offered', `${operation}, which the library does not offer`, []);
     return await call(operation, args).catch((error: unknown) => {
       if (!isUnsupported(error)) throw error;
-      return void leaveOut(`some ${operation}: ${error.message}`);
+      return void noteGap('not-offered', `some ${operation}: ${error.message}`, []);
     });
   };
 
@@ -64,7 +65,7 @@ function venueOf(context: ModelContext, model: LibraryModel): Venue {
   const paths = new WeakMap<object, string | undefined>();
   const keepScenario = (scenario: { readonly model: string }): void =>
     void paths.set((scenario as Scenario).steps, context.keepScenario(scenario));
-  const recorder = { leaveOut: context.leaveOut, recentExchanges: () => [] };
+  const recorder = { noteGap: context.noteGap, recentExchanges: () => [] };
   return {
     context: { ...context, keepScenario },
     model,
@@ -137,7 +138,8 @@ async function playDrawn(context: ModelContext, model: LibraryModel, withFaults:
     const steps = parts.reduce((rest, [, without]) => rest.flatMap(without), drawn);
     try {
       await playAndShrink(context, model, steps, withFaults);
-      for (const [name] of parts) context.leaveOut(`${name}, which the library does not support`);
+      for (const [name] of parts)
+        context.noteGap('not-offered', `${name}, which the library does not support`, []);
       return;
     } catch (error) {
       if (!isUnsupported(error)) throw error;

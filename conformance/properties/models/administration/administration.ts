@@ -104,7 +104,7 @@ async function begin(stage: Stage, replicationFactor: number, needed: Settings):
     const isShown = async () => (await probe(strict.logs[0]!.partition, strict.prefix, effect)) || undefined;
     if (strict.settings.own.has(effect.setting) && (await walk.brokers.firstUse(isShown)))
       walk.effects = [...walk.effects, effect];
-    else stage.leaveOut(`the effect of ${effect.setting}, which a new topic does not show`);
+    else stage.noteGap('not-offered', `the effect of ${effect.setting}, which a new topic does not show`, []);
   }
   // The default retention would delete its record.
   const retention = await accepted(walk, unlimited);
@@ -143,7 +143,11 @@ const common = {
     walk.hasRecovered = false;
     for (const [api, hasSucceeded] of walk.succeeded)
       if (!hasSucceeded)
-        walk.stage.leaveOut(`the effects of ${api}, because it was always refused in this sequence`);
+        walk.stage.noteGap(
+          'not-offered',
+          `the effects of ${api}, because it was always refused in this sequence`,
+          [],
+        );
     await checkLaws(walk);
     if (!walk.stage.hasFaults) return;
     await restore(walk);

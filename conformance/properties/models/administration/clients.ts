@@ -37,7 +37,7 @@ export class WalkClients {
   /** Opens the group and the producers, as far as the subject serves them. */
   async open(): Promise<void> {
     const brokers = this.#brokers;
-    const { client, topicName, leaveOut } = this.#stage;
+    const { client, topicName, noteGap } = this.#stage;
     const offers = (...apis: string[]): boolean => apis.every((api) => client.versions(api));
     const coordinates = async (kind: 'group' | 'transaction'): Promise<boolean> =>
       offers('FindCoordinator') &&
@@ -49,9 +49,9 @@ export class WalkClients {
       this.producer !== undefined &&
       offers('AddPartitionsToTxn', 'EndTxn') &&
       (await coordinates('transaction'));
-    if (!this.producer) leaveOut('idempotent producers, which the subject does not serve');
-    if (!this.group) leaveOut('groups, which the subject does not serve');
-    if (!this.#hasTransactions) leaveOut('transactions, which the subject does not serve');
+    if (!this.producer) noteGap('not-offered', 'idempotent producers, which the subject does not serve', []);
+    if (!this.group) noteGap('not-offered', 'groups, which the subject does not serve', []);
+    if (!this.#hasTransactions) noteGap('not-offered', 'transactions, which the subject does not serve', []);
   }
 
   /** Switches to a new group, after a request with an unknown result. */
@@ -91,7 +91,7 @@ export class WalkClients {
       if (!(error instanceof CaseEnded) || error.ending.kind !== 'inconclusive') throw error;
       this.#hasTransactions = false;
       this.hasFailedTransaction = true;
-      this.#stage.leaveOut(`further transactions, because ${error.message}`);
+      this.#stage.noteGap('not-occurred', `further transactions, because ${error.message}`, []);
       return false;
     }
   }

@@ -11,6 +11,7 @@ import { requirementIn } from '../../../judging/diagnosis/check-names.ts';
 import { isViolation } from '../../../judging/diagnosis/checks.ts';
 import type { CaseResult, CheckResult, Evidence, Header } from '../../../judging/result.ts';
 import { isOfChecker, withDataChecks } from '../../../judging/verdict/data.ts';
+import { withoutRequiredGaps } from '../../../judging/verdict/result-gaps.ts';
 import { isVoid, resultOf } from '../../../judging/verdict/result-of.ts';
 import { caseResult } from '../../case-result.ts';
 import type { AxisValues } from '../../plan.ts';
@@ -196,7 +197,6 @@ function replayedResult(
     evidence,
     timing: { startedAt, durationMs, attempt },
     counters: executed.trace.counters,
-    leftOut: executed.trace.leftOut,
     run: { subject: { ...subject, ...known }, seed: invocation.seed, claims },
   });
 }
@@ -227,10 +227,9 @@ export function notRechecked(result: CaseResult, reason: string): CaseResult {
     explanations: _explanations,
     knownFault: _fault,
     shownFaults: _shown,
-    claimedNotExercised: _claimed,
     ending: _ending,
     ...rest
-  } = result;
+  } = withoutRequiredGaps(result);
   const text = `it cannot be judged from the stored evidence: ${reason}`;
   return { ...rest, verdict: 'untestable', attribution: 'environment', checks: [], reason: text };
 }

@@ -35,7 +35,7 @@ export class Pile {
 
   /** Returns a pile for each row of which the cluster serves a few. Without any, the case is untestable. */
   static async openAll(sender: Sender, amounts: readonly Amount[]): Promise<Pile[]> {
-    const { canCheck, leaveOut, renewTimeLimit, untestable } = sender.context;
+    const { canCheck, noteGap, renewTimeLimit, untestable } = sender.context;
     const piles: Pile[] = [];
     sender.patienceMs = thresholds.firstUseMs;
 
@@ -52,7 +52,7 @@ export class Pile {
 
         if (ending.kind === 'unexpected') sender.patienceMs = thresholds.afterFailureMs;
         const why = 'reason' in ending ? ending.reason : 'the subject does not serve even a few';
-        leaveOut(`the ${amount.noun}: ${why}`);
+        noteGap('not-offered', `the ${amount.noun}: ${why}`, []);
       }
     }
 
@@ -92,16 +92,16 @@ export class Pile {
 
   /** Notes in the result how many resources there were, and why if they are fewer than the table has. */
   reportSize(): void {
-    const { evidence, leaveOut } = this.#sender.context;
+    const { evidence, noteGap } = this.#sender.context;
     const { noun, count } = this.amount;
     const { length } = this.added;
     evidence(noun, length);
     if (this.#hasFailed || length >= count) return;
 
     // Baselines compare these texts, so they have no measured number.
-    if (this.#limit !== undefined) leaveOut(`some of the ${count} ${noun}: ${this.#limit}`);
+    if (this.#limit !== undefined) noteGap('not-offered', `some of the ${count} ${noun}: ${this.#limit}`, []);
     else
-      leaveOut(`some of the ${count} ${noun}, for lack of time`, length < fewestToMeet ? 'time' : undefined);
+      noteGap('time', `some of the ${count} ${noun}, for lack of time`, length < fewestToMeet ? 'all' : []);
   }
 
   async #tryFew(): Promise<void> {
